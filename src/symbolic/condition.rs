@@ -1,11 +1,14 @@
 //! Conditions over terms: comparisons, truth values, and what connects them.
 
 use std::cmp::Ordering;
-use std::sync::Arc;
+use std::hash::{BuildHasher, Hash, Hasher};
+use std::ops::{ControlFlow, Deref};
+use std::sync::{Arc, OnceLock};
 
+use rustc_hash::FxBuildHasher;
 use smallvec::SmallVec;
 
-use super::term::{Place, Term, difference, places_of, substitute, value_of};
+use super::term::{Place, Term, any_place, difference, substitute, value_of};
 
 /// A condition in negation normal form.
 ///
@@ -19,13 +22,71 @@ pub enum Condition {
     /// It does not.
     False,
     /// How a term compares with 0.
-    Compare(Relation, Term),
+    Compare(Relation, Shared<Term>),
     /// Whether a place is (or, with `false`, is not) different from 0, where it stands for a truth value.
     Logical(Place, bool),
     /// All of these hold.
-    All(Arc<[Condition]>),
+    All(Shared<Vec<Condition>>),
     /// At least one of these holds.
-    Any(Arc<[Condition]>),
+    Any(Shared<Vec<Condition>>),
+}
+
+/// What a condition is made of, with what is asked of it again and again. Statements of one block are reached under the
+/// same conditions and ask about the same places, so a copy is a pointer, and nothing is found out twice.
+#[derive(Clone, Debug)]
+pub struct Shared<T>(Arc<Node<T>>);
+
+#[derive(Debug)]
+struct Node<T> {
+    content: T,
+    hash: u32,
+    size: u32,
+    negation: OnceLock<Condition>,
+}
+
+impl<T: Hash> Shared<T> {
+    fn new(content: T, size: usize) -> Self {
+        let (hash, size) = (FxBuildHasher.hash_one(&content) as u32, u32::try_from(size).unwrap_or(u32::MAX));
+        Shared(Arc::new(Node { content, hash, size, negation: OnceLock::new() }))
+    }
+
+    fn negation(&self, make: impl FnOnce() -> Condition) -> Condition {
+        self.0.negation.get_or_init(make).clone()
+    }
+}
+
+impl<T> Deref for Shared<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.0.content
+    }
+}
+
+impl<T: PartialEq> PartialEq for Shared<T> {
+    fn eq(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.0, &other.0) || self.0.hash == other.0.hash && **self == **other
+    }
+}
+
+impl<T: Eq> Eq for Shared<T> {}
+
+impl<T: Ord> PartialOrd for Shared<T> {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl<T: Ord> Ord for Shared<T> {
+    fn cmp(&self, other: &Self) -> Ordering {
+        if Arc::ptr_eq(&self.0, &other.0) { Ordering::Equal } else { (**self).cmp(other) }
+    }
+}
+
+impl<T> Hash for Shared<T> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        state.write_u32(self.0.hash);
+    }
 }
 
 /// How a term compares with 0.
@@ -53,7 +114,7 @@ impl Condition {
             };
             return if holds { Condition::True } else { Condition::False };
         }
-        normalised(relation, &term).unwrap_or(Condition::Compare(relation, term))
+        normalised(relation, term)
     }
 
     /// `left <= right`; `None` if a number would be too large.
@@ -78,16 +139,16 @@ impl Condition {
         match self {
             Condition::True => Condition::False,
             Condition::False => Condition::True,
-            Condition::Compare(Relation::NotNegative, term) => {
+            Condition::Compare(Relation::NotNegative, term) => term.negation(|| {
                 // What is compared is far from the ends of 64 bits, and normalised as its negation is.
-                let negative = term.clone().checked_mul(-1).and_then(|term| term.checked_add_constant(-1));
-                Condition::Compare(Relation::NotNegative, negative.unwrap_or_default())
-            }
+                let negative = Term::clone(term).checked_mul(-1).and_then(|term| term.checked_add_constant(-1));
+                Condition::Compare(Relation::NotNegative, Shared::new(negative.unwrap_or_default(), 1))
+            }),
             Condition::Compare(Relation::Zero, term) => Condition::Compare(Relation::NotZero, term.clone()),
             Condition::Compare(Relation::NotZero, term) => Condition::Compare(Relation::Zero, term.clone()),
             Condition::Logical(place, value) => Condition::Logical(*place, !value),
-            Condition::All(parts) => Condition::any(parts.iter().map(Condition::not)),
-            Condition::Any(parts) => Condition::all(parts.iter().map(Condition::not)),
+            Condition::All(parts) => parts.negation(|| Condition::any(parts.iter().map(Condition::not))),
+            Condition::Any(parts) => parts.negation(|| Condition::all(parts.iter().map(Condition::not))),
         }
     }
 
@@ -113,17 +174,10 @@ impl Condition {
 
     /// Whether all of these hold.
     pub fn all(parts: impl IntoIterator<Item = Condition>) -> Condition {
-        let mut flat: Vec<Condition> = Vec::new();
-        for part in parts {
-            match part {
-                Condition::True => {}
-                Condition::False => return Condition::False,
-                Condition::All(inner) => flat.extend(inner.iter().cloned()),
-                Condition::Compare(..) | Condition::Logical(..) | Condition::Any(_) => flat.push(part),
-            }
-        }
-        flat.sort_unstable();
-        flat.dedup();
+        let mut flat = match flattened(true, parts) {
+            ControlFlow::Continue(flat) => flat,
+            ControlFlow::Break(whole) => return whole,
+        };
         let has_negation = |part| flat.binary_search_by(|other| order_to_negation(other, part)).is_ok();
         if flat.iter().any(|part| is_simple(part) && has_negation(part)) {
             return Condition::False;
@@ -131,23 +185,16 @@ impl Condition {
         match flat.len() {
             0 => Condition::True,
             1 => flat.remove(0),
-            _ => Condition::All(flat.into()),
+            _ => Condition::All(connected(flat)),
         }
     }
 
     /// Whether at least one of these holds.
     pub fn any(parts: impl IntoIterator<Item = Condition>) -> Condition {
-        let mut flat: Vec<Condition> = Vec::new();
-        for part in parts {
-            match part {
-                Condition::False => {}
-                Condition::True => return Condition::True,
-                Condition::Any(inner) => flat.extend(inner.iter().cloned()),
-                Condition::Compare(..) | Condition::Logical(..) | Condition::All(_) => flat.push(part),
-            }
-        }
-        flat.sort_unstable();
-        flat.dedup();
+        let mut flat = match flattened(false, parts) {
+            ControlFlow::Continue(flat) => flat,
+            ControlFlow::Break(whole) => return whole,
+        };
         while let Some((first, second, merged)) = mergeable(&flat) {
             flat.remove(second);
             flat.remove(first);
@@ -162,7 +209,7 @@ impl Condition {
         match flat.len() {
             0 => Condition::False,
             1 => flat.remove(0),
-            _ => Condition::Any(flat.into()),
+            _ => Condition::Any(connected(flat)),
         }
     }
 
@@ -182,12 +229,17 @@ impl Condition {
         }
     }
 
+    /// The parts of which one holds: those of a disjunction, else the condition itself.
+    pub fn disjuncts(&self) -> &[Condition] {
+        if let Condition::Any(parts) = self { parts } else { std::slice::from_ref(self) }
+    }
+
     /// How many comparisons and truth values it has.
     pub fn size(&self) -> usize {
         match self {
             Condition::True | Condition::False => 0,
             Condition::Compare(..) | Condition::Logical(..) => 1,
-            Condition::All(parts) | Condition::Any(parts) => parts.iter().map(Condition::size).sum(),
+            Condition::All(parts) | Condition::Any(parts) => parts.0.size as usize,
         }
     }
 
@@ -196,32 +248,62 @@ impl Condition {
     pub fn substitute(&self, replace: &dyn Fn(Place) -> Option<Term>) -> Option<Condition> {
         Some(match self {
             Condition::True | Condition::False => self.clone(),
+            Condition::Compare(_, term) if !any_place(term, &mut |place| replace(place).is_some()) => self.clone(),
             Condition::Compare(relation, term) => Condition::compare(*relation, bounded(substitute(term, replace)?)?),
             Condition::Logical(place, value) => match replace(*place) {
                 None => self.clone(),
                 Some(term) => truth(&term, *value)?,
             },
-            Condition::All(parts) => {
-                Condition::all(parts.iter().map(|part| part.substitute(replace)).collect::<Option<Vec<_>>>()?)
-            }
-            Condition::Any(parts) => {
-                Condition::any(parts.iter().map(|part| part.substitute(replace)).collect::<Option<Vec<_>>>()?)
+            Condition::All(parts) | Condition::Any(parts) => {
+                let made: SmallVec<[_; 8]> =
+                    parts.iter().map(|part| part.substitute(replace)).collect::<Option<_>>()?;
+                match self {
+                    _ if *made == ***parts => self.clone(),
+                    Condition::All(_) => Condition::all(made),
+                    _ => Condition::any(made),
+                }
             }
         })
     }
 
     /// Adds its places to a list, those of truth values too.
     pub fn places(&self, found: &mut Vec<Place>) {
+        self.each_place(|place| found.push(place));
+    }
+
+    /// Visits its places, each as often as it occurs.
+    pub fn each_place(&self, mut visit: impl FnMut(Place)) {
+        self.any_place(&mut |place| {
+            visit(place);
+            false
+        });
+    }
+
+    /// Whether something is true of one of its places.
+    pub fn any_place(&self, test: &mut impl FnMut(Place) -> bool) -> bool {
         match self {
-            Condition::True | Condition::False => {}
-            Condition::Compare(_, term) => places_of(term, found),
-            Condition::Logical(place, _) => found.push(*place),
-            Condition::All(parts) | Condition::Any(parts) => parts.iter().for_each(|part| part.places(found)),
+            Condition::True | Condition::False => false,
+            Condition::Compare(_, term) => any_place(term, test),
+            Condition::Logical(place, _) => test(*place),
+            Condition::All(parts) | Condition::Any(parts) => parts.iter().any(|part| part.any_place(test)),
         }
     }
 
-    /// Whether it holds where places have these values; `None` on overflow or division by 0.
-    pub fn holds(&self, values: &dyn Fn(Place) -> i64) -> Option<bool> {
+    /// Whether it is plain from their forms that another condition holds wherever this one does: each of its parts is
+    /// one of this, or a looser bound than one.
+    pub fn evidently_implies(&self, other: &Condition) -> bool {
+        let implies = |known: &Condition, wanted: &Condition| match (known, wanted) {
+            (Condition::Compare(Relation::NotNegative, known), Condition::Compare(Relation::NotNegative, wanted)) => {
+                wanted.distance_from(known).is_some_and(|distance| distance >= 0)
+            }
+            _ => known == wanted,
+        };
+        other.conjuncts().iter().all(|wanted| self.conjuncts().iter().any(|known| implies(known, wanted)))
+    }
+
+    /// Whether it holds where places have these values; `None` on overflow or division by 0 in a part that is looked at
+    /// before one that decides.
+    pub fn holds(&self, values: &impl Fn(Place) -> i64) -> Option<bool> {
         match self {
             Condition::True => Some(true),
             Condition::False => Some(false),
@@ -234,10 +316,37 @@ impl Condition {
                 })
             }
             Condition::Logical(place, value) => Some((values(*place) != 0) == *value),
-            Condition::All(parts) => parts.iter().try_fold(true, |all, part| Some(all & part.holds(values)?)),
-            Condition::Any(parts) => parts.iter().try_fold(false, |any, part| Some(any | part.holds(values)?)),
+            Condition::All(parts) | Condition::Any(parts) => {
+                let neutral = Some(matches!(self, Condition::All(_)));
+                parts.iter().map(|part| part.holds(values)).find(|holds| *holds != neutral).unwrap_or(neutral)
+            }
         }
     }
+}
+
+/// The parts of a conjunction (`is_all`) or disjunction in order, with those of the like ones among them; or the whole,
+/// where one part is all that matters.
+fn flattened(is_all: bool, parts: impl IntoIterator<Item = Condition>) -> ControlFlow<Condition, Vec<Condition>> {
+    let (neutral, decisive) =
+        if is_all { (Condition::True, Condition::False) } else { (Condition::False, Condition::True) };
+    let mut parts: SmallVec<[Condition; 8]> = parts.into_iter().filter(|part| *part != neutral).collect();
+    if parts.contains(&decisive) {
+        return ControlFlow::Break(decisive);
+    }
+    if parts.len() <= 1 {
+        return ControlFlow::Break(parts.pop().unwrap_or(neutral));
+    }
+    let inner = if is_all { Condition::conjuncts } else { Condition::disjuncts };
+    let mut flat = Vec::with_capacity(parts.iter().map(|part| inner(part).len()).sum());
+    for part in parts {
+        match inner(&part) {
+            [_] => flat.push(part),
+            several => flat.extend_from_slice(several),
+        }
+    }
+    flat.sort_unstable();
+    flat.dedup();
+    ControlFlow::Continue(flat)
 }
 
 /// A term whose numbers are so small that what is made of its comparisons fits, too.
@@ -289,19 +398,24 @@ fn order_to_negation(other: &Condition, simple: &Condition) -> Ordering {
 }
 
 /// A comparison divided by the common divisor of its coefficients, equalities with a positive first one.
-fn normalised(relation: Relation, term: &Term) -> Option<Condition> {
-    let divisor = term.divisor().filter(|&divisor| divisor > 0)?;
-    let divided = term.clone().divided(divisor);
-    match relation {
-        Relation::NotNegative => Some(Condition::Compare(relation, divided)),
-        Relation::Zero | Relation::NotZero => {
-            if term.constant_term() % divisor != 0 {
-                return Some(if relation == Relation::Zero { Condition::False } else { Condition::True });
-            }
-            let is_negative = divided.terms().next().is_some_and(|(_, factor)| factor < 0);
-            Some(Condition::Compare(relation, if is_negative { divided.checked_mul(-1)? } else { divided }))
+fn normalised(relation: Relation, mut term: Term) -> Condition {
+    let is_order = relation == Relation::NotNegative;
+    if let Some(divisor @ 2..) = term.divisor() {
+        if !is_order && term.constant_term() % divisor != 0 {
+            return if relation == Relation::Zero { Condition::False } else { Condition::True };
         }
+        term = term.divided(divisor);
     }
+    if !is_order && term.terms().next().is_some_and(|(_, factor)| factor < 0) {
+        term = term.clone().checked_mul(-1).unwrap_or(term);
+    }
+    Condition::Compare(relation, Shared::new(term, 1))
+}
+
+/// The parts of a conjunction or disjunction.
+fn connected(parts: Vec<Condition>) -> Shared<Vec<Condition>> {
+    let size = parts.iter().map(Condition::size).sum();
+    Shared::new(parts, size)
 }
 
 /// Two alternatives that differ in what one has and the other has negated, or of which one is all of

@@ -11,7 +11,7 @@ mod condition;
 mod term;
 
 pub use affine::{Affine, gcd};
-pub use condition::{Condition, Relation};
+pub use condition::{Condition, Relation, Shared};
 pub use term::{
     Applied, Atom, Operation, Place, Term, absolute, constant, difference, maximum, minimum, modulo, place_term,
     places_of, product, quotient, remainder, substitute, sum, value_of,

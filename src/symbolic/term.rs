@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use smallvec::SmallVec;
+
 use super::affine::Affine;
 
 /// An integer of which nothing is known here: the value of a variable at a point, an extent, a truth value.
@@ -233,16 +235,22 @@ pub fn substitute(term: &Term, replace: &dyn Fn(Place) -> Option<Term>) -> Optio
 
 /// Adds the places of a term to a list.
 pub fn places_of(term: &Term, found: &mut Vec<Place>) {
-    for atom in term.atoms() {
-        match atom {
-            Atom::Place(place) => found.push(*place),
-            Atom::Applied(of) => of.operands.iter().for_each(|operand| places_of(operand, found)),
-        }
-    }
+    any_place(term, &mut |place| {
+        found.push(place);
+        false
+    });
+}
+
+/// Whether something is true of a place of a term.
+pub fn any_place(term: &Term, test: &mut impl FnMut(Place) -> bool) -> bool {
+    term.atoms().any(|atom| match atom {
+        Atom::Place(place) => test(*place),
+        Atom::Applied(of) => of.operands.iter().any(|operand| any_place(operand, test)),
+    })
 }
 
 /// The value of a term where places have these values; `None` on overflow or division by 0.
-pub fn value_of(term: &Term, values: &dyn Fn(Place) -> i64) -> Option<i64> {
+pub fn value_of(term: &Term, values: &impl Fn(Place) -> i64) -> Option<i64> {
     let mut result = term.constant_term();
     for (atom, factor) in term.terms() {
         let value = match atom {
@@ -254,8 +262,9 @@ pub fn value_of(term: &Term, values: &dyn Fn(Place) -> i64) -> Option<i64> {
     Some(result)
 }
 
-fn value_of_applied(of: &Applied, values: &dyn Fn(Place) -> i64) -> Option<i64> {
-    let operands: Vec<i64> = of.operands.iter().map(|operand| value_of(operand, values)).collect::<Option<_>>()?;
+fn value_of_applied(of: &Applied, values: &impl Fn(Place) -> i64) -> Option<i64> {
+    let operands: SmallVec<[i64; 4]> =
+        of.operands.iter().map(|operand| value_of(operand, values)).collect::<Option<_>>()?;
     match (of.operation, operands.as_slice()) {
         (Operation::Product, all) => all.iter().try_fold(1_i64, |result, factor| result.checked_mul(*factor)),
         (Operation::Quotient, &[left, right]) => left.checked_div(right),

@@ -180,15 +180,13 @@ fn value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
 pub fn callee_demands(point: &mut Point<'_, '_>, rule: &'static Rule) -> Vec<Demand> {
     let mut found = Vec::new();
     let statement = point.statement;
-    for (reference, symbol) in point.unit.called(statement) {
-        let Some(callee) = symbol.and_then(|symbol| point.unit.callees.callee(statement, symbol, reference)) else {
-            continue;
-        };
+    for call in &point.unit.calls(statement).all {
+        let (reference, Some(callee)) = (call.reference, call.callee()) else { continue };
         if callee.assumptions.is_empty() {
             continue;
         }
         let here = point.unit.tree.source.texts.root().path.clone();
-        let mut binding = Binding::new(point, &callee, reference);
+        let mut binding = Binding::new(point, callee, reference);
         for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact) {
             let guard = binding.condition(point, &assumption.guard);
             let condition = binding.condition(point, &assumption.condition);
@@ -206,13 +204,12 @@ pub fn callee_demands(point: &mut Point<'_, '_>, rule: &'static Rule) -> Vec<Dem
 /// Finds out which of the equalities that called procedures need hold where they are called.
 pub fn note_equalities(point: &mut Point<'_, '_>) {
     let statement = point.statement;
-    for (reference, symbol) in point.unit.called(statement) {
-        let Some(symbol) = symbol else { continue };
-        let Some(callee) = point.unit.callees.callee(statement, symbol, reference) else { continue };
+    for call in &point.unit.calls(statement).all {
+        let (reference, Some(symbol), Some(callee)) = (call.reference, call.symbol, call.callee()) else { continue };
         if callee.equalities.is_empty() {
             continue;
         }
-        let mut binding = Binding::new(point, &callee, reference);
+        let mut binding = Binding::new(point, callee, reference);
         let mut holding = Vec::new();
         for equality in &callee.equalities {
             let condition = binding.condition(point, equality);

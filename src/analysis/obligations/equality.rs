@@ -185,7 +185,7 @@ impl Unit<'_> {
 fn are_both_equal_to_another(parts: &[Condition], left: &Term, right: &Term) -> bool {
     let others = |extent: &Term| -> BTreeSet<Term> {
         let zeros = parts.iter().flat_map(Condition::conjuncts).filter_map(|part| match part {
-            Condition::Compare(Relation::Zero, term) => Some(term),
+            Condition::Compare(Relation::Zero, term) => Some(&**term),
             _ => None,
         });
         let solved = zeros.filter_map(|term| {

@@ -1,6 +1,6 @@
 //! Where ways of control meet.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::symbolic::{Condition, Term, place_term, places_of};
 use crate::values::ArrayKey;
@@ -20,15 +20,17 @@ impl Unit<'_> {
         if rest.iter().all(|(_, state)| state == first) {
             return first.clone();
         }
-        let conditions = without_common(ways.iter().map(|(condition, _)| condition));
+        let conditions = Choice::new(without_common(ways.iter().map(|(condition, _)| condition)));
         let mut joined = first.clone();
-        let keys: BTreeSet<&ArrayKey> = ways.iter().flat_map(|(_, state)| state.scalars.keys()).collect();
+        let keys: BTreeSet<&ArrayKey> =
+            rest.iter().flat_map(|(_, state)| differing(&first.scalars, &state.scalars)).collect();
         for key in keys {
             let terms: Vec<Term> = ways.iter().map(|(_, state)| self.value_or_entry(state, key)).collect();
             let term = self.joined(&self.name_of(key), &conditions, terms, region);
-            joined.scalars.insert(key.clone(), term);
+            joined.set_scalar(key.clone(), term);
         }
-        let keys: BTreeSet<&ArrayKey> = ways.iter().flat_map(|(_, state)| state.arrays.keys()).collect();
+        let keys: BTreeSet<&ArrayKey> =
+            rest.iter().flat_map(|(_, state)| differing(&first.arrays, &state.arrays)).collect();
         for key in keys {
             let all: Vec<Option<Dimensions>> = ways
                 .iter()
@@ -39,7 +41,7 @@ impl Unit<'_> {
                 })
                 .collect();
             let dimensions = self.joined_dimensions(key, &conditions, &all, region);
-            joined.arrays.insert(key.clone(), dimensions);
+            joined.set_array(key.clone(), dimensions);
         }
         joined
     }
@@ -52,18 +54,18 @@ impl Unit<'_> {
     }
 
     /// The value that is one of these, each under its condition.
-    fn joined(&mut self, name: &str, conditions: &[Condition], terms: Vec<Term>, region: RegionId) -> Term {
+    fn joined(&mut self, name: &str, conditions: &Choice, terms: Vec<Term>, region: RegionId) -> Term {
         if terms.iter().all(|term| *term == terms[0]) {
             return terms[0].clone();
         }
         let place = self.places.add(PlaceInfo { text: name.into(), region, origin: Origin::Joined, definition: None });
         let joined = place_term(place);
-        let definition = chosen(&joined, conditions, &terms);
+        let definition = conditions.chosen(&joined, &terms);
         if definition.size() <= LARGEST_DEFINITION {
             self.places.define(place, definition);
         } else {
             let mut reads = Vec::new();
-            conditions.iter().for_each(|condition| condition.places(&mut reads));
+            conditions.ways.iter().for_each(|condition| condition.places(&mut reads));
             terms.iter().for_each(|term| places_of(term, &mut reads));
             reads.sort_unstable();
             reads.dedup();
@@ -75,7 +77,7 @@ impl Unit<'_> {
     fn joined_dimensions(
         &mut self,
         key: &ArrayKey,
-        conditions: &[Condition],
+        conditions: &Choice,
         all: &[Option<Dimensions>],
         region: RegionId,
     ) -> Option<Dimensions> {
@@ -103,16 +105,43 @@ impl Unit<'_> {
     }
 }
 
-/// That a term is the one of some terms whose condition holds; where none does, nothing is said of it.
-fn chosen(joined: &Term, conditions: &[Condition], terms: &[Term]) -> Condition {
-    let is_this = |term: &Term| Condition::equal(joined, term).unwrap_or(Condition::True);
-    let ways = conditions.iter().zip(terms);
-    if is_exclusive(conditions) {
-        return Condition::all(ways.map(|(condition, term)| Condition::implies(condition, is_this(term))));
+/// The keys for which two tables do not have the same.
+fn differing<'m, V: PartialEq>(left: &'m BTreeMap<ArrayKey, V>, right: &'m BTreeMap<ArrayKey, V>) -> Vec<&'m ArrayKey> {
+    let mut found = Vec::new();
+    let mut others = right.iter().peekable();
+    for (key, value) in left {
+        found.extend(std::iter::from_fn(|| others.next_if(|(other, _)| *other < key)).map(|(other, _)| other));
+        if others.next_if(|(other, _)| *other == key).is_none_or(|(_, other)| other != value) {
+            found.push(key);
+        }
     }
-    let one_of = ways.map(|(condition, term)| Condition::all([condition.clone(), is_this(term)]));
-    let elsewhere = Condition::any(conditions.iter().cloned()).not();
-    Condition::any(one_of.chain([elsewhere]))
+    found.extend(others.map(|(other, _)| other));
+    found
+}
+
+/// The conditions of ways that meet.
+struct Choice {
+    ways: Vec<Condition>,
+    /// That none of them is taken; `None` if they exclude each other.
+    elsewhere: Option<Condition>,
+}
+
+impl Choice {
+    fn new(ways: Vec<Condition>) -> Self {
+        let elsewhere = (!is_exclusive(&ways)).then(|| Condition::any(ways.iter().cloned()).not());
+        Choice { ways, elsewhere }
+    }
+
+    /// That a term is the one of some terms whose way is taken; where none is, nothing is said of it.
+    fn chosen(&self, joined: &Term, terms: &[Term]) -> Condition {
+        let is_this = |term: &Term| Condition::equal(joined, term).unwrap_or(Condition::True);
+        let ways = self.ways.iter().zip(terms);
+        let Some(elsewhere) = &self.elsewhere else {
+            return Condition::all(ways.map(|(condition, term)| Condition::implies(condition, is_this(term))));
+        };
+        let one_of = ways.map(|(condition, term)| Condition::all([condition.clone(), is_this(term)]));
+        Condition::any(one_of.chain([elsewhere.clone()]))
+    }
 }
 
 /// Whether of some conditions evidently at most one holds: of each two, one has a part whose negation the other has.

@@ -214,10 +214,10 @@ impl<'t> Unit<'t> {
     /// Finds the demands that do not hold whatever the values.
     fn find_open(&mut self, judged: &mut Judged) {
         for (number, demand) in judged.demands.iter().enumerate() {
-            let broken = demand.condition.not();
-            if broken == Condition::False || demand.guard == Condition::False {
+            if demand.guard == Condition::False || judged.reached.evidently_implies(&demand.condition) {
                 continue;
             }
+            let broken = demand.condition.not();
             let here = Condition::implies(&demand.guard, demand.condition.clone());
             if self.facts.contains(&Condition::implies(&judged.reached, here)) {
                 continue;

@@ -13,6 +13,8 @@
 //! loop, or the unit. *Opaque*: not followed. *Exact*: not depending on what is opaque.
 
 mod call;
+mod call_effects;
+mod called;
 mod counts;
 mod declared;
 mod demand;
@@ -42,6 +44,7 @@ mod unit;
 mod walk;
 
 pub use call::{Binding, callee_demands, explicit_arguments, note_equalities, result_shape};
+pub use call_effects::argument_reference;
 pub use counts::Counts;
 pub use declared::DeclaredArrays;
 pub use declared::module_name;
@@ -56,8 +59,7 @@ pub use point::Point;
 pub use region::{Counter, Iteration, Region, RegionId, Regions, regions};
 pub use reshape::allocated_bounds;
 pub use state::{Dimension, Dimensions, State};
-pub use step::argument_reference;
 pub use summarise::summarise;
-pub use summary::{Assumption, Callees, DummyArgument, Procedure, SharedChanges, SummaryParts, one_may_stop};
+pub use summary::{Assumption, Callees, DummyArgument, Procedure, SharedChanges, SummaryParts};
 pub use unit::{Unit, UnitParts, explicit_dimension, extent_between, from_extent};
 pub use walk::{Visitor, concurrent, step_of};

@@ -7,10 +7,11 @@ use crate::symbolic::{Term, constant};
 use crate::syntax::{Argument, ArgumentValue, Expression, Identifier, Reference, StatementId, StatementKind};
 use crate::values::ArrayKey;
 
+use super::call_effects::argument_reference;
 use super::place::Origin;
 use super::point::Point;
 use super::state::{Dimension, Dimensions, State};
-use super::step::{Place, argument_reference};
+use super::step::Place;
 use super::unit::{Unit, dimensions_of_extents, explicit_dimension, extent_between, from_extent};
 
 impl<'t> Unit<'t> {
@@ -139,7 +140,7 @@ impl<'t> Unit<'t> {
         };
         // Its components have been looked at before it was there.
         self.forget_components(state, &key);
-        state.arrays.insert(key, made);
+        state.set_array(key, made);
     }
 
     pub(super) fn point_to(
@@ -167,7 +168,7 @@ impl<'t> Unit<'t> {
             Some(list) => pointer_bounds(&mut point, &list.items, extents),
         };
         self.forget_components(state, &key);
-        state.arrays.insert(key, made);
+        state.set_array(key, made);
     }
 
     pub(super) fn associate(
@@ -193,10 +194,10 @@ impl<'t> Unit<'t> {
                     Some(whole) => Some(whole),
                     None => point.shape(selector).and_then(dimensions_of_extents),
                 };
-                state.arrays.insert(key, made);
+                state.set_array(key, made);
             } else if point.is_integer(selector) {
                 let value = point.integer(selector);
-                state.scalars.insert(key, value);
+                state.set_scalar(key, value);
             }
         }
     }
@@ -218,7 +219,7 @@ impl<'t> Unit<'t> {
             }
             let key = ArrayKey { symbol, components: Vec::new() };
             let made = self.declared_dimensions(before, statement, spec, &key, false);
-            state.arrays.insert(key, made);
+            state.set_array(key, made);
         }
     }
 
@@ -241,8 +242,8 @@ impl<'t> Unit<'t> {
         let Some(symbol) = self.resolved.symbol_at(id, from.parts[0].name.name) else { return };
         let symbol = canonical(self.resolved, symbol);
         let moved = self.dimensions(before, id, symbol, from);
-        state.arrays.insert(to_key, moved);
-        state.arrays.insert(from_key, None);
+        state.set_array(to_key, moved);
+        state.set_array(from_key, None);
     }
 }
 

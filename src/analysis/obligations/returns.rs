@@ -4,7 +4,7 @@
 use crate::flow::{BlockId, FlowPosition};
 use crate::names::SymbolId;
 use crate::symbolic::{Condition, Place, places_of};
-use crate::syntax::{Argument, ConstructId, ConstructKind, Expression, Reference, StatementId, StatementKind};
+use crate::syntax::{ConstructId, ConstructKind, Reference, StatementId, StatementKind};
 use crate::values::ArrayKey;
 
 use super::call::Binding;
@@ -12,7 +12,7 @@ use super::place::{Origin, PlaceInfo};
 use super::point::Point;
 use super::region::RegionId;
 use super::state::State;
-use super::summary::{Returns, one_may_stop};
+use super::summary::Returns;
 use super::unit::Unit;
 
 /// Comparisons in the condition under which a procedure comes back that callers are told.
@@ -34,13 +34,13 @@ impl Unit<'_> {
         let tree = self.tree;
         let id = self.flow.statements[position];
         let kind = &tree.statements[id].kind;
-        let callees = self.callees_of(id);
-        let is_known_to_stop = callees.iter().flatten().any(|callee| callee.has_stop);
+        let calls = self.calls(id);
+        let is_known_to_stop = calls.has_stop();
         let StatementKind::Call { procedure } = kind.executed() else {
             self.note_untold_end(id, is_known_to_stop);
             return reached;
         };
-        if !one_may_stop(&callees) {
+        if !calls.may_stop() {
             return reached;
         }
         let mut point = self.point_at(state, id, around, &reached);
@@ -49,7 +49,7 @@ impl Unit<'_> {
             _ => None,
         };
         let Returns { condition, is_exact } = returns_of(&mut point, procedure);
-        let is_told = condition == Condition::False || is_exact && callees.len() == 1;
+        let is_told = condition == Condition::False || is_exact && calls.callees().count() == 1;
         let came_back =
             called.as_ref().map_or(condition.clone(), |called| Condition::implies(called, condition.clone()));
         self.came_back.extend(came_back.conjuncts().iter().cloned());
@@ -102,8 +102,7 @@ impl Unit<'_> {
         around: &[RegionId],
         reached: &Condition,
     ) -> Vec<Place> {
-        let arguments = self.called(id).into_iter().flat_map(|(of, _)| of.arguments());
-        let arguments: Vec<&Expression> = arguments.filter_map(Argument::expression).collect();
+        let arguments = self.calls(id).arguments();
         let is_read = |symbol: &SymbolId| {
             self.is_shared(*symbol) && self.resolved.symbol(*symbol).type_.is_none_or(|type_| !type_.base.is_data())
         };
@@ -189,8 +188,7 @@ impl Unit<'_> {
         let condition = self.follows_for_entry(&all);
         let may_stop = |id: StatementId| {
             let kind = self.tree.statements[id].kind.executed();
-            matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_))
-                || one_may_stop(&self.callees_of(id))
+            matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) || self.calls(id).may_stop()
         };
         let is_exact =
             condition == all && !self.flow.effects.calls.iter().any(|&call| may_stop(self.flow.statements[call]));

@@ -38,11 +38,24 @@ pub struct Element {
     pub subscripts: Vec<Term>,
 }
 
-/// What scalars and arrays are at a point; what is not there is as it was when the unit was entered.
-#[derive(Clone, Default, PartialEq, Debug)]
+/// What scalars and arrays are at a point; what is not there is as it was when the unit was entered. Copies share
+/// their tables until one of them is changed.
+#[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct State {
     /// The values of scalar variables, told by their names as arrays are.
-    pub scalars: BTreeMap<ArrayKey, Term>,
+    pub scalars: Rc<BTreeMap<ArrayKey, Term>>,
     /// The shapes of arrays that change theirs; `None` if nothing is known of it.
-    pub arrays: BTreeMap<ArrayKey, Option<Dimensions>>,
+    pub arrays: Rc<BTreeMap<ArrayKey, Option<Dimensions>>>,
+}
+
+impl State {
+    /// Gives a scalar a value.
+    pub fn set_scalar(&mut self, key: ArrayKey, value: Term) {
+        Rc::make_mut(&mut self.scalars).insert(key, value);
+    }
+
+    /// Gives an array a shape, or one of which nothing is known.
+    pub fn set_array(&mut self, key: ArrayKey, dimensions: Option<Dimensions>) {
+        Rc::make_mut(&mut self.arrays).insert(key, dimensions);
+    }
 }

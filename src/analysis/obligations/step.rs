@@ -5,18 +5,18 @@ use std::collections::BTreeSet;
 use thin_vec::ThinVec;
 
 use crate::flow::{FlowPosition, canonical, is_statement_function};
-use crate::intrinsics::{LibraryProcedure, library_procedure};
-use crate::names::{BaseType, Dummy, PartClass, SymbolId, SymbolKind, SymbolType};
+use crate::names::{BaseType, PartClass, SymbolId, SymbolKind};
 use crate::symbolic::{Atom, Condition, constant};
 use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{Argument, Expression, ExpressionKind, Intent, NameTable, Reference, StatementId, StatementKind};
+use crate::syntax::{Expression, Intent, Reference, StatementId, StatementKind};
 use crate::values::ArrayKey;
 
+use super::call_effects::argument_reference;
+use super::called::Calls;
 use super::place::Origin;
 use super::point::Point;
 use super::region::RegionId;
 use super::state::{Dimension, Dimensions, State};
-use super::summary::{Procedure, SharedChanges};
 use super::unit::{Unit, from_extent};
 
 /// Where and under what a statement is executed.
@@ -70,7 +70,7 @@ impl<'t> Unit<'t> {
             StatementKind::Deallocate { objects, .. } | StatementKind::Nullify(objects) => {
                 for object in objects {
                     if let Some(key) = self.key_of(id, object) {
-                        state.arrays.insert(key, None);
+                        state.set_array(key, None);
                     }
                 }
             }
@@ -119,7 +119,7 @@ impl<'t> Unit<'t> {
         match class {
             Some(PartClass::Scalar) if is_logical && !self.tree.hides(id) => {
                 let truth = self.point(before, at, id).truth(value);
-                state.scalars.insert(key.clone(), truth);
+                state.set_scalar(key.clone(), truth);
                 known.insert(key.clone());
             }
             Some(PartClass::Scalar) if is_integer && !self.tree.hides(id) => {
@@ -127,7 +127,7 @@ impl<'t> Unit<'t> {
                 let is_number = point.is_integer(value);
                 let term = if is_number { Some(point.integer(value)) } else { None };
                 if let Some(term) = term {
-                    state.scalars.insert(key.clone(), term);
+                    state.set_scalar(key.clone(), term);
                     known.insert(key.clone());
                 }
             }
@@ -141,7 +141,7 @@ impl<'t> Unit<'t> {
                     Some(extents) => self.reallocated(old, whole, extents, at),
                     None => old.map(|old| self.fresh_dimensions(&key, old.len(), at)),
                 };
-                state.arrays.insert(key.clone(), new);
+                state.set_array(key.clone(), new);
             }
             _ => {}
         }
@@ -212,7 +212,8 @@ impl<'t> Unit<'t> {
         if defined.is_empty() && !calls {
             return;
         }
-        let (kept, changed) = self.what_calls_leave(id);
+        let called = self.calls(id);
+        let Calls { kept, shared_changes: changed, reshaped, .. } = &*called;
         for key in defined {
             if !known.contains(&key) && !kept.contains(&key) && !self.is_constant_in(key.symbol, at) {
                 self.havoc_variable(state, &key, at);
@@ -235,7 +236,7 @@ impl<'t> Unit<'t> {
             }
         }
         if calls {
-            for symbol in self.reshaped_by_calls(id) {
+            for &symbol in reshaped {
                 self.havoc_arrays(before, state, symbol, at);
             }
         }
@@ -271,8 +272,7 @@ impl<'t> Unit<'t> {
         });
         let Some(place) = place.filter(|_| is_logical) else { return };
         let id = self.flow.statements[at.position];
-        let arguments = self.called(id).into_iter().flat_map(|(reference, _)| reference.arguments());
-        let arguments: Vec<&Expression> = arguments.filter_map(Argument::expression).collect();
+        let arguments = self.calls(id).arguments();
         let mut point = self.point(before, at, id);
         let reads: Vec<_> = arguments.into_iter().flat_map(|argument| point.reads(argument)).collect();
         self.places.add_reads(place, reads);
@@ -335,14 +335,14 @@ impl<'t> Unit<'t> {
             .get(&key.symbol)
             .into_iter()
             .flatten()
-            .filter(|other| other.components.starts_with(&key.components))
+            .filter(|other| *other != key && other.components.starts_with(&key.components))
             .cloned()
             .chain([key.clone()])
             .collect();
         for key in keys {
             let text = self.name_of(&key);
             let term = self.places.term(text, region, Origin::Opaque(ThinVec::new()));
-            state.scalars.insert(key, term);
+            state.set_scalar(key, term);
         }
     }
 
@@ -372,7 +372,7 @@ impl<'t> Unit<'t> {
             };
             let new = rank.map(|rank| self.fresh_dimensions(&key, rank, at));
             if new.is_some() || !key.components.is_empty() {
-                state.arrays.insert(key, new);
+                state.set_array(key, new);
             }
         }
     }
@@ -405,172 +405,8 @@ impl<'t> Unit<'t> {
         let mentioned = self.mentioned.get(&key.symbol).into_iter().flatten();
         for other in mentioned {
             if other.components.len() > key.components.len() && other.components.starts_with(&key.components) {
-                state.arrays.insert(other.clone(), None);
+                state.set_array(other.clone(), None);
             }
         }
-    }
-
-    /// The arguments that the procedures called in a statement leave as they are, and what these may change that is not
-    /// local.
-    pub fn what_calls_leave(&self, id: StatementId) -> (BTreeSet<ArrayKey>, SharedChanges) {
-        let (mut kept, mut changed) = (BTreeSet::new(), BTreeSet::new());
-        let mut shared = SharedChanges::default();
-        for (reference, symbol) in self.called(id) {
-            let arguments: Vec<&Argument> = reference.arguments().collect();
-            let dummies = symbol.and_then(|symbol| self.changed_by(id, symbol, reference, &mut shared));
-            if dummies.is_none() {
-                shared.add_all(&SharedChanges::any());
-            }
-            for (position, argument) in arguments.into_iter().enumerate() {
-                let Some(of) = argument_reference(argument) else { continue };
-                let Some(key) = self.key_of(id, of) else { continue };
-                let may_change = dummies.as_ref().is_none_or(|dummies| dummies.iter().any(|changed| changed[position]));
-                if may_change {
-                    changed.insert(key)
-                } else {
-                    kept.insert(key)
-                };
-            }
-        }
-        kept.retain(|key| !changed.contains(key));
-        (kept, shared)
-    }
-
-    /// Of each procedure that a symbol may mean where it is called, which of the arguments it may change; adds what
-    /// else it may. `None` if it is not known.
-    fn changed_by(
-        &self,
-        id: StatementId,
-        symbol: SymbolId,
-        reference: &Reference,
-        shared: &mut SharedChanges,
-    ) -> Option<Vec<Vec<bool>>> {
-        let arguments: &[&Argument] = &reference.arguments().collect::<Vec<_>>();
-        let callees = self.callees.callees(id, symbol, reference);
-        if let [None] = callees.as_slice() {
-            let of_library = self.changed_by_library(symbol, arguments);
-            return Some(vec![of_library.or_else(|| self.changed_by_bound(symbol, arguments))?]);
-        }
-        let meant = callees.into_iter().filter_map(|callee| match callee {
-            Some(callee) => {
-                let changed = changed_arguments(&callee, arguments, &self.tree.names)?;
-                shared.add_all(&callee.shared_changes);
-                Some(Some(changed))
-            }
-            None => Some(None),
-        });
-        meant.collect::<Option<Vec<_>>>().filter(|meant| !meant.is_empty())
-    }
-
-    /// Which of the arguments a procedure of a library may change; `None` if it is none.
-    fn changed_by_library(&self, symbol: SymbolId, arguments: &[&Argument]) -> Option<Vec<bool>> {
-        let of = self.resolved.symbol(symbol);
-        let may_be_external = matches!(
-            of.kind,
-            SymbolKind::Subroutine { .. }
-                | SymbolKind::Function { .. }
-                | SymbolKind::ExternalProcedure
-                | SymbolKind::Unknown
-        );
-        let is_external = may_be_external && !of.is_dummy && !of.is_pointer;
-        let procedure = library_procedure(self.tree.names.text(of.name)).filter(|_| is_external)?;
-        let has_keyword = arguments.iter().any(|argument| argument.keyword.is_some());
-        let is_changed = |position: usize| match procedure {
-            LibraryProcedure::Changes(changed) => has_keyword || changed.contains(&position),
-            LibraryProcedure::ChangesArguments => true,
-        };
-        Some((0..arguments.len()).map(is_changed).collect())
-    }
-
-    /// Which of the arguments a procedure with BIND(C) may change that is in no file; `None` if it is none. One in C
-    /// knows no variables of modules but those that have BIND, too, or a pointer (Fortran 2023, 18.9), unless it is
-    /// given a procedure to call.
-    fn changed_by_bound(&self, symbol: SymbolId, arguments: &[&Argument]) -> Option<Vec<bool>> {
-        let interface = self.resolved.symbol(symbol).kind.interface().filter(|interface| interface.is_bound)?;
-        let is_plain = |dummy: &Dummy| {
-            let is_intrinsic = |type_: SymbolType| type_.derived().is_none() && type_.base != BaseType::Unknown;
-            !dummy.is_procedure && dummy.type_.is_some_and(is_intrinsic)
-        };
-        if !interface.dummies.iter().all(is_plain) {
-            return None;
-        }
-        let changed = arguments.iter().enumerate().map(|(position, argument)| {
-            let dummy = interface.dummy_for(argument, position, &self.tree.names)?;
-            Some(!dummy.properties.value && dummy.properties.intent != Some(Intent::In))
-        });
-        changed.collect()
-    }
-
-    /// The procedures of the program that a statement calls, each with the symbol of its name.
-    pub fn called(&self, id: StatementId) -> Vec<(&'t Reference, Option<SymbolId>)> {
-        let mut found = Vec::new();
-        walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, access| {
-            let classes = self.resolved.classify(self.tree, id, reference);
-            let is_function =
-                classes.contains(&PartClass::Function) && reference.parts.iter().any(|part| !part.lists.is_empty());
-            if access == Access::Called || is_function {
-                let symbol = match reference.parts.as_slice() {
-                    [part] => self.resolved.symbol_at(id, part.name.name),
-                    _ => None,
-                };
-                found.push((reference, symbol));
-            }
-        });
-        found
-    }
-
-    /// The variables that calls in a statement may give another shape: what is passed to a dummy argument that is
-    /// allocatable or a pointer, or to a procedure whose interface is not known; and the bases of components.
-    fn reshaped_by_calls(&self, id: StatementId) -> BTreeSet<SymbolId> {
-        let mut found = BTreeSet::new();
-        for (reference, symbol) in self.called(id) {
-            let interface = symbol.and_then(|symbol| self.resolved.symbol(symbol).kind.interface());
-            // Without an explicit interface no dummy argument can be allocatable or a pointer (15.4.2.2).
-            let is_implicit = interface.is_none()
-                && symbol.is_some_and(|symbol| {
-                    let of = self.resolved.symbol(symbol);
-                    !of.use_associated && !matches!(of.kind, SymbolKind::Generic { .. })
-                });
-            for (position, argument) in reference.arguments().enumerate() {
-                let Some(of) = argument_reference(argument) else { continue };
-                let Some(key) = self.key_of(id, of) else { continue };
-                let dummy = interface.and_then(|interface| interface.dummy_for(argument, position, &self.tree.names));
-                let is_kept = match dummy {
-                    Some(dummy) => {
-                        let properties = dummy.properties;
-                        let is_plain = !properties.allocatable && !properties.pointer;
-                        let is_derived = dummy.type_.is_none_or(|type_| type_.derived().is_some());
-                        properties.intent == Some(Intent::In) && !properties.pointer || is_plain && !is_derived
-                    }
-                    None => is_implicit,
-                };
-                if !is_kept {
-                    found.insert(key.symbol);
-                }
-            }
-        }
-        if matches!(self.tree.statements[id].kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) {
-            for name in crate::flow::names_in_text(self.tree, &self.tree.statements[id]) {
-                found.extend(self.resolved.symbol_at(id, name).map(|symbol| canonical(self.resolved, symbol)));
-            }
-        }
-        found
-    }
-}
-
-/// Of each argument of a call, whether a procedure may change it; `None` if it can't be the procedure that is meant.
-fn changed_arguments(callee: &Procedure, arguments: &[&Argument], names: &NameTable) -> Option<Vec<bool>> {
-    let of_argument = |(position, argument): (usize, &&Argument)| {
-        let dummies = callee.dummies.iter().map(|dummy| dummy.name.as_str());
-        Some(callee.dummies.get(argument.dummy(position, dummies, names)?)?.is_changed)
-    };
-    arguments.iter().enumerate().map(of_argument).collect()
-}
-
-/// The reference that an argument is.
-pub fn argument_reference(argument: &Argument) -> Option<&Reference> {
-    match &argument.expression()?.kind {
-        ExpressionKind::Reference(reference) => Some(reference),
-        _ => None,
     }
 }

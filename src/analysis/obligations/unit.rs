@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
-use std::sync::Arc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -13,6 +12,7 @@ use crate::symbolic::{Atom, Condition, Place, Term, constant, difference, maximu
 use crate::syntax::{ArraySpec, DimensionSpec, Expression, Reference, StatementId, Tree};
 use crate::values::ArrayKey;
 
+use super::called::Calls;
 use super::declared::{DeclaredArrays, Mentioned};
 use super::demand::{NamedArray, Source};
 use super::facts::Facts;
@@ -20,7 +20,7 @@ use super::place::{Aspect, Entry, Origin, PlaceInfo, Places, Root};
 use super::point::Point;
 use super::region::{Region, RegionId, Regions, Replacements};
 use super::state::{Dimension, Dimensions, Element, State};
-use super::summary::{Callees, Procedure};
+use super::summary::Callees;
 
 /// A unit under analysis.
 pub struct Unit<'t> {
@@ -62,6 +62,7 @@ pub struct Unit<'t> {
     pub takes_calls_to_return: bool,
     /// What was noted to hold.
     pub facts: Facts,
+    calls: FxHashMap<StatementId, Rc<Calls<'t>>>,
     entry_places: FxHashMap<(ArrayKey, Aspect), Place>,
     entry_arrays: FxHashMap<ArrayKey, Option<Dimensions>>,
     inquired_bounds: FxHashMap<(RegionId, Term, Term), Term>,
@@ -117,6 +118,7 @@ impl<'t> Unit<'t> {
             ways_out: Vec::new(),
             takes_calls_to_return: false,
             facts: Facts::default(),
+            calls: FxHashMap::default(),
             entry_places: FxHashMap::default(),
             entry_arrays: FxHashMap::default(),
             inquired_bounds: FxHashMap::default(),
@@ -124,26 +126,19 @@ impl<'t> Unit<'t> {
             elements: FxHashMap::default(),
             replacements: Replacements::default(),
         };
-        made.stopping_calls = made.found_stopping_calls();
+        for (position, &id) in flow.statements.iter_enumerated() {
+            let calls = made.found_calls(id);
+            if calls.has_stop() {
+                made.stopping_calls.push(position);
+            }
+            made.calls.insert(id, Rc::new(calls));
+        }
         made
     }
 
-    /// Where procedures are called that may end the program, in order. One that is not known counts as one that comes
-    /// back.
-    fn found_stopping_calls(&self) -> Vec<FlowPosition> {
-        let statements = self.flow.statements.iter_enumerated();
-        let calls_stop = |id: StatementId| self.callees_of(id).iter().flatten().any(|callee| callee.has_stop);
-        statements.filter(|(_, id)| calls_stop(**id)).map(|(position, _)| position).collect()
-    }
-
-    /// What is known of the procedures that a statement calls.
-    pub fn callees_of(&self, id: StatementId) -> Vec<Option<Arc<Procedure>>> {
-        let called = self.called(id).into_iter();
-        called
-            .flat_map(|(reference, symbol)| {
-                symbol.map_or_else(|| vec![None], |symbol| self.callees.callees(id, symbol, reference))
-            })
-            .collect()
+    /// The calls of a statement.
+    pub fn calls(&self, id: StatementId) -> Rc<Calls<'t>> {
+        self.calls.get(&id).cloned().unwrap_or_default()
     }
 
     /// The value of a scalar at a point; `None` if it may change without being named.

@@ -105,7 +105,7 @@ impl<'t> Unit<'t> {
                         .map(|dimension| super::unit::from_extent(constant(1), dimension.extent.clone()?))
                         .collect()
                 });
-                state.arrays.insert(key, made);
+                state.set_array(key, made);
             }
         }
         state
@@ -211,7 +211,7 @@ impl<'t> Unit<'t> {
         let before = state.clone();
         self.havoc_changed(&before, state, region, around);
         let mut first_values = Vec::new();
-        for (key, term) in &state.scalars {
+        for (key, term) in state.scalars.iter() {
             let entry = match before.scalars.get(key) {
                 Some(entry) => entry.clone(),
                 None => place_term(self.entry_place(key, super::place::Aspect::Value)),
@@ -222,7 +222,7 @@ impl<'t> Unit<'t> {
                 first_values.push((*place, entry));
             }
         }
-        for (key, dimensions) in &state.arrays {
+        for (key, dimensions) in state.arrays.iter() {
             let (Some(new), Some(old)) = (dimensions, before.arrays.get(key).cloned().flatten()) else { continue };
             for (new, old) in new.iter().zip(old.iter()) {
                 let pairs = [(Some(&new.lower), Some(&old.lower)), (new.extent.as_ref(), old.extent.as_ref())];
@@ -327,14 +327,14 @@ impl<'t> Unit<'t> {
                 let key = point.scalar_key(variable);
                 let (range, value) = self.counter(region, name, lower.clone(), upper.clone(), step);
                 if let Some(key) = key.filter(|_| is_integer) {
-                    inside.scalars.insert(key.clone(), value);
+                    inside.set_scalar(key.clone(), value);
                     let left_with = match step {
                         Some(1) => upper.clone().checked_add_constant(1).and_then(|next| maximum(vec![next, lower])),
                         Some(-1) => upper.clone().checked_add_constant(-1).and_then(|next| minimum(vec![next, lower])),
                         _ => None,
                     };
                     if let Some(value) = left_with {
-                        behind.scalars.insert(key, value);
+                        behind.set_scalar(key, value);
                     }
                 }
                 if is_integer { range } else { Condition::True }

@@ -78,6 +78,8 @@ struct FileCallees<'v> {
     known: &'v RefCell<BTreeMap<UnitId, Arc<Procedure>>>,
     /// Of each procedure that is called, which of the equalities that it needs hold at all calls.
     holding: &'v RefCell<BTreeMap<UnitId, Vec<bool>>>,
+    /// What names mean that are not generic, as far as that was asked.
+    meant: RefCell<BTreeMap<SymbolId, Vec<Option<Arc<Procedure>>>>>,
 }
 
 /// What the units of a file are analysed with.
@@ -104,7 +106,8 @@ impl Callees for FileCallees<'_> {
         let procedure =
             |location: &Option<Location<'_>>| location.as_ref().and_then(|location| self.procedure(location));
         let Some(specifics) = self.file.linked.specifics(statement, symbol) else {
-            return self.file.linked.meant(symbol).iter().map(procedure).collect();
+            let find = || self.file.linked.meant(symbol).iter().map(procedure).collect();
+            return self.meant.borrow_mut().entry(symbol).or_insert_with(find).clone();
         };
         let all: Vec<_> = specifics.iter().map(procedure).collect();
         let (tree, resolved) = (self.file.tree, self.file.resolved);
@@ -294,7 +297,8 @@ impl UnitAnalysis<'_> {
                 subprogram.dummies.iter().map(symbol).collect()
             })
             .unwrap_or_default();
-        let callees = FileCallees { file: self.context, known: self.known, holding: self.holding };
+        let callees =
+            FileCallees { file: self.context, known: self.known, holding: self.holding, meant: RefCell::default() };
         let parts = UnitParts {
             tree,
             resolved,

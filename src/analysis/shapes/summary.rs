@@ -2,9 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::analysis::obligations::{
-    DummyArgument, Judged, Procedure, SharedChanges, SummaryParts, Unit, one_may_stop, summarise,
-};
+use crate::analysis::obligations::{DummyArgument, Judged, Procedure, SharedChanges, SummaryParts, Unit, summarise};
 use crate::names::{Symbol, SymbolId, SymbolKind};
 use crate::symbolic::Term;
 use crate::syntax::{DummyArgument as SyntaxDummy, Intent, Prefix, StatementId, StatementKind, Subprogram, UnitId};
@@ -173,8 +171,7 @@ fn is_changed(unit: &Unit<'_>, symbol: SymbolId) -> bool {
     let first = changes.partition_point(|&(other, _)| other < symbol);
     changes[first..].iter().take_while(|(other, _)| *other == symbol).any(|&(_, position)| {
         let id = unit.flow.statements[position];
-        let (kept, _) = unit.what_calls_leave(id);
-        !kept.contains(&ArrayKey { symbol, components: Vec::new() })
+        !unit.calls(id).kept.contains(&ArrayKey { symbol, components: Vec::new() })
     })
 }
 
@@ -190,7 +187,7 @@ fn shared_changes(unit: &Unit<'_>) -> SharedChanges {
         let id = unit.flow.statements[position];
         match unit.tree.statements[id].kind.executed() {
             StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => found.add_all(&SharedChanges::any()),
-            _ => found.add_all(&unit.what_calls_leave(id).1),
+            _ => found.add_all(&unit.calls(id).shared_changes),
         }
     }
     found
@@ -200,7 +197,7 @@ fn shared_changes(unit: &Unit<'_>) -> SharedChanges {
 fn may_stop(unit: &Unit<'_>) -> bool {
     unit.flow.statements.iter().any(|&id| match unit.tree.statements[id].kind.executed() {
         StatementKind::Stop { .. } | StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => true,
-        StatementKind::Call { .. } => one_may_stop(&unit.callees_of(id)),
+        StatementKind::Call { .. } => unit.calls(id).may_stop(),
         _ => false,
     })
 }
