@@ -612,6 +612,13 @@ fn what_shapes_does_not_decide_is_listed() {
 }
 
 #[test]
+fn a_unit_that_shapes_gives_up_is_listed() {
+    let text = "subroutine s(a, n)\nreal a(n)\nif (n > 3) go to 1\ndo i = 1, n\n1 a(i) = 0\nend do\nend\n";
+    let ran = Folder::with(&[("a.f90", text)]).run(&["shapes", "--undecided", "a.f90"]);
+    assert!(ran.output.contains("(control jumps into a DO loop)"), "{}", ran.output);
+}
+
+#[test]
 fn what_leaves_its_bounds_is_shown_with_its_region() {
     let text = "subroutine step(a, b, n)\n  integer :: n, i\n  real :: a(n), b(n)\n  do i = 1, n\n    \
                 b(i) = a(i) + a(i-1)\n  end do\nend subroutine\n";

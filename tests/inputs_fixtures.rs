@@ -98,7 +98,7 @@ fn what_is_known_of_a_condition_is_told_as_a_warning() {
         std::fs::write(directory.path().join(name), text).unwrap();
         directory.path().join(name).display().to_string()
     };
-    let program = "integer :: n, m\nlogical, external :: is_strict\nread (*, *) n, m\nif (is_strict(m)) then\n  \
+    let program = "integer :: n, m\nlogical, external :: is_strict\nread (*, *) n, m\nif (is_strict((m))) then\n  \
                    if (n < 1) stop 'n'\nend if\nif (m < 1) stop 'm'\nprint *, n, m\nend\n";
     let sources = [file("p.f90", program)];
     let check = format!("--check=*={}", file("in.txt", "0 0\n"));

@@ -395,3 +395,15 @@ fn what_a_call_ends_is_not_reached() {
     // Who calls it under a condition means it, whatever else the caller does.
     assert!(!told.contains("R001"), "{told}");
 }
+
+#[test]
+fn exact_is_only_what_was_followed() {
+    let source = std::fs::read_to_string(folder().join("followed.f90")).unwrap();
+    let marks = (0..).zip(source.lines()).filter_map(|(above, line)| Some((above, line.trim().strip_prefix("!~ ")?)));
+    let listed = run(&serde_json::json!({ "sources": ["followed.f90"] }), &["--format", "json"]);
+    let all = listed["procedures"].as_array().unwrap().iter().flat_map(|one| one["requirements"].as_array().unwrap());
+    let exact = all.filter(|one| one["exact"] == true);
+    let found: Vec<_> = exact.map(|one| (one["at"]["line"].as_u64().unwrap(), one["text"].as_str().unwrap())).collect();
+    assert_eq!(found, marks.collect::<Vec<_>>());
+    assert_eq!(listed["findings"], serde_json::json!([]));
+}

@@ -155,6 +155,13 @@ fn grammar_round_trips() {
 }
 
 #[test]
+fn a_quote_in_a_hollerith_constant_begins_no_text() {
+    let options = PrescanOptions { form: FormChoice::Free, ..PrescanOptions::default() };
+    let tree = nesting::parse(prescan("a.F90", b"TEXT(1h', n) :: s\n".to_vec(), &options));
+    assert_eq!(String::from_utf8_lossy(&unparse(&tree)).trim().to_lowercase(), "text(1h', n) :: s");
+}
+
+#[test]
 fn lapack_round_trips() {
     let Some(files) = public_package("lapack", true) else { return };
     assert_eq!(all_round_trip(&files), files.len());

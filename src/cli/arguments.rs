@@ -139,7 +139,7 @@ pub struct OutputArguments {
     /// No findings of these rules; wins over --select
     #[arg(long, value_name = "RULE,…", value_delimiter = ',')]
     pub ignore: Vec<String>,
-    /// Number of threads; by default one for each core
+    /// Number of threads; by default as many as keep all cores busy
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
     /// Print the settings that hold, as a configuration file, with where each comes from, and do nothing else

@@ -1,8 +1,9 @@
 //! `camfort-rs inputs PATH…`: from what was typed to reading plans, and to data files that are held against them.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context, bail};
 use clap::Args;
@@ -52,7 +53,7 @@ pub struct InputsArguments {
     /// Take the plan from a file that `--format json` wrote, and not from sources
     #[arg(long, value_name = "FILE", requires = "check")]
     pub plan: Option<PathBuf>,
-    /// Tell also conditions of which a part is not known, as warnings
+    /// Tell also conditions of which a part is not known, and what READs find that may not be reached, as warnings
     #[arg(long, conflicts_with = "plan")]
     pub approximate: bool,
 
@@ -77,6 +78,8 @@ struct InputsTask {
     is_verbose: bool,
     /// How many read nothing, and what is printed for one.
     silent: Mutex<(usize, String)>,
+    /// What was not checked of the data files.
+    unchecked: Mutex<Unchecked>,
 }
 
 impl Task for InputsTask {
@@ -107,11 +110,13 @@ impl Task for InputsTask {
         let (mut found, mut texts) = (Vec::new(), None);
         for plan in &plans {
             match checked(plan, &self.check) {
-                Ok(Some((findings, of))) => {
+                Ok(Some(DataFindings { findings, texts: of, unchecked })) => {
+                    self.unchecked.lock().unwrap_or_else(PoisonError::into_inner).extend(unchecked);
                     self.is_held.store(true, Ordering::Relaxed);
                     found.extend(findings);
                     texts = texts.or(of);
                 }
+                Ok(None) if reads_nothing(plan) && !self.is_verbose => {}
                 // One of several programs may read other files.
                 Ok(None) => outcome.notes.push(format!(
                     "the program in '{}' is passed over: {}",
@@ -154,7 +159,12 @@ impl Task for InputsTask {
     }
 
     fn closing(&self, summary: &Summary, failed: bool) -> String {
-        if self.check.is_empty() || failed { String::new() } else { closing(&summary.findings) }
+        let unchecked = self.unchecked.lock().unwrap_or_else(PoisonError::into_inner);
+        if self.check.is_empty() || failed {
+            String::new()
+        } else {
+            closing(&summary.findings, &unchecked, self.options.approximate)
+        }
     }
 }
 
@@ -169,17 +179,36 @@ impl InputsTask {
     }
 }
 
-/// The sentence that closes a run.
-fn closing(findings: &FindingCounts) -> String {
-    match findings.sentence() {
-        sentence if sentence.is_empty() => "nothing found in the data\n".to_owned(),
-        sentence => format!("{sentence}\n"),
+/// Data files, each with the first line that was not checked.
+type Unchecked = BTreeSet<(PathBuf, u32)>;
+
+/// The sentences that close a run: silence must not pass for a check.
+fn closing(findings: &FindingCounts, unchecked: &Unchecked, is_approximate: bool) -> String {
+    let mut text = match findings.sentence() {
+        sentence if !sentence.is_empty() => format!("{sentence}\n"),
+        _ if unchecked.is_empty() => "nothing found in the data\n".to_owned(),
+        _ => String::new(),
+    };
+    for (path, line) in unchecked {
+        let hint = if *line == 1 && !is_approximate { " (--approximate takes it that it does)" } else { "" };
+        let path = path.to_string_lossy().replace(char::is_control, "?");
+        text += &format!(
+            "'{path}' is not checked from line {line} on: it is not known whether, or how, the program reads that{hint}\n"
+        );
     }
+    text
 }
 
-/// What is found in data files that are held against a plan, and their texts, where they are small enough to be quoted;
-/// `None` if one of them is none of the plan's.
-fn checked(plan: &Plan, check: &[String]) -> anyhow::Result<Option<(Vec<Finding>, Option<SourceTexts>)>> {
+/// What came of holding data files against a plan.
+struct DataFindings {
+    findings: Vec<Finding>,
+    /// The texts of the files, where they are small enough to be quoted.
+    texts: Option<SourceTexts>,
+    unchecked: Unchecked,
+}
+
+/// Holds data files against a plan; `None` if one of them is none of the plan's.
+fn checked(plan: &Plan, check: &[String]) -> anyhow::Result<Option<DataFindings>> {
     let data: Option<Vec<DataPath>> = check.iter().map(|typed| of_typed(plan, typed)).collect();
     let Some(data) = data else { return Ok(None) };
     let checked = self::check(plan, &data);
@@ -210,7 +239,7 @@ fn checked(plan: &Plan, check: &[String]) -> anyhow::Result<Option<(Vec<Finding>
             finding.remark(format!("At {}:{}:{}", path.display(), start.line, start.column));
         }
     }
-    Ok(Some((findings, texts)))
+    Ok(Some(DataFindings { findings, texts, unchecked: checked.unchecked.into_iter().collect() }))
 }
 
 /// The data file that was typed.
@@ -253,7 +282,16 @@ pub fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Resu
     let options = InputOptions { approximate: *approximate, ..settings.input_options() };
     let is_verbose = output_options.verbose;
     let silent = Mutex::default();
-    let task = InputsTask { check: check.clone(), options, is_json, output_settings, is_held, is_verbose, silent };
+    let task = InputsTask {
+        check: check.clone(),
+        options,
+        is_json,
+        output_settings,
+        is_held,
+        is_verbose,
+        silent,
+        unchecked: Mutex::default(),
+    };
     run::run(&task, settings, paths, output_options, false, terminal)
 }
 
@@ -269,7 +307,8 @@ fn run_plan(
     let text = std::fs::read_to_string(path).with_context(|| format!("cannot read '{}'", path.display()))?;
     let plan: Plan = serde_json::from_str(&text).with_context(|| format!("'{}' is no reading plan", path.display()))?;
     let found = checked(&plan, check)?;
-    let (found, texts) = found.with_context(|| format!("not all files are the program's: {}", known(&plan)))?;
+    let DataFindings { findings: found, texts, unchecked } =
+        found.with_context(|| format!("not all files are the program's: {}", known(&plan)))?;
     terminal.write_to(options.output_file.as_deref())?;
     let mut document = Document::new(&output_settings.output, output_settings.contents);
     terminal.print(document.head().as_bytes())?;
@@ -280,7 +319,7 @@ fn run_plan(
     output_settings.print(&emitted.text, terminal)?;
     document.tail(|text| output_settings.print(text, terminal))?;
     if !options.quiet {
-        terminal.lines(&closing(&counts));
+        terminal.lines(&closing(&counts, &unchecked, plan.is_approximate));
     }
     Ok(run::exit(false, &counts, &settings.exit))
 }

@@ -167,8 +167,8 @@ pub fn settings(flags: Flags, paths: &PathArguments, source: &SourceArguments) -
 
 /// Runs a task over the files that were named; `always_table`: the table of `--statistics` is part of what was asked
 /// for.
-pub fn run(
-    task: &impl Task,
+pub fn run<T: Task>(
+    task: &T,
     mut settings: Settings,
     paths: &PathArguments,
     options: &OutputArguments,
@@ -181,7 +181,7 @@ pub fn run(
     }
     terminal.write_to(options.output_file.as_deref())?;
     settings.tell_refused(terminal);
-    let driver = Driver::new(options.jobs)?;
+    let driver = Driver::new(options.jobs.or_else(|| T::Analysis::ASKS.and_then(|_| Driver::with_spare_thread())))?;
     let roots = settings.source.roots.clone();
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, task.output_directory(), roots)?;
     let from_stdin = paths.reads_stdin()?;

@@ -16,7 +16,8 @@ pub fn library_procedure(name: &str) -> Option<LibraryProcedure> {
     let found = of_types(name).or_else(|| listed(OTHER, name)).map(LibraryProcedure::Changes);
     found.or_else(|| {
         let mut prefixes = [MPI, NETCDF, OPENMP].into_iter().flatten();
-        prefixes.any(|prefix| name.starts_with(prefix)).then_some(LibraryProcedure::ChangesArguments)
+        (prefixes.any(|prefix| name.starts_with(prefix)) || is_of_lapack(name))
+            .then_some(LibraryProcedure::ChangesArguments)
     })
 }
 
@@ -31,6 +32,19 @@ pub const OPENMP: &[&str] = &["omp_", "kmp_", "openmp_"];
 fn of_types(name: &str) -> Option<&'static [usize]> {
     let rest = name.strip_prefix(['s', 'd', 'c', 'z'])?;
     listed(BLAS, rest).or_else(|| listed(LAPACK, rest))
+}
+
+/// Whether a name is made as LAPACK and ScaLAPACK make theirs, of a type, a kind of matrix and a computation (LAPACK
+/// Users' Guide, "Naming Scheme"). Computations that are given a procedure to call (`es`, `esx`) are left out.
+fn is_of_lapack(name: &str) -> bool {
+    const MATRICES: &str = "bd gb ge gg gt hb he hp hs or pb po pp pt sb sp st sy tb tp tr un";
+    const COMPUTATIONS: &str = "brd con edc eqr equ erf ev evc evd evr evx gqr gst gtr gv gvd gvx hrd lqf ls lsd lse lss lsy \
+        mqr mtr qp3 qrf rfs sdd sv svd svx trd trf tri trs";
+    let typed = name.strip_prefix('p').unwrap_or(name).strip_prefix(['s', 'd', 'c', 'z']);
+    let is_among = |word: &str, words: &str| words.split(' ').any(|one| one == word);
+    typed
+        .and_then(|rest| rest.split_at_checked(2))
+        .is_some_and(|(matrix, computation)| is_among(matrix, MATRICES) && is_among(computation, COMPUTATIONS))
 }
 
 fn listed(table: &'static [(&'static str, &'static [usize])], name: &str) -> Option<&'static [usize]> {
@@ -92,6 +106,8 @@ mod tests {
         assert_eq!(library_procedure("zher2k"), Some(LibraryProcedure::Changes(&[10])));
         assert_eq!(library_procedure("mpi_allreduce"), Some(LibraryProcedure::Changes(&[1, 6])));
         assert_eq!(library_procedure("nf90_get_var"), Some(LibraryProcedure::ChangesArguments));
+        assert_eq!(library_procedure("zhpev"), Some(LibraryProcedure::ChangesArguments));
+        assert_eq!(library_procedure("dgees"), None);
         assert_eq!(library_procedure("xgemm"), None);
         assert_eq!(library_procedure("dgemmx"), None);
         assert_eq!(library_procedure("gemm"), None);

@@ -284,6 +284,14 @@ pub struct ProcedureInterface {
 }
 
 impl ProcedureInterface {
+    /// Whether a procedure in C with this interface can reach nothing but its arguments: it knows no variables of
+    /// modules but those that have BIND, too, or a pointer (Fortran 2023, 18.9), unless it is given a procedure to
+    /// call.
+    pub fn changes_arguments_only(&self) -> bool {
+        let is_intrinsic = |type_: SymbolType| type_.derived().is_none() && type_.base != BaseType::Unknown;
+        self.is_bound && self.dummies.iter().all(|dummy| !dummy.is_procedure && dummy.type_.is_some_and(is_intrinsic))
+    }
+
     /// The dummy argument that an argument at a position is for.
     pub fn dummy_for(&self, argument: &Argument, position: usize, names: &NameTable) -> Option<&Dummy> {
         let dummies = self.dummies.iter().map(|dummy| dummy.name.as_str());

@@ -1,6 +1,7 @@
 //! What a statement does to scalars: which it defines, which it may change, and which flow into it.
 
 use super::known::Known;
+use super::namelist::{namelist_read, namelist_symbols};
 use crate::flow::{
     Definition, DefinitionKind, Effects, FlowPosition, Use, canonical, is_statement_function, may_be_scalar,
     names_in_text, scalar_at, scalar_of, selector_of,
@@ -24,8 +25,6 @@ pub fn effects(tree: &Tree, resolved: &Resolved, statements: &[StatementId]) -> 
 
 /// The same, where more is known of procedures.
 pub fn effects_knowing(tree: &Tree, resolved: &Resolved, statements: &[StatementId], known: &Known<'_>) -> Effects {
-    let is_namelist = |id: &StatementId| matches!(tree.statements[*id].kind, StatementKind::Namelist(_));
-    let namelists = statements.iter().copied().filter(is_namelist).collect();
     let results = results(tree, resolved, statements);
     let mut collector = Collector {
         tree,
@@ -33,7 +32,6 @@ pub fn effects_knowing(tree: &Tree, resolved: &Resolved, statements: &[Statement
         known,
         id: StatementId::default(),
         position: FlowPosition::default(),
-        namelists,
         results,
         called: Vec::new(),
         is_certain: true,
@@ -96,8 +94,6 @@ pub(super) struct Collector<'t> {
     pub(super) known: &'t Known<'t>,
     pub(super) id: StatementId,
     pub(super) position: FlowPosition,
-    /// The NAMELIST statements of the unit.
-    namelists: Vec<StatementId>,
     /// The variables that hold what the unit returns.
     results: Vec<SymbolId>,
     /// The references to functions in the statement.
@@ -303,8 +299,10 @@ impl<'t> Collector<'t> {
         let before = std::mem::replace(&mut self.is_certain, is_certain);
         walk_statement(self, kind);
         self.is_certain = before;
-        if transfer.operation.is_input() {
-            transfer.control.iter().filter_map(|control| control.value.as_ref()).for_each(|value| self.namelist(value));
+        if transfer.operation.is_input()
+            && let Some(group) = namelist_read(self.tree, self.resolved, self.id, transfer)
+        {
+            self.namelist(group);
         }
     }
 
@@ -319,19 +317,13 @@ impl<'t> Collector<'t> {
         }
     }
 
-    /// Reading a namelist group may define every variable in it.
-    fn namelist(&mut self, group: &Expression) {
-        let ExpressionKind::Reference(reference) = &group.kind else { return };
-        let Some(name) = reference.as_name().map(|name| name.name) else { return };
-        let tree = self.tree;
-        let groups = self.namelists.iter().flat_map(|&id| {
-            if let StatementKind::Namelist(groups) = &tree.statements[id].kind { groups.as_slice() } else { &[] }
-        });
-        let entities: Vec<Name> = groups
-            .filter(|group| group.name.is_some_and(|of| of.name == name))
-            .flat_map(|group| group.entities.iter().map(|entity| entity.name.name))
-            .collect();
-        entities.into_iter().for_each(|entity| self.define_name(entity, DefinitionKind::Other, false));
+    /// Reading a namelist group may define every variable in it; one that comes by USE, any that a call may.
+    fn namelist(&mut self, group: Name) {
+        let members = namelist_symbols(self.tree, self.resolved, self.id, group);
+        if members.is_empty() {
+            self.effects.calls.push(self.position);
+        }
+        members.into_iter().for_each(|member| self.define_symbol(member, DefinitionKind::Other, false));
     }
 
     fn assignment(&mut self, target: &'t Reference, value: &'t Expression) {
@@ -434,11 +426,15 @@ impl<'t> Collector<'t> {
 
     fn define_name(&mut self, name: Name, kind: DefinitionKind, kills: bool) {
         if let Some(symbol) = self.resolved.symbol_at(self.id, name) {
-            let symbol = canonical(self.resolved, symbol);
-            let variable = self.effects.variables.intern(symbol, Vec::new());
-            self.effects.definitions.push(Definition { position: self.position, variable, kind, kills });
-            self.change(symbol);
+            self.define_symbol(symbol, kind, kills);
         }
+    }
+
+    fn define_symbol(&mut self, symbol: SymbolId, kind: DefinitionKind, kills: bool) {
+        let symbol = canonical(self.resolved, symbol);
+        let variable = self.effects.variables.intern(symbol, Vec::new());
+        self.effects.definitions.push(Definition { position: self.position, variable, kind, kills });
+        self.change(symbol);
     }
 
     /// A variable handed to a function, which may change it.

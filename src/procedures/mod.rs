@@ -13,6 +13,7 @@ mod called;
 mod effects;
 mod file;
 mod known;
+mod namelist;
 mod purity;
 mod summaries;
 #[cfg(test)]
@@ -22,4 +23,5 @@ mod tests;
 pub use effects::{effects, effects_knowing};
 pub use file::{FileProcedures, Location};
 pub use known::{ArgumentEffect, ArgumentEffects, Known};
+pub use namelist::{namelist_read, namelist_symbols};
 pub use summaries::{References, Summaries};

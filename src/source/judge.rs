@@ -31,7 +31,7 @@ pub(super) fn is_record_sign(quote: u8, before: &[u8]) -> bool {
 ///
 /// Digits before an `h` mean one unless they end a name (`x2h`), a type's length (`real*8 heap`), a statement label
 /// (`do 10 h = 1, 5`, which ends in a letter and digits too) or a real number.
-pub(super) fn hollerith_length(text: &[u8]) -> Option<u32> {
+pub fn hollerith_length(text: &[u8]) -> Option<u32> {
     let digits = text.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
     let (before, digits) = text.split_at(text.len() - digits);
     let length = digits

@@ -22,6 +22,7 @@ pub mod span;
 mod tests;
 
 pub use dump::dump;
+pub use judge::hollerith_length;
 pub use preprocess::{HIDDEN_STATEMENT, is_preprocessed, paths_of_included};
 pub use prescan::{FormChoice, PrescanOptions, prescan};
 pub use prescanned::{

@@ -70,7 +70,11 @@ impl<A> Affine<A> {
 
     /// The greatest common divisor of the coefficients, 0 if there are no terms; `None` if it is 2^63.
     pub fn divisor(&self) -> Option<i64> {
-        let divisor = self.terms.iter().map(|(_, coefficient)| coefficient.unsigned_abs()).fold(0, gcd);
+        let divisor = self
+            .terms
+            .iter()
+            .map(|(_, coefficient)| coefficient.unsigned_abs())
+            .fold(0, |divisor, next| if divisor == 1 || next == 1 { 1 } else { gcd(divisor, next) });
         i64::try_from(divisor).ok()
     }
 

@@ -1,13 +1,11 @@
 //! Conditions over terms: comparisons, truth values, and what connects them.
 
 use std::cmp::Ordering;
-use std::hash::{BuildHasher, Hash, Hasher};
-use std::ops::{ControlFlow, Deref};
-use std::sync::{Arc, OnceLock};
+use std::ops::ControlFlow;
 
-use rustc_hash::FxBuildHasher;
 use smallvec::SmallVec;
 
+use super::shared::Shared;
 use super::term::{Place, Term, any_place, difference, substitute, value_of};
 
 /// A condition in negation normal form.
@@ -22,71 +20,13 @@ pub enum Condition {
     /// It does not.
     False,
     /// How a term compares with 0.
-    Compare(Relation, Shared<Term>),
+    Compare(Relation, Shared<Term, Condition>),
     /// Whether a place is (or, with `false`, is not) different from 0, where it stands for a truth value.
     Logical(Place, bool),
     /// All of these hold.
-    All(Shared<Vec<Condition>>),
+    All(Shared<Vec<Condition>, Condition>),
     /// At least one of these holds.
-    Any(Shared<Vec<Condition>>),
-}
-
-/// What a condition is made of, with what is asked of it again and again. Statements of one block are reached under the
-/// same conditions and ask about the same places, so a copy is a pointer, and nothing is found out twice.
-#[derive(Clone, Debug)]
-pub struct Shared<T>(Arc<Node<T>>);
-
-#[derive(Debug)]
-struct Node<T> {
-    content: T,
-    hash: u32,
-    size: u32,
-    negation: OnceLock<Condition>,
-}
-
-impl<T: Hash> Shared<T> {
-    fn new(content: T, size: usize) -> Self {
-        let (hash, size) = (FxBuildHasher.hash_one(&content) as u32, u32::try_from(size).unwrap_or(u32::MAX));
-        Shared(Arc::new(Node { content, hash, size, negation: OnceLock::new() }))
-    }
-
-    fn negation(&self, make: impl FnOnce() -> Condition) -> Condition {
-        self.0.negation.get_or_init(make).clone()
-    }
-}
-
-impl<T> Deref for Shared<T> {
-    type Target = T;
-
-    fn deref(&self) -> &T {
-        &self.0.content
-    }
-}
-
-impl<T: PartialEq> PartialEq for Shared<T> {
-    fn eq(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.0, &other.0) || self.0.hash == other.0.hash && **self == **other
-    }
-}
-
-impl<T: Eq> Eq for Shared<T> {}
-
-impl<T: Ord> PartialOrd for Shared<T> {
-    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
-        Some(self.cmp(other))
-    }
-}
-
-impl<T: Ord> Ord for Shared<T> {
-    fn cmp(&self, other: &Self) -> Ordering {
-        if Arc::ptr_eq(&self.0, &other.0) { Ordering::Equal } else { (**self).cmp(other) }
-    }
-}
-
-impl<T> Hash for Shared<T> {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        state.write_u32(self.0.hash);
-    }
+    Any(Shared<Vec<Condition>, Condition>),
 }
 
 /// How a term compares with 0.
@@ -142,7 +82,7 @@ impl Condition {
             Condition::Compare(Relation::NotNegative, term) => term.negation(|| {
                 // What is compared is far from the ends of 64 bits, and normalised as its negation is.
                 let negative = Term::clone(term).checked_mul(-1).and_then(|term| term.checked_add_constant(-1));
-                Condition::Compare(Relation::NotNegative, Shared::new(negative.unwrap_or_default(), 1))
+                Condition::Compare(Relation::NotNegative, compared(negative.unwrap_or_default()))
             }),
             Condition::Compare(Relation::Zero, term) => Condition::Compare(Relation::NotZero, term.clone()),
             Condition::Compare(Relation::NotZero, term) => Condition::Compare(Relation::Zero, term.clone()),
@@ -178,8 +118,7 @@ impl Condition {
             ControlFlow::Continue(flat) => flat,
             ControlFlow::Break(whole) => return whole,
         };
-        let has_negation = |part| flat.binary_search_by(|other| order_to_negation(other, part)).is_ok();
-        if flat.iter().any(|part| is_simple(part) && has_negation(part)) {
+        if has_complements(&flat) {
             return Condition::False;
         }
         match flat.len() {
@@ -239,7 +178,7 @@ impl Condition {
         match self {
             Condition::True | Condition::False => 0,
             Condition::Compare(..) | Condition::Logical(..) => 1,
-            Condition::All(parts) | Condition::Any(parts) => parts.0.size as usize,
+            Condition::All(parts) | Condition::Any(parts) => parts.size(),
         }
     }
 
@@ -269,6 +208,24 @@ impl Condition {
     /// Adds its places to a list, those of truth values too.
     pub fn places(&self, found: &mut Vec<Place>) {
         self.each_place(|place| found.push(place));
+    }
+
+    /// Whether a place occurs in it.
+    pub fn mentions(&self, place: Place) -> bool {
+        self.place_bits() & bit(place) != 0
+            && match self {
+                Condition::All(parts) | Condition::Any(parts) => parts.iter().any(|part| part.mentions(place)),
+                _ => self.any_place(&mut |other| other == place),
+            }
+    }
+
+    fn place_bits(&self) -> u64 {
+        match self {
+            Condition::True | Condition::False => 0,
+            Condition::Compare(_, term) => term.place_bits(),
+            Condition::Logical(place, _) => bit(*place),
+            Condition::All(parts) | Condition::Any(parts) => parts.place_bits(),
+        }
     }
 
     /// Visits its places, each as often as it occurs.
@@ -380,21 +337,11 @@ fn is_simple(condition: &Condition) -> bool {
     matches!(condition, Condition::Compare(..) | Condition::Logical(..))
 }
 
-/// How a condition stands in order to the negation of a simple one, which is not made for that.
-fn order_to_negation(other: &Condition, simple: &Condition) -> Ordering {
-    match (other, simple) {
-        (Condition::Compare(left, one), Condition::Compare(right, term)) => match right {
-            Relation::NotNegative => left.cmp(right).then_with(|| {
-                let negative = term.terms().map(|(atom, factor)| (atom, -factor));
-                one.terms().cmp(negative).then(one.constant_term().cmp(&(-term.constant_term() - 1)))
-            }),
-            Relation::Zero => left.cmp(&Relation::NotZero).then_with(|| one.cmp(term)),
-            Relation::NotZero => left.cmp(&Relation::Zero).then_with(|| one.cmp(term)),
-        },
-        (Condition::Logical(left, yes), Condition::Logical(right, no)) => left.cmp(right).then(yes.cmp(&!no)),
-        // Conditions of different kinds stand in the order of the kinds.
-        _ => other.cmp(simple),
-    }
+/// Whether some parts in order have a comparison or a truth value, and its negation.
+fn has_complements(parts: &[Condition]) -> bool {
+    let bits: SmallVec<[u64; 16]> =
+        parts.iter().take_while(|part| is_simple(part)).map(Condition::place_bits).collect();
+    (0..bits.len()).any(|at| (0..at).any(|other| bits[at] == bits[other] && parts[at].is_negated_by(&parts[other])))
 }
 
 /// A comparison divided by the common divisor of its coefficients, equalities with a positive first one.
@@ -409,13 +356,29 @@ fn normalised(relation: Relation, mut term: Term) -> Condition {
     if !is_order && term.terms().next().is_some_and(|(_, factor)| factor < 0) {
         term = term.clone().checked_mul(-1).unwrap_or(term);
     }
-    Condition::Compare(relation, Shared::new(term, 1))
+    Condition::Compare(relation, compared(term))
 }
 
 /// The parts of a conjunction or disjunction.
-fn connected(parts: Vec<Condition>) -> Shared<Vec<Condition>> {
+fn connected(parts: Vec<Condition>) -> Shared<Vec<Condition>, Condition> {
     let size = parts.iter().map(Condition::size).sum();
-    Shared::new(parts, size)
+    let places = parts.iter().fold(0, |bits, part| bits | part.place_bits());
+    Shared::new(parts, size, places)
+}
+
+/// The term of a comparison.
+fn compared(term: Term) -> Shared<Term, Condition> {
+    let mut places = 0;
+    any_place(&term, &mut |place| {
+        places |= bit(place);
+        false
+    });
+    Shared::new(term, 1, places)
+}
+
+/// One of 64 bits for a place.
+fn bit(place: Place) -> u64 {
+    1 << (place.0 % 64)
 }
 
 /// Two alternatives that differ in what one has and the other has negated, or of which one is all of
@@ -429,6 +392,9 @@ fn mergeable(parts: &[Condition]) -> Option<(usize, usize, Condition)> {
     for merge in [complementary, shortened] {
         for (first, left) in parts.iter().enumerate() {
             for (second, right) in parts.iter().enumerate().skip(first + 1) {
+                if left.place_bits() & right.place_bits() == 0 {
+                    continue;
+                }
                 if is_simple(left) && is_simple(right) {
                     if left.is_negated_by(right) {
                         return Some((first, second, Condition::True));

@@ -8,11 +8,13 @@
 
 mod affine;
 mod condition;
+mod shared;
 mod term;
 
 pub use affine::{Affine, gcd};
-pub use condition::{Condition, Relation, Shared};
+pub use condition::{Condition, Relation};
+pub use shared::Shared;
 pub use term::{
-    Applied, Atom, Operation, Place, Term, absolute, constant, difference, maximum, minimum, modulo, place_term,
-    places_of, product, quotient, remainder, substitute, sum, value_of,
+    Applied, Atom, Operation, Place, Term, absolute, any_place, constant, difference, maximum, minimum, modulo,
+    place_term, places_of, product, quotient, remainder, substitute, sum, value_of,
 };

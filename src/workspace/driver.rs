@@ -54,6 +54,11 @@ impl Driver {
         Ok(Driver { threads })
     }
 
+    /// How many threads keep all cores busy where some wait for what others find out of the files that they ask for.
+    pub fn with_spare_thread() -> Option<u16> {
+        u16::try_from(std::thread::available_parallelism().ok()?.get() + 1).ok()
+    }
+
     /// Does some work on one of the threads, whose stack is large.
     pub fn install<R: Send>(&self, work: impl FnOnce() -> R + Send) -> R {
         self.threads.install(work)

@@ -3,6 +3,8 @@
 use std::collections::HashMap;
 use std::path::PathBuf;
 
+use smallvec::SmallVec;
+
 use super::files::Files;
 
 /// In which files there is a subroutine of a name. Those of modules and internal ones are among them: who looks one up
@@ -16,7 +18,9 @@ impl ExternalSubroutines {
         let mut found = ExternalSubroutines::default();
         for path in paths {
             let Ok(bytes) = files.read(path) else { continue };
-            for line in bytes.split(|byte| matches!(byte, b'\n' | b'\r')) {
+            let mut start = 0;
+            for end in memchr::memchr2_iter(b'\n', b'\r', &bytes).chain([bytes.len()]) {
+                let line = &bytes[std::mem::replace(&mut start, end + 1)..end];
                 let Some(name) = opened(line) else { continue };
                 let files = found.0.entry(name).or_default();
                 if files.last() != Some(path) {
@@ -41,7 +45,8 @@ fn opened(line: &[u8]) -> Option<String> {
         let length = rest.iter().position(|byte| !byte.is_ascii_alphabetic() && *byte != b'_').unwrap_or(rest.len());
         let (word, behind) = rest.split_at(length);
         let behind = behind.trim_ascii_start();
-        match word.to_ascii_lowercase().as_slice() {
+        let word: SmallVec<[u8; 16]> = word.iter().map(u8::to_ascii_lowercase).collect();
+        match word.as_slice() {
             b"subroutine" | b"entry" => {
                 let is_name = |byte: &u8| byte.is_ascii_alphanumeric() || *byte == b'_';
                 let length = behind.iter().position(|byte| !is_name(byte)).unwrap_or(behind.len());

@@ -65,8 +65,27 @@ impl<'v> LinkedProcedures<'v> {
     /// Where the procedures are of which a symbol that is no generic name means one, `None` for one that is not known.
     pub fn meant(&self, symbol: SymbolId) -> Vec<Option<Location<'_>>> {
         let location = self.location(symbol);
-        let candidates = if location.is_none() { self.candidates(symbol) } else { Vec::new() };
+        let candidates = if location.is_none() {
+            self.two_subroutines(symbol).unwrap_or_else(|| self.candidates(symbol))
+        } else {
+            Vec::new()
+        };
         if candidates.is_empty() { vec![location] } else { candidates.into_iter().map(Some).collect() }
+    }
+
+    /// The two external subroutines of other files of which a symbol means one, as a package has them that keeps a
+    /// changed copy. (Of more, see [`Self::candidates`].)
+    fn two_subroutines(&self, symbol: SymbolId) -> Option<Vec<Location<'_>>> {
+        let of = self.own.resolved.symbol(symbol);
+        let is_other = of.is_dummy
+            || of.is_pointer
+            || of.is_doubtful
+            || self.labelled.contains(&of.name)
+            || self.own.has_external(of.name);
+        let name =
+            self.own.external_name(symbol).filter(|_| matches!(of.kind, SymbolKind::Subroutine { .. }) && !is_other)?;
+        let files = self.project.external_subroutines().files(name);
+        (files.len() == 2).then(|| files.iter().map(|file| Location::OtherFile { file, module: None, name }).collect())
     }
 
     /// Where the specific procedures are that a generic name of a statement may mean, `None` for one that is not known;

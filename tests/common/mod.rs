@@ -182,3 +182,8 @@ pub fn gfortran_is_there() -> bool {
     }
     there
 }
+
+/// The number that a variable of the environment holds.
+pub fn setting(name: &str) -> Option<u64> {
+    std::env::var(name).ok().and_then(|text| text.parse().ok())
+}

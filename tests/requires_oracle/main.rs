@@ -24,7 +24,7 @@ mod random;
 mod run;
 mod statements;
 
-use common::{Folder, gfortran_is_there};
+use common::{Folder, gfortran_is_there, setting};
 use evaluate::Environment;
 use judge::{Figures, said};
 use program::Program;
@@ -37,10 +37,6 @@ const TOGETHER: u64 = 20;
 const VALUES: usize = 8;
 /// The procedures that stop the program and are not among the files.
 const FATAL: &str = r#"requires.fatal = ["oracle_fatal", "oracle_report(2 = 3)"]"#;
-
-fn setting(name: &str) -> Option<u64> {
-    std::env::var(name).ok().and_then(|text| text.parse().ok())
-}
 
 #[test]
 fn what_is_required_decides_whether_programs_fail() {

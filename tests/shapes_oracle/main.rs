@@ -27,7 +27,7 @@ mod run;
 mod scope;
 mod verdicts;
 
-use common::gfortran_is_there;
+use common::{gfortran_is_there, setting};
 use generate::SIZES;
 use judge::{Figures, judge};
 use program::Program;
@@ -37,16 +37,12 @@ use verdicts::{Verdicts, Word, verdicts};
 /// How many programs are compiled together.
 const TOGETHER: u64 = 20;
 
-fn number(name: &str) -> Option<u64> {
-    std::env::var(name).ok().and_then(|text| text.parse().ok())
-}
-
 #[test]
 fn what_is_said_of_shapes_is_what_happens() {
     if !gfortran_is_there() {
         return;
     }
-    let (first, programs) = (number("CAMFORT_SEED").unwrap_or(0), number("CAMFORT_SHAPES").unwrap_or(60));
+    let (first, programs) = (setting("CAMFORT_SEED").unwrap_or(0), setting("CAMFORT_SHAPES").unwrap_or(60));
     let mut figures = Figures::default();
     for start in (first..first + programs).step_by(TOGETHER as usize) {
         together(start..(start + TOGETHER).min(first + programs), &mut figures);

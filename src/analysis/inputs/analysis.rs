@@ -6,12 +6,12 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
 
-use super::code::{Call, FileCode, Procedure};
+use super::code::{FileCode, Procedure};
 use super::conditions::Flow;
 use super::lower::lower_file;
 use super::plan::Plan;
-use super::program::assemble;
-use super::{constants, rules, structure};
+use super::program::{Sources, assemble};
+use super::{rules, statuses, structure};
 use crate::analysis::preconditions::FailureOptions;
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::Rule;
@@ -60,57 +60,54 @@ impl Analysis for Inputs {
             return InputsOutcome { plans: Vec::new() };
         }
         let own = Arc::new(lower_file(view, &self.options.failures));
-        let known: RefCell<KnownFiles> = RefCell::default();
-        let files = |call: &Call| {
-            if call.file == own.path {
-                return vec![Arc::clone(&own)];
-            }
-            let key = match call.file.as_str() {
-                "" if call.name.is_empty() => return Vec::new(),
-                "" => (String::new(), call.name.clone()),
-                path => (path.to_owned(), String::new()),
-            };
-            if let Some(known) = known.borrow().get(&key) {
-                return known.clone();
-            }
-            let found = match &key {
-                (path, name) if path.is_empty() => files_of_external(context, &own, name),
-                (path, _) => context.summaries.of_file(Path::new(path)).into_iter().collect(),
-            };
-            known.borrow_mut().insert(key, found.clone());
-            found
-        };
+        let sources = ProjectCode { context, own: &own, by_path: RefCell::default(), by_external: RefCell::default() };
         let mains = own.procedures.iter().filter(|procedure| procedure.is_main);
         let plans = mains.map(|main| {
-            let mut program = assemble(main, &files);
-            constants::thread_statuses(&mut program);
+            let mut program = assemble(main, &sources);
+            statuses::thread_statuses(&mut program);
             let flow = Flow::new(&program);
             let needs = flow.needs(self.options.approximate);
-            structure::plan(&main.name, &program, &flow, &needs)
+            Plan { is_approximate: self.options.approximate, ..structure::plan(&main.name, &program, &flow, &needs) }
         });
         InputsOutcome { plans: plans.collect() }
     }
 }
 
-/// The code of files by their path, or else by the external subroutine that they are asked for.
-type KnownFiles = FxHashMap<(String, String), Vec<Arc<FileCode>>>;
+/// The code of a project as the main programs of one file see it.
+struct ProjectCode<'c> {
+    context: &'c Context<'c, FileCode>,
+    own: &'c Arc<FileCode>,
+    by_path: RefCell<FxHashMap<String, Option<Arc<FileCode>>>>,
+    by_external: RefCell<FxHashMap<String, Vec<Arc<FileCode>>>>,
+}
 
-/// The code of the files of external subroutines of a name. One in a file of another program is not meant if there are
-/// others.
-fn files_of_external(context: &Context<'_, FileCode>, own: &Arc<FileCode>, name: &str) -> Vec<Arc<FileCode>> {
-    let mut found = Vec::new();
-    for path in context.project.external_subroutines().files(name) {
-        let is_own = path.as_path() == Path::new(&own.path);
-        let code = if is_own { Some(Arc::clone(own)) } else { context.summaries.of_file(path) };
-        let Some(code) = code else { continue };
-        let is_named = |it: &Procedure| it.name == name || it.entries.iter().any(|entry| entry == name);
-        if code.procedures.iter().any(|it| it.is_external && !it.is_main && is_named(it)) {
-            found.push(code);
+impl Sources for ProjectCode<'_> {
+    fn of_path(&self, path: &str) -> Option<Arc<FileCode>> {
+        if path == self.own.path {
+            return Some(Arc::clone(self.own));
         }
+        let find = || self.context.summaries.of_file(Path::new(path));
+        self.by_path.borrow_mut().entry(path.to_owned()).or_insert_with(find).clone()
     }
-    let is_program = |code: &Arc<FileCode>| code.procedures.iter().any(|it| it.is_main);
-    if found.iter().any(|code| !is_program(code)) {
-        found.retain(|code| !is_program(code) || Arc::ptr_eq(code, own));
+
+    /// One in a file of another program is not meant if there are others, and one in the folder of the program is meant
+    /// rather than those in other folders.
+    fn of_external(&self, name: &str) -> Vec<Arc<FileCode>> {
+        let find = || {
+            let is_named = |it: &Procedure| it.name == name || it.entries.iter().any(|entry| entry == name);
+            let paths = self.context.project.external_subroutines().files(name).iter();
+            let mut found: Vec<_> = paths.filter_map(|path| self.of_path(&path.to_string_lossy())).collect();
+            found.retain(|code| code.procedures.iter().any(|it| it.is_external && !it.is_main && is_named(it)));
+            let is_program = |code: &Arc<FileCode>| code.procedures.iter().any(|it| it.is_main);
+            if found.iter().any(|code| !is_program(code)) {
+                found.retain(|code| !is_program(code) || Arc::ptr_eq(code, self.own));
+            }
+            let is_beside = |code: &Arc<FileCode>| Path::new(&code.path).parent() == Path::new(&self.own.path).parent();
+            if found.iter().any(is_beside) {
+                found.retain(is_beside);
+            }
+            found
+        };
+        self.by_external.borrow_mut().entry(name.to_owned()).or_insert_with(find).clone()
     }
-    found
 }

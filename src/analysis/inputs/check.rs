@@ -49,19 +49,30 @@ pub(super) struct Reading<'d> {
     pub(super) was_read: bool,
     /// Whether it is not known any more how far it is read.
     pub(super) is_lost: bool,
+    /// Whether the program may have written it, or have another one in its place: then no REWIND helps.
+    is_changed: bool,
     /// Whether its end was met and caught.
     pub(super) is_ended: bool,
     /// Whether the last thing done to it was to read whole records.
     pub(super) is_behind_record: bool,
     /// How often it went back, and to which line the last time.
     backspaces: (usize, u32),
+    /// The furthest line from which it went back: those in front of that were read.
+    furthest: u32,
     pub(super) decimal_comma: bool,
     pub(super) blank_zero: bool,
 }
 
 impl Reading<'_> {
+    /// Notes how far it may have been read, before it goes back.
+    fn note_furthest(&mut self) {
+        let may_be_at_end = self.is_lost || self.cursor.peek().is_none();
+        self.furthest = if may_be_at_end { u32::MAX } else { self.furthest.max(self.cursor.place().line) };
+    }
+
     /// Goes back by one record. That is known behind a READ; who does it without end gets nowhere.
     fn go_back(&mut self) {
+        self.note_furthest();
         let is_possible = std::mem::take(&mut self.is_behind_record) && !self.is_ended && self.cursor.back();
         let line = self.cursor.place().line;
         self.backspaces = if self.backspaces.1 == line { (self.backspaces.0 + 1, line) } else { (0, line) };
@@ -76,6 +87,8 @@ pub struct Checked {
     pub facts: Vec<Fact>,
     /// Files that can't be read, and why.
     pub unreadable: Vec<(PathBuf, String)>,
+    /// Files of which the program may read more than was checked, with the first line that was not.
+    pub unchecked: Vec<(PathBuf, u32)>,
 }
 
 /// The bits of the order of values that count the elements of a variable of a namelist group.
@@ -104,9 +117,11 @@ pub fn check(plan: &Plan, data: &[DataPath]) -> Checked {
                     is_used: false,
                     was_read: false,
                     is_lost: false,
+                    is_changed: false,
                     is_ended: false,
                     is_behind_record: false,
                     backspaces: (0, 0),
+                    furthest: 0,
                     decimal_comma: file.decimal_comma,
                     blank_zero: file.blank_zero,
                 };
@@ -116,13 +131,26 @@ pub fn check(plan: &Plan, data: &[DataPath]) -> Checked {
         }
     }
     let cells = Cells::new(&plan.variables);
-    let mut checker =
-        Checker { plan, files, cells, order: 0, facts: Vec::new(), formats: FxHashMap::default(), format: None };
+    let mut checker = Checker {
+        plan,
+        files,
+        cells,
+        order: 0,
+        facts: Vec::new(),
+        formats: FxHashMap::default(),
+        format: None,
+        repetitions: 0,
+        guessed: Vec::new(),
+        is_guessing: false,
+    };
     let end = checker.outermost(&plan.steps);
-    if end {
+    if end && !checker.is_guessing {
         checker.left_over();
     }
     for (_, file) in checker.files.iter_mut().flatten() {
+        if file.is_lost && (!file.was_read || file.cursor.peek().is_some()) {
+            checked.unchecked.push((file.data.path.clone(), file.cursor.place().line));
+        }
         if let Some(failure) = file.cursor.take_failure() {
             checked.unreadable.push((file.data.path.clone(), failure.to_string()));
         }
@@ -152,6 +180,12 @@ pub(super) struct Checker<'p, 'd> {
     pub(super) formats: FxHashMap<&'p str, Rc<FormatSteps>>,
     /// The format of the READ that is followed.
     pub(super) format: Option<Rc<FormatSteps>>,
+    /// How many repetitions are around the step that is followed.
+    repetitions: usize,
+    /// The conditions that were taken to hold, though that is not known.
+    guessed: Vec<&'p Expression>,
+    /// Whether the program may not have come this way.
+    is_guessing: bool,
 }
 
 impl<'p> Checker<'p, '_> {
@@ -165,7 +199,11 @@ impl<'p> Checker<'p, '_> {
         for (index, step) in steps.iter().enumerate() {
             match self.step(step) {
                 Go::On => {}
-                Go::Abort => self.give_up(step),
+                Go::Abort => {
+                    // The check is of a run that begins to read the files. Whether that reads on is not known.
+                    self.is_guessing |= self.has_begun() && may_leave(step, 0);
+                    self.give_up(step);
+                }
                 Go::End => return true,
                 Go::Exit(_) | Go::Cycle(_) => return true,
                 Go::Lost => {
@@ -179,9 +217,11 @@ impl<'p> Checker<'p, '_> {
 
     pub(super) fn steps(&mut self, steps: &'p [Step]) -> Go {
         for step in steps {
-            let go = self.step(step);
-            if go != Go::On {
-                return go;
+            match self.step(step) {
+                Go::On => {}
+                // Whatever it does, what follows it comes next. In rounds nothing would bring that to an end.
+                Go::Abort if self.repetitions == 0 && !may_leave(step, 0) => self.give_up(step),
+                go => return go,
             }
         }
         Go::On
@@ -205,7 +245,12 @@ impl<'p> Checker<'p, '_> {
                 variables.iter().for_each(|it| self.cells.forget(*it));
                 Go::On
             }
-            Step::Repeat(repeat) => self.repeat(repeat),
+            Step::Repeat(repeat) => {
+                self.repetitions += 1;
+                let go = self.repeat(repeat);
+                self.repetitions -= 1;
+                go
+            }
             Step::Block(steps) => match self.steps(steps) {
                 Go::Exit(1) => Go::On,
                 Go::Exit(level) => Go::Exit(level - 1),
@@ -234,24 +279,19 @@ impl<'p> Checker<'p, '_> {
                 }
                 Go::On
             }
-            Step::Move(file) => {
-                if let Some((_, file)) = &mut self.files[*file] {
-                    file.is_lost = true;
-                }
+            Step::Move(_) | Step::Reopen(_) => {
+                self.give_up(step);
                 Go::On
             }
-            Step::Reopen(file) => {
-                if let Some((_, file)) = &mut self.files[*file] {
-                    file.is_lost |= file.was_read;
-                }
-                Go::On
-            }
-            Step::Lost => Go::Lost,
+            Step::Lost(_) => Go::Lost,
         }
     }
 
     fn rewind(&mut self, file: usize) {
         let Some((_, file)) = &mut self.files[file] else { return };
+        file.note_furthest();
+        // What was found in it would be found again.
+        file.is_lost &= file.is_changed || !self.facts.is_empty();
         if !file.is_used {
             return;
         }
@@ -274,6 +314,7 @@ impl<'p> Checker<'p, '_> {
             match self.evaluator(false).truth(&branch.when) {
                 Some(true) => return self.steps(&branch.of),
                 Some(false) => {}
+                None if self.guesses(branch) => return self.steps(&branch.of),
                 None => {
                     let all = || branches.iter().flat_map(|branch| &branch.of);
                     if all().any(may_read) {
@@ -285,6 +326,31 @@ impl<'p> Checker<'p, '_> {
             }
         }
         Go::On
+    }
+
+    /// Whether a branch is taken though it is not known to be the program's way: it begins to read a file that is to be
+    /// checked, or has the condition of one that did.
+    fn guesses(&mut self, branch: &'p Branch) -> bool {
+        let is_again = self.guessed.contains(&&branch.when) && !branch.when.has_unknown();
+        let is_first = !is_again
+            && self.plan.is_approximate
+            && self.repetitions == 0
+            && branch.of.iter().any(|step| self.reads_given(step));
+        self.guessed.extend(is_first.then_some(&branch.when));
+        self.is_guessing |= is_first;
+        is_again || is_first
+    }
+
+    /// Whether anything of the files that are checked was read.
+    fn has_begun(&self) -> bool {
+        self.files.iter().flatten().any(|(_, file)| file.was_read)
+    }
+
+    /// Whether a step may begin to read one of the files that are checked.
+    fn reads_given(&self, step: &Step) -> bool {
+        let is_given = |file: usize| matches!(&self.files[file], Some((_, file)) if !file.is_lost && !file.was_read);
+        matches!(step, Step::Read(read) if is_given(read.file))
+            || step.parts().into_iter().flatten().any(|step| self.reads_given(step))
     }
 
     fn repeat(&mut self, repeat: &'p Repeat) -> Go {
@@ -352,9 +418,14 @@ impl<'p> Checker<'p, '_> {
             Step::Either(branches) => {
                 branches.iter().flat_map(|branch| &branch.of).for_each(|step| self.give_up(step));
             }
-            Step::Rewind(file) | Step::Back(file) | Step::Move(file) | Step::Reopen(file) => self.lose(*file),
+            // At the beginning of a file it does not matter whether these happen.
+            Step::Rewind(file) | Step::Reopen(file) if matches!(&self.files[*file], Some((_, it)) if !it.was_read && !it.is_lost) =>
+                {}
+            Step::Rewind(file) | Step::Back(file) => self.lose(*file),
+            Step::Move(file) | Step::Reopen(file) => self.lose_for_good(*file),
+            Step::Lost(_) if self.plan.is_approximate && !self.has_begun() => self.is_guessing = true,
             // What is not followed may read any of them.
-            Step::Lost => (0..self.files.len()).for_each(|file| self.lose(file)),
+            Step::Lost(_) => (0..self.files.len()).for_each(|file| self.lose_for_good(file)),
             Step::Exit(..) | Step::Cycle(..) => {}
         }
     }
@@ -362,6 +433,12 @@ impl<'p> Checker<'p, '_> {
     pub(super) fn lose(&mut self, file: usize) {
         if let Some(Some((_, file))) = self.files.get_mut(file) {
             file.is_lost = true;
+        }
+    }
+
+    fn lose_for_good(&mut self, file: usize) {
+        if let Some((_, file)) = &mut self.files[file] {
+            (file.is_lost, file.is_changed) = (true, true);
         }
     }
 
@@ -419,7 +496,7 @@ impl<'p> Checker<'p, '_> {
                 if byte == b'\n' {
                     file.cursor.advance();
                     start = file.cursor.place();
-                } else if byte.is_ascii_whitespace() {
+                } else if byte.is_ascii_whitespace() || start.line < file.furthest {
                     file.cursor.advance();
                 } else {
                     let read = PlanSite { source: 0, line: 0 };
@@ -442,7 +519,7 @@ impl<'p> Checker<'p, '_> {
 
     pub(super) fn add(&mut self, fact: Fact) {
         if self.facts.len() < MOST_FACTS {
-            self.facts.push(fact);
+            self.facts.push(Fact { is_approximate: fact.is_approximate || self.is_guessing, ..fact });
         }
     }
 }
@@ -450,6 +527,15 @@ impl<'p> Checker<'p, '_> {
 /// Whether steps go back in a file.
 fn goes_back(steps: &[Step]) -> bool {
     steps.iter().any(|step| matches!(step, Step::Back(_)) || step.parts().into_iter().any(goes_back))
+}
+
+/// Whether a step may jump out of more than so many repetitions and blocks around it, or end the program.
+fn may_leave(step: &Step, around: usize) -> bool {
+    let inside = around + usize::from(matches!(step, Step::Repeat(_) | Step::Block(_)));
+    match step {
+        Step::Exit(_, level) | Step::Cycle(_, level) => *level == 0 || *level > around,
+        _ => step.parts().into_iter().flatten().any(|step| may_leave(step, inside)),
+    }
 }
 
 /// Whether a step reads, or may lead elsewhere.
@@ -466,7 +552,7 @@ fn may_read(step: &Step) -> bool {
         | Step::Back(_)
         | Step::Move(_)
         | Step::Reopen(_)
-        | Step::Lost => true,
+        | Step::Lost(_) => true,
     }
 }
 

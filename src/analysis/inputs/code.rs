@@ -3,6 +3,9 @@
 
 use std::sync::Arc;
 
+use rustc_hash::FxHashMap;
+use smallvec::{SmallVec, smallvec};
+
 use super::expression::{Expression, Variable, VariableId};
 use super::value::DataType;
 
@@ -44,6 +47,8 @@ pub struct CodeVariable {
     pub is_shared: bool,
     /// The value that it has when the program begins, if that is known.
     pub initial: Option<Expression>,
+    /// The file of its module, if it has it by USE.
+    pub module_file: Option<Box<str>>,
 }
 
 /// The procedures and main programs of a file.
@@ -55,6 +60,30 @@ pub struct FileCode {
     pub procedures: Vec<Procedure>,
     /// The procedures of modules of this file that submodules define, by module and name.
     pub separate: Vec<(String, String)>,
+    /// Its modules by name.
+    pub modules: FxHashMap<String, Module>,
+}
+
+/// What a module declares that its users can't see by names alone.
+#[derive(Clone, Debug, Default)]
+pub struct Module {
+    /// The values that its variables have when the program begins, by name.
+    pub initial: FxHashMap<String, Expression>,
+    /// Its namelist groups by name, as far as all their variables are known.
+    pub groups: FxHashMap<String, Vec<GroupVariable>>,
+    /// The variables of these.
+    pub variables: Vec<CodeVariable>,
+}
+
+/// A namelist group that a unit has by USE.
+#[derive(Clone, PartialEq, Debug)]
+pub struct UsedGroup {
+    /// The file of the module that declares it.
+    pub file: String,
+    /// The module.
+    pub module: String,
+    /// Its name there.
+    pub name: String,
 }
 
 /// A procedure, or a main program.
@@ -80,6 +109,8 @@ pub struct Procedure {
     pub blocks: Vec<(String, String)>,
     /// How many dummy arguments it has.
     pub dummies: usize,
+    /// The result of a function, if that is a scalar of an intrinsic type.
+    pub result: Option<VariableId>,
     /// The names of its ENTRY statements.
     pub entries: Vec<String>,
     /// The graph.
@@ -190,9 +221,14 @@ pub enum ReadForm {
     Formatted(String),
     /// A namelist group and its variables.
     Namelist(String, Vec<GroupVariable>),
+    /// A namelist group of a module; it becomes one with its variables where the program is put together.
+    UsedNamelist(UsedGroup),
     /// Not followed, and why: without a format, from a direct-access file, without advancing.
     Other(&'static str),
 }
+
+/// A namelist group of which not all variables are known.
+pub const UNKNOWN_GROUP: ReadForm = ReadForm::Other("a namelist group");
 
 /// A variable of a namelist group.
 #[derive(Clone, PartialEq, Debug)]
@@ -264,13 +300,11 @@ pub struct Open {
 /// How a statement has to do with a procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CallKind {
-    /// A CALL that may be followed.
+    /// A CALL, or a function whose result is assigned as it is: it may be followed.
     Call,
     /// A reference that is not followed: to a function, an ENTRY, a procedure that is bound to a type or has a generic
     /// name.
     Reference,
-    /// A CALL by a generic name that may mean it: what it does to its arguments is known.
-    Generic,
     /// It is only named, so that others can call it.
     Passed,
     /// What is called is a dummy procedure or a pointer: one of those that are named somewhere.
@@ -296,6 +330,8 @@ pub struct Call {
     pub changes: Vec<VariableId>,
     /// Those of them of which it is given a part, or that are not given as an argument by themselves.
     pub parts: Vec<VariableId>,
+    /// The variable that is assigned the result of a function.
+    pub result: Option<VariableId>,
     /// The text that it is given, if one is.
     pub message: String,
     /// Whether it is followed.
@@ -329,19 +365,37 @@ pub enum Argument {
 }
 
 /// The nodes that may follow a node.
-pub fn successors(kind: &NodeKind) -> Vec<NodeId> {
+pub fn successors(kind: &NodeKind) -> SmallVec<[NodeId; 3]> {
     match kind {
         NodeKind::Pass(next)
         | NodeKind::Assign(_, _, next)
         | NodeKind::Allocate(_, _, next)
         | NodeKind::Forget(_, next)
         | NodeKind::Position(_, _, next)
-        | NodeKind::Again(next) => vec![*next],
-        NodeKind::Branch(_, then, otherwise) => vec![*then, *otherwise],
-        NodeKind::Do(of) => vec![of.body, of.after],
+        | NodeKind::Again(next) => smallvec![*next],
+        NodeKind::Branch(_, then, otherwise) => smallvec![*then, *otherwise],
+        NodeKind::Do(of) => smallvec![of.body, of.after],
         NodeKind::Read(read) => [Some(read.next), read.end, read.error].into_iter().flatten().collect(),
-        NodeKind::Open(open) => vec![open.next],
-        NodeKind::Call(call) => vec![call.next],
-        NodeKind::Fail(_) | NodeKind::Stop | NodeKind::Return | NodeKind::Lost => Vec::new(),
+        NodeKind::Open(open) => smallvec![open.next],
+        NodeKind::Call(call) => smallvec![call.next],
+        NodeKind::Fail(_) | NodeKind::Stop | NodeKind::Return | NodeKind::Lost => SmallVec::new(),
     }
+}
+
+/// The nodes of a graph that can be reached from one, each behind those that it is reached from where there is no loop.
+pub fn in_order(nodes: &[Node], entry: NodeId) -> Vec<NodeId> {
+    let mut is_met = vec![false; nodes.len()];
+    let mut order = Vec::new();
+    let mut pending = vec![(entry, false)];
+    while let Some((node, is_done)) = pending.pop() {
+        if is_done {
+            order.push(node);
+        } else if !std::mem::replace(&mut is_met[node], true) {
+            pending.push((node, true));
+            let next = successors(&nodes[node].kind).into_iter().rev();
+            pending.extend(next.filter(|&next| !is_met[next]).map(|next| (next, false)));
+        }
+    }
+    order.reverse();
+    order
 }

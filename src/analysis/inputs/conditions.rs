@@ -8,14 +8,15 @@
 //! gives a condition for every value of its variable, or for the first round only if it may be left. Only the ways from
 //! a READ to the failing place are followed.
 
-use std::cell::Cell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use fixedbitset::FixedBitSet;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::cells::Cells;
 use super::code::{DoLoop, NodeId, NodeKind, Read, Site, successors};
+use super::evaluate::Evaluator;
 use super::expression::{Expression, Operator, VariableId};
 use super::program::Program;
 use super::reads;
@@ -49,11 +50,14 @@ pub struct Flow<'p> {
     pub program: &'p Program,
     /// The nodes that can be reached, each behind those that it is reached from where there is no loop.
     pub order: Vec<NodeId>,
+    /// Where each of these stands in that order.
+    pub position: Vec<usize>,
     /// The nodes from which all ways lead to a failure, without a READ.
     pub is_dead: Vec<bool>,
     /// The nodes from which nothing is read any more.
     pub is_end: Vec<bool>,
-    predecessors: Vec<Vec<NodeId>>,
+    /// The nodes in front of each.
+    pub predecessors: Vec<Vec<NodeId>>,
     /// The DO loops by their heads.
     loops: FxHashMap<NodeId, Rounds>,
 }
@@ -93,8 +97,10 @@ impl<'p> Flow<'p> {
                 }
             }
         }
+        let mut position = vec![0; program.nodes.len()];
+        order.iter().enumerate().for_each(|(index, &node)| position[node] = index);
         let is_end = vec![false; program.nodes.len()];
-        let mut flow = Flow { program, order, is_dead, is_end, predecessors, loops: FxHashMap::default() };
+        let mut flow = Flow { program, order, position, is_dead, is_end, predecessors, loops: FxHashMap::default() };
         flow.find_ends();
         let is_loop = |node: &&NodeId| matches!(program.nodes[**node].kind, NodeKind::Do(_));
         flow.loops = flow.order.iter().filter(is_loop).map(|&head| (head, flow.rounds(head))).collect();
@@ -123,10 +129,20 @@ impl<'p> Flow<'p> {
         found
     }
 
+    /// The nodes whose conditions are made of that of one: those in front of it, and the ends of their rounds.
+    fn depending(&self, node: NodeId) -> impl Iterator<Item = NodeId> {
+        self.predecessors[node].iter().flat_map(|&before| self.ends_of_rounds(before).chain([before]))
+    }
+
+    /// The nodes that lead back to the head of a DO loop.
+    fn ends_of_rounds(&self, head: NodeId) -> impl Iterator<Item = NodeId> {
+        let is_again = move |node: &NodeId| matches!(self.program.nodes[*node].kind, NodeKind::Again(to) if to == head);
+        self.predecessors[head].iter().copied().filter(is_again)
+    }
+
     /// The rounds of a DO loop.
     fn rounds(&self, head: NodeId) -> Rounds {
-        let is_again = |&&node: &&NodeId| self.program.nodes[node].kind == NodeKind::Again(head);
-        let again: Vec<NodeId> = self.predecessors[head].iter().filter(is_again).copied().collect();
+        let again: Vec<NodeId> = self.ends_of_rounds(head).collect();
         let nodes = self.reaching(&again, Some(head));
         let leaves = |node: &NodeId| {
             let next = successors(&self.program.nodes[*node].kind);
@@ -134,6 +150,11 @@ impl<'p> Flow<'p> {
         };
         let may_be_left = nodes.iter().any(leaves);
         Rounds { reads: self.has_reads(&nodes), changed: self.changed(&nodes), may_be_left }
+    }
+
+    /// Whether the rounds of a DO loop read, or move a file.
+    pub fn reads_in_rounds(&self, head: NodeId) -> bool {
+        self.loops.get(&head).is_some_and(|rounds| rounds.reads)
     }
 
     /// The variables that nodes may change.
@@ -192,20 +213,14 @@ impl<'p> Flow<'p> {
                 NodeKind::Fail(message) => message.clone(),
                 _ => String::new(),
             };
-            let mut backward = Backward::new(self, &nodes, &behind_reads);
-            for _ in 0..PASSES {
-                if !backward.pass() {
-                    break;
-                }
-            }
-            for (read, conditions) in backward.kept {
+            for (read, conditions) in Backward::conditions(self, &nodes, &behind_reads, approximate) {
                 let of_read = needs.entry(read).or_default();
                 for condition in conditions {
                     let is_approximate = !can_be(&condition, false);
                     let condition = if is_approximate { known_part(&condition) } else { Some(condition) };
                     let condition = condition.filter(|it| !is_approximate || approximate && can_be(it, false));
                     let condition = condition.map(|it| simplified(&it, &self.program.variables));
-                    let Some(condition) = condition.filter(|it| !it.is_logical(true)) else { continue };
+                    let Some(condition) = condition.filter(|it| !always_holds(it)) else { continue };
                     let need = Need { condition, site, message: message.clone(), is_approximate };
                     if !of_read.contains(&need) {
                         of_read.push(need);
@@ -225,12 +240,8 @@ impl<'p> Flow<'p> {
 struct Backward<'f, 'p> {
     flow: &'f Flow<'p>,
     targets: &'f [NodeId],
-    /// The nodes between READs and the place, the last one first.
-    relevant: Vec<NodeId>,
-    is_relevant: FixedBitSet,
+    /// The conditions in front of nodes; of most there is none.
     conditions: FxHashMap<NodeId, Rc<Expression>>,
-    /// Whether a condition was asked for before it was known.
-    lacks_any: Cell<bool>,
     /// What stays behind READs.
     kept: BTreeMap<NodeId, Vec<Expression>>,
     /// The condition of what is not looked at.
@@ -238,52 +249,50 @@ struct Backward<'f, 'p> {
 }
 
 impl<'f, 'p> Backward<'f, 'p> {
-    fn new(flow: &'f Flow<'p>, targets: &'f [NodeId], behind_reads: &FixedBitSet) -> Self {
-        let mut is_relevant = FixedBitSet::with_capacity(flow.program.nodes.len());
-        let mut pending: Vec<NodeId> = targets.to_vec();
-        while let Some(node) = pending.pop() {
-            if behind_reads.contains(node) && !is_relevant.put(node) {
-                pending.extend(&flow.predecessors[node]);
+    /// What stays behind READs. Only nodes in front of one whose condition has changed are looked at, the last first,
+    /// so the work ends where the condition does.
+    fn conditions(
+        flow: &'f Flow<'p>,
+        targets: &'f [NodeId],
+        behind_reads: &FixedBitSet,
+        approximate: bool,
+    ) -> BTreeMap<NodeId, Vec<Expression>> {
+        let nothing = Rc::new(Expression::logical(true));
+        let mut backward = Backward { flow, targets, conditions: FxHashMap::default(), kept: BTreeMap::new(), nothing };
+        let mut next_pass: BTreeSet<usize> = targets.iter().map(|&node| flow.position[node]).collect();
+        for _ in 0..PASSES {
+            let mut pending = std::mem::take(&mut next_pass);
+            while let Some(position) = pending.pop_last() {
+                let node = flow.order[position];
+                if behind_reads.contains(node) && backward.update(node, approximate) {
+                    for before in flow.depending(node).map(|before| flow.position[before]) {
+                        if before < position {
+                            pending.insert(before)
+                        } else {
+                            next_pass.insert(before)
+                        };
+                    }
+                }
             }
         }
-        let relevant = flow.order.iter().rev().copied().filter(|&node| is_relevant.contains(node)).collect();
-        Backward {
-            flow,
-            targets,
-            relevant,
-            is_relevant,
-            conditions: FxHashMap::default(),
-            lacks_any: Cell::new(false),
-            kept: BTreeMap::new(),
-            nothing: Rc::new(Expression::logical(true)),
-        }
+        backward.kept
     }
 
-    /// Finds the conditions in front of all nodes; whether doing so once more may give others.
-    fn pass(&mut self) -> bool {
-        self.kept.clear();
-        self.lacks_any.set(false);
-        let mut has_changed = false;
-        for index in 0..self.relevant.len() {
-            let node = self.relevant[index];
-            let condition = self.before(node);
-            let condition = if condition.size() > LARGEST { Rc::clone(&self.nothing) } else { condition };
-            let is_other = self.conditions.get(&node).is_some_and(|before| *before != condition);
-            has_changed |= is_other;
-            self.conditions.insert(node, condition);
+    /// Finds the condition in front of a node; whether it is another one than before.
+    fn update(&mut self, node: NodeId, approximate: bool) -> bool {
+        let mut condition = self.before(node);
+        let is_new = Rc::strong_count(&condition) == 1;
+        if is_new && (condition.size() > LARGEST || !approximate && !can_be(&condition, false)) {
+            condition = Rc::clone(&self.nothing);
         }
-        has_changed || self.lacks_any.get()
+        let has_changed = condition != self.at(node);
+        self.conditions.insert(node, condition);
+        has_changed
     }
 
     /// The condition in front of a node, as far as it is known.
     fn at(&self, node: NodeId) -> Rc<Expression> {
-        if let Some(known) = self.conditions.get(&node) {
-            return Rc::clone(known);
-        }
-        if self.is_relevant.contains(node) {
-            self.lacks_any.set(true);
-        }
-        Rc::clone(&self.nothing)
+        Rc::clone(self.conditions.get(&node).unwrap_or(&self.nothing))
     }
 
     /// The condition in front of a node, with nothing known of some variables.
@@ -299,7 +308,7 @@ impl<'f, 'p> Backward<'f, 'p> {
             NodeKind::Again(head) => Rc::new(self.next_round(*head)),
             NodeKind::Assign(place, value, next) => self.assigned(place, value, *next),
             NodeKind::Allocate(variable, _, next) => self.without(*next, &|it| it == *variable),
-            NodeKind::Forget(variables, next) => self.without(*next, &|it| variables.contains(&it)),
+            NodeKind::Forget(variables, next) => self.without(*next, &|it| variables.binary_search(&it).is_ok()),
             NodeKind::Open(open) => self.without(open.next, &|it| Some(it) == open.new_unit),
             NodeKind::Branch(condition, then, otherwise) => self.branch(condition, *then, *otherwise),
             NodeKind::Do(of) => Rc::new(self.loop_of(node, of)),
@@ -347,6 +356,15 @@ impl<'f, 'p> Backward<'f, 'p> {
         let (first, second) = (self.at(then), self.at(otherwise));
         if Rc::ptr_eq(&first, &second) || first == second {
             return first;
+        }
+        if !self.flow.is_dead[then] && !self.flow.is_dead[otherwise] {
+            // What both ways need, is needed whichever is taken.
+            let [first, second] = [first, second].map(|of| Rc::unwrap_or_clone(of).conjuncts());
+            let of_first = first
+                .iter()
+                .map(|it| if second.contains(it) { it.clone() } else { guarded(|| condition.clone().not(), it) });
+            let of_second = second.iter().filter(|it| !first.contains(it)).map(|it| guarded(|| condition.clone(), it));
+            return Rc::new(of_first.chain(of_second).fold(Expression::logical(true), Expression::and));
         }
         // What is behind a failure of another place is never reached, and needs no guard on the way past it.
         let first = match self.flow.is_dead[otherwise] {
@@ -409,6 +427,7 @@ impl<'f, 'p> Backward<'f, 'p> {
 
     /// In front of a READ: what it gives no value to, if it can't go on without having read.
     fn read(&mut self, node: NodeId, read: &Read) -> Expression {
+        self.kept.remove(&node);
         let defined = reads::defined(read);
         let is_caught = read.end.is_some() || read.error.is_some();
         let mut passed = Expression::logical(true);
@@ -421,6 +440,13 @@ impl<'f, 'p> Backward<'f, 'p> {
         }
         passed
     }
+}
+
+/// Whether a condition holds whatever its variables are, as where it tests a default value.
+fn always_holds(condition: &Expression) -> bool {
+    Evaluator { variables: &[], cells: &Cells::new(&[]), counts_broken: true, bound: None }
+        .truth(&condition.without(&|_| true))
+        == Some(true)
 }
 
 /// How many variables a condition mentions.

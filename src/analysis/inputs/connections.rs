@@ -71,19 +71,19 @@ struct Opened {
 /// What all units are connected by.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Connections {
-    units: Rc<BTreeMap<Unit, BTreeSet<Source>>>,
+    units: Rc<BTreeMap<Unit, Rc<BTreeSet<Source>>>>,
     opened: Rc<BTreeMap<usize, Opened>>,
 }
 
 impl Connections {
     /// What a unit may be connected by.
-    pub fn sources(&self, unit: Unit) -> BTreeSet<Source> {
-        self.units.get(&unit).cloned().unwrap_or_else(|| std::iter::once(Source::Never).collect())
+    pub fn sources(&self, unit: Unit) -> Rc<BTreeSet<Source>> {
+        self.units.get(&unit).cloned().unwrap_or_else(|| Rc::new([Source::Never].into()))
     }
 
     /// Connects a unit.
     pub fn connect(&mut self, unit: Unit, source: Source) {
-        Rc::make_mut(&mut self.units).insert(unit, std::iter::once(source).collect());
+        Rc::make_mut(&mut self.units).insert(unit, Rc::new([source].into()));
     }
 
     /// Nothing has connected a unit.
@@ -107,7 +107,7 @@ impl Connections {
     /// A variable may have changed.
     pub fn change(&mut self, variable: VariableId, names: &Names) {
         for name in names.by_variable.get(&variable).into_iter().flatten() {
-            if self.opened.contains_key(name) {
+            if self.opened.get(name).is_some_and(|opened| !opened.has_changed) {
                 Rc::make_mut(&mut self.opened).entry(*name).or_default().has_changed = true;
             }
         }
@@ -125,9 +125,12 @@ impl Connections {
     pub fn merge(&self, other: &Connections) -> Connections {
         let mut merged = self.clone();
         if self.units != other.units {
-            let units = Rc::make_mut(&mut merged.units);
-            for unit in other.units.keys().chain(self.units.keys()) {
-                units.insert(*unit, &self.sources(*unit) | &other.sources(*unit));
+            for &unit in other.units.keys().chain(self.units.keys().filter(|unit| !other.units.contains_key(unit))) {
+                let (known, more) = (self.sources(unit), other.sources(unit));
+                if known != more && !more.is_subset(&known) {
+                    let all = if known.is_subset(&more) { more } else { Rc::new(&*known | &*more) };
+                    Rc::make_mut(&mut merged.units).insert(unit, all);
+                }
             }
         }
         if self.opened != other.opened {

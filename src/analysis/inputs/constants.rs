@@ -1,9 +1,10 @@
-//! Which units READ statements mean, and what IOSTAT decides: values that flow through the graph.
+//! Which units READ statements mean: values that flow through the graph.
 //!
 //! A variable that gets a value which is not known (a free unit from a function, NEWUNIT) holds what that statement
 //! gave it: an OPEN and a READ of this value are of the same unit.
 
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use rustc_hash::FxHashMap;
 
@@ -11,17 +12,17 @@ use super::connections::{Connections, Names, Source, Unit};
 
 use super::cells::Cells;
 use super::code::{NodeId, NodeKind, Open, Positioning, successors};
+use super::conditions::Flow;
 use super::evaluate::Evaluator;
 use super::expression::{Expression, Variable, VariableId};
 use super::program::Program;
 use super::reads;
-use super::value::{DataType, Value};
+use super::renaming::renamed_by;
+use super::value::Value;
 
 /// The values of scalars that are the same on every way.
-type Known = FxHashMap<VariableId, Value>;
+pub type Known = FxHashMap<VariableId, Value>;
 
-/// How many nodes are copied behind a READ to see what its IOSTAT decides.
-const MOST_COPIED: usize = 12;
 /// How often a node is looked at.
 const MOST_VISITS: usize = 60;
 
@@ -29,9 +30,9 @@ const MOST_VISITS: usize = 60;
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct State {
     /// The values of scalars.
-    pub values: Known,
+    pub values: Rc<Known>,
     /// The variables that hold what a node gave to one of them.
-    symbols: FxHashMap<VariableId, (NodeId, VariableId)>,
+    symbols: Rc<FxHashMap<VariableId, (NodeId, VariableId)>>,
     /// What the units are connected to.
     pub connections: Connections,
 }
@@ -53,32 +54,46 @@ impl State {
 
     /// What is known on both of two ways.
     fn merge(&self, other: &State) -> State {
-        let values = self.values.iter().filter(|(key, it)| other.values.get(key) == Some(it));
-        let symbols = self.symbols.iter().filter(|(key, it)| other.symbols.get(key) == Some(it));
         State {
-            values: values.map(|(key, it)| (*key, it.clone())).collect(),
-            symbols: symbols.map(|(key, it)| (*key, *it)).collect(),
+            values: common(&self.values, &other.values),
+            symbols: common(&self.symbols, &other.symbols),
             connections: self.connections.merge(&other.connections),
         }
     }
 
     fn forget(&mut self, variable: VariableId, names: &Names) {
-        self.values.remove(&variable);
-        self.symbols.remove(&variable);
+        if self.values.contains_key(&variable) {
+            Rc::make_mut(&mut self.values).remove(&variable);
+        }
+        if self.symbols.contains_key(&variable) {
+            Rc::make_mut(&mut self.symbols).remove(&variable);
+        }
         self.connections.change(variable, names);
     }
 
     /// A variable gets a value at a node that is not known: it is one of its own.
     fn give(&mut self, node: NodeId, variable: VariableId, flow: &Followed<'_>) {
         self.forget(variable, flow.names);
-        if !flow.is_followed(variable) {
+        if !flow.units[variable.index()] || !flow.is_followed(variable) {
             return;
         }
         // What the node gave before is another value.
-        self.symbols.retain(|_, symbol| *symbol != (node, variable));
+        Rc::make_mut(&mut self.symbols).retain(|_, symbol| *symbol != (node, variable));
         self.connections.forget(Unit::Given(node, variable));
-        self.symbols.insert(variable, (node, variable));
+        Rc::make_mut(&mut self.symbols).insert(variable, (node, variable));
     }
+}
+
+/// What two tables have in common.
+fn common<V: Clone + PartialEq>(
+    one: &Rc<FxHashMap<VariableId, V>>,
+    other: &Rc<FxHashMap<VariableId, V>>,
+) -> Rc<FxHashMap<VariableId, V>> {
+    let is_common = |(key, value): &(&VariableId, &V)| other.get(key) == Some(value);
+    if Rc::ptr_eq(one, other) || one.iter().all(|entry| is_common(&entry)) {
+        return Rc::clone(one);
+    }
+    Rc::new(one.iter().filter(is_common).map(|(key, value)| (*key, value.clone())).collect())
 }
 
 /// What flows through a program.
@@ -87,6 +102,8 @@ struct Followed<'p> {
     names: &'p Names,
     /// The variables that are followed.
     interesting: Vec<bool>,
+    /// Those of them that units depend on.
+    units: Vec<bool>,
 }
 
 impl Followed<'_> {
@@ -99,12 +116,12 @@ impl Followed<'_> {
         match &self.program.nodes[node].kind {
             NodeKind::Assign(Expression::Variable(target), of, _) => self.assign(node, *target, of, &mut state),
             NodeKind::Assign(place, ..) => {
-                super::reads::variable_of(place).iter().for_each(|it| state.forget(*it, self.names));
+                reads::variable_of(place).iter().for_each(|it| state.forget(*it, self.names));
             }
             NodeKind::Forget(variables, _) => variables.iter().for_each(|it| state.give(node, *it, self)),
             NodeKind::Do(of) => state.give(node, of.variable, self),
             NodeKind::Read(read) => {
-                super::reads::defined(read).into_iter().for_each(|it| state.give(node, it, self));
+                reads::defined(read).into_iter().for_each(|it| state.give(node, it, self));
             }
             NodeKind::Open(open) => self.open(node, open, &mut state),
             NodeKind::Position(unit, Positioning::Close, _) => {
@@ -128,11 +145,11 @@ impl Followed<'_> {
         match (symbol, value(self.program, of, &state.values)) {
             (Some(symbol), _) => {
                 state.forget(target, self.names);
-                state.symbols.insert(target, symbol);
+                Rc::make_mut(&mut state.symbols).insert(target, symbol);
             }
             (None, Some(value)) => {
                 state.forget(target, self.names);
-                state.values.insert(target, value);
+                Rc::make_mut(&mut state.values).insert(target, value);
             }
             (None, None) => state.give(node, target, self),
         }
@@ -164,46 +181,57 @@ pub fn value_of_name(program: &Program, open: &Open, state: &State) -> Option<St
 }
 
 /// What is known in front of each node.
-pub fn states(program: &Program, names: &Names) -> Vec<Option<State>> {
-    let flow = Followed { program, names, interesting: interesting(program) };
-    let order = program.order();
-    let mut place = vec![0; program.nodes.len()];
-    order.iter().enumerate().for_each(|(index, &node)| place[node] = index);
+pub fn states(graph: &Flow<'_>, names: &Names) -> Vec<Option<State>> {
+    let Flow { program, order, position: place, .. } = graph;
+    let flow = Followed { program, names, interesting: interesting(graph, true), units: interesting(graph, false) };
     let mut before: Vec<Option<State>> = vec![None; program.nodes.len()];
-    let mut visits = vec![0; program.nodes.len()];
-    before[program.entry] = Some(State::default());
-    let mut pending: BTreeSet<usize> = std::iter::once(place[program.entry]).collect();
-    while let Some(index) = pending.pop_first() {
-        let node = order[index];
-        visits[node] += 1;
-        if visits[node] > MOST_VISITS {
-            continue;
-        }
-        let state = flow.behind(node, before[node].clone().unwrap_or_default());
-        for next in successors(&program.nodes[node].kind) {
-            let merged = before[next].as_ref().map_or_else(|| state.clone(), |there| there.merge(&state));
-            if before[next].as_ref() != Some(&merged) {
-                before[next] = Some(merged);
-                pending.insert(place[next]);
+    let mut behind = before.clone();
+    let mut pending = BTreeSet::from([place[program.entry]]);
+    // Pass by pass: going back at once would look at all that follows a loop for each of its rounds.
+    for _ in 0..MOST_VISITS {
+        let mut next_pass = BTreeSet::new();
+        while let Some(index) = pending.pop_first() {
+            let node = order[index];
+            let from = &graph.predecessors[node];
+            let is_come_back_to = from.iter().any(|&it| place[it] >= index);
+            let earlier = before[node].as_ref().filter(|_| is_come_back_to);
+            let mut ways = earlier.into_iter().chain(from.iter().filter_map(|&it| behind[it].as_ref()));
+            let first = ways.next().cloned().unwrap_or_default();
+            let state = ways.fold(first, |state, other| state.merge(other));
+            if (from.len() > 1 || is_come_back_to) && before[node].as_ref() == Some(&state) {
+                continue;
+            }
+            behind[node] = Some(flow.behind(node, state.clone()));
+            before[node] = Some(state);
+            for next in successors(&program.nodes[node].kind) {
+                if place[next] > index {
+                    pending.insert(place[next])
+                } else {
+                    next_pass.insert(place[next])
+                };
             }
         }
+        pending = next_pass;
     }
     before
 }
 
-/// The variables that units, files and formats depend on.
-fn interesting(program: &Program) -> Vec<bool> {
+/// The variables that units depend on; `with_values`: also names of files, and bounds of loops that read.
+fn interesting(graph: &Flow<'_>, with_values: bool) -> Vec<bool> {
+    let program = graph.program;
     let mut found = vec![false; program.variables.len()];
     let mark = |expression: &Expression, found: &mut Vec<bool>| {
         expression.variables(&mut |variable| found[variable.index()] = true);
     };
-    for node in &program.nodes {
-        match &node.kind {
+    for &node in &graph.order {
+        match &program.nodes[node].kind {
             NodeKind::Read(read) => read.unit.iter().for_each(|unit| mark(unit, &mut found)),
             NodeKind::Position(unit, ..) => mark(unit, &mut found),
-            NodeKind::Do(of) => [&of.lower, &of.upper].into_iter().for_each(|it| mark(it, &mut found)),
+            NodeKind::Do(of) if with_values && graph.reads_in_rounds(node) => {
+                [&of.lower, &of.upper].into_iter().for_each(|it| mark(it, &mut found))
+            }
             NodeKind::Open(open) => {
-                open.unit.iter().chain(&open.file).for_each(|it| mark(it, &mut found));
+                open.unit.iter().chain(open.file.iter().filter(|_| with_values)).for_each(|it| mark(it, &mut found));
                 if let Some(unit) = open.new_unit {
                     found[unit.index()] = true;
                 }
@@ -227,15 +255,27 @@ fn interesting(program: &Program) -> Vec<bool> {
     found
 }
 
-/// The values that are known, as cells.
-fn cells(variables: &[Variable], known: &Known) -> Cells {
-    let mut cells = Cells::new(variables);
-    for (variable, value) in known {
-        if let Some(cell) = cells.cell_mut(*variable, 0) {
-            cell.value = Some(value.clone());
+/// Evaluates an expression with the values that are known. It gets variables of its own: a program has thousands.
+pub fn evaluated<R>(
+    program: &Program,
+    expression: &Expression,
+    known: &Known,
+    ask: impl Fn(&Evaluator<'_>, &Expression) -> R,
+) -> R {
+    let mut own = Vec::new();
+    expression.variables(&mut |variable| own.push(variable));
+    let number = |variable| VariableId(own.iter().position(|it| *it == variable).unwrap_or_default() as u32);
+    let variables: Vec<Variable> = own.iter().map(|variable| program.variables[variable.index()].clone()).collect();
+    let mut cells = Cells::new(&variables);
+    for &variable in &own {
+        if let Some(cell) = cells.cell_mut(number(variable), 0) {
+            cell.value = known.get(&variable).cloned();
         }
     }
-    cells
+    ask(
+        &Evaluator { variables: &variables, cells: &cells, counts_broken: true, bound: None },
+        &renamed_by(expression, &number),
+    )
 }
 
 /// The value of an expression, if it is constant.
@@ -248,95 +288,5 @@ pub fn value(program: &Program, expression: &Expression, known: &Known) -> Optio
     if !is_known || expression.has_unknown() {
         return None;
     }
-    let cells = cells(&program.variables, known);
-    Evaluator { variables: &program.variables, cells: &cells, counts_broken: true, bound: None }.scalar(expression)
-}
-
-/// Leads the ways behind READs, on which IOSTAT is known, past the branches that it decides.
-pub fn thread_statuses(program: &mut Program) {
-    for node in 0..program.nodes.len() {
-        let NodeKind::Assign(Expression::Variable(status), Expression::Constant(value), next) =
-            &program.nodes[node].kind
-        else {
-            continue;
-        };
-        let (status, value, next) = (*status, value.clone(), *next);
-        if let Some(target) = threaded(program, next, status, &value)
-            && let NodeKind::Assign(_, _, next) = &mut program.nodes[node].kind
-        {
-            *next = target;
-        }
-    }
-}
-
-/// Where a way leads on which a variable has a value, if that, or what is made of it, decides a branch; nodes in
-/// between are copied.
-fn threaded(program: &mut Program, from: NodeId, variable: VariableId, value: &Value) -> Option<NodeId> {
-    let mut known: Known = std::iter::once((variable, value.clone())).collect();
-    let mut between = Vec::new();
-    let mut node = from;
-    let mut target = None;
-    for _ in 0..2 * MOST_COPIED {
-        match &program.nodes[node].kind {
-            NodeKind::Pass(next) => node = *next,
-            NodeKind::Branch(condition, then, otherwise) => {
-                match decided(program, condition, &known) {
-                    Some(is_true) => node = if is_true { *then } else { *otherwise },
-                    None => break,
-                }
-                target = Some((node, between.len()));
-            }
-            NodeKind::Assign(place, assigned, next) => {
-                let assigned = self::value(program, assigned, &known).filter(|it| matches!(it, Value::Integer(_)));
-                forget(&mut known, &reads::variable_of(place).into_iter().collect::<Vec<_>>());
-                if let (Expression::Variable(variable), Some(value)) = (place, assigned)
-                    && holds_default_integers(program, *variable)
-                {
-                    known.insert(*variable, value);
-                }
-                between.push(node);
-                node = *next;
-            }
-            NodeKind::Forget(variables, next) => {
-                forget(&mut known, variables);
-                between.push(node);
-                node = *next;
-            }
-            _ => break,
-        }
-        if known.is_empty() || between.len() > MOST_COPIED {
-            break;
-        }
-    }
-    let (mut target, count) = target?;
-    for &node in between[..count].iter().rev() {
-        let mut copy = program.nodes[node].clone();
-        if let NodeKind::Assign(_, _, next) | NodeKind::Forget(_, next) = &mut copy.kind {
-            *next = target;
-        }
-        program.nodes.push(copy);
-        target = program.nodes.len() - 1;
-    }
-    Some(target)
-}
-
-/// Whether a condition holds, if that depends on known variables alone.
-fn decided(program: &Program, condition: &Expression, known: &Known) -> Option<bool> {
-    if !condition.mentions(&|variable| known.contains_key(&variable)) {
-        return None;
-    }
-    let cells = cells(&program.variables, known);
-    Evaluator { variables: &program.variables, cells: &cells, counts_broken: true, bound: None }.truth(condition)
-}
-
-fn forget(known: &mut Known, variables: &[VariableId]) {
-    for variable in variables {
-        known.remove(variable);
-    }
-}
-
-/// Whether a variable is a scalar that holds what a default integer does.
-fn holds_default_integers(program: &Program, variable: VariableId) -> bool {
-    let of = &program.variables[variable.index()];
-    of.bounds.is_empty() && !of.is_opaque && matches!(of.data_type, Some(DataType::Integer(4 | 8)))
+    evaluated(program, expression, known, |evaluator, it| evaluator.scalar(it))
 }

@@ -129,8 +129,15 @@ impl Search<'_, '_> {
             let opens = sources.iter().filter_map(|it| if let Source::Open(open) = it { Some(*open) } else { None });
             let opens: Vec<usize> = opens.map(|open| self.index(Connection::Open(open))).collect();
             let of = match (opens.first(), unit) {
-                // Standard input, or a file: which of them is not known.
-                (Some(_), Unit::STANDARD_INPUT) if opens.len() < sources.len() => continue,
+                // Standard input, or a file that is opened in its place (`prog -in file`): it is the program's input
+                // either way, unless standard input is read besides.
+                (Some(&first), Unit::STANDARD_INPUT) if opens.len() < sources.len() => {
+                    let default = self.find(Connection::Default(unit));
+                    if default.is_some_and(|default| self.root(default) != self.root(first)) {
+                        continue;
+                    }
+                    self.index(Connection::Default(unit))
+                }
                 (Some(&first), _) => first,
                 (None, Unit::Number(_)) => self.index(Connection::Default(unit)),
                 (None, Unit::Given(..)) => continue,
@@ -207,7 +214,9 @@ impl Search<'_, '_> {
         for &(node, open) in &opens {
             let Some((file, index)) = file_of(node).zip(self.find(Connection::Open(node))) else { continue };
             let of = &mut files.files[file];
-            if let Some(Unit::Number(unit)) = self.unit_of_open(node, open) {
+            if let Some(Unit::Number(unit)) = self.unit_of_open(node, open)
+                && of.unit != "*"
+            {
                 of.unit = unit.to_string();
             }
             names[file].insert(self.same_name[index]);
@@ -272,7 +281,8 @@ impl Search<'_, '_> {
                 }
                 continue;
             };
-            let found = state.connections.sources(unit).into_iter().filter_map(|source| match source {
+            let sources = state.connections.sources(unit);
+            let found = sources.iter().filter_map(|&source| match source {
                 Source::Open(open) => file_of(open),
                 Source::Never | Source::Closed => {
                     let index = self.find(Connection::Default(unit))?;

@@ -8,16 +8,17 @@ use std::sync::Arc;
 use rustc_hash::FxHashMap;
 
 use super::blocks::CommonBlocks;
-use super::code::{FileCode, Node, NodeId, NodeKind, Owner, Positioning, Procedure, Site, successors};
+use super::code::{CodeVariable, FileCode, Node, NodeId, NodeKind, Owner, Positioning, Procedure, Site, successors};
 use super::expression::{Expression, Operator};
 use super::lower_expression::{Lowering, character};
 use super::value::Value;
+use crate::analysis::obligations::module_name;
 use crate::analysis::preconditions::{FailureOptions, InitialValues};
 use crate::flow::{Effects, FlowPosition, is_statement_function};
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::{FileProcedures, Known};
 use crate::syntax::{
-    ArgumentValue, Construct, DummyArgument, Expression as Syntax, ExpressionKind, Identifier, IoOperation,
+    ArgumentValue, Construct, DummyArgument, Expression as Syntax, ExpressionKind, Identifier, Intent, IoOperation,
     LiteralKind, Name, Prefix, Reference, Statement, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind,
 };
 use crate::workspace::{FileView, Project};
@@ -33,7 +34,7 @@ pub fn lower_file(view: &FileView<'_>, failures: &FailureOptions) -> FileCode {
     let known = Known { changes_nothing: &|_| false, arguments: &|_| None };
     let entries = entries(tree);
     let mut operations = None;
-    let mut code = FileCode { path: path.clone(), procedures: Vec::new(), separate: separate(tree) };
+    let mut code = FileCode { path: path.clone(), separate: separate(tree), ..FileCode::default() };
     for (unit, of) in tree.units.iter_enumerated() {
         if matches!(of.kind, UnitKind::MainProgram | UnitKind::Subroutine | UnitKind::Function) {
             let effects = procedures.effects_knowing(unit, &known);
@@ -41,6 +42,10 @@ pub fn lower_file(view: &FileView<'_>, failures: &FailureOptions) -> FileCode {
             lower.operations = operations.get_or_insert_with(|| lower.defined_operations()).clone();
             lower.body();
             code.procedures.push(lower.procedure(unit, &path, Arc::clone(&paths)));
+        } else if of.kind == UnitKind::Module {
+            let lower =
+                Lower::new(&procedures, (&initial, &blocks, &entries), failures, unit, Effects::default(), view);
+            code.modules.insert(module_name(tree, unit).to_owned(), lower.module());
         }
     }
     code
@@ -135,8 +140,10 @@ impl<'t> Lower<'t> {
                 }
             }
         }
+        let mut lowering = Lowering::new(tree, resolved, key, dummies, (initial, blocks.of_unit(unit)));
+        own.iter().for_each(|&id| lowering.note_bounds(id));
         Lower {
-            lowering: Lowering::new(tree, resolved, key, dummies, (initial, blocks.of_unit(unit))),
+            lowering,
             nodes: Vec::new(),
             procedures,
             failures,
@@ -193,7 +200,13 @@ impl<'t> Lower<'t> {
         let end = self.own.last().map_or(Site::default(), |&last| self.site(last));
         let is_main = self.lowering.dummies.is_empty() && self.is_main();
         let finish = self.add(end, if is_main { NodeKind::Stop } else { NodeKind::Return });
-        self.entry = self.sequence(0, self.own.len(), finish);
+        let first = self.sequence(0, self.own.len(), finish);
+        // Components of what has INTENT(OUT) get their default values anew (8.5.10).
+        let is_reset = |symbol: &SymbolId| {
+            let of = self.resolved().symbol(*symbol);
+            of.intent == Some(Intent::Out) && of.type_.is_some_and(|type_| type_.derived().is_some())
+        };
+        self.entry = self.forget_symbols(end, self.lowering.dummies.keys().copied().filter(is_reset).collect(), first);
         if !self.failures.stop_text {
             self.last_stop();
             self.normal_stop();
@@ -201,7 +214,7 @@ impl<'t> Lower<'t> {
         for (node, symbols) in std::mem::take(&mut self.forgotten) {
             let wholes = self.wholes.remove(&node).unwrap_or_default();
             for symbol in symbols {
-                self.lowering.represent_structure(symbol);
+                self.lowering.represent(symbol);
                 let variables = self.lowering.variables_of(symbol);
                 match &mut self.nodes[node].kind {
                     NodeKind::Forget(of, _) => of.extend(variables),
@@ -270,6 +283,9 @@ impl<'t> Lower<'t> {
     }
 
     fn procedure(mut self, unit: UnitId, path: &str, paths: Arc<[String]>) -> Procedure {
+        // What a pointer may change is not known to callers either.
+        let targets = self.lowering.dummies.keys().copied().filter(|&dummy| self.resolved().symbol(dummy).is_target);
+        targets.collect::<Vec<_>>().into_iter().for_each(|dummy| self.lowering.represent(dummy));
         self.keep_local(unit);
         let tree = self.tree();
         let subprogram = self.procedures.subprogram(unit);
@@ -282,7 +298,14 @@ impl<'t> Lower<'t> {
             StatementKind::Entry { name, .. } => Some(tree.names.text(name.name).to_owned()),
             _ => None,
         };
+        let result = self.procedures.function(unit).and_then(|function| {
+            let symbol =
+                self.resolved().symbol_at(*self.own.last()?, function.suffix.result.unwrap_or(function.name).name)?;
+            let is_scalar = |it: &CodeVariable| it.variable.bounds.is_empty() && it.variable.data_type.is_some();
+            self.lowering.variables_of(symbol).into_iter().find(|it| is_scalar(&self.lowering.variables[it.index()]))
+        });
         Procedure {
+            result,
             name: subprogram.map_or(String::new(), |subprogram| self.text(subprogram.name.name).to_owned()),
             module,
             key: self.lowering.key.clone(),
@@ -382,6 +405,17 @@ impl<'t> Lower<'t> {
         self.forget_symbols(self.site(id), symbols, next)
     }
 
+    /// Gives a whole array that has no declared bounds some that are not known.
+    pub(super) fn reallocate(&mut self, id: StatementId, array: &Reference, next: NodeId) -> NodeId {
+        let Expression::Variable(variable) = self.lowering.reference(id, array) else { return next };
+        let bounds = &self.lowering.variables[variable.index()].variable.bounds;
+        if bounds.first() != Some(&[None, None]) {
+            return next;
+        }
+        let unknown = vec![[Expression::Unknown, Expression::Unknown]; bounds.len()];
+        self.add(self.site(id), NodeKind::Allocate(variable, unknown, next))
+    }
+
     fn statement(&mut self, id: StatementId, at: FlowPosition, statement: &'t Statement, next: NodeId) -> NodeId {
         let site = self.site(id);
         match &statement.kind {
@@ -417,6 +451,9 @@ impl<'t> Lower<'t> {
             StatementKind::Return(_) => self.add(site, NodeKind::Return),
             StatementKind::Stop { error, code, .. } => self.stop(id, *error, code.as_deref()),
             StatementKind::Call { procedure } => self.call(id, at, procedure, next),
+            StatementKind::Assignment { .. } if let Some((_, function)) = self.assigned_function(id) => {
+                self.call(id, at, function, next)
+            }
             StatementKind::Assignment { target, value } => {
                 if is_statement_function(self.resolved(), id, target) {
                     return next;
@@ -429,6 +466,8 @@ impl<'t> Lower<'t> {
                 if !is_plain || is_structure {
                     return self.forget(id, at, None, next);
                 }
+                let is_scalar = self.resolved().rank(self.tree(), id, value) == Some(0);
+                let next = if is_scalar { next } else { self.reallocate(id, target, next) };
                 let value = self.lowering.expression(id, value);
                 let assign = self.add(site, NodeKind::Assign(place, value, next));
                 self.forget(id, at, symbol, assign)

@@ -4,15 +4,35 @@ use super::code::{Argument, Call, CallKind, NodeId, NodeKind, Presence};
 use super::expression::{Expression, Operator};
 use super::lower::Lower;
 use super::lower_expression::character;
+use super::reads::variable_of;
 use super::value::Value;
+use crate::analysis::obligations::argument_reference;
 use crate::analysis::preconditions::FatalArgument;
 use crate::flow::FlowPosition;
-use crate::names::{SymbolId, SymbolKind};
+use crate::names::{PartClass, SymbolId, SymbolKind};
 use crate::procedures::Location;
 use crate::source::Span;
-use crate::syntax::{Argument as SyntaxArgument, ArgumentValue, ExpressionKind, Identifier, Reference, StatementId};
+use crate::syntax::{
+    Argument as SyntaxArgument, ArgumentValue, ExpressionKind, Identifier, Reference, StatementId, StatementKind,
+};
 
-impl Lower<'_> {
+impl<'t> Lower<'t> {
+    /// The scalar and the function of a statement, or its action, like `status = configure(name)`, if the function is
+    /// among the files: that is followed as a CALL is.
+    pub(super) fn assigned_function(&self, id: StatementId) -> Option<(&'t Reference, &'t Reference)> {
+        let (tree, resolved) = (self.tree(), self.resolved());
+        let StatementKind::Assignment { target, value } = tree.statements[id].kind.executed() else { return None };
+        let ExpressionKind::Reference(function) = &value.kind else { return None };
+        let is = |reference, class| resolved.classify(tree, id, reference).as_slice() == [class];
+        let symbol = resolved.symbol_at(id, function.parts[0].name.name)?;
+        let is_followed = is(target, PartClass::Scalar)
+            && self.lowering.structure(id, target).is_none()
+            && is(function, PartClass::Function)
+            && !matches!(resolved.symbol(symbol).kind, SymbolKind::Generic { .. })
+            && self.location(symbol).is_some();
+        is_followed.then_some((target, function))
+    }
+
     pub(super) fn call(&mut self, id: StatementId, at: FlowPosition, procedure: &Reference, next: NodeId) -> NodeId {
         let site = self.site(id);
         let [part] = procedure.parts.as_slice() else { return self.forget(id, at, None, next) };
@@ -24,7 +44,7 @@ impl Lower<'_> {
         let Some(symbol) = self.resolved().symbol_at(id, part.name.name) else {
             return self.forget(id, at, None, next);
         };
-        let location = self.procedures.location(symbol);
+        let location = self.location(symbol);
         let of = self.resolved().symbol(symbol);
         let is_other = of.is_dummy || of.is_pointer;
         let is_other = is_other || matches!(of.kind, SymbolKind::Intrinsic | SymbolKind::Generic { .. });
@@ -43,6 +63,21 @@ impl Lower<'_> {
             return self.broadcast(id, items, next);
         }
         match (name, &location) {
+            // The process that is followed is the first one: there always is one.
+            ("mpi_comm_rank", None)
+                if let [_, rank, ..] = items
+                    && rank.keyword.is_none() =>
+            {
+                let next = self.set_to_zero(id, Some(rank), next);
+                return self.set_to_zero(id, items.get(2), next);
+            }
+            ("move_alloc", None) => {
+                let next = self.forget(id, at, None, next);
+                return items
+                    .iter()
+                    .filter_map(argument_reference)
+                    .fold(next, |next, it| self.reallocate(id, it, next));
+            }
             ("abort" | "mpi_abort", None) => {
                 return self.add(site, NodeKind::Fail(message.unwrap_or_default()));
             }
@@ -55,6 +90,9 @@ impl Lower<'_> {
                 return self.stop(id, false, code);
             }
             _ => {}
+        }
+        if self.changes_arguments_only(symbol) {
+            return self.forget(id, at, None, next);
         }
         if let SymbolKind::Generic { specifics } = &of.kind {
             return self.call_generic(id, at, symbol, specifics, next);
@@ -75,7 +113,10 @@ impl Lower<'_> {
             None if is_indirect => CallKind::Indirect,
             None => CallKind::Call,
         };
+        let result =
+            self.assigned_function(id).and_then(|(target, _)| variable_of(&self.lowering.reference(id, target)));
         let call = Call {
+            result,
             file,
             module: Some(module).filter(|module| !module.is_empty()),
             name,
@@ -116,7 +157,7 @@ impl Lower<'_> {
             false => (next, places.into_iter().chain([Default::default()]).collect()),
         };
         for place in places {
-            node = self.refer(id, place, CallKind::Generic, node);
+            node = self.refer(id, place, CallKind::Reference, node);
             let symbols = self.changed(at, at + 1);
             self.forgotten.push((node, symbols));
         }
@@ -129,7 +170,12 @@ impl Lower<'_> {
             Some(keyword) => self.text(keyword.name) == "ierror",
             None => *position == 5,
         };
-        let status = items.iter().enumerate().find(is_status).and_then(|(_, item)| item.expression());
+        self.set_to_zero(id, items.iter().enumerate().find(is_status).map(|(_, item)| item), next)
+    }
+
+    /// Gives an argument the value 0, if it is there.
+    fn set_to_zero(&mut self, id: StatementId, argument: Option<&SyntaxArgument>, next: NodeId) -> NodeId {
+        let status = argument.and_then(SyntaxArgument::expression);
         let Some(ExpressionKind::Reference(status)) = status.map(|status| &status.kind) else { return next };
         match self.lowering.reference(id, status) {
             place @ (Expression::Variable(_) | Expression::Element(..)) => {
@@ -161,7 +207,16 @@ impl Lower<'_> {
                 arguments.resize(index + 1, Argument::None);
                 presence.resize(index + 1, Presence::Absent);
             }
-            arguments[index] = self.argument(id, item);
+            let interface = self.resolved().symbol(procedure).kind.interface();
+            arguments[index] = match interface.and_then(|interface| interface.dummies.get(index)).zip(item.expression())
+            {
+                // What has VALUE is a copy: nothing is given back.
+                Some((dummy, value)) if dummy.properties.value => match self.lowering.expression(id, value) {
+                    Expression::Element(..) => Argument::Value(Expression::Unknown),
+                    value => Argument::Value(value),
+                },
+                _ => self.argument(id, item),
+            };
             presence[index] = self.presence(id, item);
         }
         if others == Presence::Unknown {

@@ -5,12 +5,13 @@ use rustc_hash::FxHashMap;
 use super::blocks::CommonBlock;
 use super::code::{CodeVariable, Owner};
 use super::expression::{Expression, Operator, Subscript, Variable, VariableId};
+use super::types::converted;
 use super::value::{DataType, Value};
 use crate::analysis::preconditions::InitialValues;
 use crate::names::{BaseType, Bounds, PartClass, Resolved, Shape, Symbol, SymbolId, SymbolKind, SymbolType, TypeId};
 use crate::syntax::{
-    ArgumentList, ArgumentValue, BinaryOperator, Expression as Syntax, ExpressionKind, Literal, LiteralKind, Name,
-    Operations, Reference, StatementId, Tree, UnaryOperator,
+    ArgumentList, ArgumentValue, BinaryOperator, DimensionSpec, Expression as Syntax, ExpressionKind, Literal,
+    LiteralKind, Name, Operations, Reference, StatementId, Tree, UnaryOperator,
 };
 
 /// How many components deep structures are taken apart.
@@ -37,6 +38,8 @@ pub struct Lowering<'t> {
     pub roots: Vec<SymbolId>,
     /// The named constants and variables whose declared values are being lowered: one may ask for its own shape.
     under_way: Vec<SymbolId>,
+    /// The last upper bounds of dummy arguments of explicit shape: what they are given may be longer.
+    ends: FxHashMap<SymbolId, (StatementId, &'t Syntax)>,
 }
 
 impl<'t> Lowering<'t> {
@@ -49,7 +52,31 @@ impl<'t> Lowering<'t> {
         (initial, blocks): (&'t InitialValues<'t>, &'t [CommonBlock]),
     ) -> Self {
         let (variables, by_name, roots, under_way) = (Vec::new(), FxHashMap::default(), Vec::new(), Vec::new());
-        Lowering { tree, resolved, key, dummies, initial, blocks, variables, by_name, roots, under_way }
+        Lowering {
+            tree,
+            resolved,
+            key,
+            dummies,
+            initial,
+            blocks,
+            variables,
+            by_name,
+            roots,
+            under_way,
+            ends: FxHashMap::default(),
+        }
+    }
+
+    /// Notes where the dummy arrays end that a statement declares.
+    pub fn note_bounds(&mut self, id: StatementId) {
+        for (entity, spec) in self.tree.statements[id].kind.shapes() {
+            if let Some(DimensionSpec::Explicit(_, upper)) = spec.dimensions.last()
+                && let Some(symbol) =
+                    self.resolved.symbol_at(id, entity.name.name).filter(|it| self.dummies.contains_key(it))
+            {
+                self.ends.insert(symbol, (id, upper));
+            }
+        }
     }
 
     fn text(&self, name: Name) -> &'t str {
@@ -118,7 +145,16 @@ impl<'t> Lowering<'t> {
         let is_constant = matches!(of.kind, SymbolKind::Parameter(_));
         let is_shared = !is_constant && (!matches!(owner, Owner::Unit(_)) || of.is_saved || !self.is_own(of));
         let variable = Variable { name, data_type, bounds, is_opaque };
-        self.variables.push(CodeVariable { variable, owner, path: format!("{own}{path}"), is_shared, initial: None });
+        let origin = of.use_associated.then(|| self.resolved.origin(self.tree, symbol)).flatten();
+        let module_file = origin.map(|origin| origin.file.to_string_lossy().into());
+        self.variables.push(CodeVariable {
+            variable,
+            owner,
+            module_file,
+            path: format!("{own}{path}"),
+            is_shared,
+            initial: None,
+        });
         self.roots.push(symbol);
         self.by_name.insert((symbol, path.to_owned()), id);
         if path.is_empty() {
@@ -148,7 +184,7 @@ impl<'t> Lowering<'t> {
     }
 
     /// The value that a variable has when the program begins, if its declaration says so.
-    fn initial_value(&mut self, symbol: SymbolId) -> Option<Expression> {
+    pub fn initial_value(&mut self, symbol: SymbolId) -> Option<Expression> {
         let value = self.value_of_declaration(symbol)?;
         let mut is_constant = !value.has_unknown();
         value.variables(&mut |_| is_constant = false);
@@ -165,11 +201,19 @@ impl<'t> Lowering<'t> {
         of_root.map(|(index, _)| VariableId(index as u32)).collect()
     }
 
-    /// Gives a structure a variable: what changes it changes components that others mention.
-    pub fn represent_structure(&mut self, symbol: SymbolId) {
+    /// Gives a symbol that is changed a variable, though the unit may not mention it otherwise: others may, or its
+    /// components.
+    pub fn represent(&mut self, symbol: SymbolId) {
         let of = self.resolved.symbol(symbol);
-        if of.type_.is_some_and(|type_| type_.derived().is_some()) && matches!(of.kind, SymbolKind::Variable) {
+        if !matches!(of.kind, SymbolKind::Variable) {
+            return;
+        }
+        if of.type_.is_some_and(|type_| type_.derived().is_some()) {
             self.variable(symbol, "", of.type_, &[]);
+        } else if of.is_dummy || of.in_common || of.use_associated || !self.is_own(of) {
+            for leaf in self.leaves(symbol).into_iter().flatten() {
+                self.variable(symbol, &leaf.path, leaf.type_, &leaf.bounds);
+            }
         }
     }
 
@@ -287,14 +331,28 @@ impl<'t> Lowering<'t> {
         let (resolved, tree) = (self.resolved, self.tree);
         let of = resolved.symbol(symbol);
         match &of.kind {
-            SymbolKind::Parameter(Some(value)) if reference.parts.len() == 1 && first.lists.is_empty() => {
+            SymbolKind::Parameter(Some(value))
+                if of.type_.is_none_or(|type_| type_.is_integer())
+                    && reference.parts.len() == 1
+                    && first.lists.is_empty() =>
+            {
                 return Expression::integer(*value);
             }
             SymbolKind::Parameter(_) if reference.as_name().is_some() => {
-                return self.value_of_declaration(symbol).unwrap_or(Expression::Unknown);
+                let value = self.value_of_declaration(symbol).unwrap_or(Expression::Unknown);
+                let type_ = of.type_.and_then(data_type);
+                return if of.shape.is_none() && matches!(type_, Some(DataType::Real(_))) {
+                    converted(&value, type_, &[])
+                } else {
+                    value
+                };
             }
             SymbolKind::Parameter(_) => {}
             SymbolKind::Intrinsic => return self.intrinsic(at, reference),
+            // `z%re` is no variable of its own.
+            _ if reference.parts.len() > 1 && of.type_.is_some_and(|type_| type_.base.is_data()) => {
+                return Expression::Unknown;
+            }
             SymbolKind::Variable | SymbolKind::Function { .. } => {}
             _ => return Expression::Unknown,
         }
@@ -341,6 +399,13 @@ impl<'t> Lowering<'t> {
         }
         if bounds.len() != subscripts.len() {
             return Expression::Unknown;
+        }
+        // The bound is taken out meanwhile, as it may ask about the array itself.
+        if let ([_], Some(Subscript::Range(_, upper @ None, _))) = (reference.parts.as_slice(), subscripts.last_mut())
+            && let Some((id, end)) = self.ends.remove(&symbol)
+        {
+            (*upper, has_subscripts) = (Some(self.expression(id, end)), true);
+            self.ends.insert(symbol, (id, end));
         }
         let variable = self.variable(symbol, &path, type_, &bounds);
         if self.resolved.has_pointer_component(self.tree, at, reference) {
@@ -400,7 +465,8 @@ impl<'t> Lowering<'t> {
         for argument in &list.items {
             let Some(value) = argument.expression() else { return Expression::Unknown };
             let keyword = argument.keyword.map(|keyword| self.text(keyword.name));
-            if !matches!(keyword, None | Some("kind" | "mask" | "a")) {
+            // Texts are kept without the blanks at their ends, which count in what is searched for.
+            if self.tree.ends_with_blank(value) || !matches!(keyword, None | Some("kind" | "mask" | "a")) {
                 return Expression::Unknown;
             }
             arguments.push(self.expression(at, value));

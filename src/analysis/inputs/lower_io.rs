@@ -1,14 +1,14 @@
 //! READ, OPEN, CLOSE and the like: from their control lists and items to nodes.
 
-use super::code::{GroupVariable, Item, NodeId, NodeKind, Open, Positioning, Read, ReadForm};
+use super::code::{CallKind, Item, NodeId, NodeKind, Open, Positioning, Read, ReadForm, UNKNOWN_GROUP};
 use super::expression::Expression;
 use super::lower::Lower;
-use super::lower_expression::{Leaf, data_type};
+use super::lower_expression::data_type;
 use super::value::{DataType, Value};
 use crate::flow::FlowPosition;
 use crate::names::{BaseType, SymbolId, SymbolKind};
 use crate::syntax::{
-    BinaryOperator, Expression as Syntax, ExpressionKind, InputOutput, IoOperation, LiteralKind, Name, Reference,
+    BinaryOperator, Expression as Syntax, ExpressionKind, InputOutput, IoOperation, LiteralKind, Reference,
     StatementId, StatementKind,
 };
 
@@ -160,6 +160,10 @@ impl<'t> Lower<'t> {
         let decimal_comma = self.text_of(control.get("decimal")).map(|mode| mode == "comma");
         // What it gives no value to by its items: variables that are not represented.
         let after = match form {
+            UNKNOWN_GROUP => {
+                let ok = self.refer(id, Default::default(), CallKind::Reference, ok);
+                self.forget(id, at, None, ok)
+            }
             ReadForm::Other(_) => self.forget(id, at, None, ok),
             _ => self.forget_symbols(site, unknown, ok),
         };
@@ -175,6 +179,10 @@ impl<'t> Lower<'t> {
             if let Some(label) = self.branch(control, keyword) {
                 after = self.add(site, NodeKind::Branch(Expression::Unknown, label, after));
             }
+        }
+        // Which variables of other modules it gives values to is not known here.
+        if matches!(self.form(id, control.format), ReadForm::UsedNamelist(_)) {
+            after = self.refer(id, Default::default(), CallKind::Reference, after);
         }
         self.forget(id, at, None, after)
     }
@@ -194,9 +202,7 @@ impl<'t> Lower<'t> {
                 {
                     let of = self.resolved().symbol(symbol);
                     if matches!(of.kind, SymbolKind::Namelist) {
-                        return self.group(name.name).map_or(ReadForm::Other("a namelist group"), |variables| {
-                            ReadForm::Namelist(self.text(name.name).to_owned(), variables)
-                        });
+                        return self.namelist(id, name.name);
                     }
                 }
                 match self.lowering.expression(id, format) {
@@ -218,28 +224,6 @@ impl<'t> Lower<'t> {
             .filter(|statement| statement.label == Some(label))
             .find_map(|statement| if let StatementKind::Format(text) = &statement.kind { Some(*text) } else { None });
         found.map(|text| format!("({})", self.text(text)))
-    }
-
-    /// The variables of a namelist group of this file.
-    fn group(&mut self, name: Name) -> Option<Vec<GroupVariable>> {
-        let mut variables = Vec::new();
-        let mut is_found = false;
-        for (id, statement) in self.tree().statements.iter_enumerated() {
-            let StatementKind::Namelist(groups) = &statement.kind else { continue };
-            for group in groups.iter().filter(|group| group.name.is_some_and(|it| it.name == name)) {
-                is_found = true;
-                for entity in &group.entities {
-                    let symbol = self.resolved().symbol_at(id, entity.name.name)?;
-                    for leaf in self.lowering.leaves(symbol)? {
-                        let Leaf { path, type_, bounds, dimensions } = leaf;
-                        let variable = self.lowering.variable(symbol, &path, type_, &bounds);
-                        let name = format!("{}{}", self.text(entity.name.name), path.replace("()", ""));
-                        variables.push(GroupVariable { name, variable, dimensions });
-                    }
-                }
-            }
-        }
-        is_found.then_some(variables)
     }
 
     /// The variables of an item of an input list.

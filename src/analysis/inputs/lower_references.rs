@@ -3,7 +3,9 @@
 
 use super::code::{Call, CallKind, NodeId, NodeKind, Presence};
 use super::lower::Lower;
-use crate::names::{SymbolId, SymbolKind};
+use crate::analysis::obligations::argument_reference;
+use crate::intrinsics::library_procedure;
+use crate::names::{PartClass, SymbolId, SymbolKind};
 use crate::procedures::Location;
 use crate::syntax::visit::{Access, walk_expressions, walk_references};
 use crate::syntax::{
@@ -14,26 +16,60 @@ use crate::syntax::{
 /// File, module and name, or key, of a procedure, and what is done with it.
 type Place = ([String; 3], CallKind);
 
-impl Lower<'_> {
+impl<'t> Lower<'t> {
     /// The procedures that a statement refers to, in front of it.
     pub(super) fn referenced(&mut self, id: StatementId, next: NodeId) -> NodeId {
-        let mut found: Vec<Place> = Vec::new();
+        // Of each reference what it may mean, and the variables that it is given.
+        let mut found: Vec<(Vec<Place>, Vec<SymbolId>)> = Vec::new();
         let tree = self.tree();
+        let followed = self.assigned_function(id).map(|(_, function)| function);
         walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
-            for place in self.references(id, reference, access == Access::Called) {
-                if !found.contains(&place) {
-                    found.push(place);
-                }
+            if followed.is_some_and(|function| std::ptr::eq(function, reference)) {
+                return;
+            }
+            let places = self.references(id, reference, access == Access::Called);
+            let is_function = access != Access::Called
+                && reference.parts.last().is_some_and(|part| !part.lists.is_empty())
+                && self.resolved().classify(tree, id, reference).contains(&PartClass::Function);
+            if is_function || !places.is_empty() {
+                let arguments = reference.arguments().filter_map(argument_reference);
+                let given = arguments.chain((reference.parts.len() > 1).then_some(reference));
+                found.push((
+                    places,
+                    given.filter_map(|it| self.resolved().symbol_at(id, it.parts[0].name.name)).collect(),
+                ));
             }
         });
         if self.may_be_defined(id) {
-            found.extend(self.operations.iter().cloned().map(|place| (place, CallKind::Reference)));
+            found.push((
+                self.operations.iter().cloned().map(|place| (place, CallKind::Reference)).collect(),
+                Vec::new(),
+            ));
         }
         let mut next = next;
-        for (place, kind) in found {
-            next = self.refer(id, place, kind, next);
+        for (places, given) in found {
+            if places.is_empty() {
+                next = self.forget_symbols(self.site(id), given.clone(), next);
+            }
+            for (place, kind) in places {
+                next = self.refer(id, place, kind, next);
+                self.forgotten.push((next, given.clone()));
+            }
         }
         next
+    }
+
+    /// Where the procedure is that a symbol stands for, be it an external function with side effects.
+    pub(super) fn location(&self, symbol: SymbolId) -> Option<Location<'t>> {
+        self.procedures.location(symbol).or_else(|| {
+            let of = self.resolved().symbol(symbol);
+            let is_function = matches!(of.kind, SymbolKind::Function { .. } | SymbolKind::ExternalProcedure)
+                && !of.is_dummy
+                && !of.is_pointer;
+            let name = self.procedures.external_name(symbol).filter(|_| is_function)?;
+            let [file] = self.resolved().files_of_external_function(name) else { return None };
+            Some(Location::OtherFile { file, module: None, name })
+        })
     }
 
     /// A node for a procedure that is not followed.
@@ -54,6 +90,7 @@ impl Lower<'_> {
             presence: (Vec::new(), Presence::Unknown),
             changes: Vec::new(),
             parts: Vec::new(),
+            result: None,
             message: String::new(),
             kind,
             next,
@@ -68,21 +105,22 @@ impl Lower<'_> {
         if reference.parts.len() > 1 {
             let bound = resolved.binding_of(tree, id, reference);
             let place = bound.and_then(|bound| self.procedures.location_of_bound(&bound).map(|it| self.place(&it)));
-            return place.into_iter().map(|place| (place, kind)).collect();
+            // What is called and not known may change what it can see.
+            return place.or(is_called.then(Default::default)).into_iter().map(|place| (place, kind)).collect();
         }
         let first = &reference.parts[0];
         let Some(symbol) = resolved.symbol_at(id, first.name.name) else { return Vec::new() };
         let of = resolved.symbol(symbol);
         let SymbolKind::Generic { specifics } = &of.kind else {
             let is_procedure = matches!(of.kind, SymbolKind::Function { .. } | SymbolKind::ExternalProcedure);
-            if is_called || of.is_result {
+            if is_called || of.is_result || is_procedure && self.changes_arguments_only(symbol) {
                 return Vec::new();
             }
             if is_procedure && (of.is_dummy || of.is_pointer) && !first.lists.is_empty() {
                 return vec![(Default::default(), CallKind::Indirect)];
             }
             let kind = if first.lists.is_empty() { CallKind::Passed } else { kind };
-            let place = self.procedures.location(symbol).map(|it| self.place(&it));
+            let place = self.location(symbol).map(|it| self.place(&it));
             let place = place.or_else(|| self.entry(symbol).map(|unit| self.place(&Location::Here(unit))));
             return match place {
                 Some(place) => vec![(place, kind)],
@@ -95,6 +133,22 @@ impl Lower<'_> {
             return Vec::new();
         }
         self.specifics(id, symbol, specifics).into_iter().map(|place| (place, kind)).collect()
+    }
+
+    /// Whether a procedure is none of the program's and knows nothing of it: an intrinsic one, one of a well-known
+    /// library, or one in C.
+    pub(super) fn changes_arguments_only(&self, symbol: SymbolId) -> bool {
+        let of = self.resolved().symbol(symbol);
+        let name = self.text(of.name);
+        let is_in_c = of.kind.interface().is_some_and(|interface| interface.changes_arguments_only());
+        let is_given = || {
+            of.is_dummy
+                || of.is_pointer
+                || matches!(of.kind, SymbolKind::Generic { .. })
+                || self.location(symbol).is_some()
+                || !self.project.external_subroutines().files(name).is_empty()
+        };
+        matches!(of.kind, SymbolKind::Intrinsic) || (is_in_c || library_procedure(name).is_some()) && !is_given()
     }
 
     /// The procedures that a generic name may mean.

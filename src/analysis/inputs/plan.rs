@@ -24,6 +24,10 @@ pub struct Plan {
     /// The procedures that it calls and that are not among the files.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_given: Vec<String>,
+    /// Whether it was made with `--approximate`: a check takes the way to a READ also where that is not known to be
+    /// the program's.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_approximate: bool,
 }
 
 /// A file that a program reads.
@@ -102,8 +106,8 @@ pub enum Step {
     Move(usize),
     /// The unit of a file is connected, perhaps to another one: if it was read before, it is not known what follows.
     Reopen(usize),
-    /// What follows is not known.
-    Lost,
+    /// What follows is not known, because of the statement at this place.
+    Lost(PlanSite),
 }
 
 impl Step {
@@ -126,7 +130,30 @@ impl Step {
             | Step::Back(_)
             | Step::Move(_)
             | Step::Reopen(_)
-            | Step::Lost => Vec::new(),
+            | Step::Lost(_) => Vec::new(),
+        }
+    }
+
+    /// The steps that are part of it, to be changed.
+    pub fn parts_mut(&mut self) -> Vec<&mut Vec<Step>> {
+        match self {
+            Step::Read(read) => {
+                let caught = [&mut read.end, &mut read.error].into_iter().flatten();
+                caught.filter_map(Caught::steps_mut).chain(std::iter::once(&mut read.then)).collect()
+            }
+            Step::Repeat(repeat) => vec![&mut repeat.of],
+            Step::Block(steps) => vec![steps],
+            Step::Either(branches) => branches.iter_mut().map(|branch| &mut branch.of).collect(),
+            Step::Set(..)
+            | Step::Allocate(..)
+            | Step::Forget(_)
+            | Step::Exit(..)
+            | Step::Cycle(..)
+            | Step::Rewind(_)
+            | Step::Back(_)
+            | Step::Move(_)
+            | Step::Reopen(_)
+            | Step::Lost(_) => Vec::new(),
         }
     }
 }

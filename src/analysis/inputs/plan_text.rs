@@ -36,7 +36,10 @@ pub fn plan_text(plan: &Plan) -> String {
         out.push_str(&lines.out);
     }
     if out.is_empty() {
-        out.push_str(if has_lost(&plan.steps) { "what is read is not known\n" } else { "nothing is read\n" });
+        out = match first_lost(&plan.steps) {
+            Some(at) => format!("what is read is not known: {} is not followed\n", place(plan, at)),
+            None => "nothing is read\n".to_owned(),
+        };
         not_given(plan, &mut out);
     }
     out
@@ -88,7 +91,7 @@ fn add_item(item: &PlanItem, found: &mut FxHashSet<VariableId>) {
 
 /// Whether a program is known to read nothing.
 pub fn reads_nothing(plan: &Plan) -> bool {
-    !any(&plan.steps, &|step| matches!(step, Step::Read(_) | Step::Lost))
+    !any(&plan.steps, &|step| matches!(step, Step::Read(_) | Step::Lost(_)))
 }
 
 /// Whether it is known all the way what a program reads.
@@ -97,7 +100,14 @@ pub fn is_known(plan: &Plan) -> bool {
 }
 
 fn has_lost(steps: &[Step]) -> bool {
-    any(steps, &|step| *step == Step::Lost)
+    first_lost(steps).is_some()
+}
+
+/// The first place of steps behind which nothing is known.
+fn first_lost(steps: &[Step]) -> Option<PlanSite> {
+    steps.iter().find_map(|step| {
+        if let Step::Lost(at) = step { Some(*at) } else { step.parts().into_iter().find_map(first_lost) }
+    })
 }
 
 /// Whether a branch for other values of the same thing is never taken where one condition holds.
@@ -169,9 +179,15 @@ impl Lines<'_> {
             }
             let concerns = self.concerns(std::slice::from_ref(step));
             match step {
+                Step::Lost(at) => {
+                    self.line(&format!("what follows is not known: {} is not followed", place(self.plan, *at)))
+                }
                 // Where it is not the file that is read, that something is lost is all that matters.
-                step if !concerns && *step != Step::Lost && has_lost(std::slice::from_ref(step)) => {
-                    self.line("what follows may not be known");
+                step if !concerns && has_lost(std::slice::from_ref(step)) => {
+                    const PERHAPS: &str = "what follows may not be known";
+                    if !self.out.trim_end().ends_with(PERHAPS) {
+                        self.line(PERHAPS);
+                    }
                 }
                 Step::Read(read) if read.file == self.file => self.read(read, is_followed),
                 Step::Read(read) if self.concerns(&read.then) => self.steps(&read.then, is_followed),
@@ -186,7 +202,6 @@ impl Lines<'_> {
                     self.jump(&word, when);
                 }
                 Step::Cycle(when, level) if is_followed => self.jump(&levels("cycle", *level), when),
-                Step::Lost => self.line("what follows is not known"),
                 Step::Reopen(file) if *file == self.file && (self.depth > 1 || !self.out.is_empty()) => {
                     self.line("open")
                 }
@@ -265,6 +280,7 @@ impl Lines<'_> {
         };
         let shown: Vec<&Branch> =
             branches.iter().enumerate().filter(|(index, it)| is_shown(*index, it)).map(|it| it.1).collect();
+        let (start, count) = (self.out.len(), shown.len());
         for (index, branch) in shown.into_iter().enumerate() {
             let word = if index == 0 { "if" } else { "else if" };
             let head = match branch.when.is_logical(true) {
@@ -272,6 +288,10 @@ impl Lines<'_> {
                 false => format!("{word} {}", self.text(&branch.when)),
             };
             self.block(&head, &branch.of, is_followed);
+        }
+        // Nothing stands between the brackets.
+        if self.out[start..].lines().nth(2 * count).is_none() {
+            self.out.truncate(start);
         }
     }
 
@@ -415,7 +435,7 @@ fn caught_word(steps: &[Step], skips: bool) -> String {
         Some(Step::Exit(when, 0)) if when.is_logical(true) => "end".to_owned(),
         Some(Step::Exit(when, level)) if when.is_logical(true) => levels("exit", *level),
         Some(Step::Cycle(when, level)) if when.is_logical(true) => levels("cycle", *level),
-        Some(Step::Lost) => "not known".to_owned(),
+        Some(Step::Lost(_)) => "not known".to_owned(),
         _ if skips => "skips".to_owned(),
         _ => "goes on".to_owned(),
     }

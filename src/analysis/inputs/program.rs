@@ -1,30 +1,27 @@
 //! A main program with the procedures that it calls put in their places: one graph, one table of variables.
+//!
+//! A large program does not fit, and most of it computes. Calls are followed in the order in which they are made: those
+//! that lead to files as long as there is room, others only for a while behind each READ, where its values are checked.
 
+use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::code::{Argument, Call, CallKind, CodeVariable, FileCode, Node, NodeId, NodeKind, Owner, Procedure};
-use super::code::{GroupVariable, Presence, ReadForm, Site, successors};
+use super::code::{GroupVariable, Presence, ReadForm, Site, UNKNOWN_GROUP, UsedGroup, in_order};
 use super::expression::{Expression, Variable, VariableId};
 use super::reads::variable_of;
 use super::renaming::{is_alike, renamed, renamed_item};
-use super::targets::{Deeds, Target};
+use super::targets::{Deeds, Target, TargetKey};
 
 /// The most nodes of a program; what would be more is not followed.
 const MOST_NODES: usize = 20_000;
+/// So many nodes behind a READ, and at the beginning, procedures are followed that have nothing to do with files.
+const NEAR: usize = 3_000;
 /// Through how many calls procedures are followed.
 const DEEPEST: usize = 24;
-
-/// A statement of the program.
-#[derive(Clone, PartialEq, Debug)]
-pub struct ProgramNode {
-    /// Where it stands; of a failure in a procedure that reads nothing, where it is called.
-    pub site: Site,
-    /// What it does. No calls are left.
-    pub kind: NodeKind,
-}
 
 /// A main program with all that it calls.
 #[derive(Clone, Debug, Default)]
@@ -33,31 +30,39 @@ pub struct Program {
     pub files: Vec<String>,
     /// The variables.
     pub variables: Vec<Variable>,
-    /// The graph.
-    pub nodes: Vec<ProgramNode>,
+    /// The graph. No calls are left; a failure in a procedure that reads nothing stands where that is called.
+    pub nodes: Vec<Node>,
     /// Where it begins.
     pub entry: NodeId,
     /// The procedures that it calls and that are not among the files.
     pub not_given: Vec<String>,
 }
 
-/// Gives the code of the file of a procedure that is called; of several, where it is not known which one is meant.
-pub type Files<'f> = dyn Fn(&Call) -> Vec<Arc<FileCode>> + 'f;
+/// The code of the files of a project; the same each time that it is asked for.
+pub trait Sources {
+    /// That of a file.
+    fn of_path(&self, path: &str) -> Option<Arc<FileCode>>;
+
+    /// That of the file of an external subroutine; of several, where it is not known which one is meant.
+    fn of_external(&self, name: &str) -> Vec<Arc<FileCode>>;
+}
 
 /// Puts the procedures that a main program calls in their places.
-pub fn assemble(main: &Procedure, files: &Files<'_>) -> Program {
+pub fn assemble(main: &Procedure, sources: &dyn Sources) -> Program {
     let mut assembly = Assembly {
-        files,
+        sources,
+        last_read: 0,
+        own_deeds: FxHashMap::default(),
+        file_numbers: FxHashMap::default(),
         program: Program::default(),
         known: FxHashMap::default(),
         shared: Vec::new(),
         under_way: Vec::new(),
-        reading: FxHashMap::default(),
         deeds: FxHashMap::default(),
         passed: Vec::new(),
         indirect: Vec::new(),
         unknown_calls: Vec::new(),
-        initial: Vec::new(),
+        initial: BTreeMap::new(),
         layouts: FxHashMap::default(),
         in_blocks: Vec::new(),
     };
@@ -66,10 +71,10 @@ pub fn assemble(main: &Procedure, files: &Files<'_>) -> Program {
     assembly.call_passed();
     assembly.program.entry = assembly.begin(entry);
     assembly.unshare_blocks();
+    assembly.keep_units();
     for node in std::mem::take(&mut assembly.unknown_calls) {
-        let shared = assembly.shared.clone();
         if let NodeKind::Forget(variables, _) = &mut assembly.program.nodes[node].kind {
-            variables.extend(shared.iter().copied().filter(|it| !variables.contains(it)).collect::<Vec<_>>());
+            variables.extend(&assembly.shared);
         }
     }
     assembly.forget_components();
@@ -147,22 +152,25 @@ pub(super) struct Unfollowed {
 }
 
 pub(super) struct Assembly<'f> {
-    pub(super) files: &'f Files<'f>,
+    pub(super) sources: &'f dyn Sources,
+    file_numbers: FxHashMap<String, u32>,
+    /// How many nodes there were when the last READ was come to.
+    last_read: usize,
     pub(super) program: Program,
     pub(super) known: FxHashMap<String, VariableId>,
     shared: Vec<VariableId>,
-    under_way: Vec<String>,
-    /// Whether procedures read, by file and key.
-    reading: FxHashMap<String, bool>,
-    /// What procedures may do that are not followed, by file and key.
-    pub(super) deeds: FxHashMap<String, Rc<Deeds>>,
+    under_way: Vec<TargetKey>,
+    /// What procedures may do, with all that they call.
+    pub(super) deeds: FxHashMap<TargetKey, Rc<Deeds>>,
+    /// What they do themselves, and those that they call.
+    pub(super) own_deeds: FxHashMap<TargetKey, Rc<(Deeds, Vec<Target>)>>,
     /// The procedures that are named, so that others may call them.
     pub(super) passed: Vec<Target>,
     /// The calls of one of these.
     pub(super) indirect: Vec<(NodeId, Unfollowed)>,
     pub(super) unknown_calls: Vec<NodeId>,
     /// The values that variables have when the program begins.
-    initial: Vec<(VariableId, Expression)>,
+    initial: BTreeMap<VariableId, Expression>,
     /// The layouts of COMMON blocks by name, and the variables in them.
     pub(super) layouts: FxHashMap<String, FxHashSet<String>>,
     in_blocks: Vec<(String, VariableId)>,
@@ -179,6 +187,17 @@ impl Assembly<'_> {
         entry
     }
 
+    /// Procedures that are not known are taken to leave the program's files alone, and so the numbers of their units.
+    fn keep_units(&mut self) {
+        let units = self.program.nodes.iter().filter_map(|node| match &node.kind {
+            NodeKind::Read(read) => variable_of(read.unit.as_ref()?),
+            NodeKind::Open(open) => variable_of(open.unit.as_ref()?),
+            _ => None,
+        });
+        let units: FxHashSet<VariableId> = units.collect();
+        self.shared.retain(|variable| !units.contains(variable));
+    }
+
     /// Nothing is known of what is in a COMMON block that units lay out in several ways.
     fn unshare_blocks(&mut self) {
         for (block, variable) in &self.in_blocks {
@@ -189,17 +208,17 @@ impl Assembly<'_> {
     }
 
     pub(super) fn add(&mut self, site: Site, kind: NodeKind) -> NodeId {
-        self.program.nodes.push(ProgramNode { site, kind });
+        self.program.nodes.push(Node { site, kind });
         self.program.nodes.len() - 1
     }
 
-    pub(super) fn file(&mut self, path: &str) -> u32 {
-        let known = self.program.files.iter().position(|file| file == path);
-        let index = known.unwrap_or_else(|| {
+    fn file(&mut self, path: &str) -> u32 {
+        self.file_numbers.get(path).copied().unwrap_or_else(|| {
+            let number = u32::try_from(self.program.files.len()).unwrap_or(u32::MAX);
             self.program.files.push(path.to_owned());
-            self.program.files.len() - 1
-        });
-        u32::try_from(index).unwrap_or(u32::MAX)
+            self.file_numbers.insert(path.to_owned(), number);
+            number
+        })
     }
 
     /// The place in the program of one in a procedure's file, or one that it includes.
@@ -225,14 +244,12 @@ impl Assembly<'_> {
     pub(super) fn variable(&mut self, procedure: &Procedure, of: &CodeVariable, bindings: &[Binding]) -> VariableId {
         let key = format!("{}{}", Self::key(&procedure.path, &procedure.key, &of.owner, bindings), of.path);
         if let Some(&known) = self.known.get(&key) {
-            if let Some(value) = &of.initial
-                && self.initial.iter().all(|(there, _)| *there != known)
-            {
-                self.initial.push((known, value.clone()));
+            if let Some(value) = &of.initial {
+                self.initial.entry(known).or_insert_with(|| value.clone());
             }
             let there = &mut self.program.variables[known.index()];
             // Where an array is seen with other bounds its elements are not the same.
-            if !is_alike(there, &of.variable) {
+            if of.variable.is_opaque || !is_alike(there, &of.variable) {
                 there.is_opaque = true;
             }
             return known;
@@ -243,11 +260,28 @@ impl Assembly<'_> {
             self.shared.push(id);
         }
         self.known.insert(key, id);
-        self.initial.extend(of.initial.clone().map(|value| (id, value)));
+        self.initial.extend(of.initial.clone().or_else(|| self.initial_in_module(of)).map(|value| (id, value)));
         if let Owner::Common(block) = &of.owner {
             self.in_blocks.push((block.clone(), id));
         }
         id
+    }
+
+    /// The value that the module of a variable gives it.
+    fn initial_in_module(&self, of: &CodeVariable) -> Option<Expression> {
+        let Owner::Module(module) = &of.owner else { return None };
+        self.sources.of_path(of.module_file.as_ref()?)?.modules.get(module)?.initial.get(&of.path).cloned()
+    }
+
+    /// A namelist group of a module that a procedure reads, with its variables.
+    fn used_group(&mut self, procedure: &Procedure, group: &UsedGroup) -> Option<ReadForm> {
+        let code = self.sources.of_path(&group.file)?;
+        let module = code.modules.get(&group.module)?;
+        let mut variables = module.groups.get(&group.name)?.clone();
+        for of in &mut variables {
+            of.variable = self.variable(procedure, &module.variables[of.variable.index()], &[]);
+        }
+        Some(ReadForm::Namelist(group.name.clone(), variables))
     }
 
     /// Adds the graph of a procedure; gives where it begins.
@@ -270,8 +304,11 @@ impl Assembly<'_> {
             let site = self.site(of, node.site);
             self.add(site, NodeKind::Lost);
         }
-        self.under_way.push(format!("{}#{}", of.path, of.key));
-        for (index, node) in of.nodes.iter().enumerate() {
+        // The graph was built from behind.
+        let mut reached = in_order(&of.nodes, of.entry);
+        reached.sort_unstable_by(|one, other| other.cmp(one));
+        for index in reached {
+            let node = &of.nodes[index];
             let frame = Frame { of, mapped: &mapped, bindings, presence, first, after, outer };
             let kind = self.node(frame, node);
             self.program.nodes[first + index].kind = kind;
@@ -279,7 +316,6 @@ impl Assembly<'_> {
                 self.program.nodes[first + index].site = outer.site;
             }
         }
-        self.under_way.pop();
         first + of.entry
     }
 
@@ -318,6 +354,17 @@ impl Assembly<'_> {
                 }
                 read.next = at(&read.next);
                 (read.end, read.error) = (read.end.as_ref().map(at), read.error.as_ref().map(at));
+                if let ReadForm::UsedNamelist(group) = &read.form {
+                    read.form = self.used_group(frame.of, group).unwrap_or_else(|| {
+                        let site = self.site(frame.of, node.site);
+                        read.next = self.add(site, NodeKind::Forget(Vec::new(), read.next));
+                        self.unknown_calls.push(read.next);
+                        UNKNOWN_GROUP
+                    });
+                }
+                if !matches!(read.form, ReadForm::Other(_)) {
+                    self.last_read = self.program.nodes.len();
+                }
                 NodeKind::Read(read)
             }
             NodeKind::Open(open) => {
@@ -347,14 +394,15 @@ impl Assembly<'_> {
         let site = self.site(of, site);
         let renamed: Vec<VariableId> = call.changes.iter().filter_map(|it| mapped.get(it.index())).copied().collect();
         let targets = self.targets(call);
-        let unfollowed = Unfollowed { site, changes: renamed, next };
+        let result = call.result.map(|result| self.add(site, NodeKind::Forget(vec![mapped[result.index()]], next)));
+        let unfollowed = Unfollowed { site, changes: renamed, next: result.unwrap_or(next) };
         if self.is_separate(call) {
             return NodeKind::Lost;
         }
         let target = match (call.kind, targets.as_slice()) {
             (CallKind::Indirect, _) => return self.indirect(unfollowed),
             (CallKind::Passed, []) => return NodeKind::Pass(next),
-            (CallKind::Call | CallKind::Reference | CallKind::Generic, []) => {
+            (CallKind::Call | CallKind::Reference, []) => {
                 // It may change what it can see, and is taken to read nothing.
                 if !call.written.is_empty() && !self.program.not_given.contains(&call.written) {
                     self.program.not_given.push(call.written.clone());
@@ -362,14 +410,17 @@ impl Assembly<'_> {
                 return self.forget(unfollowed, true);
             }
             (CallKind::Call, [target]) if !target.is_entry => target.clone(),
-            (CallKind::Call | CallKind::Reference | CallKind::Generic | CallKind::Passed, _) => {
+            (CallKind::Call | CallKind::Reference | CallKind::Passed, _) => {
                 return self.unfollowed(&targets, call.kind, unfollowed);
             }
         };
         let callee = target.procedure();
+        let reads = self.deeds(&target).reads;
+        let is_far = self.program.nodes.len() > self.last_read + NEAR;
         let is_too_much = self.under_way.len() >= DEEPEST
             || self.under_way.contains(&target.key())
-            || self.program.nodes.len() + callee.nodes.len() > MOST_NODES;
+            || self.program.nodes.len() + callee.nodes.len() > MOST_NODES
+            || is_far && !reads;
         if is_too_much {
             return self.unfollowed(&targets, call.kind, unfollowed);
         }
@@ -377,11 +428,20 @@ impl Assembly<'_> {
         if !call.message.is_empty() {
             own.message.clone_from(&call.message);
         }
-        let outer = if self.reads(callee, &mut FxHashSet::default()) { outer } else { Some(&own) };
+        let outer = if reads { outer } else { Some(&own) };
         let (inner, values, back) = self.bind(frame, callee, call);
         let mut after = next;
+        if let Some(variable) = call.result {
+            let result = callee.result.map(|result| self.variable(callee, &callee.variables[result.index()], &inner));
+            let value = result.map_or(Expression::Unknown, Expression::Variable);
+            after = self.add(site, NodeKind::Assign(Expression::Variable(mapped[variable.index()]), value, after));
+        }
         // Of what it is given a part only elements for scalars are followed back.
-        let is_given_back = |it: VariableId| back.iter().any(|(place, _)| variable_of(place) == Some(it));
+        let is_given_back = |it: VariableId| {
+            let is_of = |argument: &&Argument| matches!(argument, Argument::Value(place) if variable_of(place).is_some_and(|of| mapped[of.index()] == it));
+            back.iter().filter(|(place, _)| variable_of(place) == Some(it)).count()
+                >= call.arguments.iter().filter(is_of).count().max(1)
+        };
         let parts = call.parts.iter().filter_map(|it| mapped.get(it.index())).copied();
         let parts: Vec<VariableId> = parts.filter(|&it| !is_given_back(it)).collect();
         if !parts.is_empty() {
@@ -391,7 +451,9 @@ impl Assembly<'_> {
             after = self.add(site, NodeKind::Assign(place, value, after));
         }
         let presence: Vec<Option<bool>> = (0..callee.dummies).map(|index| frame.presence_of(call, index)).collect();
+        self.under_way.push(target.key());
         let mut entry = self.procedure(callee, &inner, &presence, after, outer);
+        self.under_way.pop();
         // Local variables begin without a value, unless their declaration gives one: then they keep what they have.
         let locals: Vec<VariableId> = callee
             .variables
@@ -444,24 +506,6 @@ impl Assembly<'_> {
         }
         (inner, values, back)
     }
-
-    /// Whether a procedure, or one that it calls, reads or moves files.
-    fn reads(&mut self, of: &Procedure, met: &mut FxHashSet<String>) -> bool {
-        let key = format!("{}#{}", of.path, of.key);
-        if let Some(&known) = self.reading.get(&key) {
-            return known;
-        }
-        if !met.insert(key.clone()) {
-            return false;
-        }
-        let reads = of.nodes.iter().any(|node| match &node.kind {
-            NodeKind::Read(_) | NodeKind::Open(_) | NodeKind::Position(..) => true,
-            NodeKind::Call(call) => self.targets(call).iter().any(|target| self.reads(target.procedure(), met)),
-            _ => false,
-        });
-        self.reading.insert(key, reads);
-        reads
-    }
 }
 
 /// Whether a STOP says no more than a number.
@@ -472,25 +516,6 @@ fn is_code(message: &str) -> bool {
 impl Program {
     /// The nodes that can be reached, each behind those that it is reached from where there is no loop.
     pub fn order(&self) -> Vec<NodeId> {
-        let mut state = vec![0u8; self.nodes.len()];
-        let mut order = Vec::new();
-        let mut pending = vec![(self.entry, false)];
-        while let Some((node, is_done)) = pending.pop() {
-            if is_done {
-                order.push(node);
-                continue;
-            }
-            if std::mem::replace(&mut state[node], 1) == 1 {
-                continue;
-            }
-            pending.push((node, true));
-            for next in successors(&self.nodes[node].kind).into_iter().rev() {
-                if state[next] == 0 {
-                    pending.push((next, false));
-                }
-            }
-        }
-        order.reverse();
-        order
+        in_order(&self.nodes, self.entry)
     }
 }

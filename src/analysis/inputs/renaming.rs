@@ -8,7 +8,8 @@ use super::value::DataType;
 pub(super) fn is_alike(one: &Variable, other: &Variable) -> bool {
     let is_bound_alike = |one: Option<i64>, other: Option<i64>| one == other || one.is_none() || other.is_none();
     let types = match (one.data_type, other.data_type) {
-        (Some(DataType::Character(_)), Some(DataType::Character(_))) => true,
+        (Some(DataType::Character(None)), Some(DataType::Character(_)))
+        | (Some(DataType::Character(_)), Some(DataType::Character(None))) => true,
         (one, other) => one == other,
     };
     types
@@ -20,18 +21,22 @@ pub(super) fn is_alike(one: &Variable, other: &Variable) -> bool {
 
 /// An expression over the variables of the program.
 pub(super) fn renamed(expression: &Expression, mapped: &[VariableId]) -> Expression {
-    let variable = |it: &VariableId| mapped.get(it.index()).copied().unwrap_or(*it);
-    let each = |parts: &[Expression]| parts.iter().map(|part| renamed(part, mapped)).collect();
+    renamed_by(expression, &|it| mapped.get(it.index()).copied().unwrap_or(it))
+}
+
+/// An expression over other variables.
+pub(super) fn renamed_by(expression: &Expression, variable: &dyn Fn(VariableId) -> VariableId) -> Expression {
+    let each = |parts: &[Expression]| parts.iter().map(|part| renamed_by(part, variable)).collect();
     expression.replaced(&|part| match part {
-        Expression::Variable(it) => Some(Expression::Variable(variable(it))),
-        Expression::Element(it, parts) => Some(Expression::Element(variable(it), each(parts))),
+        Expression::Variable(it) => Some(Expression::Variable(variable(*it))),
+        Expression::Element(it, parts) => Some(Expression::Element(variable(*it), each(parts))),
         Expression::Section(it, subscripts) => {
-            let part = |it: &Option<Expression>| it.as_ref().map(|it| renamed(it, mapped));
+            let part = |it: &Option<Expression>| it.as_ref().map(|it| renamed_by(it, variable));
             let subscripts = subscripts.iter().map(|subscript| match subscript {
-                Subscript::Index(index) => Subscript::Index(renamed(index, mapped)),
+                Subscript::Index(index) => Subscript::Index(renamed_by(index, variable)),
                 Subscript::Range(lower, upper, step) => Subscript::Range(part(lower), part(upper), part(step)),
             });
-            Some(Expression::Section(variable(it), subscripts.collect()))
+            Some(Expression::Section(variable(*it), subscripts.collect()))
         }
         _ => None,
     })

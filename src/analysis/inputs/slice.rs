@@ -12,15 +12,8 @@ type Wanted = FxHashSet<VariableId>;
 /// Leaves out of steps what does not matter to what is read.
 pub fn slice(steps: &mut Vec<Step>) {
     prune(steps);
-    let mut wanted = Wanted::default();
-    loop {
-        let before = wanted.len();
-        want_all(steps, &mut wanted);
-        if wanted.len() == before {
-            break;
-        }
-    }
-    keep(steps, &wanted);
+    keep(steps, &mut Wanted::default());
+    forget_once(steps, &mut Wanted::default());
     prune(steps);
 }
 
@@ -30,55 +23,48 @@ fn mention(expression: &Expression, wanted: &mut Wanted) {
     });
 }
 
-fn want_all(steps: &[Step], wanted: &mut Wanted) {
-    steps.iter().for_each(|step| want(step, wanted));
+/// Adds what steps need for the variables that are wanted behind them; whether one of them matters.
+fn want_all(steps: &[Step], wanted: &mut Wanted) -> bool {
+    let mut matters = false;
+    for step in steps.iter().rev() {
+        let has_parts = step.parts().into_iter().fold(false, |has, part| want_all(part, wanted) | has);
+        matters |= want(step, has_parts, wanted);
+    }
+    matters
 }
 
-fn want(step: &Step, wanted: &mut Wanted) {
+/// The same of one step without its parts; `has_parts`: whether one of these matters.
+fn want(step: &Step, has_parts: bool, wanted: &mut Wanted) -> bool {
     match step {
         Step::Read(read) => want_read(read, wanted),
-        Step::Set(place, value) => {
-            if variable_of(place).is_some_and(|it| wanted.contains(&it)) {
-                mention(place, wanted);
-                mention(value, wanted);
-            }
+        Step::Set(place, value) if variable_of(place).is_some_and(|it| wanted.contains(&it)) => {
+            mention(place, wanted);
+            mention(value, wanted);
         }
-        Step::Allocate(variable, bounds) => {
-            if wanted.contains(variable) {
-                bounds.iter().flatten().for_each(|it| mention(it, wanted));
-            }
+        Step::Allocate(variable, bounds) if wanted.contains(variable) => {
+            bounds.iter().flatten().for_each(|it| mention(it, wanted))
         }
+        Step::Either(branches) if has_parts => branches.iter().for_each(|branch| mention(&branch.when, wanted)),
+        Step::Set(..) | Step::Allocate(..) | Step::Either(_) => return false,
+        Step::Forget(variables) => return variables.iter().any(|it| wanted.contains(it)),
         Step::Repeat(repeat) => {
             if let Some(count) = &repeat.count {
                 mention(&count.lower, wanted);
                 mention(&count.upper, wanted);
             }
-            want_all(&repeat.of, wanted);
         }
-        Step::Block(steps) => want_all(steps, wanted),
         Step::Exit(when, _) | Step::Cycle(when, _) => mention(when, wanted),
-        Step::Either(branches) => {
-            for branch in branches {
-                mention(&branch.when, wanted);
-                want_all(&branch.of, wanted);
-            }
-        }
-        Step::Forget(_) | Step::Rewind(_) | Step::Back(_) | Step::Move(_) | Step::Reopen(_) | Step::Lost => {}
+        Step::Block(_) | Step::Rewind(_) | Step::Back(_) | Step::Move(_) | Step::Reopen(_) | Step::Lost(_) => {}
     }
+    true
 }
 
 fn want_read(read: &ReadStep, wanted: &mut Wanted) {
     read.needs.iter().for_each(|need| mention(&need.condition, wanted));
     read.items.iter().for_each(|item| want_item(item, wanted));
-    for caught in [&read.end, &read.error].into_iter().flatten() {
-        if let Some(steps) = caught.steps() {
-            want_all(steps, wanted);
-        }
-    }
     if let Form::Namelist(_, variables) = &read.form {
         wanted.extend(variables.iter().map(|it| it.variable));
     }
-    want_all(&read.then, wanted);
 }
 
 fn want_item(item: &PlanItem, wanted: &mut Wanted) {
@@ -92,33 +78,50 @@ fn want_item(item: &PlanItem, wanted: &mut Wanted) {
     }
 }
 
-/// Leaves out what defines no variable that is wanted.
-fn keep(steps: &mut Vec<Step>, wanted: &Wanted) {
-    steps.retain_mut(|step| match step {
-        Step::Set(place, _) => variable_of(place).is_some_and(|it| wanted.contains(&it)),
-        Step::Allocate(variable, _) => wanted.contains(variable),
-        Step::Forget(variables) => {
-            variables.retain(|it| wanted.contains(it));
-            !variables.is_empty()
-        }
-        _ => true,
-    });
-    for step in steps {
+/// Leaves out, from behind, what defines no variable that is wanted by what follows it.
+fn keep(steps: &mut Vec<Step>, wanted: &mut Wanted) {
+    steps.reverse();
+    steps.retain_mut(|step| {
         match step {
-            Step::Repeat(repeat) => keep(&mut repeat.of, wanted),
-            Step::Block(steps) => keep(steps, wanted),
-            Step::Either(branches) => branches.iter_mut().for_each(|it| keep(&mut it.of, wanted)),
-            Step::Read(read) => {
-                keep(&mut read.then, wanted);
-                for caught in [&mut read.end, &mut read.error].into_iter().flatten() {
-                    if let Some(steps) = caught.steps_mut() {
-                        keep(steps, wanted);
-                    }
+            // Each round follows the others.
+            Step::Repeat(repeat) => loop {
+                let before = wanted.len();
+                want_all(&repeat.of, wanted);
+                if wanted.len() == before {
+                    break;
                 }
-            }
+            },
+            Step::Forget(variables) => variables.retain(|it| wanted.contains(it)),
             _ => {}
         }
+        step.parts_mut().into_iter().for_each(|part| keep(part, wanted));
+        want(step, step.parts().iter().any(|part| !part.is_empty()), wanted)
+    });
+    steps.reverse();
+}
+
+/// Leaves out that variables are forgotten of which nothing is `known` there anyway.
+fn forget_once(steps: &mut Vec<Step>, known: &mut Wanted) {
+    steps.retain_mut(|step| {
+        if let Step::Forget(variables) = step {
+            variables.retain(|it| known.remove(it));
+            return !variables.is_empty();
+        }
+        add_defined(step, known);
+        step.parts_mut().into_iter().for_each(|part| forget_once(part, &mut known.clone()));
+        true
+    });
+}
+
+/// Adds at least the variables that a step, or a part of it, gives values to.
+fn add_defined(step: &Step, found: &mut Wanted) {
+    match step {
+        Step::Set(place, _) => found.extend(variable_of(place)),
+        Step::Read(read) => want_read(read, found),
+        Step::Repeat(repeat) => found.extend(repeat.count.as_ref().map(|count| count.variable)),
+        _ => {}
     }
+    step.parts().into_iter().flatten().for_each(|step| add_defined(step, found));
 }
 
 /// The jump that is all that a step does, under a condition.
@@ -159,29 +162,11 @@ fn drop_last_cycle(steps: &mut Vec<Step>) {
 /// Leaves out branches that do nothing, and what follows a jump.
 fn prune(steps: &mut Vec<Step>) {
     for step in steps.iter_mut() {
+        step.parts_mut().into_iter().for_each(prune);
         match step {
-            Step::Repeat(Repeat { of, .. }) => {
-                prune(of);
-                drop_last_cycle(of);
-            }
-            Step::Block(of) => {
-                prune(of);
-                drop_last_exit(of);
-            }
-            Step::Either(branches) => {
-                branches.iter_mut().for_each(|it| prune(&mut it.of));
-                while branches.last().is_some_and(|it: &Branch| it.of.is_empty()) {
-                    branches.pop();
-                }
-            }
-            Step::Read(read) => {
-                prune(&mut read.then);
-                for caught in [&mut read.end, &mut read.error].into_iter().flatten() {
-                    if let Some(steps) = caught.steps_mut() {
-                        prune(steps);
-                    }
-                }
-            }
+            Step::Repeat(Repeat { of, .. }) => drop_last_cycle(of),
+            Step::Block(of) => drop_last_exit(of),
+            Step::Either(branches) => while branches.pop_if(|it| it.of.is_empty()).is_some() {},
             _ => {}
         }
     }
@@ -198,7 +183,7 @@ fn prune(steps: &mut Vec<Step>) {
     });
     let is_end = |step: &Step| match step {
         Step::Exit(when, _) | Step::Cycle(when, _) => when.is_logical(true),
-        Step::Lost => true,
+        Step::Lost(_) => true,
         _ => false,
     };
     if let Some(end) = steps.iter().position(is_end) {

@@ -14,33 +14,32 @@ use super::code::{NodeId, NodeKind, successors};
 use super::conditions::{Flow, Needs};
 use super::connections::Names;
 use super::constants::{self, State};
-use super::expression::{Expression, VariableId};
+use super::expression::Expression;
 use super::files::Files;
 use super::plan::*;
 use super::program::Program;
-use super::value::Value;
 
 /// The most steps of a plan.
-const MOST_STEPS: usize = 20_000;
+const MOST_STEPS: usize = 50_000;
 
 /// A loop that is being followed, or nodes of which some lead past what follows the others.
 #[derive(Clone, Debug)]
 pub(super) struct Around {
-    nodes: Rc<FxHashSet<NodeId>>,
+    pub(super) nodes: Rc<FxHashSet<NodeId>>,
     /// Where the ways meet that lead out of it.
-    join: NodeId,
+    pub(super) join: NodeId,
     /// The head of a loop.
     pub(super) head: Option<NodeId>,
     /// Where its exits lead, if it has some.
     pub(super) after: Option<NodeId>,
     /// Whether exits count it.
-    is_level: bool,
+    pub(super) is_level: bool,
 }
 
 /// The plan of a program.
 pub fn plan(name: &str, program: &Program, flow: &Flow<'_>, needs: &Needs) -> Plan {
     let names = Names::new(program);
-    let states = constants::states(program, &names);
+    let states = constants::states(flow, &names);
     let files = Files::new(flow, &states, &names);
     let end = program.nodes.len();
     let (loops, is_terminal) = (loops(flow), terminal(flow));
@@ -55,6 +54,7 @@ pub fn plan(name: &str, program: &Program, flow: &Flow<'_>, needs: &Needs) -> Pl
         loops: loops.into_iter().map(|(head, nodes)| (head, Rc::new(nodes))).collect(),
         count: 0,
         around: Vec::new(),
+        tested: Vec::new(),
     };
     let mut structure = structure;
     let mut steps = structure.sequence(program.entry, None);
@@ -67,6 +67,7 @@ pub fn plan(name: &str, program: &Program, flow: &Flow<'_>, needs: &Needs) -> Pl
         variables: program.variables.clone(),
         steps,
         not_given: program.not_given.clone(),
+        is_approximate: false,
     }
 }
 
@@ -87,21 +88,11 @@ fn in_order(files: Vec<PlanFile>, steps: &mut [Step]) -> Vec<PlanFile> {
 fn each_file(steps: &mut [Step], visit: &mut dyn FnMut(&mut usize, bool)) {
     for step in steps {
         match step {
-            Step::Read(read) => {
-                visit(&mut read.file, true);
-                for caught in [&mut read.end, &mut read.error].into_iter().flatten() {
-                    if let Some(steps) = caught.steps_mut() {
-                        each_file(steps, visit);
-                    }
-                }
-                each_file(&mut read.then, visit);
-            }
-            Step::Repeat(repeat) => each_file(&mut repeat.of, visit),
-            Step::Block(steps) => each_file(steps, visit),
-            Step::Either(branches) => branches.iter_mut().for_each(|branch| each_file(&mut branch.of, visit)),
+            Step::Read(read) => visit(&mut read.file, true),
             Step::Rewind(file) | Step::Back(file) | Step::Move(file) | Step::Reopen(file) => visit(file, false),
-            Step::Set(..) | Step::Allocate(..) | Step::Forget(_) | Step::Exit(..) | Step::Cycle(..) | Step::Lost => {}
+            _ => {}
         }
+        step.parts_mut().into_iter().for_each(|part| each_file(part, visit));
     }
 }
 
@@ -129,7 +120,7 @@ fn postdominators(
     let nodes: Vec<NodeId> = flow.order.iter().copied().filter(|&node| !is_terminal[node]).collect();
     for &node in &nodes {
         let mut next = successors(&flow.program.nodes[node].kind);
-        next.retain(|&next| !is_terminal[next]);
+        next.retain(|next| !is_terminal[*next]);
         if next.is_empty() {
             graph.add_edge(end, node, ());
         }
@@ -162,7 +153,9 @@ fn loops(flow: &Flow<'_>) -> FxHashMap<NodeId, FxHashSet<NodeId>> {
     let mut back: FxHashMap<NodeId, Vec<NodeId>> = FxHashMap::default();
     for &node in &flow.order {
         for next in successors(&flow.program.nodes[node].kind) {
-            if dominated.dominators(node).is_some_and(|mut above| above.any(|it| it == next)) {
+            // Those that dominate a node stand before it.
+            let above = dominated.dominators(node).into_iter().flatten();
+            if above.take_while(|&it| flow.position[it] >= flow.position[next]).any(|it| it == next) {
                 back.entry(next).or_default().push(node);
             }
         }
@@ -183,10 +176,12 @@ pub(super) struct Structure<'s, 'p> {
     pub(super) files: &'s Files,
     pub(super) states: &'s [Option<State>],
     pub(super) is_terminal: &'s [bool],
-    postdominators: Dominators<NodeId>,
-    loops: FxHashMap<NodeId, Rc<FxHashSet<NodeId>>>,
+    pub(super) postdominators: Dominators<NodeId>,
+    pub(super) loops: FxHashMap<NodeId, Rc<FxHashSet<NodeId>>>,
     count: usize,
     pub(super) around: Vec<Around>,
+    /// The conditions of the branches around.
+    pub(super) tested: Vec<Expression>,
 }
 
 impl Structure<'_, '_> {
@@ -233,7 +228,7 @@ impl Structure<'_, '_> {
                 return steps;
             }
             if self.count > MOST_STEPS || self.is_dead(node) {
-                steps.push(Step::Lost);
+                steps.push(self.lost(node));
                 return steps;
             }
             if let Some(jump) = self.jump(node) {
@@ -242,7 +237,7 @@ impl Structure<'_, '_> {
             }
             if self.is_terminal[node] {
                 let is_end = self.flow.is_end[node];
-                steps.push(if is_end { Step::Exit(Expression::logical(true), 0) } else { Step::Lost });
+                steps.push(if is_end { Step::Exit(Expression::logical(true), 0) } else { self.lost(node) });
                 return steps;
             }
             if self.loops.contains_key(&node) {
@@ -260,7 +255,7 @@ impl Structure<'_, '_> {
     }
 
     /// Adds the step of a node; gives what follows.
-    fn step(&mut self, node: NodeId, steps: &mut Vec<Step>) -> Option<NodeId> {
+    pub(super) fn step(&mut self, node: NodeId, steps: &mut Vec<Step>) -> Option<NodeId> {
         let program = self.program;
         match &program.nodes[node].kind {
             NodeKind::Pass(next) | NodeKind::Again(next) => return Some(*next),
@@ -281,11 +276,8 @@ impl Structure<'_, '_> {
             }
             NodeKind::Do(of) => {
                 // No round of it comes to its end.
-                let next = self.join(node);
-                let body = self.sequence(of.body, next);
-                let when = Expression::Unknown;
-                steps.push(Step::Either(vec![Branch { when, of: body }]));
-                return next;
+                steps.push(Step::Forget(vec![of.variable]));
+                return self.branch(node, &Expression::Unknown, of.body, of.after, steps);
             }
             NodeKind::Read(read) => return self.read(node, read, steps),
             NodeKind::Open(open) => {
@@ -300,7 +292,7 @@ impl Structure<'_, '_> {
                 return Some(*next);
             }
             NodeKind::Stop | NodeKind::Return => steps.push(Step::Exit(Expression::logical(true), 0)),
-            NodeKind::Fail(_) | NodeKind::Lost | NodeKind::Call(_) => steps.push(Step::Lost),
+            NodeKind::Fail(_) | NodeKind::Lost | NodeKind::Call(_) => steps.push(self.lost(node)),
         }
         None
     }
@@ -346,7 +338,7 @@ impl Structure<'_, '_> {
     }
 
     /// Adds the steps of the two ways behind a branch, up to where they meet.
-    fn ways(
+    pub(super) fn ways(
         &mut self,
         condition: &Expression,
         then: NodeId,
@@ -354,7 +346,9 @@ impl Structure<'_, '_> {
         join: Option<NodeId>,
         steps: &mut Vec<Step>,
     ) {
+        self.tested.push(condition.clone());
         let first = self.sequence(then, join);
+        self.tested.pop();
         let second = self.sequence(otherwise, join);
         let negated = condition.clone().not();
         match (jumps_under(&first, condition), jumps_under(&second, &negated)) {
@@ -393,75 +387,13 @@ impl Structure<'_, '_> {
             _ => Expression::logical(true),
         }
     }
-
-    /// Adds the repetition that begins at a node; gives what follows.
-    fn repetition(&mut self, head: NodeId, steps: &mut Vec<Step>) -> Option<NodeId> {
-        let nodes = self.loops[&head].clone();
-        let after = match &self.program.nodes[head].kind {
-            NodeKind::Do(of) if !self.is_dead(of.after) => Some(of.after),
-            _ => {
-                let mut after = self.postdominators.immediate_dominator(head);
-                while after.is_some_and(|it| nodes.contains(&it)) {
-                    after = after.and_then(|it| self.postdominators.immediate_dominator(it));
-                }
-                let after = after.filter(|&it| it < self.program.nodes.len());
-                match self.around.last() {
-                    // It is left to where what is around goes on.
-                    Some(around) if around.head.is_none() => {
-                        Some(after.filter(|it| around.nodes.contains(it)).unwrap_or(around.join))
-                    }
-                    _ => after,
-                }
-            }
-        };
-        let mut changed: Vec<VariableId> = self.flow.changed(&nodes).into_iter().collect();
-        changed.sort_unstable();
-        if !self.flow.has_reads(&nodes) {
-            steps.push(Step::Forget(changed));
-            return after;
-        }
-        let around = Around { nodes: Rc::clone(&nodes), join: head, head: Some(head), after, is_level: true };
-        self.around.push(around);
-        let repeat = match &self.program.nodes[head].kind {
-            NodeKind::Do(of) => {
-                let body = self.sequence(of.body, Some(head));
-                let count = of.step.map(|step| Count {
-                    variable: of.variable,
-                    lower: self.known(head, &of.lower),
-                    upper: self.known(head, &of.upper),
-                    step,
-                });
-                if count.is_none() { Step::Lost } else { Step::Repeat(Repeat { count, of: body }) }
-            }
-            _ => {
-                let mut of = Vec::new();
-                if let Some(next) = self.step(head, &mut of) {
-                    of.extend(self.sequence(next, Some(head)));
-                }
-                Step::Repeat(Repeat { count: None, of })
-            }
-        };
-        self.around.pop();
-        let is_silent = matches!(&repeat, Step::Repeat(repeat) if repeat.count.is_some() && is_silent(&repeat.of));
-        steps.push(if is_silent { Step::Forget(changed) } else { repeat });
-        after
-    }
-
-    /// An expression, as the number that it always is in front of a node if it is one.
-    fn known(&self, node: NodeId, of: &Expression) -> Expression {
-        let value = self.states[node].as_ref().and_then(|state| constants::value(self.program, of, &state.values));
-        match value {
-            Some(value @ Value::Integer(_)) => Expression::Constant(value),
-            _ => of.clone(),
-        }
-    }
 }
 
 /// Whether nothing follows a step.
 pub(super) fn is_jump(step: &Step) -> bool {
     match step {
         Step::Exit(when, _) | Step::Cycle(when, _) => when.is_logical(true),
-        Step::Lost => true,
+        Step::Lost(_) => true,
         _ => false,
     }
 }
@@ -490,22 +422,4 @@ fn jumps_under(steps: &[Step], condition: &Expression) -> Option<Vec<Step>> {
         _ => None,
     };
     steps.iter().map(under).collect()
-}
-
-/// Whether steps do nothing but change variables.
-fn is_silent(steps: &[Step]) -> bool {
-    steps.iter().all(|step| match step {
-        Step::Set(..) | Step::Allocate(..) | Step::Forget(_) => true,
-        Step::Either(branches) => branches.iter().all(|branch| is_silent(&branch.of)),
-        Step::Repeat(repeat) => is_silent(&repeat.of),
-        Step::Block(of) => is_silent(of),
-        Step::Read(_)
-        | Step::Exit(..)
-        | Step::Cycle(..)
-        | Step::Rewind(_)
-        | Step::Back(_)
-        | Step::Move(_)
-        | Step::Reopen(_)
-        | Step::Lost => false,
-    })
 }

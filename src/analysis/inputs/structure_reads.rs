@@ -18,7 +18,7 @@ impl Structure<'_, '_> {
             if matches!(read.form, ReadForm::Other("unformatted" | "direct access" | "stream access")) {
                 return self.read_otherwise(node, read, steps);
             }
-            steps.push(Step::Lost);
+            steps.push(self.lost(node));
             return None;
         };
         let join = self.join(node);
@@ -26,12 +26,20 @@ impl Structure<'_, '_> {
         let error = read.error.map(|error| self.caught(error, join, read.next));
         let site = self.program.nodes[node].site;
         let needs = self.needs.get(&node).map_or(&[] as &[_], Vec::as_slice);
-        let needs = needs.iter().map(|need| PlanNeed {
-            text: text(&need.condition, &self.program.variables, false),
-            condition: need.condition.clone(),
-            failure: Failure { at: plan_site(need.site), message: need.message.clone() },
-            is_approximate: need.is_approximate,
-        });
+        // What is needed where the branch to the READ is not taken is nothing to tell there.
+        let defined = reads::defined(read);
+        let is_tested = |part: &Expression| {
+            self.tested.contains(part) && !part.has_unknown() && !part.mentions(&|it| defined.contains(&it))
+        };
+        let needs = needs
+            .iter()
+            .filter(|need| !matches!(&need.condition, Expression::Or(parts) if parts.iter().any(is_tested)))
+            .map(|need| PlanNeed {
+                text: text(&need.condition, &self.program.variables, false),
+                condition: need.condition.clone(),
+                failure: Failure { at: plan_site(need.site), message: need.message.clone() },
+                is_approximate: need.is_approximate,
+            });
         let items = read.items.iter().map(plan_item).collect();
         let mut step = ReadStep {
             at: plan_site(site),
@@ -55,6 +63,17 @@ impl Structure<'_, '_> {
         step.then = self.sequence(read.next, join);
         steps.push(Step::Read(Box::new(step)));
         join
+    }
+
+    /// That nothing is known from a node on; where it leads to nothing else, because of what is not followed there.
+    pub(super) fn lost(&self, mut node: NodeId) -> Step {
+        let leads_there = |next: &NodeId| !self.flow.is_end[*next];
+        while self.is_terminal[node]
+            && let Some(next) = successors(&self.program.nodes[node].kind).into_iter().find(leads_there)
+        {
+            node = next;
+        }
+        Step::Lost(plan_site(self.program.nodes[node].site))
     }
 
     /// A READ of a file that is no text: only that it gives variables values matters, and where it leads.
@@ -99,6 +118,7 @@ impl Structure<'_, '_> {
 
     fn form(&self, read: &Read, is_text: bool) -> Form {
         match &read.form {
+            ReadForm::UsedNamelist(group) => Form::Other(format!("&{}", group.name)),
             ReadForm::Other(why) => Form::Other((*why).to_owned()),
             _ if !is_text => Form::Other("not from a text's beginning".to_owned()),
             ReadForm::List => Form::List,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 
-use super::code::{Call, CodeVariable, FileCode, NodeId, Owner, Procedure, successors};
+use super::code::{Call, CodeVariable, FileCode, NodeId, Owner, Procedure, in_order};
 use super::expression::VariableId;
 
 /// A procedure that a call may mean.
@@ -16,15 +16,17 @@ pub(super) struct Target {
     pub(super) is_entry: bool,
 }
 
+/// The identity of a procedure, and whether it is entered elsewhere.
+pub(super) type TargetKey = (usize, bool);
+
 impl Target {
     pub(super) fn procedure(&self) -> &Procedure {
         &self.code.procedures[self.index]
     }
 
-    /// Its file and key.
-    pub(super) fn key(&self) -> String {
-        let of = self.procedure();
-        format!("{}#{}", of.path, of.key)
+    /// What tells it from the other procedures of a program, whose files are all kept while it is put together.
+    pub(super) fn key(&self) -> TargetKey {
+        (std::ptr::from_ref(self.procedure()).addr(), self.is_entry)
     }
 }
 
@@ -66,18 +68,7 @@ pub(super) fn is_known_outside(of: &Procedure, code: &CodeVariable) -> bool {
 
 /// The nodes of a procedure that can be reached; all, if it is entered elsewhere.
 pub(super) fn reached(of: &Procedure, is_entry: bool) -> Vec<NodeId> {
-    if is_entry {
-        return (0..of.nodes.len()).collect();
-    }
-    let mut is_met = vec![false; of.nodes.len()];
-    let (mut pending, mut found) = (vec![of.entry], Vec::new());
-    while let Some(node) = pending.pop() {
-        if !std::mem::replace(&mut is_met[node], true) {
-            found.push(node);
-            pending.extend(successors(&of.nodes[node].kind));
-        }
-    }
-    found
+    if is_entry { (0..of.nodes.len()).collect() } else { in_order(&of.nodes, of.entry) }
 }
 
 /// The procedures of files that a call may mean.

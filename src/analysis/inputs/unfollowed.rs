@@ -17,21 +17,30 @@ use super::targets::{Deeds, Target, is_known_outside, reached, targets_in};
 impl Assembly<'_> {
     /// The procedures that a call may mean.
     pub(super) fn targets(&self, call: &Call) -> Vec<Target> {
-        let mut found = targets_in((self.files)(call), call);
+        let mut found = targets_in(self.files_of(call), call);
         let is_external = |code: &Arc<FileCode>| !code.separate.iter().any(|(_, name)| *name == call.name);
-        if found.is_empty() && call.module.is_some() && (self.files)(call).iter().all(is_external) {
+        if found.is_empty() && call.module.is_some() && self.files_of(call).iter().all(is_external) {
             // The module may only have its interface.
             let external = Call { file: String::new(), module: None, ..call.clone() };
-            found = targets_in((self.files)(&external), &external);
+            found = targets_in(self.files_of(&external), &external);
         }
         found
+    }
+
+    /// The files that may have the procedure of a call.
+    fn files_of(&self, call: &Call) -> Vec<Arc<FileCode>> {
+        match (call.file.as_str(), call.name.as_str()) {
+            ("", "") => Vec::new(),
+            ("", name) => self.sources.of_external(name),
+            (path, _) => self.sources.of_path(path).into_iter().collect(),
+        }
     }
 
     /// Whether a call means a procedure of a module that a submodule defines.
     pub(super) fn is_separate(&self, call: &Call) -> bool {
         let Some(module) = &call.module else { return false };
         let is_meant = |(of, name): &(String, String)| of == module && *name == call.name;
-        (self.files)(call).iter().any(|code| code.separate.iter().any(is_meant))
+        self.files_of(call).iter().any(|code| code.separate.iter().any(is_meant))
     }
 
     /// A call of a procedure that is not known.
@@ -62,11 +71,10 @@ impl Assembly<'_> {
         if deeds.reads {
             return NodeKind::Lost;
         }
-        if kind == CallKind::Generic && !deeds.changes_arguments {
+        if !deeds.changes_arguments && targets.iter().all(|target| !target.is_entry) {
             call.changes.clear();
         }
         call.changes.extend(deeds.changed.iter().copied());
-        call.changes.sort_unstable();
         if deeds.is_indirect {
             let node = self.add(call.site, NodeKind::Lost);
             let rest = self.indirect(call);
@@ -109,7 +117,6 @@ impl Assembly<'_> {
                 continue;
             }
             call.changes.extend(deeds.changed.iter().copied());
-            call.changes.sort_unstable();
             let rest = self.forget(call, true);
             let site = self.program.nodes[node].site;
             let rest = self.add(site, rest);
@@ -118,30 +125,38 @@ impl Assembly<'_> {
     }
 
     /// What a procedure may do, with all that it calls.
-    fn deeds(&mut self, target: &Target) -> Rc<Deeds> {
+    pub(super) fn deeds(&mut self, target: &Target) -> Rc<Deeds> {
         let key = target.key();
         if let Some(known) = self.deeds.get(&key) {
             return Rc::clone(known);
         }
         let mut deeds = Deeds::default();
-        let mut met: FxHashSet<String> = std::iter::once(key.clone()).collect();
+        let mut met = FxHashSet::from_iter([key]);
         let mut pending = vec![target.clone()];
-        while let Some(target) = pending.pop() {
-            let is_first = target.key() == key;
-            let called = self.own_deeds(&target, &mut deeds, is_first);
-            for called in called {
-                if met.insert(called.key()) {
-                    pending.push(called);
-                }
+        // Of one that reads nothing else matters.
+        while !deeds.reads
+            && let Some(target) = pending.pop()
+        {
+            if let Some(known) = self.deeds.get(&target.key()) {
+                deeds.add(known);
+                continue;
             }
+            let (own, called) = &*self.own_deeds(&target);
+            deeds.add(own);
+            pending.extend(called.iter().filter(|called| met.insert(called.key())).cloned());
         }
+        deeds.changes_arguments = self.own_deeds(target).0.changes_arguments;
         let deeds = Rc::new(deeds);
         self.deeds.insert(key, Rc::clone(&deeds));
         deeds
     }
 
-    /// Adds what a procedure does itself; gives those that it calls.
-    fn own_deeds(&mut self, target: &Target, deeds: &mut Deeds, is_first: bool) -> Vec<Target> {
+    /// What a procedure does itself, and those that it calls.
+    fn own_deeds(&mut self, target: &Target) -> Rc<(Deeds, Vec<Target>)> {
+        if let Some(known) = self.own_deeds.get(&target.key()) {
+            return Rc::clone(known);
+        }
+        let mut deeds = Deeds::default();
         let of = target.procedure();
         for (block, layout) in &of.blocks {
             self.layouts.entry(block.clone()).or_default().insert(layout.clone());
@@ -159,9 +174,7 @@ impl Assembly<'_> {
                     match call.kind {
                         CallKind::Indirect => deeds.is_indirect = true,
                         _ if self.is_separate(call) => deeds.reads = true,
-                        CallKind::Call | CallKind::Reference | CallKind::Generic => {
-                            deeds.is_unknown |= targets.is_empty()
-                        }
+                        CallKind::Call | CallKind::Reference => deeds.is_unknown |= targets.is_empty(),
                         CallKind::Passed => {
                             let is_new = |it: &&Target| self.passed.iter().all(|known| known.key() != it.key());
                             let new: Vec<Target> = targets.iter().filter(is_new).cloned().collect();
@@ -175,15 +188,15 @@ impl Assembly<'_> {
         }
         for (variable, code) in (0..).map(VariableId).zip(&of.variables) {
             let is_changed = changed.contains(&variable);
-            deeds.changes_arguments |= is_first && is_changed && matches!(code.owner, Owner::Dummy(_));
+            deeds.changes_arguments |= is_changed && matches!(code.owner, Owner::Dummy(_));
             if is_changed && is_known_outside(of, code) {
                 deeds.changed.insert(self.variable(of, code, &[]));
             }
         }
-        called
+        Rc::clone(self.own_deeds.entry(target.key()).or_insert(Rc::new((deeds, called))))
     }
 
-    /// What changes a structure changes its components.
+    /// What changes a structure changes its components. Leaves what nodes forget in order.
     pub(super) fn forget_components(&mut self) {
         let by_key: BTreeMap<&String, VariableId> = self.known.iter().map(|(key, &id)| (key, id)).collect();
         let is_structure = |id: &VariableId| self.program.variables[id.index()].data_type.is_none();
@@ -198,11 +211,9 @@ impl Assembly<'_> {
             let NodeKind::Forget(variables, _) = &mut node.kind else { continue };
             let more: Vec<VariableId> =
                 variables.iter().filter_map(|it| components.get(it)).flatten().copied().collect();
-            for variable in more {
-                if !variables.contains(&variable) {
-                    variables.push(variable);
-                }
-            }
+            variables.extend(more);
+            variables.sort_unstable();
+            variables.dedup();
         }
     }
 }

@@ -1,9 +1,15 @@
 //! The ways behind a branch: where they meet, though some lead past that, and whether they fail.
 
+use std::collections::VecDeque;
+
+use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashSet;
 
 use super::code::{NodeId, NodeKind, successors};
 use super::structure::Structure;
+
+/// So many nodes behind a READ are looked at before all are.
+const NEAR: usize = 200;
 
 /// Where ways behind a branch meet, while others lead past that.
 pub(super) struct Merge {
@@ -19,6 +25,9 @@ pub(super) struct Merge {
 impl Structure<'_, '_> {
     /// Where ways behind a node meet in front of the join, if something is read there and others lead past it.
     pub(super) fn merge(&self, node: NodeId, ways: [NodeId; 2], join: Option<NodeId>) -> Option<Merge> {
+        if ways.iter().any(|&way| Some(way) == join || self.is_terminal[way]) {
+            return None;
+        }
         let [first, second] = ways.map(|way| self.reached(way, join));
         let common: FxHashSet<NodeId> = first.intersection(&second).copied().collect();
         if !self.flow.has_reads(&common) {
@@ -41,14 +50,21 @@ impl Structure<'_, '_> {
     }
 
     /// The nodes that are reached from a node in front of a join, the end and what is around.
-    fn reached(&self, from: NodeId, join: Option<NodeId>) -> FxHashSet<NodeId> {
+    pub(super) fn reached(&self, from: NodeId, join: Option<NodeId>) -> FxHashSet<NodeId> {
         let mut found = FxHashSet::default();
         let mut pending = vec![from];
         while let Some(node) = pending.pop() {
+            if found.contains(&node) {
+                continue;
+            }
             let to = self.through(node, join);
             let is_outside = Some(to) == join || self.is_terminal[node] || self.is_around(to);
-            if !is_outside && found.insert(node) {
-                pending.extend(successors(&self.program.nodes[node].kind));
+            if !is_outside {
+                let mut at = node;
+                while found.insert(at) && at != to {
+                    at = successors(&self.program.nodes[at].kind)[0];
+                }
+                pending.extend(successors(&self.program.nodes[to].kind));
             }
         }
         found
@@ -74,7 +90,12 @@ impl Structure<'_, '_> {
 
     /// Whether a way from a node may fail before it comes to what follows another node, or to the next READ.
     pub(super) fn may_fail(&self, from: NodeId, next: NodeId) -> bool {
-        let behind = self.behind(next);
+        // Mostly the ways meet at once.
+        [NEAR, usize::MAX].into_iter().all(|most| self.fails_outside(from, &self.behind(next, most)))
+    }
+
+    /// Whether a way from a node fails without passing a READ or one of some nodes.
+    fn fails_outside(&self, from: NodeId, behind: &FixedBitSet) -> bool {
         let mut met = FxHashSet::default();
         let mut pending = vec![from];
         while let Some(node) = pending.pop() {
@@ -82,19 +103,20 @@ impl Structure<'_, '_> {
             if matches!(kind, NodeKind::Fail(_)) {
                 return true;
             }
-            if !behind.contains(&node) && met.insert(node) && !matches!(kind, NodeKind::Read(_)) {
+            if !behind.contains(node) && met.insert(node) && !matches!(kind, NodeKind::Read(_)) {
                 pending.extend(successors(kind));
             }
         }
         false
     }
 
-    /// The nodes that can be reached from one, itself included.
-    fn behind(&self, from: NodeId) -> FxHashSet<NodeId> {
-        let mut found = FxHashSet::default();
-        let mut pending = vec![from];
-        while let Some(node) = pending.pop() {
-            if found.insert(node) {
+    /// The nodes that can be reached from one, itself included, in so many steps at most.
+    fn behind(&self, from: NodeId, most: usize) -> FixedBitSet {
+        let mut found = FixedBitSet::with_capacity(self.program.nodes.len());
+        let mut pending = VecDeque::from([from]);
+        for _ in 0..most {
+            let Some(node) = pending.pop_front() else { break };
+            if !found.put(node) {
                 pending.extend(successors(&self.program.nodes[node].kind));
             }
         }

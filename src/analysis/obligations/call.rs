@@ -5,13 +5,14 @@ use thin_vec::ThinVec;
 
 use crate::diagnostics::Rule;
 use crate::names::{BaseType, SymbolType};
-use crate::symbolic::{Condition, Place, Term, constant, place_term, substitute};
+use crate::symbolic::{Condition, Place, Relation, Term, constant, place_term, substitute};
 use crate::syntax::{Expression, ExpressionKind, Reference};
 use crate::values::ArrayKey;
 
 use super::demand::{Demand, Subject};
 use super::place::{Aspect, Entry, Origin, PlaceInfo, Root};
 use super::point::Point;
+use super::state::Dimension;
 use super::summary::Procedure;
 
 /// The terms of a caller that the places of a procedure stand for in one call.
@@ -130,10 +131,15 @@ impl<'c> Binding<'c> {
                 let key = ArrayKey { symbol, components: Vec::new() };
                 return Some(place_term(point.unit.entry_place(&key, Aspect::Present)));
             }
-            // One that is not allocated is absent.
-            if of.is_allocatable || of.is_pointer {
-                return None;
-            }
+        }
+        // One that is not allocated or associated is absent.
+        if let ExpressionKind::Reference(reference) = &actual.kind
+            && reference.parts.last().is_some_and(|part| part.lists.is_empty())
+            && (point.unit.is_allocatable(point.statement, reference)
+                || point.unit.has_pointer_component(point.statement, reference)
+                || point.unit.resolved.symbol(point.symbol(reference)?).is_pointer)
+        {
+            return None;
         }
         Some(constant(1))
     }
@@ -176,27 +182,30 @@ fn value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
     is_logical.then(|| point.truth(actual))
 }
 
-/// What the procedures that a statement calls take for granted, as demands under a rule.
-pub fn callee_demands(point: &mut Point<'_, '_>, rule: &'static Rule) -> Vec<Demand> {
+/// What a procedure that is called takes for granted, as demands under a rule.
+///
+/// Its loops are taken to run, as those of the caller are. What it does under a flag or for one value of an option is
+/// demanded only where that is so: who does not use an option may pass anything for it.
+pub fn callee_demands(point: &mut Point<'_, '_>, reference: &Reference, rule: &'static Rule) -> Vec<Demand> {
     let mut found = Vec::new();
-    let statement = point.statement;
-    for call in &point.unit.calls(statement).all {
-        let (reference, Some(callee)) = (call.reference, call.callee()) else { continue };
-        if callee.assumptions.is_empty() {
-            continue;
-        }
-        let here = point.unit.tree.source.texts.root().path.clone();
-        let mut binding = Binding::new(point, callee, reference);
-        for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact) {
-            let guard = binding.condition(point, &assumption.guard);
-            let condition = binding.condition(point, &assumption.condition);
-            let (Some(guard), Some(condition)) = (guard, condition) else { continue };
-            let span = reference.parts[0].name.span;
-            let file = (assumption.file != here).then(|| assumption.file.clone());
-            let procedure = callee.name.clone();
-            let subject = Subject::Callee { procedure, file, line: assumption.line, text: assumption.all_texts() };
-            found.push(Demand { rule, span, guard, condition, regions: Vec::new(), subject });
-        }
+    let symbol = point.symbol(reference).filter(|_| reference.parts.len() == 1);
+    let Some(callee) = symbol.and_then(|symbol| point.unit.callees.callee(point.statement, symbol, reference)) else {
+        return found;
+    };
+    let here = &point.unit.tree.source.texts.root().path;
+    let mut binding = Binding::new(point, &callee, reference);
+    for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact) {
+        let Some(guard) = binding.condition(point, &assumption.guard) else { continue };
+        let Some(condition) = binding.condition(point, &assumption.condition) else { continue };
+        let is_option =
+            |part: &Condition| matches!(part, Condition::Logical(..) | Condition::Compare(Relation::Zero, _));
+        let (options, others): (Vec<_>, Vec<_>) = guard.conjuncts().iter().cloned().partition(is_option);
+        let (guard, condition) = (Condition::all(others), Condition::implies(&Condition::all(options), condition));
+        let span = reference.parts[0].name.span;
+        let file = (assumption.file != *here).then(|| assumption.file.clone());
+        let procedure = callee.name.clone();
+        let subject = Subject::Callee { procedure, file, line: assumption.line, text: assumption.all_texts() };
+        found.push(Demand { rule, span, guard, condition, regions: Vec::new(), subject });
     }
     found
 }
@@ -234,7 +243,9 @@ pub fn result_shape(point: &mut Point<'_, '_>, reference: &Reference) -> Option<
 /// Whether the elements of an array that is handed over take another number of storage units than those of the dummy
 /// argument, as where complex numbers become pairs of real ones: then elements can't be counted against each other.
 fn has_other_elements(point: &Point<'_, '_>, dummy: Option<SymbolType>, actual: &Expression) -> bool {
-    let ExpressionKind::Reference(reference) = &actual.kind else { return false };
+    let ExpressionKind::Reference(reference) = &actual.kind else {
+        return dummy.is_some_and(|dummy| dummy.is_character());
+    };
     let Some(actual) = point.unit.resolved.type_of(point.unit.tree, point.statement, reference) else { return false };
     let Some(dummy) = dummy else { return false };
     if dummy.is_character() || actual.is_character() {
@@ -250,11 +261,11 @@ fn is_overlaid(point: &Point<'_, '_>, actual: &Expression) -> bool {
 }
 
 /// The dummy arguments of explicit shape that a call has, each with its name, its actual argument and its extents,
-/// which are negative where the bounds are that far apart; of an assumed size the last is `None`.
+/// which are negative where the bounds are that far apart.
 pub fn explicit_arguments<'a>(
     point: &mut Point<'_, '_>,
     reference: &'a Reference,
-) -> Vec<(String, &'a Expression, Vec<Option<Term>>)> {
+) -> Vec<(String, &'a Expression, Vec<Term>)> {
     let mut found = Vec::new();
     let Some(symbol) = (match reference.parts.as_slice() {
         [_] => point.symbol(reference),
@@ -268,13 +279,16 @@ pub fn explicit_arguments<'a>(
         let Some(at) = argument.dummy(position, names, &point.unit.tree.names) else { continue };
         let (Some(dummy), Some(actual)) = (callee.dummies.get(at), argument.expression()) else { continue };
         let Some(dimensions) = dummy.dimensions.as_ref().filter(|_| dummy.is_explicit) else { continue };
+        // Without an upper bound the storage that is there is all that is wanted.
+        let Some(distances) = dimensions.iter().map(Dimension::distance).collect::<Option<Vec<Term>>>() else {
+            continue;
+        };
         if has_other_elements(point, dummy.type_, actual) || is_overlaid(point, actual) {
             continue;
         }
         let mut binding = Binding::new(point, &callee, reference);
-        // Without an upper bound the storage that is there is all that is wanted.
-        let extents = dimensions.iter().map(|dimension| binding.term(point, &dimension.distance()?));
-        found.push((dummy.name.clone(), actual, extents.collect()));
+        let extents: Option<Vec<Term>> = distances.iter().map(|distance| binding.term(point, distance)).collect();
+        found.extend(extents.map(|extents| (dummy.name.clone(), actual, extents)));
     }
     found
 }

@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 
 use crate::flow::canonical;
 use crate::intrinsics::{LibraryProcedure, library_procedure};
-use crate::names::{BaseType, Dummy, PartClass, SymbolId, SymbolKind, SymbolType};
+use crate::names::{PartClass, SymbolId, SymbolKind};
 use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{Argument, ExpressionKind, Intent, NameTable, Reference, StatementId, StatementKind};
+use crate::syntax::{Argument, DoControl, ExpressionKind, Intent, NameTable, Reference, StatementId, StatementKind};
+use crate::values::ArrayKey;
 
 use super::called::{Call, Calls};
 use super::summary::{Procedure, SharedChanges};
@@ -30,7 +31,38 @@ impl<'t> Unit<'t> {
             }
         }
         kept.retain(|key| !changed.contains(key));
-        Calls { reshaped: self.reshaped_by_calls(id, &all), all, kept, shared_changes }
+        // What acts like a call and is none: a statement that is not understood, a namelist group of a module.
+        if all.is_empty() && self.flow.position(id).is_some_and(|at| self.flow.effects.calls.binary_search(&at).is_ok())
+        {
+            shared_changes = SharedChanges::any();
+        }
+        let objects = all.iter().filter_map(|call| {
+            let (_, object) = call.reference.parts.split_last()?;
+            Some(ArrayKey::new(
+                canonical(self.resolved, self.resolved.symbol_at(id, object.first()?.name.name)?),
+                object,
+            ))
+        });
+        let objects: Vec<ArrayKey> =
+            objects.filter(|key| self.resolved.symbol(key.symbol).intent != Some(Intent::In)).collect();
+        let mut reshaped = self.reshaped_by_calls(id, &all, &kept);
+        reshaped.extend(objects.iter().map(|key| key.symbol));
+        Calls { reshaped, objects, all, kept, shared_changes }
+    }
+
+    /// Whether a function in the condition of a one-line IF, or in the bounds of a loop, may change something before
+    /// the rest is executed.
+    pub(super) fn changes_in_condition(&self, id: StatementId) -> bool {
+        let end = match &self.tree.statements[id].kind {
+            StatementKind::If { condition, .. } => condition.span.end,
+            StatementKind::Do { control: DoControl::Counted { .. }, .. } => u32::MAX,
+            _ => return false,
+        };
+        self.calls(id).all.iter().filter(|call| call.reference.parts[0].name.span.start < end).any(|call| {
+            let mut shared = SharedChanges::default();
+            self.changed_by(call, &mut shared).is_none_or(|changed| changed.concat().contains(&true))
+                || !shared.is_empty()
+        })
     }
 
     /// The references of a statement to procedures of the program.
@@ -74,6 +106,10 @@ impl<'t> Unit<'t> {
     /// Which of the arguments a procedure of a library may change; `None` if it is none.
     fn changed_by_library(&self, symbol: SymbolId, arguments: &[&Argument]) -> Option<Vec<bool>> {
         let of = self.resolved.symbol(symbol);
+        // Which arguments an intrinsic subroutine defines, the effects of the statement know.
+        if matches!(of.kind, SymbolKind::Intrinsic) {
+            return Some(vec![true; arguments.len()]);
+        }
         let may_be_external = matches!(
             of.kind,
             SymbolKind::Subroutine { .. }
@@ -91,18 +127,10 @@ impl<'t> Unit<'t> {
         Some((0..arguments.len()).map(is_changed).collect())
     }
 
-    /// Which of the arguments a procedure with BIND(C) may change that is in no file; `None` if it is none. One in C
-    /// knows no variables of modules but those that have BIND, too, or a pointer (Fortran 2023, 18.9), unless it is
-    /// given a procedure to call.
+    /// Which of the arguments a procedure with BIND(C) may change that is in no file; `None` if it is none.
     fn changed_by_bound(&self, symbol: SymbolId, arguments: &[&Argument]) -> Option<Vec<bool>> {
-        let interface = self.resolved.symbol(symbol).kind.interface().filter(|interface| interface.is_bound)?;
-        let is_plain = |dummy: &Dummy| {
-            let is_intrinsic = |type_: SymbolType| type_.derived().is_none() && type_.base != BaseType::Unknown;
-            !dummy.is_procedure && dummy.type_.is_some_and(is_intrinsic)
-        };
-        if !interface.dummies.iter().all(is_plain) {
-            return None;
-        }
+        let interface =
+            self.resolved.symbol(symbol).kind.interface().filter(|interface| interface.changes_arguments_only())?;
         let changed = arguments.iter().enumerate().map(|(position, argument)| {
             let dummy = interface.dummy_for(argument, position, &self.tree.names)?;
             Some(!dummy.properties.value && dummy.properties.intent != Some(Intent::In))
@@ -112,7 +140,7 @@ impl<'t> Unit<'t> {
 
     /// The variables that calls in a statement may give another shape: what is passed to a dummy argument that is
     /// allocatable or a pointer, or to a procedure whose interface is not known; and the bases of components.
-    fn reshaped_by_calls(&self, id: StatementId, calls: &[Call<'_>]) -> BTreeSet<SymbolId> {
+    fn reshaped_by_calls(&self, id: StatementId, calls: &[Call<'_>], kept: &BTreeSet<ArrayKey>) -> BTreeSet<SymbolId> {
         let mut found = BTreeSet::new();
         for &Call { reference, symbol, .. } in calls {
             let interface = symbol.and_then(|symbol| self.resolved.symbol(symbol).kind.interface());
@@ -133,7 +161,7 @@ impl<'t> Unit<'t> {
                         let is_derived = dummy.type_.is_none_or(|type_| type_.derived().is_some());
                         properties.intent == Some(Intent::In) && !properties.pointer || is_plain && !is_derived
                     }
-                    None => is_implicit,
+                    None => kept.contains(&key) || is_implicit && !self.is_structure(id, of),
                 };
                 if !is_kept {
                     found.insert(key.symbol);

@@ -35,6 +35,8 @@ pub struct Calls<'t> {
     pub kept: BTreeSet<ArrayKey>,
     /// What they may change that is not local.
     pub shared_changes: SharedChanges,
+    /// The variables whose type-bound procedures they are.
+    pub objects: Vec<ArrayKey>,
     /// The variables that they may give another shape.
     pub reshaped: BTreeSet<SymbolId>,
 }

@@ -15,6 +15,7 @@ use crate::values::ArrayKey;
 pub struct DeclaredArrays<'t> {
     specs: FxHashMap<SymbolId, (StatementId, &'t ArraySpec)>,
     common: FxHashMap<SymbolId, String>,
+    members: FxHashMap<Option<UnitId>, Vec<SymbolId>>,
     last_in_common: FxHashSet<SymbolId>,
 }
 
@@ -41,16 +42,18 @@ impl<'t> DeclaredArrays<'t> {
                 }
             }
         }
-        for ((_, block), members) in blocks {
+        for ((unit, block), members) in blocks {
+            found.members.entry(unit).or_default().extend(&members);
             found.last_in_common.extend(members.last());
-            for (number, &member) in members.iter().enumerate() {
+            let mut offset = 0;
+            for &member in &members {
                 let of = resolved.symbol(member);
                 // Behind an array, or in another type, it is not known which storage it has.
                 let is_plain = |type_: crate::names::SymbolType| type_.kind.is_none() && type_.length.is_none();
-                if of.shape.is_some() || !of.type_.is_some_and(is_plain) {
-                    break;
-                }
-                found.common.insert(member, format!("/{block}/{number}"));
+                let type_ = of.type_.filter(|type_| of.shape.is_none() && is_plain(*type_));
+                let Some(bytes) = type_.and_then(|type_| type_.bytes()) else { break };
+                found.common.insert(member, format!("/{block}/{offset}"));
+                offset += bytes;
             }
         }
         found
@@ -69,6 +72,11 @@ impl<'t> DeclaredArrays<'t> {
     /// A name for the storage of a scalar in a COMMON block that all units share.
     pub fn common_name(&self, symbol: SymbolId) -> Option<String> {
         self.common.get(&symbol).cloned()
+    }
+
+    /// The variables that a unit has in COMMON blocks.
+    pub fn in_common(&self, unit: UnitId) -> &[SymbolId] {
+        self.members.get(&Some(unit)).map_or(&[], Vec::as_slice)
     }
 
     /// Whether a variable is the last one of a COMMON block.

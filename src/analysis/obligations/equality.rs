@@ -3,8 +3,10 @@
 
 use std::collections::BTreeSet;
 
+use rustc_hash::FxHashSet;
+
 use crate::solve::conditions::Satisfiable;
-use crate::symbolic::{Atom, Condition, Place, Relation, Term, constant};
+use crate::symbolic::{Atom, Condition, Relation, Term, any_place, constant};
 
 use super::demand::NamedArray;
 use super::judge::{Equality, within};
@@ -52,14 +54,16 @@ impl Unit<'_> {
         let asked: Vec<Condition> = premises.iter().chain(parts).chain([reached]).cloned().collect();
         let known = self.known_of(&asked, true);
         let with_parts: Vec<Condition> = asked.into_iter().chain(known.iter().cloned()).collect();
-        let candidates = self.candidates(arrays, parts, &with_parts);
+        let mut candidates = self.candidates(arrays, parts);
+        // Of what is not spoken of nothing follows.
+        candidates.retain(|one| !one.far.any_place(&mut |place| !with_parts.iter().any(|part| part.mentions(place))));
         // Mostly none of them must hold: then all can be broken at once.
         let all_far = with_parts.iter().chain(candidates.iter().map(|candidate| &candidate.far)).cloned();
-        if candidates.is_empty() || candidates.len() > 1 && self.solver.is_possible(&Condition::all(all_far)) {
+        if candidates.is_empty() || candidates.len() > 1 && self.solver.is_possible(&[Condition::all(all_far)]) {
             return None;
         }
         for Candidate { mut equality, other, far } in candidates {
-            if !self.solver.is_impossible(&Condition::all(with_parts.iter().cloned().chain([far]))) {
+            if !self.solver.is_impossible(&[Condition::all(with_parts.iter().cloned().chain([far]))]) {
                 continue;
             }
             if equality.right.is_some() {
@@ -78,7 +82,7 @@ impl Unit<'_> {
             // From what can't be everything follows.
             let large = Condition::at_most(&constant(LARGE), &other).filter(|_| equality.slack > 0);
             let with_equality = with_parts.iter().cloned().chain([equality.condition()]).chain(large);
-            if !self.solver.is_possible(&Condition::all(with_equality)) {
+            if !self.solver.is_possible(&[Condition::all(with_equality)]) {
                 continue;
             }
             // What follows from earlier statements alone is not told here.
@@ -92,44 +96,42 @@ impl Unit<'_> {
         None
     }
 
-    /// The equalities of extents of the arrays that a statement names, and of the unit's dummy arguments, that some
-    /// conditions speak of, and that what the statement demands does.
-    fn candidates(&mut self, arrays: &[NamedArray], parts: &[Condition], with_parts: &[Condition]) -> Vec<Candidate> {
+    /// That none of the equalities holds, even nearly, that a statement with these demands might need.
+    pub(super) fn unequal_extents(&mut self, arrays: &[NamedArray], parts: &[Condition]) -> Vec<Condition> {
+        self.candidates(arrays, parts).into_iter().map(|candidate| candidate.far).collect()
+    }
+
+    /// The equalities of extents of the arrays that a statement names, and of the unit's dummy arguments, that what the
+    /// statement demands speaks of.
+    fn candidates(&mut self, arrays: &[NamedArray], parts: &[Condition]) -> Vec<Candidate> {
         let of_unit = self.shaped_dummies();
-        let arrays: Vec<_> = arrays.iter().filter(|array| !array.is_contract).collect();
-        let mut candidates = Vec::new();
-        for array in arrays.iter().copied().chain(&of_unit) {
-            let known = array.extents.iter().enumerate().filter_map(|(at, extent)| Some((at + 1, extent.clone()?)));
-            let known: Vec<(usize, Term)> = known.collect();
-            for (at, left) in known.iter().enumerate() {
-                let others = known[at + 1..].iter();
-                candidates.extend(others.filter_map(|right| Candidate::new(array, left.clone(), Some(right.clone()))));
+        let arrays = || arrays.iter().filter(|array| !array.is_contract);
+        let mut pairs = Vec::new();
+        for array in arrays().chain(&of_unit) {
+            for (at, left) in known_extents(array).enumerate() {
+                pairs.extend(known_extents(array).skip(at + 1).map(|right| (array, left, Some(right))));
             }
         }
-        for array in &arrays {
-            let extents = array.extents.iter().enumerate();
-            candidates
-                .extend(extents.filter_map(|(at, extent)| Candidate::new(array, (at + 1, extent.clone()?), None)));
-        }
-        let places = |conditions: &[Condition]| -> BTreeSet<Place> {
-            let mut places = Vec::new();
-            conditions.iter().for_each(|condition| condition.places(&mut places));
-            places.into_iter().collect()
-        };
-        let (spoken_of, of_parts) = (places(with_parts), places(parts));
-        let mut met = BTreeSet::new();
-        candidates.retain(|Candidate { equality, other, far }| {
-            // Of what is not spoken of nothing follows, and what the statement does not speak of is not told there.
-            let places = places(std::slice::from_ref(far));
-            let follows = places.is_subset(&spoken_of) && !places.is_disjoint(&of_parts);
-            let left = &equality.left.1;
+        pairs.extend(arrays().flat_map(|array| known_extents(array).map(move |extent| (array, extent, None))));
+        let is_spoken_of = |term| any_place(term, &mut |place| parts.iter().any(|part| part.mentions(place)));
+        let one = constant(1);
+        let mut met = FxHashSet::default();
+        pairs.retain(|&(_, (_, left), right)| {
+            let other = right.map_or(&one, |(_, extent)| extent);
             // Whoever has made an array meanwhile, by ALLOCATE or by assignment, may have made it so.
-            let is_made_so = self.is_made_unseen(left) && self.is_made_unseen(other);
+            let is_made_so = || self.is_made_unseen(left) && self.is_made_unseen(other);
             let is_given_so =
                 || self.is_given(left) && self.is_given(other) && are_both_equal_to_another(parts, left, other);
-            follows && met.insert(far.clone()) && !is_made_so && !is_given_so()
+            (is_spoken_of(left) || is_spoken_of(other))
+                && met.insert((left.min(other), left.max(other)))
+                && !is_made_so()
+                && !is_given_so()
         });
-        candidates
+        let owned = |(dimension, extent): (usize, &Term)| (dimension, extent.clone());
+        pairs
+            .into_iter()
+            .filter_map(|(array, left, right)| Candidate::new(array, owned(left), right.map(owned)))
+            .collect()
     }
 
     /// By how much two terms may differ at most under some conditions, of which it is known that it is no more than
@@ -137,7 +139,7 @@ impl Unit<'_> {
     fn forced_slack(&mut self, under: &[Condition], left: &Term, right: &Term) -> i64 {
         let mut is_forced = |slack: i64| {
             within(left, right, slack).is_some_and(|near| {
-                self.solver.is_impossible(&Condition::all(under.iter().cloned().chain([near.not()])))
+                self.solver.is_impossible(&[Condition::all(under.iter().cloned().chain([near.not()]))])
             })
         };
         let (mut below, mut slack) = (-1, LARGEST_SLACK);
@@ -179,6 +181,11 @@ impl Unit<'_> {
             _ => None,
         }
     }
+}
+
+/// The extents of an array that are known, by dimension from 1.
+fn known_extents(array: &NamedArray) -> impl Iterator<Item = (usize, &Term)> {
+    (1..).zip(&array.extents).filter_map(|(dimension, extent)| Some((dimension, extent.as_ref()?)))
 }
 
 /// Whether two extents are demanded to be what a third term is, each by itself: that is what the array is to be like.

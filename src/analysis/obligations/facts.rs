@@ -4,15 +4,18 @@ use rustc_hash::FxHashSet;
 
 use crate::symbolic::{Condition, Place};
 
-/// Facts with more comparisons are not noted.
-pub const LARGEST_FACT: usize = 16;
+/// Facts with more comparisons go with no question.
+const LARGEST_FACT: usize = 16;
+
+/// A premise, and what holds where it does.
+pub type Implication = (Condition, Condition);
 
 /// What was noted to hold, the latest last.
 #[derive(Default)]
 pub struct Facts {
     /// All of it.
     pub noted: Vec<Fact>,
-    known: FxHashSet<Condition>,
+    known: FxHashSet<Implication>,
 }
 
 /// Something that holds, with its places in order.
@@ -24,11 +27,13 @@ pub struct Fact {
 }
 
 impl Facts {
-    /// Notes that something holds, wherever what it says is of interest.
-    pub fn add(&mut self, condition: Condition) {
-        if condition == Condition::True || condition.size() > LARGEST_FACT || !self.known.insert(condition.clone()) {
+    /// Notes that something holds wherever a premise does.
+    pub fn add(&mut self, premise: Condition, what: Condition) {
+        let is_new = self.known.insert((premise.clone(), what.clone()));
+        if !is_new || premise.size() + what.size() > LARGEST_FACT {
             return;
         }
+        let condition = Condition::implies(&premise, what);
         let mut places = Vec::new();
         condition.places(&mut places);
         places.sort_unstable();
@@ -36,8 +41,8 @@ impl Facts {
         self.noted.push(Fact { condition, places });
     }
 
-    /// Whether something was noted to hold.
-    pub fn contains(&self, condition: &Condition) -> bool {
-        self.known.contains(condition)
+    /// Whether something was noted to hold under a premise.
+    pub fn contains(&self, premise: &Condition, what: &Condition) -> bool {
+        self.known.contains(&(premise.clone(), what.clone()))
     }
 }

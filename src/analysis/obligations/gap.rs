@@ -43,7 +43,7 @@ impl Unit<'_> {
             let opaque = behind.iter().copied().find(|&place| self.is_opaque(place));
             let is_truth = opaque.is_some();
             // A number that is not followed was computed of something, too.
-            let read: Vec<Place> = places.iter().flat_map(|&place| self.read_behind(place)).collect();
+            let read: Vec<Place> = places.iter().flat_map(|&place| self.read_behind(place)).copied().collect();
             if !is_truth && !read.is_empty() {
                 let wanted = wanted.get_or_insert_with(|| self.closure(parts));
                 if read.iter().any(|place| wanted.contains(place)) {

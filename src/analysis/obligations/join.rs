@@ -1,10 +1,12 @@
 //! Where ways of control meet.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use crate::symbolic::{Condition, Term, place_term, places_of};
 use crate::values::ArrayKey;
 
+use super::definition::{Deferred, size_of_choice};
 use super::place::{Aspect, Origin, PlaceInfo};
 use super::region::RegionId;
 use super::state::{Dimension, Dimensions, State};
@@ -12,6 +14,20 @@ use super::unit::{Unit, from_extent};
 
 /// Comparisons in the definition of a value where ways meet; what would have more is not followed.
 const LARGEST_DEFINITION: usize = 120;
+
+/// The conditions of ways that meet, without what they have in common.
+struct Choice {
+    ways: Rc<[Condition]>,
+    /// Whether values are followed through it.
+    is_followed: bool,
+}
+
+impl Choice {
+    fn new(ways: Vec<Condition>) -> Self {
+        let is_followed = ways.len() <= LARGEST_DEFINITION && size_of_choice(&ways) <= LARGEST_DEFINITION;
+        Choice { ways: ways.into(), is_followed }
+    }
+}
 
 impl Unit<'_> {
     /// What variables are where ways meet that are taken under these conditions.
@@ -59,10 +75,8 @@ impl Unit<'_> {
             return terms[0].clone();
         }
         let place = self.places.add(PlaceInfo { text: name.into(), region, origin: Origin::Joined, definition: None });
-        let joined = place_term(place);
-        let definition = conditions.chosen(&joined, &terms);
-        if definition.size() <= LARGEST_DEFINITION {
-            self.places.define(place, definition);
+        if conditions.is_followed {
+            self.deferred.insert(place, Deferred::Join(Rc::clone(&conditions.ways), terms));
         } else {
             let mut reads = Vec::new();
             conditions.ways.iter().for_each(|condition| condition.places(&mut reads));
@@ -71,7 +85,7 @@ impl Unit<'_> {
             reads.dedup();
             self.places.give_up(place, reads);
         }
-        joined
+        place_term(place)
     }
 
     fn joined_dimensions(
@@ -117,44 +131,6 @@ fn differing<'m, V: PartialEq>(left: &'m BTreeMap<ArrayKey, V>, right: &'m BTree
     }
     found.extend(others.map(|(other, _)| other));
     found
-}
-
-/// The conditions of ways that meet.
-struct Choice {
-    ways: Vec<Condition>,
-    /// That none of them is taken; `None` if they exclude each other.
-    elsewhere: Option<Condition>,
-}
-
-impl Choice {
-    fn new(ways: Vec<Condition>) -> Self {
-        let elsewhere = (!is_exclusive(&ways)).then(|| Condition::any(ways.iter().cloned()).not());
-        Choice { ways, elsewhere }
-    }
-
-    /// That a term is the one of some terms whose way is taken; where none is, nothing is said of it.
-    fn chosen(&self, joined: &Term, terms: &[Term]) -> Condition {
-        let is_this = |term: &Term| Condition::equal(joined, term).unwrap_or(Condition::True);
-        let ways = self.ways.iter().zip(terms);
-        let Some(elsewhere) = &self.elsewhere else {
-            return Condition::all(ways.map(|(condition, term)| Condition::implies(condition, is_this(term))));
-        };
-        let one_of = ways.map(|(condition, term)| Condition::all([condition.clone(), is_this(term)]));
-        Condition::any(one_of.chain([elsewhere.clone()]))
-    }
-}
-
-/// Whether of some conditions evidently at most one holds: of each two, one has a part whose negation the other has.
-fn is_exclusive(conditions: &[Condition]) -> bool {
-    let has_all = |all: &Condition, parts: &Condition| {
-        parts.conjuncts().iter().all(|part| all.conjuncts().binary_search(part).is_ok())
-    };
-    let excludes =
-        |left: &Condition, right: &Condition| left.conjuncts().iter().any(|part| has_all(right, &part.not()));
-    conditions
-        .iter()
-        .enumerate()
-        .all(|(at, left)| conditions[at + 1..].iter().all(|right| excludes(left, right) || excludes(right, left)))
 }
 
 /// The conditions without the parts that all of them have.

@@ -8,7 +8,7 @@ use crate::symbolic::{Condition, Term, constant, sum, value_of};
 use crate::syntax::StatementId;
 
 use super::demand::{Demand, Demands, NamedArray, Oddity, Subject};
-use super::facts::LARGEST_FACT;
+use super::facts::Implication;
 use super::gap::{Gap, truths};
 use super::instance::Instance;
 use super::point::Point;
@@ -98,13 +98,9 @@ struct Asked {
 
 impl Asked {
     /// What is known to hold once the statement was executed.
-    fn facts<'a>(&'a self, reached: &'a Condition) -> impl Iterator<Item = Condition> + 'a {
+    fn facts<'a>(&'a self, reached: &'a Condition) -> impl Iterator<Item = Implication> + 'a {
         let instances = self.instances.iter().map(|one| (&one.reached, &one.condition));
-        let facts = instances.chain([(reached, &self.here)]).filter(|(reached, what)| {
-            // Longer ones are not noted.
-            reached.size() + what.size() <= LARGEST_FACT
-        });
-        facts.map(|(reached, what)| Condition::implies(reached, what.clone()))
+        instances.chain([(reached, &self.here)]).map(|(reached, what)| (reached.clone(), what.clone()))
     }
 }
 
@@ -114,6 +110,9 @@ fn together(asked: &[Asked]) -> (Vec<Condition>, bool) {
     let mut size: usize = parts.iter().map(Condition::size).sum();
     let most = asked.iter().map(|one| one.instances.len()).max().unwrap_or(0);
     for instance in (0..most).flat_map(|at| asked.iter().filter_map(move |one| one.instances.get(at))) {
+        if parts.contains(&instance.condition) {
+            continue;
+        }
         size += instance.condition.size();
         if size > MOST_COMPARISONS {
             return (parts, false);
@@ -192,7 +191,7 @@ impl<'t> Unit<'t> {
                     _ => Condition::True,
                 };
                 let known = unit.with_definitions(Condition::all([judged.reached.clone(), guard]));
-                match unit.solver.can_hold(&known) {
+                match unit.solver.can_hold(&[known]) {
                     Some(true) => {}
                     Some(false) => {
                         judged.verdict = Verdict::Unreachable;
@@ -206,7 +205,7 @@ impl<'t> Unit<'t> {
                 judged.counterexample = unit.counterexample(&judged);
             }
             // What must hold here does, from here on.
-            facts.into_iter().for_each(|fact| unit.facts.add(fact));
+            facts.into_iter().for_each(|(reached, what)| unit.facts.add(reached, what));
         }
         Some(judged)
     }
@@ -218,8 +217,7 @@ impl<'t> Unit<'t> {
                 continue;
             }
             let broken = demand.condition.not();
-            let here = Condition::implies(&demand.guard, demand.condition.clone());
-            if self.facts.contains(&Condition::implies(&judged.reached, here)) {
+            if self.facts.contains(&judged.reached, &Condition::implies(&demand.guard, demand.condition.clone())) {
                 continue;
             }
             let reached = self.relevant(&judged.reached, &[demand.guard.clone(), broken.clone()]);
@@ -276,7 +274,7 @@ impl<'t> Unit<'t> {
     }
 
     /// Finds the verdict; what is known to hold after the statement.
-    fn decide(&mut self, judged: &mut Judged, operands: &[Term], arrays: &[NamedArray]) -> Vec<Condition> {
+    fn decide(&mut self, judged: &mut Judged, operands: &[Term], arrays: &[NamedArray]) -> Vec<Implication> {
         judged.verdict = Verdict::Assumed;
         let open = judged.open.clone();
         let asked: Vec<Asked> = open.into_iter().map(|number| self.asked(judged, &judged.reached, number)).collect();
@@ -290,7 +288,10 @@ impl<'t> Unit<'t> {
         let mut premises: Vec<Condition> = std::iter::once(context.clone()).chain(wanted(operands, &guards)).collect();
         // Values with which all holds leave nothing that is certain, save equalities.
         let everything = self.with_known(premises.iter().chain(&parts).cloned(), true);
-        let can_hold = self.solver.is_possible(&everything);
+        // Mostly no equality is needed either, which the same values show.
+        let unequal = self.unequal_extents(arrays, &parts);
+        let needs_no_equality = self.solver.is_possible(&[everything.as_slice(), &unequal].concat());
+        let can_hold = needs_no_equality || !unequal.is_empty() && self.solver.is_possible(&everything);
         // Statements of a called procedure need not all be reached in one call.
         let is_own = |one: &&Asked| !matches!(judged.demands[one.number].subject, Subject::Callee { .. });
         let own: Vec<Condition> =
@@ -313,9 +314,9 @@ impl<'t> Unit<'t> {
             }
             premises = self.premises(&context, operands, &guards);
         }
-        let equality = self
-            .forced_equality(&judged.reached, &premises, &parts, arrays)
-            .or_else(|| self.equality_at_last(judged, &premises, arrays));
+        let forced =
+            if needs_no_equality { None } else { self.forced_equality(&judged.reached, &premises, &parts, arrays) };
+        let equality = forced.or_else(|| self.equality_at_last(judged, &premises, arrays));
         if let Some(equality) = equality {
             let gap = self.gap_of_equality(&guarded, &parts, &equality.condition());
             judged.verdict = gap.map_or(Verdict::OnlyIf(equality), Verdict::Undecided);
@@ -374,7 +375,11 @@ impl<'t> Unit<'t> {
             if !self.solver.is_impossible(&question) {
                 continue;
             }
-            let guilty = instances.into_iter().find(|instance| {
+            // No iteration is to blame for what is the same in all.
+            let varies = judged.demands[number]
+                .condition
+                .any_place(&mut |place| self.places.info(place).region != RegionId::default());
+            let guilty = instances.into_iter().filter(|_| varies).find(|instance| {
                 let question = self.with_known(premises.iter().cloned().chain([instance.condition.clone()]), false);
                 self.solver.is_impossible(&question)
             });
@@ -411,7 +416,7 @@ impl<'t> Unit<'t> {
         let Satisfiable::Model(model) = self.solver.satisfiable(&any) else { return None };
         let value = value_of(term, &|place| model.get(&place).copied().unwrap_or_default())?;
         let another = with(self, Condition::equal(term, &constant(value))?.not());
-        self.solver.is_impossible(&another).then_some(value)
+        self.solver.is_impossible(&[another]).then_some(value)
     }
 
     /// Values for which an open demand of a statement fails, small ones if there are such.
@@ -420,7 +425,7 @@ impl<'t> Unit<'t> {
             let demand = &judged.demands[number];
             let broken = demand.condition.not();
             let parts = [judged.reached.clone(), demand.guard.clone(), broken];
-            let question = self.with_known(parts.clone(), true);
+            let question = Condition::all(self.with_known(parts, true));
             let mut places = Vec::new();
             question.places(&mut places);
             let truths = truths(&question);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use crate::symbolic::{Condition, Place};
 
@@ -28,8 +28,8 @@ impl Unit<'_> {
         if parts.len() <= FEW_PARTS {
             return reached.clone();
         }
-        let mut met: FxHashSet<Place> = FxHashSet::default();
-        let mut pending: Vec<Place> = Vec::new();
+        let mut met: FxHashSet<Place> = FxHashSet::with_capacity_and_hasher(56, FxBuildHasher);
+        let mut pending: Vec<Place> = Vec::with_capacity(128);
         conditions.iter().for_each(|condition| condition.places(&mut pending));
         let mut taken = vec![false; parts.len()];
         for _ in 0..2 {
@@ -41,11 +41,9 @@ impl Unit<'_> {
                 }
             }
             for (at, part) in parts.iter().enumerate().filter(|(_, part)| part.size() <= LARGEST_PART) {
-                let mut places = Vec::new();
-                part.places(&mut places);
-                if !taken[at] && places.iter().any(|place| met.contains(place)) {
+                if !taken[at] && part.any_place(&mut |place| met.contains(&place)) {
                     taken[at] = true;
-                    pending.extend(places);
+                    part.places(&mut pending);
                 }
             }
         }
@@ -54,11 +52,11 @@ impl Unit<'_> {
 
     /// These conditions with what is known of their places: definitions, and, if they are wanted, what earlier
     /// statements demanded.
-    pub fn with_known(&mut self, conditions: impl IntoIterator<Item = Condition>, with_facts: bool) -> Condition {
+    pub fn with_known(&mut self, conditions: impl IntoIterator<Item = Condition>, with_facts: bool) -> Vec<Condition> {
         let mut all: Vec<Condition> = conditions.into_iter().collect();
         let known = self.known_of(&all, with_facts);
         all.extend(known);
-        Condition::all(all)
+        all
     }
 
     /// A condition with the definitions of all places behind it, however long they are.
@@ -75,11 +73,11 @@ impl Unit<'_> {
     /// The same, with so many comparisons in definitions at most.
     fn known_within(&mut self, conditions: &[Condition], with_facts: bool, most_defined: usize) -> Vec<Condition> {
         let mut known = Vec::new();
-        let mut met: FxHashSet<Place> = FxHashSet::default();
-        let mut pending: Vec<Place> = Vec::new();
+        let mut met: FxHashSet<Place> = FxHashSet::with_capacity_and_hasher(56, FxBuildHasher);
+        let mut pending: Vec<Place> = Vec::with_capacity(128);
         conditions.iter().for_each(|condition| condition.places(&mut pending));
-        let mut taken = vec![false; if with_facts { self.facts.noted.len() } else { 0 }];
-        let (mut facts, mut defined) = (0, 0);
+        let mut taken = Vec::new();
+        let mut defined = 0;
         loop {
             while let Some(place) = pending.pop() {
                 if met.insert(place)
@@ -92,21 +90,17 @@ impl Unit<'_> {
                     known.push(definition);
                 }
             }
-            // The latest first: what they say is nearest.
-            let next = taken
-                .iter()
-                .enumerate()
-                .rev()
-                .find(|&(at, taken)| !taken && self.facts.noted[at].places.iter().any(|place| met.contains(place)));
-            match next {
-                Some((at, _)) if facts < MOST_FACTS => {
-                    taken[at] = true;
-                    facts += 1;
-                    pending.extend(&self.facts.noted[at].places);
-                    known.push(self.facts.noted[at].condition.clone());
-                }
-                _ => break,
+            if !with_facts || taken.len() >= MOST_FACTS {
+                break;
             }
+            // The latest first: what they say is nearest.
+            let mut left = self.facts.noted.iter().enumerate().rev().filter(|(at, _)| !taken.contains(at));
+            let Some((at, fact)) = left.find(|(_, fact)| fact.places.iter().any(|place| met.contains(place))) else {
+                break;
+            };
+            taken.push(at);
+            pending.extend(&fact.places);
+            known.push(fact.condition.clone());
         }
         known
     }
@@ -115,7 +109,7 @@ impl Unit<'_> {
     pub fn closure(&mut self, conditions: &[Condition]) -> BTreeSet<Place> {
         let mut pending = Vec::new();
         conditions.iter().for_each(|condition| condition.places(&mut pending));
-        let mut met = BTreeSet::new();
+        let mut met = FxHashSet::default();
         while let Some(place) = pending.pop() {
             if met.insert(place) {
                 if let Some(definition) = self.definition(place) {
@@ -124,6 +118,6 @@ impl Unit<'_> {
                 pending.extend(self.read_behind(place));
             }
         }
-        met
+        met.into_iter().collect()
     }
 }

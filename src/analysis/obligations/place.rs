@@ -109,6 +109,13 @@ impl Places {
         }
     }
 
+    /// Says that the value of an opaque place depends on a condition.
+    pub fn add_dependence(&mut self, place: Place, condition: &Condition) {
+        let mut reads = Vec::new();
+        condition.places(&mut reads);
+        self.add_reads(place, reads);
+    }
+
     /// A new place, as a term.
     pub fn term(&mut self, text: impl Into<Arc<str>>, region: RegionId, origin: Origin) -> Term {
         place_term(self.add(PlaceInfo { text: text.into(), region, origin, definition: None }))

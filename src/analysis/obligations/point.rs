@@ -168,7 +168,9 @@ impl<'t> Point<'_, 't> {
     /// The variable that a reference to a scalar is.
     pub fn scalar_key(&self, reference: &Reference) -> Option<ArrayKey> {
         let (symbol, components) = scalar_of(self.unit.tree, self.unit.resolved, self.statement, reference)?;
-        Some(ArrayKey { symbol, components })
+        let is_pointer = !components.is_empty()
+            && self.unit.component_properties(self.statement, reference).is_some_and(|of| of.pointer);
+        (!is_pointer).then_some(ArrayKey { symbol, components })
     }
 
     fn intrinsic(&mut self, function: &Intrinsic, list: &ArgumentList) -> Option<Term> {

@@ -2,15 +2,19 @@
 //! that come about in it.
 //!
 //! Besides DO constructs these are the loops that GO TO makes: what lies between a statement and a later one from
-//! which control goes back to it. A unit in which control enters a loop elsewhere than at its first statement is not
-//! followed.
+//! which control goes back to it. Where such loops overlap, or control jumps into one, the region is made as large as
+//! all of that, and an iteration may begin at each statement that control goes back to. A unit in which control jumps
+//! into a DO construct, which the standard forbids (11.1.2.1), is not followed.
+
+use std::rc::Rc;
 
 use oxc_index::{IndexVec, define_index_type};
 use rustc_hash::FxHashMap;
+use smallvec::SmallVec;
 
 use crate::flow::{BlockId, FlowPosition, LoopId, UnitFlow};
 use crate::symbolic::{Condition, Place, Term};
-use crate::syntax::{Name, StatementKind, Tree};
+use crate::syntax::{Name, StatementId, StatementKind, Tree};
 
 define_index_type! {
     /// Index of a region of one unit; the first is the unit itself.
@@ -33,6 +37,8 @@ pub struct Region {
     pub is_left_early: bool,
     /// Where control goes if it leaves it early; `None` stands for the end of the unit.
     pub exits: Vec<Option<BlockId>>,
+    /// The blocks other than its first to which control goes back.
+    pub reentries: Vec<BlockId>,
     /// What it counts, once control has come to it.
     pub counters: Vec<Counter>,
     /// The names that stand for what it counts inside it and nowhere else (DO CONCURRENT, FORALL, implied DO).
@@ -62,6 +68,8 @@ pub struct Counter {
     pub lower: Term,
     /// The value that it does not go beyond.
     pub upper: Term,
+    /// What follows for the bounds from there being an iteration.
+    pub runs: Condition,
 }
 
 /// Which iteration of a loop: for each of its counters whether it has its last value and not the first.
@@ -71,17 +79,49 @@ pub struct Iteration {
     pub region: RegionId,
     /// A bit for each counter.
     pub lasts: usize,
+    /// What is added to that value, so that the loops inside run: -1 to the last `i` around `do j = i + 1, n`.
+    pub shift: i64,
 }
 
+impl Iteration {
+    /// Whether the counter with a number is at its end.
+    pub fn is_last(&self, number: usize) -> bool {
+        number < usize::BITS as usize && self.lasts & (1 << number) != 0
+    }
+
+    /// The value of the place of the counter with a number, if it can be said.
+    pub fn value(&self, regions: &Regions, number: usize) -> Option<Term> {
+        let counter = &regions[self.region].counters[number];
+        let end = if self.is_last(number) { counter.last.as_ref()? } else { &counter.first };
+        end.clone().checked_add_constant(self.shift)
+    }
+}
+
+/// Iterations of loops, each inside the one before.
+pub type Iterations = SmallVec<[Iteration; 4]>;
+
 /// Terms that take the places of others in some iterations.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Replacement {
+    /// The iterations. Places of their loops, and of those inside them, are others there.
+    pub iterations: Iterations,
     /// The terms by place.
     pub terms: FxHashMap<Place, Term>,
-    /// What conditions become with them that statements are reached under.
-    pub parts: FxHashMap<Condition, Condition>,
-    /// Places of this loop and those inside it are others in each of its iterations.
-    pub around: RegionId,
+    /// What conditions become with them.
+    pub conditions: FxHashMap<Condition, Condition>,
+    /// The same of those that statements are reached under.
+    pub reached: FxHashMap<Condition, Rc<ReachedThere>>,
+}
+
+/// Under what a statement is reached in some iterations.
+#[derive(Debug)]
+pub struct ReachedThere {
+    /// What holds there if it is reached in any iteration.
+    pub around: Condition,
+    /// That it is not reached there all the same.
+    pub unreached: Condition,
+    /// Places of which nothing is known, and each of which may make that true by itself.
+    pub unknown: Vec<Place>,
 }
 
 define_index_type! {
@@ -95,15 +135,13 @@ pub struct Replacements {
     /// All of them.
     pub all: IndexVec<ReplacementId, Replacement>,
     /// Their numbers by the iterations; `None` where that can't be said.
-    pub numbers: FxHashMap<Vec<Iteration>, Option<ReplacementId>>,
-    /// Places that took those of others, of which it is not found out yet what always holds of them.
-    pub undefined: FxHashMap<Place, (Place, ReplacementId)>,
+    pub numbers: FxHashMap<Iterations, Option<ReplacementId>>,
 }
 
 /// The regions of a unit.
 pub type Regions = IndexVec<RegionId, Region>;
 
-/// Finds the regions, outer ones before inner ones; `None` if control enters a loop elsewhere than at its beginning.
+/// Finds the regions, outer ones before inner ones; `None` if control jumps into a DO construct.
 pub fn regions(tree: &Tree, flow: &UnitFlow) -> Option<Regions> {
     let ranges = ranges(tree, flow)?;
     let last = FlowPosition::new(flow.statements.len().saturating_sub(1));
@@ -118,6 +156,14 @@ pub fn regions(tree: &Tree, flow: &UnitFlow) -> Option<Regions> {
         open.push(regions.push(region));
     }
     note_exits(tree, flow, &mut regions);
+    let blocks = &flow.control.blocks;
+    for (source, target) in edges(flow).filter(|(source, target)| target <= source) {
+        let (from, to) = (blocks[source].last, blocks[target].first);
+        let around = regions.iter_mut().rfind(|region| region.first <= to && from <= region.end)?;
+        if around.first != to && !around.reentries.contains(&target) {
+            around.reentries.push(target);
+        }
+    }
     Some(regions)
 }
 
@@ -132,20 +178,22 @@ fn ranges(tree: &Tree, flow: &UnitFlow) -> Option<Vec<Range>> {
     let mut loops: Vec<Range> =
         of_do.map(|id| (flow.loops.loops[id].first, flow.loops.loops[id].end, Some(id))).collect();
     let blocks = &flow.control.blocks;
-    let mut by_goto: Vec<(FlowPosition, FlowPosition)> = Vec::new();
-    for (source, block) in blocks.iter_enumerated() {
-        for target in flow.control.successors(source).filter(|&target| target <= source) {
-            let (first, end) = (blocks[target].first, block.last);
-            if !loops.iter().any(|&(header, last, _)| header == first && end <= last) {
-                by_goto.push((first, end));
-            }
-        }
+    let jumps: Vec<_> = edges(flow).map(|(source, target)| (blocks[source], blocks[target].first)).collect();
+    let into = |first, end| {
+        jumps.iter().filter(move |&&(from, to)| first < to && to <= end && !(first..=end).contains(&from.last))
+    };
+    if loops.iter().any(|&(first, end, _)| into(first, end).next().is_some()) {
+        return None;
     }
-    // Each is made as large as what it overlaps, until all are nested.
+    let is_by_goto =
+        |&(first, end): &_| first <= end && !loops.iter().any(|&(header, last, _)| header == first && end <= last);
+    let mut by_goto: Vec<_> = jumps.iter().map(|&(from, to)| (to, from.last)).filter(is_by_goto).collect();
+    // Each is made as large as what it overlaps and what jumps into it, until all are nested.
     loop {
         let mut changed = false;
         for at in 0..by_goto.len() {
             let (mut first, mut end) = by_goto[at];
+            first = into(first, end).map(|(from, _)| from.first).fold(first, Ord::min);
             let others = loops.iter().map(|&(first, end, _)| (first, end)).chain(by_goto.iter().copied());
             for (other_first, other_end) in others.collect::<Vec<_>>() {
                 let overlaps = other_first <= end && first <= other_end;
@@ -166,17 +214,12 @@ fn ranges(tree: &Tree, flow: &UnitFlow) -> Option<Vec<Range>> {
     by_goto.dedup();
     loops.extend(by_goto.into_iter().map(|(first, end)| (first, end, None)));
     loops.sort_by_key(|&(first, end, of_loop)| (first, std::cmp::Reverse(end), of_loop.is_some()));
-    let enters_inside = |&(first, end, _): &Range| {
-        blocks.iter_enumerated().any(|(source, block)| {
-            block.last < first
-                && flow.control.successors(source).any(|target| {
-                    let to = blocks[target].first;
-                    first < to && to <= end
-                })
-        })
-    };
-    // A loop whose first statement stands inside a block can't be: back edges lead to the beginnings of blocks.
-    if loops.iter().any(enters_inside) { None } else { Some(loops) }
+    Some(loops)
+}
+
+/// The edges of the control-flow graph.
+fn edges(flow: &UnitFlow) -> impl Iterator<Item = (BlockId, BlockId)> {
+    flow.control.blocks.indices().flat_map(|source| flow.control.successors(source).map(move |target| (source, target)))
 }
 
 /// Notes where control leaves each region early.
@@ -197,9 +240,10 @@ fn note_exits(tree: &Tree, flow: &UnitFlow, regions: &mut Regions) {
                     region.exits.push(Some(target));
                 }
             }
-            let last = &tree.statements[flow.statements[block.last]].kind;
-            let action = last.executed();
-            let ends = matches!(action, StatementKind::Return(_) | StatementKind::Stop { .. });
+            let is_end = |id: &StatementId| {
+                matches!(tree.statements[*id].kind.executed(), StatementKind::Return(_) | StatementKind::Stop { .. })
+            };
+            let ends = flow.statements[block.first..=block.last.min(end)].iter().any(is_end);
             if !has_next || ends {
                 region.exits.push(None);
             }

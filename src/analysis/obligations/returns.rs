@@ -142,7 +142,7 @@ impl Unit<'_> {
         if !is_return && !matches!(kind.executed(), StatementKind::Stop { .. }) {
             return reached;
         }
-        self.note_end(around, std::slice::from_ref(&reached));
+        self.note_end(around, &reached);
         let StatementKind::If { condition, .. } = kind else {
             if is_return {
                 self.ways_out.push(reached.clone());
@@ -150,7 +150,7 @@ impl Unit<'_> {
             return reached;
         };
         let condition = self.point_at(state, id, around, &reached).condition(condition);
-        self.note_end(around, std::slice::from_ref(&condition));
+        self.note_end(around, &condition);
         if is_return {
             self.ways_out.push(Condition::all([reached.clone(), condition.clone()]));
         }
@@ -158,11 +158,10 @@ impl Unit<'_> {
     }
 
     /// Where the unit is left inside loops, whether they end normally depends on what that depends on.
-    fn note_end(&mut self, around: &[RegionId], depends: &[Condition]) {
+    fn note_end(&mut self, around: &[RegionId], depends: &Condition) {
         let ends: Vec<_> = around.iter().filter_map(|&region| self.regions[region].ends_normally).collect();
         for place in ends {
-            let reads = self.closure(depends);
-            self.places.add_reads(place, reads);
+            self.places.add_dependence(place, depends);
         }
     }
 

@@ -78,11 +78,20 @@ impl<'t> Unit<'t> {
                 self.point_to(before, state, at, id, target, value);
             }
             StatementKind::Associate(_) => self.associate(before, state, at, id, kind),
+            // Control comes here from callers, too.
+            StatementKind::Entry { .. } => {
+                for symbol in self.mentioned.keys().copied().collect::<Vec<_>>() {
+                    self.havoc_variable(state, &ArrayKey { symbol, components: Vec::new() }, at);
+                    self.havoc_arrays(before, state, symbol, at);
+                }
+            }
             StatementKind::Block => self.declare_in_block(before, state, id),
             _ => {}
         }
         for reference in self.reshaped_by(id, kind) {
-            self.forget_aliases(state, id, reference);
+            if let Some(symbol) = self.resolved.symbol_at(id, reference.parts[0].name.name) {
+                self.forget_aliases(state, canonical(self.resolved, symbol));
+            }
         }
         self.define_what_unknown_may(state, at, id, kind);
         self.havoc_defined(before, state, at, &known);
@@ -152,12 +161,11 @@ impl<'t> Unit<'t> {
     }
 
     /// Forgets the shapes of components that may have changed as those of another object: what a statement gives a
-    /// shape may be the same, as one of them is a pointer or what pointers point to.
-    fn forget_aliases(&mut self, state: &mut State, id: StatementId, reference: &Reference) {
-        let Some(symbol) = reference.parts.first().and_then(|part| self.resolved.symbol_at(id, part.name.name)) else {
-            return;
-        };
-        let symbol = canonical(self.resolved, symbol);
+    /// shape may be the same, as one of them is an associate name, a pointer or what pointers point to.
+    fn forget_aliases(&mut self, state: &mut State, symbol: SymbolId) {
+        for alias in self.associated_with(&ArrayKey { symbol, components: Vec::new() }) {
+            self.forget_components(state, &alias);
+        }
         let is_seen_twice = |symbol: SymbolId| {
             let of = self.resolved.symbol(symbol);
             of.is_pointer || of.is_target
@@ -170,6 +178,25 @@ impl<'t> Unit<'t> {
         for symbol in others {
             self.forget_components(state, &ArrayKey { symbol, components: Vec::new() });
         }
+    }
+
+    /// What a variable is, or has, under other names by ASSOCIATE.
+    fn associated_with(&self, key: &ArrayKey) -> Vec<ArrayKey> {
+        let others = self.associations.iter().filter_map(|(name, selector)| {
+            if *name == key.symbol {
+                return Some(ArrayKey {
+                    symbol: selector.symbol,
+                    components: [&selector.components[..], &key.components].concat(),
+                });
+            }
+            let overlaps = selector.symbol == key.symbol
+                && selector.components.iter().zip(&key.components).all(|(one, other)| one == other);
+            overlaps.then(|| ArrayKey {
+                symbol: *name,
+                components: key.components.iter().skip(selector.components.len()).copied().collect(),
+            })
+        });
+        others.collect()
     }
 
     /// Whether a reference is a structure, or may be one, as its type is not known.
@@ -213,8 +240,11 @@ impl<'t> Unit<'t> {
             return;
         }
         let called = self.calls(id);
-        let Calls { kept, shared_changes: changed, reshaped, .. } = &*called;
-        for key in defined {
+        let Calls { kept, shared_changes: changed, reshaped, objects, .. } = &*called;
+        for key in defined.into_iter().chain(objects.iter().cloned()) {
+            for alias in self.associated_with(&key).iter().filter(|_| !kept.contains(&key)) {
+                self.havoc_variable(state, alias, at);
+            }
             if !known.contains(&key) && !kept.contains(&key) && !self.is_constant_in(key.symbol, at) {
                 self.havoc_variable(state, &key, at);
                 if calls {
@@ -237,6 +267,7 @@ impl<'t> Unit<'t> {
         }
         if calls {
             for &symbol in reshaped {
+                self.forget_aliases(state, symbol);
                 self.havoc_arrays(before, state, symbol, at);
             }
         }
@@ -278,12 +309,11 @@ impl<'t> Unit<'t> {
         self.places.add_reads(place, reads);
     }
 
-    /// Gives new values to all that the statement at a position may change, one variable left out; arrays that are
+    /// Gives new values to all that the statement at a position may change; arrays that are
     /// assigned as wholes keep their shapes for now (see `havoc_assigned`).
-    pub fn havoc_at(&mut self, before: &State, state: &mut State, at: &Place<'_>, except: Option<SymbolId>) {
+    pub fn havoc_at(&mut self, before: &State, state: &mut State, at: &Place<'_>) {
         let id = self.flow.statements[at.position];
-        let known = except.map(|symbol| ArrayKey { symbol, components: Vec::new() }).into_iter().collect();
-        self.havoc_defined(before, state, at, &known);
+        self.havoc_defined(before, state, at, &BTreeSet::new());
         let kind = self.tree.statements[id].kind.executed();
         if self.assigned_array(id, kind).is_some() {
             return;
@@ -299,8 +329,8 @@ impl<'t> Unit<'t> {
         let symbol = reference.parts.first().and_then(|part| self.resolved.symbol_at(id, part.name.name));
         if let Some(symbol) = symbol {
             self.havoc_arrays(before, state, canonical(self.resolved, symbol), at);
+            self.forget_aliases(state, canonical(self.resolved, symbol));
         }
-        self.forget_aliases(state, id, reference);
     }
 
     /// Whether a variable keeps its value: a dummy argument with INTENT(IN), or what a loop around counts.

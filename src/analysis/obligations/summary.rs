@@ -99,12 +99,14 @@ pub struct SharedChanges {
     any: bool,
     /// Whether those in COMMON blocks may change, whatever each unit calls them.
     in_common: bool,
+    /// Whether those of its host may.
+    pub of_host: bool,
     /// Those of modules, by the names of [`Root::Global`].
-    of_modules: BTreeSet<String>,
+    of_modules: BTreeSet<Arc<str>>,
 }
 
 /// Variables of modules that a procedure changes and that are told one by one.
-const MOST_SHARED: usize = 64;
+const MOST_SHARED: usize = 512;
 
 impl SharedChanges {
     /// Of a procedure of which nothing is known.
@@ -117,7 +119,7 @@ impl SharedChanges {
         match root {
             _ if is_in_common => self.in_common = true,
             Root::Global(name) => {
-                self.of_modules.insert(name);
+                self.of_modules.insert(name.into());
             }
             Root::Dummy(_) | Root::Local => self.any = true,
         }
@@ -127,6 +129,7 @@ impl SharedChanges {
     /// Takes those that another procedure may change.
     pub fn add_all(&mut self, others: &SharedChanges) {
         self.any |= others.any;
+        self.of_host |= others.of_host;
         self.in_common |= others.in_common;
         if !self.any {
             self.of_modules.extend(others.of_modules.iter().cloned());
@@ -143,7 +146,7 @@ impl SharedChanges {
 
     /// Whether there are none.
     pub fn is_empty(&self) -> bool {
-        !self.any && !self.in_common && self.of_modules.is_empty()
+        !self.any && !self.of_host && !self.in_common && self.of_modules.is_empty()
     }
 
     /// Whether a variable is, or may be, among them; `root` says what others call it.
@@ -152,7 +155,7 @@ impl SharedChanges {
             return self.any || self.in_common;
         }
         match root() {
-            Root::Global(name) => self.of_modules.contains(&name),
+            Root::Global(name) => self.of_modules.contains(name.as_str()),
             // It is not known what others call it.
             Root::Dummy(_) | Root::Local => !self.is_empty(),
         }

@@ -5,15 +5,16 @@ use std::rc::Rc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::flow::{FlowPosition, UnitFlow};
+use crate::flow::{FlowPosition, UnitFlow, selector_of};
 use crate::names::{Resolved, ScopeKind, SymbolId};
 use crate::solve::conditions::ConditionSolver;
 use crate::symbolic::{Atom, Condition, Place, Term, constant, difference, maximum, place_term};
-use crate::syntax::{ArraySpec, DimensionSpec, Expression, Reference, StatementId, Tree};
+use crate::syntax::{ArraySpec, DimensionSpec, Expression, ExpressionKind, Reference, StatementId, Tree};
 use crate::values::ArrayKey;
 
 use super::called::Calls;
 use super::declared::{DeclaredArrays, Mentioned};
+use super::definition::Deferred;
 use super::demand::{NamedArray, Source};
 use super::facts::Facts;
 use super::place::{Aspect, Entry, Origin, PlaceInfo, Places, Root};
@@ -42,6 +43,8 @@ pub struct Unit<'t> {
     pub changed_by_internal: &'t BTreeSet<SymbolId>,
     /// The scalars and arrays that it mentions, by their first name.
     pub mentioned: BTreeMap<SymbolId, BTreeSet<ArrayKey>>,
+    /// Those that ASSOCIATE has made names of parts of variables, with these parts.
+    pub(super) associations: Vec<(SymbolId, ArrayKey)>,
     /// Its places.
     pub places: Places,
     /// Its loops.
@@ -71,6 +74,8 @@ pub struct Unit<'t> {
     /// The values of array elements that were read.
     pub(super) elements: FxHashMap<Element, Term>,
     pub(super) replacements: Replacements,
+    /// Places whose definitions are not made yet.
+    pub(super) deferred: FxHashMap<Place, Deferred>,
 }
 
 /// All that a unit is made of before it is looked at.
@@ -108,6 +113,7 @@ impl<'t> Unit<'t> {
             dummies,
             changed_by_internal,
             mentioned,
+            associations: Vec::new(),
             places: Places::default(),
             regions,
             solver,
@@ -125,7 +131,14 @@ impl<'t> Unit<'t> {
             changed_arrays,
             elements: FxHashMap::default(),
             replacements: Replacements::default(),
+            deferred: FxHashMap::default(),
         };
+        let associations = made.mentioned.keys().filter_map(|&name| {
+            let (id, selector) = selector_of(tree, resolved, name)?;
+            let ExpressionKind::Reference(reference) = &selector.kind else { return None };
+            Some((name, made.key_of(id, reference)?))
+        });
+        made.associations = associations.collect();
         for (position, &id) in flow.statements.iter_enumerated() {
             let calls = made.found_calls(id);
             if calls.has_stop() {
@@ -148,6 +161,12 @@ impl<'t> Unit<'t> {
         }
         if let Some(term) = state.scalars.get(key) {
             return Some(term.clone());
+        }
+        // A component that only called procedures name has changed with what it is a part of.
+        let whole = |length: usize| ArrayKey { symbol: key.symbol, components: key.components[..length].to_vec() };
+        let is_mentioned = || self.mentioned.get(&key.symbol).is_some_and(|keys| keys.contains(key));
+        if (0..key.components.len()).any(|length| state.scalars.contains_key(&whole(length))) && !is_mentioned() {
+            return None;
         }
         Some(place_term(self.entry_place(key, Aspect::Value)))
     }
@@ -423,16 +442,16 @@ impl<'t> Unit<'t> {
     }
 
     /// What was read for an opaque place.
-    pub fn read_behind(&self, place: Place) -> Vec<Place> {
+    pub fn read_behind(&self, place: Place) -> &[Place] {
         match &self.places.info(place).origin {
-            Origin::Opaque(reads) | Origin::Data(reads) => reads.to_vec(),
-            Origin::Entry(_) | Origin::Element | Origin::Counted | Origin::Joined => Vec::new(),
+            Origin::Opaque(reads) | Origin::Data(reads) => reads,
+            Origin::Entry(_) | Origin::Element | Origin::Counted | Origin::Joined => &[],
         }
     }
 
     /// Places with what was read for those that are opaque, in order.
     pub(super) fn with_read_behind(&self, mut places: Vec<Place>) -> Vec<Place> {
-        let behind: Vec<Place> = places.iter().flat_map(|&place| self.read_behind(place)).collect();
+        let behind: Vec<Place> = places.iter().flat_map(|&place| self.read_behind(place)).copied().collect();
         places.extend(behind);
         places.sort_unstable();
         places.dedup();

@@ -11,7 +11,7 @@ use thin_vec::ThinVec;
 
 use crate::flow::{BlockId, FlowPosition};
 use crate::symbolic::{Condition, Term, constant, difference, maximum, minimum, place_term, places_of, product, sum};
-use crate::syntax::{ConcurrentHeader, DoControl, Expression, StatementId, StatementKind};
+use crate::syntax::{Attribute, ConcurrentHeader, DoControl, Expression, StatementId, StatementKind};
 use crate::values::ArrayKey;
 
 use super::place::{Origin, PlaceInfo};
@@ -57,6 +57,14 @@ impl<'t> Unit<'t> {
                     let is_counted = self.is_counted(region);
                     self.regions[region].entered = Some(reached.clone());
                     if !is_counted {
+                        for target in self.regions[region].reentries.clone() {
+                            ways.entry(target).or_default().push(self.way_back(
+                                &state,
+                                &reached,
+                                region,
+                                &around[..=number],
+                            ));
+                        }
                         self.begin_region(&mut state, region, &around[..=number]);
                     }
                 }
@@ -68,6 +76,9 @@ impl<'t> Unit<'t> {
                     .last()
                     .is_some_and(|&region| self.regions[region].first == position && self.is_counted(region));
                 let outer = if is_counting { &around[..around.len() - 1] } else { &around[..] };
+                if flow.effects.calls.binary_search(&position).is_ok() && self.changes_in_condition(id) {
+                    self.havoc_at(&state.clone(), &mut state, &Place { position, chain: outer, reached: &reached });
+                }
                 visitor.statement(&mut self.point_at(&state, id, outer, &reached));
                 if is_counting {
                     self.count(block, &around, &state, &reached, &mut ways);
@@ -94,6 +105,10 @@ impl<'t> Unit<'t> {
     /// and have the lower bounds that an assignment would give them.
     fn state_on_entry(&mut self) -> State {
         let mut state = State::default();
+        let saves_all = |id: &StatementId| matches!(&self.tree.statements[*id].kind, StatementKind::AttributeStatement { attribute: Attribute::Save, entities, .. } if entities.is_empty());
+        if self.flow.statements.iter().any(saves_all) {
+            return state;
+        }
         let keys: Vec<ArrayKey> = self.mentioned.values().flatten().cloned().collect();
         for key in keys.into_iter().filter(|key| key.components.is_empty()) {
             let of = self.resolved.symbol(key.symbol);
@@ -198,6 +213,21 @@ impl<'t> Unit<'t> {
         Condition::Logical(place, true)
     }
 
+    /// A way back to the middle of a region: it is not known under what it is taken, nor what the region has changed.
+    fn way_back(&mut self, before: &State, entered: &Condition, region: RegionId, around: &[RegionId]) -> Way {
+        let mut state = before.clone();
+        self.havoc_changed(before, &mut state, region, around);
+        // It may depend on all that there is.
+        let mut reads = Vec::new();
+        for key in self.mentioned.values().flatten().cloned().collect::<Vec<_>>() {
+            self.value(&state, &key).iter().for_each(|value| places_of(value, &mut reads));
+        }
+        let info =
+            PlaceInfo { text: "a jump back".into(), region, origin: Origin::Opaque(reads.into()), definition: None };
+        let condition = Condition::all([entered.clone(), Condition::Logical(self.places.add(info), true)]);
+        Way { source: None, condition, state }
+    }
+
     /// Whether a region is a loop that counts.
     fn is_counted(&self, region: RegionId) -> bool {
         let Some(id) = self.regions[region].of_loop else { return false };
@@ -242,13 +272,11 @@ impl<'t> Unit<'t> {
     fn havoc_changed(&mut self, before: &State, state: &mut State, region: RegionId, around: &[RegionId]) {
         let (first, end) = (self.regions[region].first, self.regions[region].end);
         let reached = Condition::True;
-        let counted = self.regions[region].of_loop.map(|id| self.flow.loops.loops[id].header);
-        let counted = counted.and_then(|header| self.counted_by(header));
         let positions = (first.raw()..=end.raw()).map(FlowPosition::from_raw);
         let places: Vec<Place<'_>> =
             positions.map(|position| Place { position, chain: around, reached: &reached }).collect();
         for at in &places {
-            self.havoc_at(before, state, at, counted);
+            self.havoc_at(before, state, at);
         }
         self.havoc_assigned(before, state, &places);
     }
@@ -291,8 +319,7 @@ impl<'t> Unit<'t> {
             if (to < of.first || to > of.end)
                 && let Some(place) = of.ends_normally
             {
-                let reads = self.closure(std::slice::from_ref(condition));
-                self.places.add_reads(place, reads);
+                self.places.add_dependence(place, condition);
             }
         }
     }
@@ -356,8 +383,7 @@ impl<'t> Unit<'t> {
                 definition: None,
             };
             let place = self.places.add(info);
-            let reads = self.closure(std::slice::from_ref(&range));
-            self.places.add_reads(place, reads);
+            self.places.add_dependence(place, &range);
             self.regions[region].ends_normally = Some(place);
             normally = Condition::all([normally, Condition::Logical(place, true)]);
         }
@@ -391,6 +417,9 @@ impl<'t> Unit<'t> {
             definition: None,
         });
         let number = place_term(place);
+        let runs = step.and_then(|step| {
+            if step > 0 { Condition::at_most(&lower, &upper) } else { Condition::at_most(&upper, &lower) }
+        });
         let direct = |first: Term, last: Option<Term>, value: Term| Counter {
             place,
             name: name.clone(),
@@ -399,6 +428,7 @@ impl<'t> Unit<'t> {
             last,
             lower: lower.clone(),
             upper: upper.clone(),
+            runs: runs.clone().unwrap_or(Condition::True),
         };
         let in_order = |parts: [Option<Condition>; 2]| Condition::all(parts.into_iter().flatten());
         let (range, counter) = match step {

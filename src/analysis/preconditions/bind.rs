@@ -10,6 +10,7 @@ use super::formula::{Formula, Kind, Operator, Root, Subscript, Type};
 use super::procedure::{Dummy, Procedure};
 use super::substitute::substitute;
 use super::unit::{Callee, UnitContext};
+use crate::names::SymbolId;
 use crate::syntax::{ArgumentValue, Expression, ExpressionKind, Reference, StatementId};
 
 /// The actual arguments of one call.
@@ -115,9 +116,18 @@ impl<'c> Binding<'c> {
                     None => build::logical(false),
                     Some(actual) => match actual.kind() {
                         Kind::Value(variable) if variable.is_optional => build::call("present", vec![actual.clone()]),
+                        Kind::Value(variable) if variable.is_allocatable => self.lost(node),
+                        Kind::Component(_, member) if member.is_allocatable => self.lost(node),
                         _ => build::logical(true),
                     },
                 })
+            }
+            Kind::Call(name, arguments) if matches!(&**name, "size" | "shape" | "lbound" | "ubound") => {
+                let Kind::Value(variable) = arguments.first()?.kind() else { return None };
+                let Root::Dummy(at) = variable.root else { return None };
+                let (dummy, actual) = (self.procedure.dummies.get(at as usize)?, self.actual(at as usize)?);
+                let has_same_bounds = variable.is_allocatable || dummy.begins_at_one && self.unit.begins_at_one(actual);
+                (dummy.has_own_shape || name.ends_with("bound") && !has_same_bounds).then(|| self.lost(node))
             }
             Kind::Element(array, subscripts) => {
                 let Kind::Value(variable) = array.kind() else { return None };
@@ -202,17 +212,18 @@ impl<'c> Binding<'c> {
 impl UnitContext<'_> {
     /// Whether the subscripts of an array begin at 1 in each dimension, as far as its declaration says.
     pub fn begins_at_one(&self, array: &Formula) -> bool {
-        match array.kind() {
-            Kind::Value(variable) => self.symbol_of(&variable.root).is_some_and(|symbol| {
-                let of = self.resolved.symbol(symbol);
-                let Some(shape) = of.shape.as_ref() else { return true };
-                !of.is_allocatable
-                    && !of.is_pointer
-                    && !shape.bounds.is_empty()
-                    && shape.bounds.iter().all(|bounds| bounds.lower == Some(1))
-            }),
-            _ => false,
-        }
+        let Kind::Value(variable) = array.kind() else { return false };
+        self.symbol_of(&variable.root).is_some_and(|symbol| self.is_declared_from_one(symbol))
+    }
+
+    /// The same of a variable or named constant; it is so of scalars.
+    pub fn is_declared_from_one(&self, symbol: SymbolId) -> bool {
+        let of = self.resolved.symbol(symbol);
+        let Some(shape) = of.shape.as_ref() else { return true };
+        !of.is_allocatable
+            && !of.is_pointer
+            && !shape.bounds.is_empty()
+            && shape.bounds.iter().all(|bounds| bounds.lower == Some(1))
     }
 
     /// Whether an expression is a variable, or a part of one, so that a procedure can change it.

@@ -2,7 +2,7 @@
 
 use super::build;
 use super::connect::{all, any};
-use super::formula::{Formula, Kind, Type};
+use super::formula::{Formula, Kind, Operator, Type};
 use super::relation::Relation;
 use super::substitute::substitute;
 
@@ -61,18 +61,7 @@ fn listed(condition: &Formula, character: &Formula) -> Option<Formula> {
     let mut holding = Vec::new();
     let mut failing = Vec::new();
     for code in 0..=255_u8 {
-        let text = if code.is_ascii() { build::text(&char::from(code).to_string()) } else { build::text("\u{80}") };
-        let at = substitute(condition, &mut |node| {
-            if code_of(node) == Some(character) {
-                return Some(build::integer(code.into()));
-            }
-            (node == character).then(|| text.clone())
-        });
-        match at.kind() {
-            Kind::Logical(true) => holding.push(code),
-            Kind::Logical(false) => failing.push(code),
-            _ => return None,
-        }
+        if value(condition, character, code)? != 0 { holding.push(code) } else { failing.push(code) }
     }
     let list = |codes: &[u8], relation: Relation| -> Option<Vec<Formula>> {
         let is_written = |code: &u8| code.is_ascii_graphic() || *code == b' ';
@@ -83,4 +72,39 @@ fn listed(condition: &Formula, character: &Formula) -> Option<Formula> {
         Some(codes.iter().map(|code| build::compare(relation, character.clone(), text(code))).collect())
     };
     list(&holding, Relation::Equal).map(any).or_else(|| list(&failing, Relation::NotEqual).map(all))
+}
+
+/// The value of an integer or logical expression (1 for true) where a character has a code. It is asked 256 times at
+/// each call, so what comparisons of letters are made of is computed here, without formulas being made.
+fn value(formula: &Formula, character: &Formula, code: u8) -> Option<i64> {
+    let of = |part: &Formula| value(part, character, code);
+    let is_integer = |part: &Formula| matches!(part.type_(), Type::Integer(_));
+    match formula.kind() {
+        Kind::Integer(value) => Some(*value),
+        Kind::Logical(value) => Some(i64::from(*value)),
+        Kind::All(parts) => parts.iter().map(of).find(|value| *value != Some(1)).unwrap_or(Some(1)),
+        Kind::Any(parts) => parts.iter().map(of).find(|value| *value != Some(0)).unwrap_or(Some(0)),
+        Kind::Arithmetic(Operator::Add, left, right) => of(left)?.checked_add(of(right)?),
+        Kind::Arithmetic(Operator::Subtract, left, right) => of(left)?.checked_sub(of(right)?),
+        Kind::Compare(comparison, left, right) if is_integer(left) && is_integer(right) => {
+            Some(comparison.holds(Some(of(left)?.cmp(&of(right)?))).into())
+        }
+        Kind::Compare(comparison, left, right)
+            if left == character
+                && let Kind::Text(text) = right.kind()
+                && let [other] = text.as_bytes() =>
+        {
+            Some(comparison.holds(Some(code.cmp(other))).into())
+        }
+        _ if code_of(formula) == Some(character) => Some(code.into()),
+        _ => {
+            let made = substitute(formula, &mut |node| {
+                if code_of(node) == Some(character) {
+                    return Some(build::integer(code.into()));
+                }
+                (node == character).then(|| build::text(&char::from(code.min(0x80)).to_string()))
+            });
+            matches!(made.kind(), Kind::Integer(_) | Kind::Logical(_)).then(|| of(&made))?
+        }
+    }
 }

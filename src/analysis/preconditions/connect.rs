@@ -23,13 +23,7 @@ pub fn not(of: &Formula) -> Formula {
         Kind::All(parts) => Formula::new(Kind::Any(parts.iter().map(not).collect())),
         Kind::Any(parts) => Formula::new(Kind::All(parts.iter().map(not).collect())),
         Kind::Compare(relation, left, right) => {
-            let is_real = |side: &Formula| matches!(side.type_(), Type::Real(_));
-            let negated = if relation.relation.is_order() && (is_real(left) || is_real(right)) {
-                Comparison { is_negated: !relation.is_negated, ..*relation }
-            } else {
-                Comparison::plain(relation.without_nan().complement())
-            };
-            Formula::new(Kind::Compare(negated, left.clone(), right.clone()))
+            Formula::new(Kind::Compare(complement(*relation, left, right), left.clone(), right.clone()))
         }
         Kind::Equivalent(left, right) => match (is_plain(left), is_plain(right)) {
             (true, false) => equivalent(left, &not(right)),
@@ -39,6 +33,16 @@ pub fn not(of: &Formula) -> Formula {
             call(if &**name == "all" { "any" } else { "all" }, vec![not(&arguments[0])])
         }
         _ => Formula::new(Kind::Not(of.clone())),
+    }
+}
+
+/// The comparison of two values that holds where another one does not.
+fn complement(of: Comparison, left: &Formula, right: &Formula) -> Comparison {
+    let is_real = |side: &Formula| matches!(side.type_(), Type::Real(_));
+    if of.relation.is_order() && (is_real(left) || is_real(right)) {
+        Comparison { is_negated: !of.is_negated, ..of }
+    } else {
+        Comparison::plain(of.without_nan().complement())
     }
 }
 
@@ -63,30 +67,74 @@ pub fn equivalent(left: &Formula, right: &Formula) -> Formula {
 
 /// Whether a second condition holds wherever the first does, by their form alone.
 pub fn implies(left: &Formula, right: &Formula) -> bool {
+    entails((left, true), (right, true))
+}
+
+/// A condition with a truth value: itself or its negation, which need not be made for that.
+pub type Claim<'f> = (&'f Formula, bool);
+
+/// Whether a second claim is true wherever the first is, by their form alone.
+pub fn entails(known @ (left, is): Claim<'_>, wanted @ (right, should): Claim<'_>) -> bool {
     if left == right {
-        return true;
+        return is == should;
     }
-    if !left.may_concern(right) || u64::from(left.size()) * u64::from(right.size()) > LARGEST_PAIR {
+    if !left.may_concern(right) {
         return false;
     }
-    match (left.kind(), right.kind()) {
-        (_, Kind::All(parts)) => parts.iter().all(|part| implies(left, part)),
-        (Kind::Any(parts), _) => parts.iter().all(|part| implies(part, right)),
-        (Kind::All(parts), _) if parts.iter().any(|part| implies(part, right)) => true,
-        (_, Kind::Any(parts)) => parts.iter().any(|part| implies(left, part)),
-        (Kind::Compare(one, left, bound), Kind::Compare(other, right, limit)) if left == right => {
-            if let (Some(bound), Some(limit)) = (bound.as_integer(), limit.as_integer())
-                && matches!(left.type_(), Type::Integer(_))
-            {
-                let (one, bound) = closed(one.without_nan(), bound);
-                let (other, limit) = closed(other.without_nan(), limit);
-                return narrows(Comparison::plain(one), Comparison::plain(other), bound.cmp(&limit), true);
-            }
-            let Some(order) = order(bound, limit) else { return false };
-            narrows(*one, *other, order, matches!(left.type_(), Type::Integer(_) | Type::Character(_)))
+    if u64::from(left.size()) * u64::from(right.size()) > LARGEST_PAIR {
+        return is != should && is_negation(left, right);
+    }
+    match (junction(known), junction(wanted)) {
+        (_, Some((true, parts))) => parts.iter().all(|part| entails(known, (part, should))),
+        (Some((false, parts)), _) => parts.iter().all(|part| entails((part, is), wanted)),
+        (Some((true, parts)), _) if parts.iter().any(|part| entails((part, is), wanted)) => true,
+        (_, Some((false, parts))) => parts.iter().any(|part| entails(known, (part, should))),
+        _ => is_narrower(known, wanted) || is != should && is_negation(left, right),
+    }
+}
+
+/// Whether a claim is one of all of some parts or of one of them, and the parts.
+fn junction((formula, truth): Claim<'_>) -> Option<(bool, &[Formula])> {
+    match formula.kind() {
+        Kind::All(parts) => Some((truth, parts)),
+        Kind::Any(parts) => Some((!truth, parts)),
+        _ => None,
+    }
+}
+
+/// Whether one condition is what [`not`] makes of another.
+fn is_negation(one: &Formula, other: &Formula) -> bool {
+    match (one.kind(), other.kind()) {
+        (Kind::Not(inner), _) => inner == other,
+        (_, Kind::Not(inner)) => inner == one,
+        (Kind::All(parts), Kind::Any(others)) | (Kind::Any(parts), Kind::All(others)) => {
+            parts.len() == others.len() && parts.iter().zip(others).all(|(one, other)| is_negation(one, other))
         }
+        (Kind::Compare(first, left, bound), Kind::Compare(second, right, limit)) => {
+            left == right && bound == limit && complement(*first, left, bound) == *second
+        }
+        (Kind::Equivalent(..), Kind::Equivalent(..)) | (Kind::Call(..), Kind::Call(..)) => not(one) == *other,
         _ => false,
     }
+}
+
+/// Whether two claims compare one value with constants, the first more narrowly.
+fn is_narrower((known, is): Claim<'_>, (wanted, should): Claim<'_>) -> bool {
+    let (Kind::Compare(one, left, bound), Kind::Compare(other, right, limit)) = (known.kind(), wanted.kind()) else {
+        return false;
+    };
+    if left != right {
+        return false;
+    }
+    let one = if is { *one } else { complement(*one, left, bound) };
+    let other = if should { *other } else { complement(*other, right, limit) };
+    if let (Some(bound), Some(limit), Type::Integer(_)) = (bound.as_integer(), limit.as_integer(), left.type_()) {
+        let (one, bound) = closed(one.without_nan(), bound);
+        let (other, limit) = closed(other.without_nan(), limit);
+        return narrows(Comparison::plain(one), Comparison::plain(other), bound.cmp(&limit), true);
+    }
+    let is_total = matches!(left.type_(), Type::Integer(_) | Type::Character(_));
+    order(bound, limit).is_some_and(|order| narrows(one, other, order, is_total))
 }
 
 /// A comparison of an integer with a number as one whose bound belongs to it.
@@ -178,7 +226,7 @@ fn connect(is_all: bool, parts: impl IntoIterator<Item = Formula>) -> Formula {
             Some(flat) => flat,
             None => return logical(!is_all),
         };
-    } else {
+    } else if flat.len() > 1 {
         let mut met = rustc_hash::FxHashSet::default();
         flat.retain(|part| met.insert(part.clone()));
     }
@@ -194,31 +242,21 @@ fn reduced(is_all: bool, parts: Vec<Formula>) -> Option<Vec<Formula>> {
     if Formula::are_unrelated(&parts) {
         return Some(parts);
     }
-    let negated: Vec<Formula> = parts.iter().map(not).collect();
+    let decide = |one: &Formula, other: &Formula| {
+        one.may_concern(other)
+            && if is_all { entails((one, true), (other, false)) } else { entails((other, false), (one, true)) }
+    };
     // `a` and (`not a` or `b`) is `a` and `b`; dually.
-    let mut shortened = Vec::with_capacity(parts.len());
-    let mut has_changed = false;
+    let mut shortened: Option<Vec<Formula>> = None;
     for (at, part) in parts.iter().enumerate() {
-        let inner = match part.kind() {
-            Kind::Any(inner) if is_all => inner,
-            Kind::All(inner) if !is_all => inner,
-            _ => {
-                shortened.push(part.clone());
-                continue;
-            }
-        };
-        let others = || negated.iter().enumerate().filter(move |(other, _)| *other != at).map(|(_, negated)| negated);
-        let is_decided =
-            |one: &Formula| others().any(|negated| if is_all { implies(one, negated) } else { implies(negated, one) });
-        let kept: Vec<Formula> = inner.iter().filter(|one| !is_decided(one)).cloned().collect();
-        if kept.len() < inner.len() {
-            has_changed = true;
-            shortened.push(if is_all { any(kept) } else { all(kept) });
-        } else {
-            shortened.push(part.clone());
+        let Some((false, inner)) = junction((part, is_all)) else { continue };
+        let is_decided = |one: &Formula| parts[..at].iter().chain(&parts[at + 1..]).any(|other| decide(one, other));
+        if inner.iter().any(is_decided) {
+            let kept: Vec<Formula> = inner.iter().filter(|one| !is_decided(one)).cloned().collect();
+            shortened.get_or_insert_with(|| parts.clone())[at] = connect(!is_all, kept);
         }
     }
-    if has_changed {
+    if let Some(shortened) = shortened {
         let again = connect(is_all, shortened);
         return match again.kind() {
             Kind::Logical(value) if *value != is_all => None,
@@ -239,15 +277,16 @@ fn reduced(is_all: bool, parts: Vec<Formula>) -> Option<Vec<Formula>> {
     }
     let mut kept: Vec<Formula> = Vec::with_capacity(parts.len());
     for (at, part) in parts.iter().enumerate() {
-        let decides =
-            |other: &Formula| if is_all { implies(other, &negated[at]) } else { implies(&negated[at], other) };
-        if parts[..at].iter().any(decides) {
+        if parts[..at].iter().any(|other| decide(other, part)) {
             return None;
         }
         let covers = |other: &Formula| if is_all { implies(other, part) } else { implies(part, other) };
         let is_covered = parts.iter().enumerate().any(|(other, formula)| {
             // Of two that cover each other the first stays.
-            other != at && covers(formula) && (other < at || formula != part && !mutual(is_all, formula, part))
+            other != at
+                && formula.may_concern(part)
+                && covers(formula)
+                && (other < at || formula != part && !mutual(is_all, formula, part))
         });
         if !is_covered {
             kept.push(part.clone());
@@ -265,10 +304,10 @@ fn mutual(is_all: bool, formula: &Formula, part: &Formula) -> bool {
 /// has the counter as the value of `variable`.
 pub fn for_all(variable: &Formula, name: &str, range: [Formula; 3], body: &Formula) -> Formula {
     let [first, last, step] = &range;
-    let runs = runs(first, last, step);
-    let depends = |part: &Formula| part.any_node(&mut |node| node == variable);
+    let is_empty = || not(&runs(first, last, step));
+    let depends = |part: &Formula| part.contains(variable);
     if !depends(body) {
-        return any([not(&runs), body.clone()]);
+        return any([is_empty(), body.clone()]);
     }
     match body.kind() {
         Kind::All(parts) => {
@@ -280,19 +319,12 @@ pub fn for_all(variable: &Formula, name: &str, range: [Formula; 3], body: &Formu
         }
         Kind::Compare(relation, left, right) => {
             if let Some(at) = worst(variable, relation.without_nan(), left, right, &range) {
-                return any([not(&runs), replace(body, variable, &at)]);
+                return any([is_empty(), replace(body, variable, &at)]);
             }
         }
         _ => {}
     }
-    let mut deepest = 0;
-    body.any_node(&mut |node| {
-        if let Kind::ForAll(counter, _) = node.kind() {
-            deepest = deepest.max(counter.number);
-        }
-        false
-    });
-    let number = deepest + 1;
+    let number = body.deepest_quantifier() + 1;
     let body = replace(body, variable, &Formula::new(Kind::Bound(number)));
     if body.is_logical(true) {
         return body;
@@ -347,7 +379,7 @@ fn worst(
     let [first, last, step] = range;
     let difference = Linear::difference(left, right)?;
     let factor = difference.factor(variable);
-    let is_elsewhere = |atom: &Formula| atom != variable && atom.any_node(&mut |node| node == variable);
+    let is_elsewhere = |atom: &Formula| atom != variable && atom.contains(variable);
     if factor == 0 || difference.terms.iter().any(|(atom, _)| is_elsewhere(atom)) {
         return None;
     }

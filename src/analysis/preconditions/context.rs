@@ -2,7 +2,7 @@
 //! hold and `b` does matters. So what is unknown is left out where nothing depends on it.
 
 use super::build::logical;
-use super::connect::{all, any, implies, not};
+use super::connect::{all, any, entails, implies, not};
 use super::formula::{Formula, Kind};
 
 /// Larger conditions are left as they are.
@@ -36,8 +36,7 @@ impl Facts {
         for at in 0..self.0.len() {
             let Kind::Any(alternatives) = self.0[at].kind() else { continue };
             let is_ruled_out = |one: &&Formula| {
-                let negated = not(one);
-                self.0.iter().enumerate().any(|(other, fact)| other != at && implies(fact, &negated))
+                self.0.iter().enumerate().any(|(other, fact)| other != at && entails((fact, true), (one, false)))
             };
             let (ruled_out, left): (Vec<&Formula>, Vec<&Formula>) = alternatives.iter().partition(is_ruled_out);
             if !ruled_out.is_empty() && !left.is_empty() {
@@ -49,12 +48,11 @@ impl Facts {
 
     /// What they say of a condition.
     fn decide(&self, condition: &Formula) -> Option<bool> {
-        let negated = not(condition);
         self.0.iter().find_map(|fact| {
             if implies(fact, condition) {
                 return Some(true);
             }
-            implies(fact, &negated).then_some(false)
+            entails((fact, true), (condition, false)).then_some(false)
         })
     }
 }

@@ -57,7 +57,7 @@ impl Decider {
         }
         let mut encoding = Encoding::new(formula);
         let condition = encoding.condition(formula, true);
-        let answer = self.solver.borrow_mut().can_hold(&condition);
+        let answer = self.solver.borrow_mut().can_hold(&[condition]);
         self.known.borrow_mut().insert(formula.clone(), answer);
         answer
     }

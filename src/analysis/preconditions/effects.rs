@@ -3,9 +3,9 @@
 use super::bind::Binding;
 use super::build;
 use super::formula::{Formula, Kind, Place, Root, Subscript, Type};
+use super::inquiries::{substitute_values, with_subscripts};
 use super::lower::{converted, is_kept};
 use super::relation::Relation;
-use super::substitute::substitute;
 use super::unit::{Callee, UnitContext};
 use crate::syntax::{Intent, Reference, StatementId};
 
@@ -16,11 +16,6 @@ pub fn base(designator: &Formula) -> Option<Root> {
         Kind::Component(of, _) | Kind::Element(of, _) | Kind::Substring(of, ..) => base(of),
         _ => None,
     }
-}
-
-/// Functions that ask about a variable and not for its value.
-pub fn is_inquiry(name: &str) -> bool {
-    matches!(name, "size" | "shape" | "lbound" | "ubound" | "len" | "present" | "allocated" | "associated" | "kind")
 }
 
 /// How a part of a variable lies to another part of it.
@@ -40,12 +35,11 @@ pub fn change_variable(formula: &Formula, root: &Root, change: &mut dyn FnMut(&F
     if !formula.may_mention(root) {
         return formula.clone();
     }
-    substitute(formula, &mut |node| {
+    substitute_values(formula, &mut |node| {
         if !node.may_mention(root) {
             return Some(node.clone());
         }
         match node.kind() {
-            Kind::Call(name, _) if is_inquiry(name) => Some(node.clone()),
             Kind::Value(_) | Kind::Component(..) | Kind::Element(..) if base(node).as_ref() == Some(root) => {
                 change(node)
             }
@@ -58,10 +52,17 @@ impl UnitContext<'_> {
     /// The formula with a variable, in all its parts, unknown.
     pub fn forget(&self, formula: &Formula, root: &Root, place: &Place) -> Formula {
         let mut made: rustc_hash::FxHashMap<Formula, Formula> = rustc_hash::FxHashMap::default();
+        let formula = &self.forget_allocations(formula, place, &|object| base(object).as_ref() == Some(root));
         change_variable(formula, root, &mut |node| Some(self.forgotten(&mut made, node, place)))
     }
 
-    fn forgotten(&self, made: &mut rustc_hash::FxHashMap<Formula, Formula>, node: &Formula, place: &Place) -> Formula {
+    /// What stands for a value that is not known: the same for the same.
+    pub fn forgotten(
+        &self,
+        made: &mut rustc_hash::FxHashMap<Formula, Formula>,
+        node: &Formula,
+        place: &Place,
+    ) -> Formula {
         let new = || self.unknown(super::text::text(node), place.clone(), node.type_(), node.rank());
         made.entry(node.clone()).or_insert_with(new).clone()
     }
@@ -107,21 +108,33 @@ impl UnitContext<'_> {
         let value = converted(value.clone(), type_);
         let is_followed = is_kept(&value, type_) && value.unknown().is_none();
         let mut made = rustc_hash::FxHashMap::default();
-        change_variable(formula, &root, &mut |node| match overlap(designator, node) {
-            // Its subscripts may change all the same.
-            Overlap::None => match node.kind() {
-                Kind::Element(array, subscripts) => {
-                    let go = &mut |part: &Formula| self.put(part, designator, &value, place);
-                    Some(build::element(array.clone(), subscripts.iter().map(|one| one.map(go)).collect()))
+        let keeps_shape = designator.rank() > value.rank()
+            && !value.has_unknown()
+            && !matches!(type_, Type::Character(_) | Type::Other);
+        let is_reallocated = |object: &Formula| {
+            !keeps_shape
+                && path(designator).len() <= path(object).len()
+                && !matches!(overlap(designator, object), Overlap::None)
+        };
+        let has_same_bounds =
+            || self.begins_at_one(designator) && (base(&value).is_none() || self.begins_at_one(&value));
+        change_variable(&self.forget_allocations(formula, place, &is_reallocated), &root, &mut |node| {
+            let before = with_subscripts(node, &mut |part| self.put(part, designator, &value, place));
+            let known = match overlap(designator, &before) {
+                Overlap::None => Some(before),
+                Overlap::Inside(steps) => {
+                    let is_known = is_followed || steps.is_empty() && value.has_unknown();
+                    let is_aligned = value.rank() == 0 || steps.is_empty() || has_same_bounds();
+                    // A scalar does not stand for the array that is assigned it: their sums differ.
+                    part_of(&value, &steps, designator.rank())
+                        .filter(|part| is_known && is_aligned && part.rank() == node.rank())
                 }
-                _ => Some(node.clone()),
-            },
-            Overlap::Inside(steps) => match part_of(&value, &steps, designator.rank()) {
-                Some(part) if is_followed || steps.is_empty() && value.unknown().is_some() => Some(part),
-                _ => Some(self.forgotten(&mut made, node, place)),
-            },
-            Overlap::If(condition) if is_followed => Some(build::merge(&condition, &value, node)),
-            Overlap::If(_) | Overlap::Partial => Some(self.forgotten(&mut made, node, place)),
+                Overlap::If(condition) if is_followed && value.rank() == node.rank() => {
+                    Some(build::merge(&condition, &value, &before))
+                }
+                Overlap::If(_) | Overlap::Partial => None,
+            };
+            Some(known.unwrap_or_else(|| self.forgotten(&mut made, node, place)))
         })
     }
 
@@ -131,12 +144,13 @@ impl UnitContext<'_> {
         let Some(procedure) = &callee.procedure else {
             return self.unknown_call(formula, statement, reference, callee, &place);
         };
+        let formula = &self
+            .forget_allocations(formula, &place, &|object| self.call(object, statement, reference, callee) != *object);
         let binding = Binding::new(self, statement, reference, callee, procedure);
         let mut forgotten = rustc_hash::FxHashMap::default();
         let mut renamed: rustc_hash::FxHashMap<Formula, Formula> = rustc_hash::FxHashMap::default();
-        substitute(formula, &mut |node| {
+        substitute_values(formula, &mut |node| {
             let root = match node.kind() {
-                Kind::Call(name, _) if is_inquiry(name) => return Some(node.clone()),
                 Kind::Value(_) | Kind::Component(..) | Kind::Element(..) => base(node)?,
                 _ => return None,
             };
@@ -193,7 +207,14 @@ impl UnitContext<'_> {
             Root::Dummy(at) => procedure.dummies.get(*at as usize)?.name.clone(),
             Root::Global(_) | Root::Host(..) | Root::Local(_) => return None,
         };
-        let variable = super::formula::Variable { root, name: name.into(), type_, rank: 0, is_optional: false };
+        let variable = super::formula::Variable {
+            root,
+            name: name.into(),
+            type_,
+            rank: 0,
+            is_optional: false,
+            is_allocatable: false,
+        };
         let whole = build::value(std::sync::Arc::new(variable));
         let mut key = whole;
         for step in steps {
@@ -261,9 +282,9 @@ impl UnitContext<'_> {
     /// pointer.
     pub fn forget_shared(&self, formula: &Formula, place: &Place) -> Formula {
         let formula = self.forget_all(formula, &self.exposed, place);
+        let formula = self.forget_allocations(&formula, place, &Formula::has_shared);
         let mut made = rustc_hash::FxHashMap::default();
-        substitute(&formula, &mut |node| match node.kind() {
-            Kind::Call(name, _) if is_inquiry(name) => Some(node.clone()),
+        substitute_values(&formula, &mut |node| match node.kind() {
             Kind::Value(_) | Kind::Component(..) | Kind::Element(..) => match base(node)? {
                 Root::Global(_) | Root::Host(..) => Some(self.forgotten(&mut made, node, place)),
                 Root::Dummy(_) | Root::Local(_) => None,

@@ -10,6 +10,7 @@ use super::build::{logical, merge};
 use super::connect::{all, implies, not};
 use super::formula::{Formula, Kind, Type};
 use super::given_back::known_choices;
+use super::substitute::are_same;
 use crate::flow::{BlockId, ControlFlow, FlowPosition};
 
 /// Larger conditions are not remembered, nor more of them.
@@ -49,8 +50,7 @@ fn given(fact: &Formula, formula: &Formula) -> Formula {
         Kind::Any(parts) if parts.iter().any(|part| implies(fact, part)) => logical(true),
         Kind::All(parts) => {
             let made: Vec<Formula> = parts.iter().map(|part| given(fact, part)).collect();
-            let is_same = made.iter().zip(parts).all(|(one, other)| one.is_same(other));
-            if is_same { formula.clone() } else { all(made) }
+            if are_same(&made, parts) { formula.clone() } else { all(made) }
         }
         Kind::Call(name, parts) if &**name == "merge" && formula.rank() == 0 => match parts.as_slice() {
             [one, _, mask] if implies(fact, mask) => given(fact, one),

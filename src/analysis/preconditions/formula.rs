@@ -17,12 +17,14 @@ struct Node {
     kind: Kind,
     hash: u64,
     size: u32,
-    /// One bit for each root that occurs, by its hash.
+    /// One bit for each root and each variable of a quantifier that occurs, by its hash.
     roots: u64,
     /// One bit for each expression that a condition in it compares, or that is a condition by itself, by its hash.
     subjects: u64,
     /// What occurs in it.
     holds: Holds,
+    /// The largest number of a quantifier in it.
+    quantifier: u32,
     type_: Type,
     rank: u8,
 }
@@ -36,6 +38,8 @@ struct Holds {
     code: bool,
     /// A variable that other units can see.
     shared: bool,
+    /// An inquiry about something allocatable.
+    allocation: bool,
 }
 
 /// The forms of an expression.
@@ -113,6 +117,8 @@ pub struct Variable {
     pub rank: u8,
     /// Whether it is an optional dummy argument.
     pub is_optional: bool,
+    /// Whether it is ALLOCATABLE.
+    pub is_allocatable: bool,
 }
 
 /// What a variable is known by.
@@ -137,10 +143,12 @@ pub struct Member {
     pub type_: Type,
     /// Its own rank.
     pub rank: u8,
+    /// Whether it is ALLOCATABLE.
+    pub is_allocatable: bool,
 }
 
 /// A place in a source file.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Place {
     /// The file.
     pub file: Arc<std::path::Path>,
@@ -148,6 +156,13 @@ pub struct Place {
     pub line: u32,
     /// The column, from 1.
     pub column: u32,
+}
+
+/// Without the file: that takes longest, and answers would depend on where files lie.
+impl Hash for Place {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        (self.line, self.column).hash(state);
+    }
 }
 
 /// What a namelist gave to a variable: a symbol of its own in each execution of the statement.
@@ -269,12 +284,15 @@ impl Formula {
         kind.hash(&mut hasher);
         let hash = hasher.finish();
         let (mut size, mut roots, mut subjects) = (1_u32, 0, 0);
-        let mut holds = Holds::default();
+        let mut quantifier = 0;
+        let mut holds = Holds { allocation: kind.allocation().is_some(), ..Holds::default() };
         kind.each_part(&mut |part| {
             size = size.saturating_add(part.0.size);
+            quantifier = quantifier.max(part.0.quantifier);
             roots |= part.0.roots;
             subjects |= part.0.subjects;
             holds.unknown |= part.0.holds.unknown;
+            holds.allocation |= part.0.holds.allocation;
             holds.code |= part.0.holds.code;
             holds.shared |= part.0.holds.shared;
         });
@@ -287,18 +305,21 @@ impl Formula {
                 roots |= input.before.0.roots;
                 holds.shared = input.before.0.holds.shared;
             }
+            Kind::Bound(_) => roots = bit(hash),
+            Kind::ForAll(counter, _) => quantifier = quantifier.max(counter.number),
             Kind::Unknown(_) => holds.unknown = true,
             Kind::Call(name, _) => holds.code |= matches!(&**name, "ichar" | "iachar"),
             _ => {}
         }
         match &kind {
-            Kind::All(_) | Kind::Any(_) | Kind::Not(_) => {}
+            Kind::All(_) | Kind::Any(_) | Kind::Not(_) | Kind::Equivalent(..) => {}
+            Kind::Call(name, _) if matches!(&**name, "all" | "any") => {}
             Kind::Logical(_) => subjects = 0,
             Kind::Compare(_, left, _) => subjects = bit(left.0.hash),
             _ => subjects = bit(hash),
         }
         let (type_, rank) = super::typing::type_and_rank(&kind);
-        Formula(Arc::new(Node { hash, size, roots, subjects, holds, type_, rank, kind }))
+        Formula(Arc::new(Node { hash, size, roots, subjects, holds, quantifier, type_, rank, kind }))
     }
 
     /// Its form.
@@ -351,6 +372,11 @@ impl Formula {
         self.0.holds.unknown
     }
 
+    /// Whether it inquires about something allocatable.
+    pub fn has_allocation(&self) -> bool {
+        self.0.holds.allocation
+    }
+
     /// Whether it asks for the code of a character.
     pub fn has_code(&self) -> bool {
         self.0.holds.code
@@ -365,6 +391,25 @@ impl Formula {
     pub fn mentions(&self, root: &Root) -> bool {
         self.may_mention(root)
             && self.any_node(&mut |node| matches!(node.kind(), Kind::Value(variable) if variable.root == *root))
+    }
+
+    /// Whether another expression may be a part of it; if not, it is none.
+    pub fn may_contain(&self, part: &Formula) -> bool {
+        part.0.roots & !self.0.roots == 0
+    }
+
+    /// Whether another expression is a part of it, or itself.
+    pub fn contains(&self, part: &Formula) -> bool {
+        let mut found = self == part;
+        if self.may_contain(part) {
+            self.kind().each_part(&mut |inner| found = found || inner.contains(part));
+        }
+        found
+    }
+
+    /// The largest number of a quantifier in it, 0 if there is none.
+    pub fn deepest_quantifier(&self) -> u32 {
+        self.0.quantifier
     }
 
     /// Whether something holds of a node of it.
@@ -418,6 +463,11 @@ impl Formula {
     }
 }
 
+/// Functions that ask about a variable and not for its value.
+pub fn is_inquiry(name: &str) -> bool {
+    matches!(name, "size" | "shape" | "lbound" | "ubound" | "len" | "present" | "allocated" | "associated" | "kind")
+}
+
 /// The bit of a root.
 pub fn root_bit(root: &Root) -> u64 {
     let mut hasher = FxHasher::default();
@@ -431,8 +481,22 @@ fn bit(hash: u64) -> u64 {
 }
 
 impl Kind {
+    /// The allocatable variable or component on whose allocation an inquiry depends.
+    pub fn allocation(&self) -> Option<&Formula> {
+        let Kind::Call(name, arguments) = self else { return None };
+        let mut object = arguments.first().filter(|_| is_inquiry(name) && !matches!(&**name, "present" | "kind"))?;
+        loop {
+            match object.kind() {
+                Kind::Value(variable) => return variable.is_allocatable.then_some(object),
+                Kind::Component(_, member) if member.is_allocatable => return Some(object),
+                Kind::Component(of, _) | Kind::Element(of, _) | Kind::Substring(of, ..) => object = of,
+                _ => return None,
+            }
+        }
+    }
+
     /// Visits the formulas that it is made of directly.
-    pub fn each_part(&self, visit: &mut dyn FnMut(&Formula)) {
+    pub fn each_part(&self, visit: &mut impl FnMut(&Formula)) {
         match self {
             Kind::Integer(_)
             | Kind::Real(_)
@@ -471,7 +535,7 @@ impl Kind {
 
 impl Subscript {
     /// Visits the formulas that it is made of.
-    pub fn each_part(&self, visit: &mut dyn FnMut(&Formula)) {
+    pub fn each_part(&self, visit: &mut impl FnMut(&Formula)) {
         match self {
             Subscript::Index(index) => visit(index),
             Subscript::Section(first, last, step) => first.iter().chain(last).chain(step).for_each(visit),

@@ -158,7 +158,8 @@ fn extent(array: &Formula, dimension: i64) -> Option<Formula> {
     }
 }
 
-fn extent_of_subscript(subscript: &Subscript) -> Option<Formula> {
+/// How many indices a subscript has.
+pub fn extent_of_subscript(subscript: &Subscript) -> Option<Formula> {
     match subscript {
         Subscript::Index(index) if index.rank() == 0 => Some(integer(1)),
         Subscript::Index(index) => size(index),

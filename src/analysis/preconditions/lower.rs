@@ -5,6 +5,7 @@ use std::sync::Arc;
 use super::build;
 use super::connect::{all, any, equivalent, not};
 use super::formula::{Formula, Kind, Member, Operator, Subscript, Type};
+use super::inquiries::with_subscripts;
 use super::relation::Relation;
 use super::unit::{UnitContext, type_of};
 use crate::flow::{canonical, selector_of};
@@ -72,6 +73,12 @@ impl UnitContext<'_> {
         let mut operands: Vec<Formula> =
             operations.operands().map(|operand| self.lower_within(statement, operand, depth)).collect();
         let operators: Vec<BinaryOperator> = operations.rest.iter().map(|(operator, _)| *operator).collect();
+        // Texts are kept without the blanks at their ends, which count here.
+        if operators.contains(&BinaryOperator::Concatenate)
+            && operations.operands().any(|it| self.tree.ends_with_blank(it))
+        {
+            return None;
+        }
         if operators.first() == Some(&BinaryOperator::Power) {
             // They associate to the right.
             let mut made = operands.pop()?;
@@ -122,6 +129,7 @@ impl UnitContext<'_> {
                 }
                 type_ = component.type_;
                 let member = Member {
+                    is_allocatable: component.properties.allocatable,
                     name: Arc::from(name),
                     type_: component.type_.map_or(Type::Other, type_of),
                     rank: component.shape.as_ref().map_or(0, |shape| shape.rank),
@@ -139,7 +147,8 @@ impl UnitContext<'_> {
         let of = self.resolved.symbol(symbol);
         if let SymbolKind::AssociateName { .. } = of.kind {
             let (statement, selector) = selector_of(self.tree, self.resolved, symbol)?;
-            return (depth < MOST_ASSOCIATIONS).then(|| self.lower_within(statement, selector, depth + 1));
+            return (depth < MOST_ASSOCIATIONS)
+                .then(|| self.as_associated(statement, self.lower_within(statement, selector, depth + 1)));
         }
         if matches!(of.kind, SymbolKind::Parameter(_)) {
             return self.named_constant(symbol, depth);
@@ -148,6 +157,18 @@ impl UnitContext<'_> {
             return None;
         }
         Some(self.variable(symbol))
+    }
+
+    /// A selector as it is within its construct. It was evaluated where that began (11.1.3.2): of what may have changed
+    /// since, its value or its subscripts are not known.
+    fn as_associated(&self, header: StatementId, selector: Formula) -> Formula {
+        let last = self.tree.construct_of[header].map_or(header, |construct| self.tree.constructs[construct].last);
+        let changes =
+            self.flow.effects.changes.iter().filter(|(_, at)| (header..=last).contains(&self.flow.statements[*at]));
+        let place = self.place_of(header);
+        with_subscripts(&selector, &mut |part| {
+            changes.clone().fold(part.clone(), |part, &(symbol, _)| self.forget_unless_in(&part, symbol, &place))
+        })
     }
 
     /// The value of a named constant; where it is not known here, its name.
@@ -161,7 +182,8 @@ impl UnitContext<'_> {
         };
         let value = self.lower_within(statement, value, depth + 1);
         let type_ = self.resolved.symbol(symbol).type_.map_or(Type::Other, type_of);
-        Some(if value.unknown().is_some() { self.variable(symbol) } else { converted(value, type_) })
+        let is_known = !value.has_unknown() && self.is_declared_from_one(symbol);
+        Some(if is_known { converted(value, type_) } else { self.variable(symbol) })
     }
 
     /// An array or text with the lists behind its name.
@@ -212,6 +234,9 @@ impl UnitContext<'_> {
         let [part] = reference.parts.as_slice() else { return None };
         let [list] = part.lists.as_slice() else { return None };
         let row = intrinsics::function(self.tree.names.text(part.name.name))?;
+        if list.items.iter().filter_map(Argument::expression).any(|it| self.tree.ends_with_blank(it)) {
+            return None;
+        }
         if row.class == Class::TypeInquiry {
             return self.type_inquiry(statement, row, list);
         }

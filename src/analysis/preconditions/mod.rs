@@ -25,12 +25,12 @@ mod file;
 mod formula;
 mod given_back;
 mod initial;
+mod inquiries;
 mod intrinsic;
 mod linear;
 mod literal;
 mod loops;
 mod lower;
-mod namelist;
 mod options;
 mod passed;
 mod procedure;
@@ -57,7 +57,6 @@ pub use formula::{
     Counter, Formula, Input, Kind, Member, Operator, Place, Real, Root, Subscript, Type, Unknown, Variable,
 };
 pub use initial::InitialValues;
-pub use namelist::{namelist_read, namelist_symbols};
 pub use options::{FailureOptions, FatalArgument, FatalProcedure};
 pub use procedure::{Dummy, Ends, GivenUp, Procedure, Requirement, Undecided};
 pub use relation::{Comparison, Relation};

@@ -117,6 +117,8 @@ pub struct Dummy {
     pub passed_to: Option<Vec<ExternalArgument>>,
     /// Whether its subscripts begin at 1.
     pub begins_at_one: bool,
+    /// Whether it is an array whose shape is declared, and need not be the actual argument's.
+    pub has_own_shape: bool,
 }
 
 /// A place that may fail, and whose condition is given up.

@@ -3,11 +3,11 @@
 use super::bind::Binding;
 use super::effects::base;
 use super::formula::{Formula, Kind, Root, root_bit};
-use super::namelist::{namelist_read, namelist_symbols};
 use super::unit::{Callee, UnitContext};
 use crate::flow::{FlowPosition, is_statement_function};
+use crate::procedures::{namelist_read, namelist_symbols};
 use crate::syntax::visit::walk_references;
-use crate::syntax::{InputOutput, Reference, StatementId, StatementKind};
+use crate::syntax::{InputOutput, Name, Reference, StatementId, StatementKind};
 
 /// The variables that a statement may change.
 #[derive(Clone, Copy, Debug, Default)]
@@ -117,7 +117,7 @@ impl UnitContext<'_> {
         let id = self.flow.statements[position];
         match kind {
             StatementKind::Assignment { target, value } if !is_statement_function(self.resolved, id, target) => {
-                let made = if self.tree.hides(id) {
+                let made = if self.tree.hides(id) || self.tree.is_masked(id) {
                     self.forget_changed(after, position)
                 } else {
                     let value = self.lower(id, value);
@@ -137,7 +137,7 @@ impl UnitContext<'_> {
             }
             StatementKind::Do { .. } => after.clone(),
             _ => {
-                let made = self.forget_changed(after, position);
+                let made = self.forget_changed(&self.before_allocation(after, id, kind), position);
                 self.before_functions(&made, id)
             }
         }
@@ -234,7 +234,8 @@ impl UnitContext<'_> {
     /// nothing is known.
     fn read(&self, after: &Formula, position: FlowPosition, transfer: &InputOutput) -> Formula {
         let id = self.flow.statements[position];
-        let Some(group) = namelist_read(self.tree, self.resolved, id, transfer) else {
+        let is_known = |group: &Name| !self.namelist_variables(id, *group).is_empty();
+        let Some(group) = namelist_read(self.tree, self.resolved, id, transfer).filter(is_known) else {
             return self.forget_changed(after, position);
         };
         let place = self.place_of(id);
@@ -264,7 +265,7 @@ impl UnitContext<'_> {
     }
 
     /// The variables of a namelist group, in order.
-    pub fn namelist_variables(&self, id: StatementId, group: crate::syntax::Name) -> Vec<Formula> {
+    pub fn namelist_variables(&self, id: StatementId, group: Name) -> Vec<Formula> {
         let symbols = namelist_symbols(self.tree, self.resolved, id, group);
         symbols.into_iter().map(|symbol| self.variable(symbol)).collect()
     }

@@ -29,9 +29,14 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
             unless_same(formula, object, go(object), |object| component(object, member.clone()))
         }
         Kind::Element(array, subscripts) => {
-            let array = go(array);
-            let subscripts = subscripts.iter().map(|subscript| subscript.map(&mut go)).collect();
-            element(array, subscripts)
+            let mut is_same = true;
+            let mut go = |part: &Formula| {
+                let made = go(part);
+                is_same &= made.is_same(part);
+                made
+            };
+            let (array, subscripts) = (go(array), subscripts.iter().map(|subscript| subscript.map(&mut go)).collect());
+            if is_same { formula.clone() } else { element(array, subscripts) }
         }
         Kind::Substring(text, first, last) => {
             let text = go(text);
@@ -42,6 +47,7 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
         Kind::Call(name, arguments) => {
             let made: Vec<Formula> = arguments.iter().map(go).collect();
             match (&**name, made.as_slice()) {
+                _ if are_same(&made, arguments) => formula.clone(),
                 ("merge", [one, other, mask]) => merge(mask, one, other),
                 _ => call(name, made),
             }
@@ -59,19 +65,24 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
         Kind::Not(operand) => unless_same(formula, operand, go(operand), |operand| not(&operand)),
         Kind::All(parts) | Kind::Any(parts) => {
             let made: Vec<Formula> = parts.iter().map(go).collect();
-            let is_same = made.iter().zip(parts).all(|(one, other)| one.is_same(other));
             match formula.kind() {
-                _ if is_same => formula.clone(),
+                _ if are_same(&made, parts) => formula.clone(),
                 Kind::All(_) => all(made),
                 _ => any(made),
             }
         }
         Kind::ForAll(counter, body) => {
             let range = [go(&counter.first), go(&counter.last), go(&counter.step)];
-            let body = go(body);
-            again(counter, range, body)
+            let made = go(body);
+            let is_same = made.is_same(body) && are_same(&range, [&counter.first, &counter.last, &counter.step]);
+            if is_same { formula.clone() } else { again(counter, range, made) }
         }
     }
+}
+
+/// Whether nothing was changed in some parts.
+pub fn are_same<'f>(made: &[Formula], parts: impl IntoIterator<Item = &'f Formula>) -> bool {
+    made.iter().zip(parts).all(|(one, other)| one.is_same(other))
 }
 
 fn unless_same(formula: &Formula, part: &Formula, made: Formula, make: impl FnOnce(Formula) -> Formula) -> Formula {
@@ -99,5 +110,10 @@ impl Subscript {
 
 /// The expression with one part of it replaced everywhere.
 pub fn replace(formula: &Formula, part: &Formula, by: &Formula) -> Formula {
-    substitute(formula, &mut |node| (node == part).then(|| by.clone()))
+    if part == by {
+        return formula.clone();
+    }
+    substitute(formula, &mut |node| {
+        if node == part { Some(by.clone()) } else { (!node.may_contain(part)).then(|| node.clone()) }
+    })
 }

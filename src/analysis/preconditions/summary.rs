@@ -11,12 +11,12 @@ use super::characters::with_characters;
 use super::connect::{all, any, not};
 use super::context::without_undecisive;
 use super::decide::Decider;
-use super::effects::{base, is_inquiry};
+use super::effects::base;
 use super::failure::Failures;
 use super::formula::{Formula, Kind, Place, Root, Type};
 use super::given_back::{is_known_in_part, known_choices};
+use super::inquiries::substitute_values;
 use super::procedure::{Dummy, Ends, GivenUp, Procedure, Requirement, Undecided};
-use super::substitute::substitute;
 use super::unit::UnitContext;
 use crate::flow::FlowPosition;
 use crate::names::{SymbolId, SymbolKind};
@@ -153,6 +153,9 @@ fn needs(backward: &Backward<'_, '_>, failures: &Failures) -> Vec<Result<(Need, 
 
 /// A condition without what is not shown of it: ways of control that are not followed. `None` if nothing else is left.
 fn shown(condition: &Formula) -> Option<Formula> {
+    if !condition.has_unknown() {
+        return Some(condition.clone());
+    }
     let parts = |parts: &[Formula]| parts.iter().filter_map(shown).collect::<Vec<_>>();
     let some = |parts: Vec<Formula>, connect: fn(Vec<Formula>) -> Formula| (!parts.is_empty()).then(|| connect(parts));
     match condition.kind() {
@@ -267,6 +270,7 @@ fn described(unit: &UnitContext<'_>) -> Procedure {
                 is_changed: false,
                 passed_to: None,
                 begins_at_one: true,
+                has_own_shape: false,
             });
             continue;
         };
@@ -281,10 +285,12 @@ fn described(unit: &UnitContext<'_>) -> Procedure {
             intent,
             is_optional: of.is_some_and(|of| of.is_optional),
             is_changed: intent != Some(Intent::In)
+                && of.is_none_or(|of| !of.is_value)
                 && symbol.is_none_or(|symbol| intent == Some(Intent::Out) || changed.contains(&symbol)),
             passed_to: symbol
                 .filter(|_| intent.is_none_or(|intent| intent == Intent::InOut))
                 .and_then(|symbol| unit.passed_to.get(&symbol).cloned()),
+            has_own_shape: of.is_some_and(|of| of.shape.as_ref().is_some_and(|shape| shape.is_explicit)),
             begins_at_one: of.is_some_and(|of| {
                 of.shape.as_ref().is_none_or(|shape| {
                     !shape.bounds.is_empty() && shape.bounds.iter().all(|bounds| bounds.lower == Some(1))
@@ -296,6 +302,9 @@ fn described(unit: &UnitContext<'_>) -> Procedure {
         let root = unit.root(*symbol);
         if matches!(root, Root::Global(_) | Root::Host(..)) {
             procedure.changes.insert(root);
+        } else {
+            // It is not known what others call this storage.
+            procedure.changes_anything |= unit.resolved.symbol(*symbol).in_common;
         }
     }
     for position in unit.flow.statements.indices() {
@@ -414,7 +423,7 @@ fn given_back(unit: &UnitContext<'_>, procedure: &Procedure) -> Vec<Formula> {
     // What a namelist gives, arrays too.
     for &id in &unit.flow.statements {
         let StatementKind::InputOutput(transfer) = &unit.tree.statements[id].kind else { continue };
-        if let Some(group) = super::namelist::namelist_read(unit.tree, unit.resolved, id, transfer) {
+        if let Some(group) = crate::procedures::namelist_read(unit.tree, unit.resolved, id, transfer) {
             let variables = unit.namelist_variables(id, group).into_iter();
             found.extend(variables.filter(|value| base(value).is_some_and(|root| is_given(&root))));
         }
@@ -428,9 +437,12 @@ impl UnitContext<'_> {
         let place = self.flow.statements.first().map(|&id| self.place_of(id));
         let Some(place) = place else { return formula.clone() };
         let mut made: rustc_hash::FxHashMap<Formula, Formula> = rustc_hash::FxHashMap::default();
-        substitute(formula, &mut |node| {
+        let is_own = |object: &Formula| {
+            let symbol = base(object).and_then(|root| self.symbol_of(&root)).map(|symbol| self.resolved.symbol(symbol));
+            symbol.is_some_and(|of| !of.is_dummy || of.intent == Some(Intent::Out))
+        };
+        substitute_values(&self.forget_allocations(formula, &place, &is_own), &mut |node| {
             let root = match node.kind() {
-                Kind::Call(name, _) if is_inquiry(name) => return Some(node.clone()),
                 Kind::Value(_) | Kind::Component(..) | Kind::Element(..) => base(node)?,
                 _ => return None,
             };
@@ -438,7 +450,7 @@ impl UnitContext<'_> {
             if let Root::Dummy(_) = root {
                 let is_undefined = self.resolved.symbol(symbol).intent == Some(Intent::Out);
                 let has_default = matches!(node.kind(), Kind::Component(..));
-                return (is_undefined && !has_default).then(|| self.undefined(&mut made, node, &place));
+                return (is_undefined && !has_default).then(|| self.forgotten(&mut made, node, &place));
             }
             let of = self.resolved.symbol(symbol);
             if of.in_common || matches!(of.kind, SymbolKind::Parameter(_)) {
@@ -447,13 +459,8 @@ impl UnitContext<'_> {
             if let Some(value) = self.initial_value(symbol, node) {
                 return Some(value);
             }
-            Some(self.undefined(&mut made, node, &place))
+            Some(self.forgotten(&mut made, node, &place))
         })
-    }
-
-    fn undefined(&self, made: &mut rustc_hash::FxHashMap<Formula, Formula>, node: &Formula, place: &Place) -> Formula {
-        let new = || self.unknown(super::text::text(node), place.clone(), node.type_(), node.rank());
-        made.entry(node.clone()).or_insert_with(new).clone()
     }
 
     /// The value that a variable of the unit has when it is entered, if the declaration says so for each time.

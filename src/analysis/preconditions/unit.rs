@@ -49,8 +49,8 @@ pub struct UnitContext<'t> {
     with_functions: FxHashSet<StatementId>,
     /// Variables of the unit that pointers may point to.
     pub targets: Vec<Root>,
-    /// Those, and others of the unit that internal procedures may change: a call may change them without being given
-    /// them.
+    /// Those, and others of the unit that are in COMMON or that internal procedures may change: a call may change them
+    /// without being given them.
     pub exposed: Vec<Root>,
 }
 
@@ -109,7 +109,8 @@ impl<'t> UnitContext<'t> {
             exposed: Vec::new(),
         };
         made.targets = made.found_targets();
-        let by_internal = changed_by_internal.iter().map(|&symbol| made.root(symbol));
+        let by_internal =
+            changed_by_internal.iter().chain(declared.in_common(flow.unit)).map(|&symbol| made.root(symbol));
         let is_own = |root: &Root| matches!(root, Root::Dummy(_) | Root::Local(_));
         made.exposed = made.targets.iter().cloned().chain(by_internal.filter(is_own)).collect();
         for &id in &flow.statements {
@@ -214,6 +215,7 @@ impl<'t> UnitContext<'t> {
             type_: of.type_.map_or(Type::Other, type_of),
             rank: of.shape.as_ref().map_or(0, |shape| shape.rank),
             is_optional: of.is_optional,
+            is_allocatable: of.is_allocatable,
         };
         let made = build::value(Arc::new(variable));
         self.variables.borrow_mut().insert(symbol, made.clone());

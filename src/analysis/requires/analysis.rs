@@ -6,12 +6,11 @@ use std::sync::Arc;
 use super::data_type::DataType;
 use super::entry::{Argument, ProcedureRequirements};
 use super::{findings, rules};
-use crate::analysis::preconditions::{
-    Dummy, FailureOptions, FileConditions, FileSummary, Options, UnitOutcome, asks, namelist_read, namelist_symbols,
-};
+use crate::analysis::preconditions::{Dummy, FailureOptions, FileConditions, FileSummary, Options, UnitOutcome, asks};
 use crate::analysis::stencil::computations::unit_path;
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::{Allowances, Finding, Levels, Registry, Rule};
+use crate::procedures::{namelist_read, namelist_symbols};
 use crate::solve::Procedure;
 use crate::syntax::{Intent, StatementKind, UnitId};
 use crate::workspace::{Asks, FileView, SummaryLookup};

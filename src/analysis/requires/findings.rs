@@ -25,7 +25,11 @@ pub fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitOutcome) -> Vec<Finding>
     let location = Location::of(texts, tree.statements[opening].span);
     if outcome.never_returns && !outcome.procedure.gives_nothing_back && outcome.failing_calls.is_empty() {
         let name = &outcome.procedure.name;
-        let message = format!("'{name}' never returns: it stops the program whatever it is given");
+        let message = if name.is_empty() {
+            "The program fails whatever it is given".to_owned()
+        } else {
+            format!("'{name}' never returns: it stops the program whatever it is given")
+        };
         let mut finding = Finding::new(&rules::NEVER_RETURNS, location.clone(), message);
         finding.marks.push(Mark { location, label: "can't return".to_owned(), is_primary: true });
         finding.notes.extend(outcome.procedure.requirements.iter().map(|one| Note::Remark(needed(one))));

@@ -5,12 +5,13 @@ use crate::analysis::obligations::{
     result_shape, step_of,
 };
 use crate::diagnostics::Rule;
+use crate::flow::selector_of;
 use crate::names::{BaseType, PartClass};
 use crate::source::Span;
 use crate::symbolic::{Condition, Term, constant, difference, maximum, product, quotient, sum};
 use crate::syntax::{
     Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, ImpliedDo, Operations, Part,
-    Reference, Section,
+    Reference, Section, UnaryOperator,
 };
 
 use super::rules;
@@ -82,7 +83,11 @@ impl Collector {
     pub fn shape(&mut self, point: &mut Point<'_, '_>, expression: &Expression) -> Shape {
         match &expression.kind {
             ExpressionKind::Literal(_) | ExpressionKind::Complex(_) => Some(Vec::new()),
-            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner) => self.shape(point, inner),
+            ExpressionKind::Parenthesised(inner) => self.shape(point, inner),
+            ExpressionKind::Unary(operator, inner) => {
+                let is_defined = matches!(operator, UnaryOperator::Defined(_)) || is_derived(point, inner);
+                self.shape(point, inner).filter(|_| !is_defined)
+            }
             ExpressionKind::Binary(operations) => self.operations(point, operations),
             ExpressionKind::Reference(reference) => self.reference(point, reference, expression.span),
             ExpressionKind::ArrayConstructor { values, .. } => self.constructor(point, values),
@@ -130,8 +135,11 @@ impl Collector {
     }
 
     fn operations(&mut self, point: &mut Point<'_, '_>, operations: &Operations) -> Shape {
-        // Operators between values of derived types are defined by procedures, too.
-        let is_defined = operations.rest.iter().any(|(operator, _)| matches!(operator, BinaryOperator::Defined(_)))
+        // Operators between values of derived types are defined by procedures, too; `//` of arrays mostly is.
+        let is_defined = operations
+            .rest
+            .iter()
+            .any(|(operator, _)| matches!(operator, BinaryOperator::Defined(_) | BinaryOperator::Concatenate))
             || operations.operands().any(|operand| is_derived(point, operand));
         let mut result = self.shape(point, &operations.first);
         let mut before = Vec::new();
@@ -162,7 +170,12 @@ impl Collector {
                 | BinaryOperator::Defined(_) => self.shape(point, operand),
             };
             if !is_defined {
-                let texts = (point.text(operations.first.span), point.text(operand.span));
+                let is_array = shape.as_ref().is_some_and(|shape| !shape.is_empty());
+                let texts = if is_array {
+                    (point.text(operations.first.span), point.text(operand.span))
+                } else {
+                    Default::default()
+                };
                 result = self.conforming(&rules::SHAPES_DIFFER, operand.span, (result, texts.0), (shape, texts.1));
             }
             last = operand;
@@ -218,6 +231,7 @@ impl Collector {
         for (at, (part, class)) in reference.parts.iter().zip(&classes).enumerate() {
             let of_part = match class {
                 PartClass::Array { rank: 1.. } => self.array_part(point, reference, at, span),
+                PartClass::Scalar if at == 0 && has_unknown_rank(point, reference) => None,
                 PartClass::Scalar | PartClass::Constant => Some(Vec::new()),
                 PartClass::Substring => {
                     part.lists.iter().for_each(|list| self.list(point, list));
@@ -252,7 +266,7 @@ impl Collector {
                 shapes.push((shape, point.text(expression.span), expression.span));
             }
         }
-        self.explicit_arguments(point, reference);
+        self.procedure(point, reference);
         let symbol = point.symbol(reference)?;
         let Some(interface) = point.unit.resolved.symbol(symbol).kind.interface() else {
             return result_shape(point, reference);
@@ -273,30 +287,32 @@ impl Collector {
     /// A part of a reference that is an array: its subscripts are held against its bounds.
     fn array_part(&mut self, point: &mut Point<'_, '_>, reference: &Reference, at: usize, span: Span) -> Shape {
         let part = &reference.parts[at];
-        let prefix = Reference { parts: reference.parts[..=at].iter().cloned().collect() };
-        let dimensions = point.dimensions(&prefix);
+        let shortened = (at + 1 < reference.parts.len())
+            .then(|| Reference { parts: reference.parts[..=at].iter().cloned().collect() });
+        let prefix = shortened.as_ref().unwrap_or(reference);
+        let dimensions = point.dimensions(prefix);
         let Some(list) = part.lists.first() else {
             let dimensions = dimensions?;
-            self.name_array(point, &prefix, &dimensions);
+            self.name_array(point, prefix, &dimensions);
             let extents: Shape = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
             return extents;
         };
         part.lists.iter().skip(1).for_each(|list| self.list(point, list));
-        if may_be_substring(point, &prefix, list) {
+        if may_be_substring(point, prefix, list) {
             self.list(point, list);
             return None;
         }
         let is_usable =
-            |dimensions: &Dimensions| dimensions.len() == list.items.len() && !is_unused(point, &prefix, dimensions);
+            |dimensions: &Dimensions| dimensions.len() == list.items.len() && !is_unused(point, prefix, dimensions);
         let dimensions = dimensions.filter(is_usable);
         if let Some(dimensions) = &dimensions {
-            self.name_array(point, &prefix, dimensions);
+            self.name_array(point, prefix, dimensions);
         }
         let rank = list.items.len();
         let mut extents = Some(Vec::new());
         for (number, item) in list.items.iter().enumerate() {
             let of = dimensions.as_ref().map(|dimensions| &dimensions[number]);
-            let about = About { array: &prefix, reference: span, item: item.span, dimension: (number + 1, rank) };
+            let about = About { array: prefix, reference: span, item: item.span, dimension: (number + 1, rank) };
             let extent = match &item.value {
                 ArgumentValue::Expression(index) => self.subscript(point, index, of, &about),
                 ArgumentValue::Section(section) => self.section(point, section, of, &about).map(Some),
@@ -371,11 +387,9 @@ impl Collector {
             return dimension?.extent.clone();
         }
         let stride = stride?;
-        let whole = |first: bool| {
-            let dimension = dimension?;
-            if first == (stride > 0) { Some(dimension.lower.clone()) } else { dimension.upper.clone() }
-        };
-        let (first, last) = (lower.clone().or_else(|| whole(true))?, upper.clone().or_else(|| whole(false))?);
+        // What is left out are the bounds of the array, whatever the sign of the stride (9.5.3.4.2).
+        let first = lower.clone().or_else(|| Some(dimension?.lower.clone()))?;
+        let last = upper.or_else(|| dimension?.upper.clone())?;
         let extent = section_extent(&first, &last, stride)?;
         self.found.operands.push(extent.clone());
         if let Some(Dimension { lower: least, upper: most, .. }) = dimension {
@@ -461,10 +475,20 @@ fn is_unused(point: &Point<'_, '_>, array: &Reference, dimensions: &[Dimension])
 }
 
 /// Whether an expression is a variable of a derived type.
-fn is_derived(point: &Point<'_, '_>, expression: &Expression) -> bool {
+pub fn is_derived(point: &Point<'_, '_>, expression: &Expression) -> bool {
+    if let ExpressionKind::Parenthesised(inner) = &expression.kind {
+        return is_derived(point, inner);
+    }
     let ExpressionKind::Reference(reference) = &expression.kind else { return false };
     let type_ = point.unit.resolved.type_of(point.unit.tree, point.statement, reference);
     type_.is_some_and(|type_| matches!(type_.base, BaseType::Derived(_) | BaseType::Class(_) | BaseType::Unlimited))
+}
+
+/// Whether a reference begins with the name of a selector whose rank is not known.
+fn has_unknown_rank(point: &Point<'_, '_>, reference: &Reference) -> bool {
+    let (tree, resolved) = (point.unit.tree, point.unit.resolved);
+    let selector = point.symbol(reference).and_then(|symbol| selector_of(tree, resolved, symbol));
+    selector.is_some_and(|(statement, selector)| resolved.rank(tree, statement, selector).is_none())
 }
 
 /// Whether what looks like a section of a vector may be a substring, as the declaration of the name was not found.

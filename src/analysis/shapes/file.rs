@@ -24,7 +24,7 @@ use crate::workspace::{FileView, LinkedProcedures, PublicProcedures, SummaryLook
 use super::collect::Collector;
 use super::kept::{Leaving, ShapesOfFile};
 use super::listed::{ListedProcedure, UndecidedStatement};
-use super::{statement, text};
+use super::{rules, statement, text};
 
 /// What statements demand of shapes.
 struct ShapeSource;
@@ -273,7 +273,21 @@ impl Visitor for Judging {
 
 impl UnitAnalysis<'_> {
     fn unit(&self, unit: UnitId, is_outermost: bool) -> UnitOutcome {
-        self.with_unit(unit, |analysed| self.outcome(analysed, unit, is_outermost)).unwrap_or_default()
+        self.with_unit(unit, |analysed| self.outcome(analysed, unit, is_outermost))
+            .unwrap_or_else(|| self.given_up(unit))
+    }
+
+    /// What is said of a unit that can't be analysed: all that it demands is one obligation that is not decided.
+    fn given_up(&self, unit: UnitId) -> UnitOutcome {
+        let tree = self.context.tree;
+        let Some(&first) = self.context.linked.own.statements(unit).first() else { return UnitOutcome::default() };
+        let undecided = UndecidedStatement {
+            line: tree.source.texts.locate(tree.statements[first].span).1.line,
+            demands: vec![(&rules::OUT_OF_BOUNDS, "all that its statements demand".to_owned())],
+            why: "control jumps into a DO loop".to_owned(),
+        };
+        let counts = Counts { demands: 1, undecided: 1, ..Counts::default() };
+        UnitOutcome { counts, undecided: vec![undecided], ..UnitOutcome::default() }
     }
 
     /// Does something with a unit of which nothing is known yet; `None` if it can't be analysed.

@@ -35,6 +35,7 @@ impl Collector {
         let names = &point.unit.tree.names;
         let arguments = Arguments { function, list, names, shapes };
         match function.shape {
+            ResultShape::Sequence if list.items.len() > 2 => None,
             ResultShape::Elemental | ResultShape::Sequence => self.elemental(point, &arguments),
             ResultShape::Scalar => Some(Vec::new()),
             ResultShape::Reduction | ResultShape::Location => self.reduction(point, &arguments, span),
@@ -126,6 +127,11 @@ impl Collector {
             self.conforming(rule, span, (Some(array.clone()), texts.0), (Some(mask_shape), texts.1));
         }
         let Some(dim) = dim else {
+            // What stands in the place of DIM and is no array may be DIM.
+            if arguments.expression("dim").is_some_and(|of| arguments.shape_of(of).is_none_or(|shape| shape.is_empty()))
+            {
+                return None;
+            }
             if arguments.function.shape == ResultShape::Reduction {
                 return Some(Vec::new());
             }
@@ -142,7 +148,7 @@ impl Collector {
         let array = arguments.first_shape()?.to_vec();
         let at = match arguments.expression("dim") {
             Some(dim) => self.dimension(point, dim, array.len(), span),
-            None => Some(0),
+            None => (!array.is_empty()).then_some(0),
         };
         if let (Some(at), Some(shift)) = (at, arguments.shape_named("shift"))
             && !shift.is_empty()

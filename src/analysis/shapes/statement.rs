@@ -3,7 +3,7 @@
 use crate::analysis::obligations::{
     Amount, Demand, Demands, Point, Subject, callee_demands, concurrent, explicit_arguments,
 };
-use crate::flow::is_statement_function;
+use crate::flow::{is_statement_function, may_be_scalar};
 use crate::names::{BaseType, PartClass};
 use crate::symbolic::{Condition, Term, constant, difference, product, sum};
 use crate::syntax::visit::{walk_indices, walk_subexpressions};
@@ -12,7 +12,7 @@ use crate::syntax::{
     Reference, StatementId, StatementKind,
 };
 
-use super::collect::{Collector, Shape};
+use super::collect::{Collector, Shape, is_derived};
 use super::rules;
 
 /// What the statement at a point demands.
@@ -23,14 +23,8 @@ pub fn demands(point: &mut Point<'_, '_>) -> Demands {
     if !tree.hides(point.statement) {
         let headers = forall_headers(point);
         collector.within_foralls(point, &headers, kind);
-        let guard = match kind {
-            StatementKind::If { condition, .. } => point.condition(condition),
-            _ => Condition::True,
-        };
-        for demand in callee_demands(point, &rules::CALL_BREAKS_ASSUMPTION) {
-            let guard = Condition::all([guard.clone(), demand.guard]);
-            collector.found.demands.push(Demand { guard, ..demand });
-        }
+        // What the statement demands itself is told first.
+        collector.found.demands.sort_by_key(|demand| matches!(demand.subject, Subject::Callee { .. }));
     }
     collector.found
 }
@@ -124,12 +118,14 @@ impl Collector {
                 for item in &transfer.items {
                     if transfer.operation.is_input() {
                         given_by(item, &mut given);
-                        // Items before it were given their values by then (12.6.4.1).
-                        if asks_for_one_of(item, &given) {
-                            continue;
-                        }
                     }
-                    self.shape(point, item);
+                    // Items before it were given their values by then (12.6.4.1).
+                    if !asks_for_one_of(item, &given) {
+                        self.shape(point, item);
+                    }
+                    if let ExpressionKind::ImpliedDo(implied) = &item.kind {
+                        given.push(implied.variable.name);
+                    }
                 }
             }
             Kind::ComputedGoTo(_, selector) => {
@@ -177,7 +173,8 @@ impl Collector {
         let right = self.shape(point, value);
         let left = self.shape(point, &target_expression);
         self.masked_by_construct(point, &left, &target_text, span);
-        if takes_shape(point, target) {
+        // Between a structure and something else a procedure defines it.
+        if takes_shape(point, target) || is_derived(point, &target_expression) != is_derived(point, value) {
             return;
         }
         // A scalar on the left takes no array; that is for the compiler.
@@ -223,22 +220,26 @@ impl Collector {
                 self.found.operands.extend(shape.into_iter().flatten());
             }
         }
-        self.explicit_arguments(point, procedure);
+        self.procedure(point, procedure);
     }
 
-    /// Array arguments have the elements that dummy arguments of explicit shape want (15.5.2.12).
-    pub fn explicit_arguments(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
+    /// What a procedure takes for granted holds, and array arguments have the elements that dummy arguments of explicit
+    /// shape want (15.5.2.12).
+    pub fn procedure(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
+        for Demand { rule, span, guard, condition, subject, .. } in
+            callee_demands(point, procedure, &rules::CALL_BREAKS_ASSUMPTION)
+        {
+            self.under(guard, |collector| collector.demand(rule, span, Some(condition), subject));
+        }
         for (dummy, actual, extents) in explicit_arguments(point, procedure) {
             if let Some(message) = permuted(point, &self.guard(), &dummy, actual, &extents) {
                 self.oddity(&rules::PERMUTED_EXTENTS, actual.span, Condition::False, message);
             }
             let Some((available, has_elements)) = available(point, actual) else { continue };
-            // An assumed size is what is handed over.
-            let Some(known) = extents.into_iter().collect::<Option<Vec<Term>>>() else { continue };
-            let Some(needed) = known.iter().try_fold(constant(1), |count, extent| product(&count, extent)) else {
+            let Some(needed) = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent)) else {
                 continue;
             };
-            let wants_elements = known.iter().filter_map(|extent| Condition::at_most(&constant(1), extent));
+            let wants_elements = extents.iter().filter_map(|extent| Condition::at_most(&constant(1), extent));
             let guard = Condition::all(wants_elements);
             let condition = Condition::at_most(&needed, &available)
                 .map(|enough| Condition::all(has_elements.into_iter().chain([enough])));
@@ -367,24 +368,22 @@ fn permuted(
     guard: &Condition,
     dummy: &str,
     actual: &Expression,
-    wanted: &[Option<Term>],
+    wanted: &[Term],
 ) -> Option<String> {
     let ExpressionKind::Reference(reference) = &actual.kind else { return None };
     let is_whole = reference.parts.last().is_some_and(|part| part.lists.is_empty());
     let PartClass::Array { rank: 2.. } = *point.classes(reference).last()? else { return None };
     let dimensions = point.dimensions(reference).filter(|_| is_whole)?;
     let own = dimensions.iter().map(|dimension| dimension.distance()).collect::<Option<Vec<Term>>>()?;
-    let wanted = wanted.iter().cloned().collect::<Option<Vec<Term>>>()?;
     let sorted = |extents: &[Term]| {
         let mut extents = extents.to_vec();
         extents.sort();
         extents
     };
-    if own == wanted || sorted(&own) != sorted(&wanted) {
+    if own == wanted || sorted(&own) != sorted(wanted) {
         return None;
     }
-    let same =
-        own.iter().zip(&wanted).map(|(own, wanted)| Condition::equal(own, wanted)).collect::<Option<Vec<_>>>()?;
+    let same = own.iter().zip(wanted).map(|(own, wanted)| Condition::equal(own, wanted)).collect::<Option<Vec<_>>>()?;
     let differing = [point.reached.clone(), guard.clone(), Condition::all(same).not()];
     let differing = point.unit.with_known(differing, true);
     if point.unit.solver.is_impossible(&differing) {
@@ -398,7 +397,7 @@ fn permuted(
     Some(format!(
         "'{text}' has the extents ({}), and the dummy argument '{dummy}' the same in another order: ({})",
         list(&own),
-        list(&wanted)
+        list(wanted)
     ))
 }
 
@@ -454,7 +453,7 @@ fn count(extents: Vec<Term>) -> Option<(Term, Vec<Condition>)> {
 /// The names that an input item gives values to as a whole.
 fn given_by(item: &Expression, given: &mut Vec<Name>) {
     match &item.kind {
-        ExpressionKind::Reference(reference) => given.extend(reference.as_name().map(|name| name.name)),
+        ExpressionKind::Reference(reference) if may_be_scalar(reference) => given.push(reference.parts[0].name.name),
         ExpressionKind::ImpliedDo(implied) => implied.items.iter().for_each(|inner| given_by(inner, given)),
         _ => {}
     }
@@ -473,7 +472,8 @@ fn asks_for_one_of(item: &Expression, names: &[Name]) -> bool {
         ExpressionKind::ImpliedDo(implied) => {
             let bounds = [Some(&implied.lower), Some(&implied.upper), implied.step.as_ref()];
             bounds.into_iter().flatten().for_each(|bound| walk_subexpressions(bound, &mut visit));
-            return asks || implied.items.iter().any(|inner| asks_for_one_of(inner, names));
+            let others: Vec<Name> = names.iter().copied().filter(|name| *name != implied.variable.name).collect();
+            return asks || implied.items.iter().any(|inner| asks_for_one_of(inner, &others));
         }
         _ => {}
     }

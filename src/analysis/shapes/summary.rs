@@ -3,9 +3,12 @@
 use std::sync::Arc;
 
 use crate::analysis::obligations::{DummyArgument, Judged, Procedure, SharedChanges, SummaryParts, Unit, summarise};
+use crate::flow::FlowPosition;
 use crate::names::{Symbol, SymbolId, SymbolKind};
 use crate::symbolic::Term;
-use crate::syntax::{DummyArgument as SyntaxDummy, Intent, Prefix, StatementId, StatementKind, Subprogram, UnitId};
+use crate::syntax::{
+    DummyArgument as SyntaxDummy, Intent, Prefix, StatementId, StatementKind, Subprogram, UnitId, UnitKind,
+};
 use crate::values::ArrayKey;
 
 use super::file::UnitAnalysis;
@@ -167,6 +170,15 @@ fn is_changed(unit: &Unit<'_>, symbol: SymbolId) -> bool {
     if !may_be_changed(unit, symbol) {
         return false;
     }
+    let is_object =
+        |at: &FlowPosition| unit.calls(unit.flow.statements[*at]).objects.iter().any(|key| key.symbol == symbol);
+    let of = unit.resolved.symbol(symbol);
+    if of.is_target
+        || unit.changed_by_internal.contains(&symbol)
+        || of.type_.is_some_and(|type_| type_.derived().is_some()) && unit.flow.effects.calls.iter().any(is_object)
+    {
+        return true;
+    }
     let changes = &unit.flow.effects.changes;
     let first = changes.partition_point(|&(other, _)| other < symbol);
     changes[first..].iter().take_while(|(other, _)| *other == symbol).any(|&(_, position)| {
@@ -179,17 +191,22 @@ fn is_changed(unit: &Unit<'_>, symbol: SymbolId) -> bool {
 fn shared_changes(unit: &Unit<'_>) -> SharedChanges {
     let mut found = SharedChanges::default();
     for &(symbol, _) in &unit.flow.effects.changes {
-        if unit.is_shared(symbol) && !unit.dummies.contains(&Some(symbol)) {
-            found.add(unit.root(symbol), unit.resolved.symbol(symbol).in_common);
+        let of = unit.resolved.symbol(symbol);
+        if unit.dummies.contains(&Some(symbol)) {
+            continue;
+        }
+        if of.use_associated || of.is_doubtful || of.in_common || of.equivalenced {
+            found.add(unit.root(symbol), of.in_common || of.equivalenced);
+        } else {
+            found.of_host |= unit.is_shared(symbol);
         }
     }
     for &position in &unit.flow.effects.calls {
-        let id = unit.flow.statements[position];
-        match unit.tree.statements[id].kind.executed() {
-            StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => found.add_all(&SharedChanges::any()),
-            _ => found.add_all(&unit.calls(id).shared_changes),
-        }
+        found.add_all(&unit.calls(unit.flow.statements[position]).shared_changes);
     }
+    // What its own internal procedures change of it is nothing to its callers.
+    let host = unit.tree.units[unit.flow.unit].parent.map(|host| unit.tree.units[host].kind);
+    found.of_host &= host.is_some_and(|host| !matches!(host, UnitKind::Module | UnitKind::Submodule));
     found
 }
 

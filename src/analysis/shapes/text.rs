@@ -156,10 +156,8 @@ fn in_iteration(unit: &Unit<'_>, term: &Term, instance: Option<&Instance>) -> Te
     let Some(instance) = instance else { return term.clone() };
     let replace = |place: Place| {
         instance.iterations.iter().find_map(|iteration| {
-            let counters = unit.regions[iteration.region].counters.iter().enumerate();
-            counters.filter(|(_, counter)| counter.place == place).find_map(|(at, counter)| {
-                if iteration.lasts & (1 << at) != 0 { counter.last.clone() } else { Some(counter.first.clone()) }
-            })
+            let at = unit.regions[iteration.region].counters.iter().position(|counter| counter.place == place)?;
+            iteration.value(&unit.regions, at)
         })
     };
     substitute(term, &replace).unwrap_or_else(|| term.clone())
@@ -181,10 +179,10 @@ fn iteration_text(unit: &Unit<'_>, instance: &Instance) -> String {
 fn iteration_notes(unit: &Unit<'_>, instance: &Instance, demand: &Demand, finding: &mut Finding) {
     for iteration in &instance.iterations {
         let region = &unit.regions[iteration.region];
-        let Some(id) = region.of_loop else { continue };
+        let Some(id) = region.of_loop.filter(|_| iteration.shift == 0) else { continue };
         let line = line_of(unit, unit.tree.statements[unit.flow.loops.loops[id].header].span);
         for (at, counter) in region.counters.iter().enumerate() {
-            let is_last = iteration.lasts & (1 << at) != 0;
+            let is_last = iteration.is_last(at);
             let bound = unit.places.text(if is_last { &counter.upper } else { &counter.lower });
             let verb = if is_last { "ends" } else { "begins" };
             finding.remark(format!("the loop over '{}' {verb} at {bound} (line {line})", counter.name));

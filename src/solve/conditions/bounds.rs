@@ -71,11 +71,8 @@ impl Bounds {
             };
             // factor * variable + rest >= 0
             let (least, most) = self.get(variable);
-            let new = if factor > 0 {
-                (least.max((-rest).div_euclid(factor) + i64::from((-rest).rem_euclid(factor) != 0)), most)
-            } else {
-                (least, most.min(rest.div_euclid(-factor)))
-            };
+            let room = if factor.abs() == 1 { rest } else { rest.div_euclid(factor.abs()) };
+            let new = if factor > 0 { (least.max(room.saturating_neg()), most) } else { (least, most.min(room)) };
             if new != (least, most) {
                 self.of[variable as usize] = new;
                 changed = true;

@@ -15,7 +15,7 @@ const MOST_CASES: u32 = 100;
 const FEWEST_CASES: u32 = 10;
 
 /// Those times the square of the number of variables, which is what a conjunction takes.
-const WORK_FOR_NO: usize = 120_000;
+const WORK_FOR_NO: usize = 60_000;
 
 /// What the native procedure says, and the number of conjunctions that it looked at for that.
 pub struct Decided {
@@ -191,7 +191,7 @@ impl<'p> Search<'p> {
                 Outcome::GaveUp => outcome = Outcome::GaveUp,
                 found @ (Outcome::Model(_) | Outcome::Values) => return found,
             }
-            if self.cases > MOST_CASES {
+            if self.cases > self.most_cases {
                 return Outcome::GaveUp;
             }
         }

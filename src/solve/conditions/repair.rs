@@ -2,107 +2,90 @@
 //! other has most parts in common, so few values must change. Each step mends a part that is broken, by the change that
 //! breaks fewest others.
 
-use rustc_hash::FxHashMap;
-
-use super::answer::Model;
+use super::answer::{Preference, preferred};
 use crate::symbolic::{Atom, Condition, Place, Relation, Term, places_of, value_of};
 
 /// Changes that are tried for one step.
 const MOST_CHANGES: usize = 12;
 
-/// Parts that are looked at for one condition, for each that it has.
-const LOOKS: usize = 20;
+/// Steps for one condition, besides one for each part that is broken at first.
+const MOST_STEPS: usize = 12;
 
 /// Steps in which a place keeps the value that it was given.
-const KEPT: usize = 4;
+const KEPT: usize = 2;
 
-/// Values with which a condition holds, those of `start` where they will do.
-pub fn repaired(condition: &Condition, start: &dyn Fn(Place) -> i64) -> Option<Model> {
-    let mut repair = Repair::new(condition, start);
-    let mut left = LOOKS * repair.parts.len();
-    for step in 0.. {
-        if repair.broken.is_empty() {
-            return Some(repair.values.into_iter().collect());
-        }
-        let at = repair.broken[step % repair.broken.len()];
-        let mut changes = Vec::new();
-        repair.changes(&repair.parts[at], &mut changes);
-        changes.truncate(MOST_CHANGES);
-        changes.retain(|(place, _)| repair.changed.get(place).is_none_or(|&last| last + KEPT <= step));
-        let mut best: Option<(usize, Place, i64)> = None;
-        for (place, value) in changes {
-            left = left.checked_sub(repair.parts_of[&place].len())?;
-            let broken = repair.broken_with(place, value);
-            if best.is_none_or(|(least, ..)| broken < least) {
-                best = Some((broken, place, value));
-            }
-        }
-        let (_, place, value) = best?;
-        repair.change(place, value);
-        repair.changed.insert(place, step);
-    }
-    None
-}
+/// A value for each place.
+#[derive(Debug, Default)]
+pub struct Values(Vec<i64>);
 
-struct Repair<'c> {
-    parts: &'c [Condition],
-    /// The parts that speak of each place.
-    parts_of: FxHashMap<Place, Vec<usize>>,
-    values: FxHashMap<Place, i64>,
-    /// The parts that do not hold, in order.
-    broken: Vec<usize>,
-    /// The step in which each place was given its value.
-    changed: FxHashMap<Place, usize>,
-}
-
-impl<'c> Repair<'c> {
-    fn new(condition: &'c Condition, start: &dyn Fn(Place) -> i64) -> Self {
-        let parts = condition.conjuncts();
-        let mut parts_of: FxHashMap<Place, Vec<usize>> = FxHashMap::default();
-        for (at, part) in parts.iter().enumerate() {
-            let mut places = Vec::new();
-            part.places(&mut places);
-            for place in places {
-                let of = parts_of.entry(place).or_default();
-                if of.last() != Some(&at) {
-                    of.push(at);
-                }
-            }
-        }
-        let values = parts_of.keys().map(|&place| (place, start(place))).collect();
-        let mut repair = Repair { parts, parts_of, values, broken: Vec::new(), changed: FxHashMap::default() };
-        repair.broken = (0..parts.len()).filter(|&at| !repair.holds(&parts[at])).collect();
-        repair
+impl Values {
+    /// The value of a place; those that were given none have some that differ.
+    pub fn value(&self, place: Place) -> i64 {
+        self.0.get(place.0 as usize).copied().unwrap_or_else(|| preferred(place.0, Preference::Different))
     }
 
-    fn value(&self, place: Place) -> i64 {
-        self.values.get(&place).copied().unwrap_or_default()
+    /// Gives a place a value, and gives back the one that it had.
+    pub fn replace(&mut self, place: Place, value: i64) -> i64 {
+        while self.0.len() <= place.0 as usize {
+            self.0.push(preferred(self.0.len() as u32, Preference::Different));
+        }
+        std::mem::replace(&mut self.0[place.0 as usize], value)
     }
 
-    fn holds(&self, condition: &Condition) -> bool {
+    /// Whether a condition holds with them.
+    pub fn holds(&self, condition: &Condition) -> bool {
         condition.holds(&|place| self.value(place)) == Some(true)
     }
 
-    /// How many parts that speak of a place are broken if it has a value.
-    fn broken_with(&mut self, place: Place, value: i64) -> usize {
-        let before = self.values.insert(place, value);
-        let broken = self.parts_of[&place].iter().filter(|&&at| !self.holds(&self.parts[at])).count();
-        self.values.extend(before.map(|before| (place, before)));
-        // Of those that are broken anyway none counts.
-        let mended = self.parts_of[&place].iter().filter(|at| self.broken.binary_search(at).is_ok()).count();
-        (broken + self.parts.len()).saturating_sub(mended)
-    }
-
-    fn change(&mut self, place: Place, value: i64) {
-        self.values.insert(place, value);
-        for &at in &self.parts_of[&place] {
-            let holds = self.holds(&self.parts[at]);
-            match (self.broken.binary_search(&at), holds) {
-                (Ok(number), true) => drop(self.broken.remove(number)),
-                (Err(number), false) => self.broken.insert(number, at),
-                (Ok(_), false) | (Err(_), true) => {}
+    /// Changes a few of them so that all of some conditions hold; if that is not found, they stay as they are.
+    pub fn repair(&mut self, parts: &[&Condition]) -> bool {
+        let mut before = Vec::new();
+        let is_repaired = self.search(parts, &mut before).is_some();
+        if !is_repaired {
+            for (place, value) in before.into_iter().rev() {
+                self.replace(place, value);
             }
         }
+        is_repaired
+    }
+
+    /// Mends one part after another; notes each place that is changed, with the value that it had.
+    fn search(&mut self, parts: &[&Condition], before: &mut Vec<(Place, i64)>) -> Option<()> {
+        let mut broken: Vec<&Condition> = parts.iter().copied().filter(|part| !self.holds(part)).collect();
+        let (mut changes, mut tried, mut fewest) = (Vec::new(), Vec::new(), Vec::new());
+        let most_steps = MOST_STEPS + broken.len();
+        while !broken.is_empty() {
+            if before.len() >= most_steps {
+                return None;
+            }
+            changes.clear();
+            self.changes(broken[0], &mut changes);
+            changes.retain(|(place, _)| before.iter().rev().take(KEPT).all(|(changed, _)| changed != place));
+            // What came about last is what fewest others depend on.
+            changes.sort_unstable_by(|one, other| other.cmp(one));
+            changes.dedup();
+            let mut best = None;
+            for &(place, value) in changes.iter().take(MOST_CHANGES) {
+                let old = self.replace(place, value);
+                let limit = if best.is_some() { fewest.len() } else { usize::MAX };
+                let still = broken.iter().filter(|part| !part.mentions(place));
+                let now = parts.iter().filter(|part| part.mentions(place) && !self.holds(part));
+                tried.clear();
+                tried.extend(still.chain(now).take(limit));
+                self.replace(place, old);
+                if tried.len() < limit {
+                    best = Some((place, value));
+                    std::mem::swap(&mut fewest, &mut tried);
+                    if fewest.len() < broken.len() {
+                        break;
+                    }
+                }
+            }
+            let (place, value) = best?;
+            before.push((place, self.replace(place, value)));
+            std::mem::swap(&mut broken, &mut fewest);
+        }
+        Some(())
     }
 
     /// Values of places with which a condition may hold.

@@ -2,10 +2,10 @@
 //! and what is asked about them is the same but for the numbers of places. An answer depends on nothing but the
 //! condition, so it does not matter who was first.
 
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use rustc_hash::FxHashMap;
+use twox_hash::XxHash3_128;
 
 use super::answer::{Effort, Satisfiable};
 use crate::solve::Procedure;
@@ -57,13 +57,10 @@ impl Question {
         condition.places(&mut places);
         places.sort_unstable();
         places.dedup();
-        let half = |seed: u8| {
-            let mut hasher = DefaultHasher::new();
-            (seed, effort, procedure).hash(&mut hasher);
-            hash_condition(condition, &places, &mut hasher);
-            hasher.finish()
-        };
-        let key = u128::from(half(0)) << 64 | u128::from(half(1));
+        let mut bytes = Vec::with_capacity(32 * condition.size());
+        bytes.extend([effort as u8, procedure as u8]);
+        write_condition(condition, &places, &mut bytes);
+        let key = XxHash3_128::oneshot(&bytes);
         Some(Question { key, places })
     }
 }
@@ -106,34 +103,48 @@ impl SharedAnswers {
     }
 }
 
-/// Hashes a condition with each place as its number among its places.
-fn hash_condition(condition: &Condition, places: &[Place], hasher: &mut DefaultHasher) {
+/// Ends a list of parts, atoms or operands; nothing begins with it.
+const END: u8 = u8::MAX;
+
+/// Writes a condition with each place as its number among its places.
+fn write_condition(condition: &Condition, places: &[Place], bytes: &mut Vec<u8>) {
     match condition {
-        Condition::True => 0_u8.hash(hasher),
-        Condition::False => 1_u8.hash(hasher),
+        Condition::True => bytes.push(0),
+        Condition::False => bytes.push(1),
         Condition::Compare(relation, term) => {
-            (2_u8, relation).hash(hasher);
-            hash_term(term, places, hasher);
+            bytes.extend([2, *relation as u8]);
+            write_term(term, places, bytes);
         }
-        Condition::Logical(place, value) => (3_u8, places.binary_search(place), value).hash(hasher),
+        Condition::Logical(place, value) => {
+            bytes.extend([3, u8::from(*value)]);
+            write_place(*place, places, bytes);
+        }
         Condition::All(parts) | Condition::Any(parts) => {
-            let is_all = matches!(condition, Condition::All(_));
-            (4_u8, is_all, parts.len()).hash(hasher);
-            parts.iter().for_each(|part| hash_condition(part, places, hasher));
+            bytes.extend([4, u8::from(matches!(condition, Condition::All(_)))]);
+            parts.iter().for_each(|part| write_condition(part, places, bytes));
+            bytes.push(END);
         }
     }
 }
 
-fn hash_term(term: &Term, places: &[Place], hasher: &mut DefaultHasher) {
-    (term.constant_term(), term.terms().count()).hash(hasher);
+fn write_term(term: &Term, places: &[Place], bytes: &mut Vec<u8>) {
+    bytes.push(0);
+    bytes.extend(term.constant_term().to_le_bytes());
     for (atom, factor) in term.terms() {
-        factor.hash(hasher);
         match atom {
-            Atom::Place(place) => (0_u8, places.binary_search(place)).hash(hasher),
+            Atom::Place(place) => write_place(*place, places, bytes),
             Atom::Applied(of) => {
-                (1_u8, of.operation, of.operands.len()).hash(hasher);
-                of.operands.iter().for_each(|operand| hash_term(operand, places, hasher));
+                bytes.extend([1, of.operation as u8]);
+                of.operands.iter().for_each(|operand| write_term(operand, places, bytes));
+                bytes.push(END);
             }
         }
+        bytes.extend(factor.to_le_bytes());
     }
+    bytes.push(END);
+}
+
+fn write_place(place: Place, places: &[Place], bytes: &mut Vec<u8>) {
+    bytes.push(0);
+    bytes.extend((places.partition_point(|other| *other < place) as u32).to_le_bytes());
 }

@@ -124,9 +124,14 @@ proptest! {
 
     #[test]
     fn what_is_repaired_holds(condition in conditions(), at in prop::array::uniform5(-4..9_i64)) {
-        if let Some(model) = repair::repaired(&condition, &|place| at[place.0 as usize]) {
-            let value = |place: Place| model.get(&place).copied().unwrap_or(0);
-            prop_assert_eq!(condition.holds(&value), Some(true));
+        let mut values = Values::default();
+        for (place, value) in (0..).map(Place).zip(at) {
+            values.replace(place, value);
+        }
+        if values.repair(&condition.conjuncts().iter().collect::<Vec<_>>()) {
+            prop_assert_eq!(condition.holds(&|place| values.value(place)), Some(true));
+        } else {
+            prop_assert_eq!([0, 1, 2, 3, 4].map(|place| values.value(Place(place))), at);
         }
     }
 }

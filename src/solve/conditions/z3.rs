@@ -1,5 +1,7 @@
 //! Z3, for what the native procedure leaves open. Of Z3 nothing more is asked than in the encoding of regions.
 
+use std::{panic, thread};
+
 use super::answer::{Satisfiable, model};
 use super::linear::{Formula, Problem, Row};
 use crate::symbolic::Condition;
@@ -9,8 +11,22 @@ use ::z3::{Params, SatResult};
 /// Z3's own measure of work for one question: some milliseconds.
 const RESOURCES: u32 = 8_000;
 
+/// The stack of the thread that asks, in bytes: what Z3 has as a program.
+const STACK: usize = 8 << 20;
+
 /// Whether a condition, whose problem this is, can hold.
+///
+/// How far Z3 gets with its resources, and which model it finds, depends on what its context was asked before, and so
+/// on which files a thread happened to take. A context belongs to a thread: each question gets a new one.
 pub fn decide(problem: &Problem, condition: &Condition) -> Satisfiable {
+    let ask = || decide_in_this_context(problem, condition);
+    thread::scope(|scope| match thread::Builder::new().stack_size(STACK).spawn_scoped(scope, ask) {
+        Ok(asking) => asking.join().unwrap_or_else(|reason| panic::resume_unwind(reason)),
+        Err(_) => ask(),
+    })
+}
+
+fn decide_in_this_context(problem: &Problem, condition: &Condition) -> Satisfiable {
     let variables: Vec<Int> = (0..problem.variable_count()).map(|variable| Int::new_const(variable as u32)).collect();
     let solver = ::z3::Solver::new_for_logic("QF_LIA").unwrap_or_default();
     let mut limit = Params::new();

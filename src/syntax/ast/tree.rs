@@ -4,6 +4,7 @@
 //! tree need no recursion whatever the depth of its constructs, and the comment above statement *n* belongs to
 //! statement *n*.
 
+use super::expression::{Expression, ExpressionKind};
 use oxc_index::{IndexVec, define_index_type};
 
 use super::declaration::Prefix;
@@ -60,6 +61,18 @@ impl Tree {
     /// Whether fypp makes some of the text of a statement, so that it is not known what it does.
     pub fn hides(&self, id: StatementId) -> bool {
         self.source.statements.get(id.index()).is_some_and(|logical| logical.hides)
+    }
+
+    /// Whether a statement stands in a WHERE or FORALL construct, which says what elements it assigns to.
+    pub fn is_masked(&self, id: StatementId) -> bool {
+        self.construct_of[id]
+            .is_some_and(|of| matches!(self.constructs[of].kind, ConstructKind::Where | ConstructKind::Forall))
+    }
+
+    /// Whether an expression is a character constant that ends with a blank.
+    pub fn ends_with_blank(&self, expression: &Expression) -> bool {
+        let ExpressionKind::Literal(literal) = &expression.kind else { return false };
+        self.names.text(literal.text).strip_suffix(['\'', '"']).is_some_and(|text| text.ends_with(' '))
     }
 
     /// Whether the file has a main program.

@@ -1,0 +1,64 @@
+//! Namelist groups, and what a module tells the units of other files: these groups, and initial values.
+
+use super::code::{GroupVariable, Module, ReadForm, UNKNOWN_GROUP, UsedGroup};
+use super::lower::Lower;
+use super::lower_expression::Leaf;
+use crate::procedures::namelist_symbols;
+use crate::syntax::{Name, StatementId, StatementKind};
+
+impl Lower<'_> {
+    /// What the module that is lowered declares.
+    pub(super) fn module(mut self) -> Module {
+        let mut module = Module::default();
+        for &id in self.own {
+            match &self.tree().statements[id].kind {
+                StatementKind::Namelist(groups) => {
+                    for name in groups.iter().filter_map(|group| Some(group.name?.name)) {
+                        module.groups.extend(self.group(id, name).map(|group| (self.text(name).to_owned(), group)));
+                    }
+                }
+                StatementKind::TypeDeclaration(declaration) => {
+                    for name in declaration.entities.iter().map(|entity| entity.name.name) {
+                        let symbol = self.resolved().symbol_at(id, name);
+                        let value = symbol.and_then(|symbol| self.lowering.initial_value(symbol));
+                        module.initial.extend(value.map(|value| (self.text(name).to_owned(), value)));
+                    }
+                }
+                _ => {}
+            }
+        }
+        Module { variables: self.lowering.variables, ..module }
+    }
+
+    /// How a statement reads by the name of a namelist group.
+    pub(super) fn namelist(&mut self, id: StatementId, name: Name) -> ReadForm {
+        if let Some(variables) = self.group(id, name) {
+            return ReadForm::Namelist(self.text(name).to_owned(), variables);
+        }
+        let symbol = self.resolved().symbol_at(id, name);
+        let Some(origin) = symbol.and_then(|symbol| self.resolved().origin(self.tree(), symbol)) else {
+            return UNKNOWN_GROUP;
+        };
+        let (file, module) = (origin.file.display().to_string(), origin.module.to_owned());
+        ReadForm::UsedNamelist(UsedGroup { file, module, name: origin.name.to_owned() })
+    }
+
+    /// The variables of a namelist group that the scope of a statement declares, or a host.
+    fn group(&mut self, id: StatementId, name: Name) -> Option<Vec<GroupVariable>> {
+        let mut variables = Vec::new();
+        for symbol in namelist_symbols(self.tree(), self.resolved(), id, name) {
+            for Leaf { path, type_, bounds, dimensions } in self.lowering.leaves(symbol)? {
+                let variable = self.lowering.variable(symbol, &path, type_, &bounds);
+                // Data has a variable that USE renames under its first name, as gfortran reads it.
+                let origin = self.resolved().origin(self.tree(), symbol);
+                let name = format!(
+                    "{}{}",
+                    origin.map_or(self.text(self.resolved().symbol(symbol).name), |origin| origin.name),
+                    path.replace("()", "")
+                );
+                variables.push(GroupVariable { name, variable, dimensions });
+            }
+        }
+        (!variables.is_empty()).then_some(variables)
+    }
+}

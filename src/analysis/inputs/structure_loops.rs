@@ -1,0 +1,131 @@
+//! The steps of loops. One that reads is a repetition. Of one that does not it is known neither what it leaves in the
+//! variables that it changes, nor by which of its exits it is left.
+
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use rustc_hash::FxHashSet;
+
+use super::code::{NodeId, NodeKind, successors};
+use super::constants;
+use super::expression::{Expression, VariableId};
+use super::plan::{Count, Repeat, Step};
+use super::structure::{Around, Structure};
+use super::value::Value;
+
+impl Structure<'_, '_> {
+    /// Adds the steps of the loop that begins at a node; gives what follows.
+    pub(super) fn repetition(&mut self, head: NodeId, steps: &mut Vec<Step>) -> Option<NodeId> {
+        let (nodes, exits, join) = (Rc::clone(&self.loops[&head]), self.exits(head), self.join_of_exits(head));
+        let after = match &self.program.nodes[head].kind {
+            NodeKind::Do(of) if !self.is_dead(of.after) => Some(of.after),
+            _ if self.flow.has_reads(&nodes) => join,
+            _ => exits.iter().copied().max_by_key(|&exit| !self.is_terminal[exit]),
+        };
+        let is_inside = |node: NodeId| self.around.last().is_none_or(|it| it.nodes.contains(&node) || it.join == node);
+        match after.zip(join) {
+            // Some exits lead past what follows the loop, as that of a search does: both are a block, which they leave.
+            Some((after, join)) if after != join && is_inside(join) && !self.is_around(join) => {
+                let behind = exits.iter().flat_map(|&exit| self.reached(exit, Some(join)));
+                let nodes: Rc<FxHashSet<NodeId>> = Rc::new(behind.chain(nodes.iter().copied()).collect());
+                let mut of = Vec::new();
+                self.around.push(Around { nodes: nodes.clone(), join, head: None, after: Some(join), is_level: true });
+                self.rounds(head, Some(after), &mut of);
+                of.extend(self.sequence(after, Some(join)));
+                self.around.pop();
+                steps.push(if is_silent(&of, 1) { self.forgotten(&nodes) } else { Step::Block(of) });
+                Some(join)
+            }
+            _ => {
+                self.rounds(head, after, steps);
+                after
+            }
+        }
+    }
+
+    /// The nodes to which a loop is left, other than to fail.
+    fn exits(&self, head: NodeId) -> BTreeSet<NodeId> {
+        let nodes = &self.loops[&head];
+        let next = nodes.iter().flat_map(|&node| successors(&self.program.nodes[node].kind));
+        next.filter(|next| !nodes.contains(next) && !self.is_dead(*next)).collect()
+    }
+
+    /// Where the ways meet that lead out of a loop.
+    fn join_of_exits(&self, head: NodeId) -> Option<NodeId> {
+        let mut behind = self.postdominators.dominators(head).into_iter().flatten();
+        let join = behind.find(|it| !self.loops[&head].contains(it)).filter(|&it| it < self.program.nodes.len());
+        match self.around.last() {
+            // It is left to where what is around goes on.
+            Some(around) if around.head.is_none() => {
+                Some(join.filter(|it| around.nodes.contains(it)).unwrap_or(around.join))
+            }
+            _ => join,
+        }
+    }
+
+    /// Adds the steps of a loop up to a node behind it.
+    fn rounds(&mut self, head: NodeId, after: Option<NodeId>, steps: &mut Vec<Step>) {
+        let nodes = Rc::clone(&self.loops[&head]);
+        if !self.flow.has_reads(&nodes) {
+            steps.push(self.forgotten(&nodes));
+            let Some(after) = after else { return steps.push(self.lost(head)) };
+            for exit in self.exits(head).into_iter().filter(|&exit| exit != after) {
+                self.ways(&Expression::Unknown, exit, after, Some(after), steps);
+            }
+            return;
+        }
+        self.around.push(Around { nodes: Rc::clone(&nodes), join: head, head: Some(head), after, is_level: true });
+        let repeat = match &self.program.nodes[head].kind {
+            NodeKind::Do(of) => {
+                let body = self.sequence(of.body, Some(head));
+                let count = of.step.map(|step| Count {
+                    variable: of.variable,
+                    lower: self.known(head, &of.lower),
+                    upper: self.known(head, &of.upper),
+                    step,
+                });
+                match count {
+                    None => self.lost(head),
+                    Some(_) if is_silent(&body, 0) => self.forgotten(&nodes),
+                    Some(_) => Step::Repeat(Repeat { count, of: body }),
+                }
+            }
+            _ => {
+                let mut of = Vec::new();
+                if let Some(next) = self.step(head, &mut of) {
+                    of.extend(self.sequence(next, Some(head)));
+                }
+                Step::Repeat(Repeat { count: None, of })
+            }
+        };
+        self.around.pop();
+        steps.push(repeat);
+    }
+
+    /// That nothing is known of what some nodes change.
+    fn forgotten(&self, nodes: &FxHashSet<NodeId>) -> Step {
+        let mut changed: Vec<VariableId> = self.flow.changed(nodes).into_iter().collect();
+        changed.sort_unstable();
+        Step::Forget(changed)
+    }
+
+    /// An expression, as the number that it always is in front of a node if it is one.
+    fn known(&self, node: NodeId, of: &Expression) -> Expression {
+        let value = self.states[node].as_ref().and_then(|state| constants::value(self.program, of, &state.values));
+        match value {
+            Some(value @ Value::Integer(_)) => Expression::Constant(value),
+            _ => of.clone(),
+        }
+    }
+}
+
+/// Whether steps do nothing but change variables, and leave at most so many repetitions and blocks around them.
+fn is_silent(steps: &[Step], around: usize) -> bool {
+    steps.iter().all(|step| match step {
+        Step::Set(..) | Step::Allocate(..) | Step::Forget(_) => true,
+        Step::Either(branches) => branches.iter().all(|branch| is_silent(&branch.of, around)),
+        Step::Repeat(Repeat { of, .. }) | Step::Block(of) => is_silent(of, around + 1),
+        Step::Exit(_, level) | Step::Cycle(_, level) => (1..=around).contains(level),
+        Step::Read(_) | Step::Rewind(_) | Step::Back(_) | Step::Move(_) | Step::Reopen(_) | Step::Lost(_) => false,
+    })
+}

@@ -1,0 +1,98 @@
+//! SIZE, ALLOCATED and the like ask about a variable and not for its value. They stay what they are when it gets
+//! other values; they change with its subscripts, and where it is allocated anew.
+
+use rustc_hash::FxHashMap;
+
+use super::build;
+use super::formula::{Formula, Kind, Operator, Place, Subscript, is_inquiry};
+use super::intrinsic::extent_of_subscript;
+use super::substitute::substitute;
+use super::unit::UnitContext;
+use crate::syntax::{StatementId, StatementKind};
+
+/// As [`substitute`], but what is inquired about is not offered to `change`; its subscripts are.
+pub fn substitute_values(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<Formula>) -> Formula {
+    substitute(formula, &mut |node| match node.kind() {
+        Kind::Call(name, arguments)
+            if is_inquiry(name)
+                && let [object, rest @ ..] = arguments.as_slice() =>
+        {
+            let mut go = |part: &Formula| substitute_values(part, change);
+            let mut made = vec![with_subscripts(object, &mut go)];
+            made.extend(rest.iter().map(go));
+            Some(if made == *arguments { node.clone() } else { build::call(name, made) })
+        }
+        _ => change(node),
+    })
+}
+
+/// A variable or a part of one with its subscripts changed; of another expression the whole is.
+pub fn with_subscripts(designator: &Formula, change: &mut dyn FnMut(&Formula) -> Formula) -> Formula {
+    match designator.kind() {
+        Kind::Value(_) => designator.clone(),
+        Kind::Component(object, member) => build::component(with_subscripts(object, change), member.clone()),
+        Kind::Element(array, subscripts) => {
+            build::element(with_subscripts(array, change), subscripts.iter().map(|one| one.map(change)).collect())
+        }
+        Kind::Substring(text, first, last) => {
+            let [first, last] = [first, last].map(|bound| bound.as_ref().map(&mut *change));
+            Formula::new(Kind::Substring(with_subscripts(text, change), first, last))
+        }
+        _ => change(designator),
+    }
+}
+
+impl UnitContext<'_> {
+    /// The formula with the inquiries unknown about allocatable objects that may be allocated anew.
+    pub fn forget_allocations(
+        &self,
+        formula: &Formula,
+        place: &Place,
+        may_change: &dyn Fn(&Formula) -> bool,
+    ) -> Formula {
+        let mut made = FxHashMap::default();
+        substitute(formula, &mut |node| match node.kind().allocation() {
+            Some(object) if may_change(object) => Some(self.forgotten(&mut made, node, place)),
+            _ => (!node.has_allocation()).then(|| node.clone()),
+        })
+    }
+
+    /// The formula with what an ALLOCATE or DEALLOCATE without options makes of inquiries about its objects.
+    pub fn before_allocation(&self, formula: &Formula, id: StatementId, kind: &StatementKind) -> Formula {
+        let (objects, is_allocated) = match kind {
+            StatementKind::Allocate { objects, options, .. } if options.is_empty() => (objects, true),
+            StatementKind::Deallocate { objects, options } if options.is_empty() => (objects, false),
+            _ => return formula.clone(),
+        };
+        objects.iter().filter_map(|object| self.lower_reference(id, object)).fold(formula.clone(), |made, object| {
+            let (object, bounds) = match object.kind() {
+                Kind::Element(array, bounds) => (array, bounds.as_slice()),
+                _ => (&object, &[][..]),
+            };
+            substitute(&made, &mut |node| match node.kind() {
+                Kind::Call(name, arguments) if arguments.first() == Some(object) => match (&**name, &arguments[1..]) {
+                    ("allocated", []) => Some(build::logical(is_allocated)),
+                    ("size", []) => bounds
+                        .iter()
+                        .map(extent)
+                        .reduce(|one, other| Some(build::arithmetic(Operator::Multiply, one?, other?)))?,
+                    ("size", [dimension]) => {
+                        extent(bounds.get(usize::try_from(dimension.as_integer()?).ok()?.checked_sub(1)?)?)
+                    }
+                    _ => None,
+                },
+                _ => (!node.has_allocation()).then(|| node.clone()),
+            })
+        })
+    }
+}
+
+/// The extent that ALLOCATE gives a dimension with these bounds.
+fn extent(bounds: &Subscript) -> Option<Formula> {
+    match bounds {
+        Subscript::Index(upper) => {
+            extent_of_subscript(&Subscript::Section(Some(build::integer(1)), Some(upper.clone()), None))
+        }
+        Subscript::Section(..) => extent_of_subscript(bounds),
+    }
+}

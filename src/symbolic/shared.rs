@@ -1,0 +1,80 @@
+//! The nodes of conditions.
+
+use std::cmp::Ordering;
+use std::hash::{BuildHasher, Hash, Hasher};
+use std::ops::Deref;
+use std::sync::{Arc, OnceLock};
+
+use rustc_hash::FxBuildHasher;
+
+/// What a condition is made of, with what is asked of it again and again. Statements of one block are reached under the
+/// same conditions and ask about the same places, so a copy is a pointer, and nothing is found out twice.
+///
+/// It compares and hashes as its content `T` does; `N` is the type of its negation.
+#[derive(Clone, Debug)]
+pub struct Shared<T, N>(Arc<Node<T, N>>);
+
+#[derive(Debug)]
+struct Node<T, N> {
+    content: T,
+    hash: u32,
+    size: u32,
+    places: u64,
+    negation: OnceLock<N>,
+}
+
+impl<T: Hash, N: Clone> Shared<T, N> {
+    pub(super) fn new(content: T, size: usize, places: u64) -> Self {
+        let (hash, size) = (FxBuildHasher.hash_one(&content) as u32, u32::try_from(size).unwrap_or(u32::MAX));
+        Shared(Arc::new(Node { content, hash, size, places, negation: OnceLock::new() }))
+    }
+
+    /// How many comparisons and truth values it has.
+    pub(super) fn size(&self) -> usize {
+        self.0.size as usize
+    }
+
+    /// The bit of each place that occurs.
+    pub(super) fn place_bits(&self) -> u64 {
+        self.0.places
+    }
+
+    /// Its negation, which is made the first time that it is asked for.
+    pub(super) fn negation(&self, make: impl FnOnce() -> N) -> N {
+        self.0.negation.get_or_init(make).clone()
+    }
+}
+
+impl<T, N> Deref for Shared<T, N> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.0.content
+    }
+}
+
+impl<T: PartialEq, N> PartialEq for Shared<T, N> {
+    fn eq(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.0, &other.0) || self.0.hash == other.0.hash && **self == **other
+    }
+}
+
+impl<T: Eq, N> Eq for Shared<T, N> {}
+
+impl<T: Ord, N> PartialOrd for Shared<T, N> {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl<T: Ord, N> Ord for Shared<T, N> {
+    fn cmp(&self, other: &Self) -> Ordering {
+        if Arc::ptr_eq(&self.0, &other.0) { Ordering::Equal } else { (**self).cmp(other) }
+    }
+}
+
+impl<T, N> Hash for Shared<T, N> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        state.write_u32(self.0.hash);
+    }
+}
