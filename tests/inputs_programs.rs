@@ -50,3 +50,11 @@ fn what_the_program_may_end_before_is_no_error() {
     let printed = checked(source, "1\n", &["main.f90"]);
     assert!(printed.starts_with("run.nml:2:1: I003 warning"), "{printed}");
 }
+
+#[test]
+fn ways_that_cross_are_not_said_one_by_one() {
+    let tests: String =
+        (0..60).map(|it| format!("if (x > {it}) then\nx = f(x)\nif (x < 0) go to 9\nend if\n")).collect();
+    let printed = checked(&format!("{tests}x = 0\n9 read *, n\nend\n"), "x\n", &["main.f90"]);
+    assert!(printed.starts_with("run.nml:1:1: I001 error"), "{printed}");
+}

@@ -143,6 +143,19 @@ impl Lines<'_> {
         let _ = writeln!(self.out, "{:width$}{text}", "", width = 2 * self.depth);
     }
 
+    /// A line, unless it is the last one.
+    fn once(&mut self, text: &str) {
+        if !self.out.trim_end().ends_with(text) {
+            self.line(text);
+        }
+    }
+
+    /// Whether a step reads nothing of the file, and may leave it at a place that is not known.
+    fn only_moves(&self, step: &Step) -> bool {
+        let steps = std::slice::from_ref(step);
+        !self.reads(steps) && any(steps, &|step| matches!(step, Step::Move(file) if *file == self.file))
+    }
+
     fn text(&self, expression: &Expression) -> String {
         text(expression, &self.plan.variables, true)
     }
@@ -164,14 +177,18 @@ impl Lines<'_> {
     /// The lines of steps; `is_followed`: something behind them concerns the file.
     fn steps(&mut self, steps: &[Step], is_followed: bool) {
         let last = steps.iter().rposition(|step| self.concerns(std::slice::from_ref(step)));
-        let mut passed_over = 0;
+        let (mut looked_at, mut passed_over) = (0, 0);
         for (index, step) in steps.iter().enumerate() {
             let is_followed = is_followed || last.is_some_and(|last| index < last);
-            if is_followed && index >= passed_over {
-                let (count, length) = self.other_ends(&steps[index..]);
+            if is_followed && index >= looked_at {
+                let counts: Vec<usize> = steps[index..].iter().map_while(|step| self.jumps_otherwise(step)).collect();
+                let count: usize = counts.iter().sum();
+                looked_at = index + counts.len();
                 if count > MOST_ENDS {
-                    self.line(&format!("may end ({count} conditions on other things)"));
-                    passed_over = index + length;
+                    let goes_on = |step: &Step| matches!(step, Step::Exit(_, 1..) | Step::Cycle(..));
+                    let word = if any(&steps[index..looked_at], &goes_on) { "jump" } else { "end" };
+                    self.line(&format!("may {word} ({count} conditions on other things)"));
+                    passed_over = looked_at;
                 }
             }
             if index < passed_over {
@@ -183,11 +200,9 @@ impl Lines<'_> {
                     self.line(&format!("what follows is not known: {} is not followed", place(self.plan, *at)))
                 }
                 // Where it is not the file that is read, that something is lost is all that matters.
-                step if !concerns && has_lost(std::slice::from_ref(step)) => {
-                    const PERHAPS: &str = "what follows may not be known";
-                    if !self.out.trim_end().ends_with(PERHAPS) {
-                        self.line(PERHAPS);
-                    }
+                step if !concerns && has_lost(std::slice::from_ref(step)) => self.once("what follows may not be known"),
+                Step::Either(_) | Step::Block(_) | Step::Repeat(_) if self.only_moves(step) => {
+                    self.once("may not be followed from here")
                 }
                 Step::Read(read) if read.file == self.file => self.read(read, is_followed),
                 Step::Read(read) if self.concerns(&read.then) => self.steps(&read.then, is_followed),
@@ -213,26 +228,17 @@ impl Lines<'_> {
         }
     }
 
-    /// How often the program may end in the first of steps because of what has nothing to do with the file, and how
-    /// many steps these are.
-    fn other_ends(&self, steps: &[Step]) -> (usize, usize) {
-        let counts: Vec<usize> = steps.iter().map_while(|step| self.ends_otherwise(step)).collect();
-        let length = counts.iter().rposition(|&count| count > 0).map_or(0, |last| last + 1);
-        (counts[..length].iter().sum(), length)
-    }
-
-    /// How often the program may end in a step that says nothing else of the file; `None` if it says something.
-    fn ends_otherwise(&self, step: &Step) -> Option<usize> {
+    /// How often the program may jump or end in a step that says nothing else of the file; `None` if it says something.
+    fn jumps_otherwise(&self, step: &Step) -> Option<usize> {
         if self.concerns(std::slice::from_ref(step)) || has_lost(std::slice::from_ref(step)) {
             return None;
         }
         let is_other = |when: &Expression| !when.mentions(&|variable| self.variables.contains(&variable));
         match step {
-            Step::Exit(when, 0) => is_other(when).then_some(1),
-            Step::Exit(..) | Step::Cycle(..) => None,
+            Step::Exit(when, _) | Step::Cycle(when, _) => is_other(when).then_some(1),
             Step::Either(branches) => {
                 let steps = branches.iter().flat_map(|branch| &branch.of);
-                let ends = steps.map(|step| self.ends_otherwise(step)).sum::<Option<usize>>()?;
+                let ends = steps.map(|step| self.jumps_otherwise(step)).sum::<Option<usize>>()?;
                 (ends == 0 || branches.iter().all(|branch| is_other(&branch.when))).then_some(ends)
             }
             _ => Some(0),

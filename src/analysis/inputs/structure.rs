@@ -18,6 +18,7 @@ use super::expression::Expression;
 use super::files::Files;
 use super::plan::*;
 use super::program::Program;
+use super::ways::Common;
 
 /// The most steps of a plan.
 const MOST_STEPS: usize = 50_000;
@@ -312,9 +313,16 @@ impl Structure<'_, '_> {
             return Some(then);
         }
         let join = self.join(node);
-        let Some(merge) = self.merge(node, [then, otherwise], join) else {
-            self.ways(condition, then, otherwise, join, steps);
-            return join;
+        let merge = match (self.common(node, [then, otherwise], join), join) {
+            (Some(Common::Merge(merge)), _) => merge,
+            (Some(Common::Tangle(nodes)), Some(after)) => {
+                self.pass_over(&nodes, after, steps);
+                return join;
+            }
+            _ => {
+                self.ways(condition, then, otherwise, join, steps);
+                return join;
+            }
         };
         let mut around =
             Around { nodes: Rc::new(merge.before), join: merge.at, head: None, after: None, is_level: merge.is_passed };

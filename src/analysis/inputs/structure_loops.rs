@@ -16,7 +16,8 @@ use super::value::Value;
 impl Structure<'_, '_> {
     /// Adds the steps of the loop that begins at a node; gives what follows.
     pub(super) fn repetition(&mut self, head: NodeId, steps: &mut Vec<Step>) -> Option<NodeId> {
-        let (nodes, exits, join) = (Rc::clone(&self.loops[&head]), self.exits(head), self.join_of_exits(head));
+        let nodes = Rc::clone(&self.loops[&head]);
+        let (exits, join) = (self.exits(&nodes), self.join_of_exits(head));
         let after = match &self.program.nodes[head].kind {
             NodeKind::Do(of) if !self.is_dead(of.after) => Some(of.after),
             _ if self.flow.has_reads(&nodes) => join,
@@ -43,9 +44,8 @@ impl Structure<'_, '_> {
         }
     }
 
-    /// The nodes to which a loop is left, other than to fail.
-    fn exits(&self, head: NodeId) -> BTreeSet<NodeId> {
-        let nodes = &self.loops[&head];
+    /// The nodes to which some are left, other than to fail.
+    fn exits(&self, nodes: &FxHashSet<NodeId>) -> BTreeSet<NodeId> {
         let next = nodes.iter().flat_map(|&node| successors(&self.program.nodes[node].kind));
         next.filter(|next| !nodes.contains(next) && !self.is_dead(*next)).collect()
     }
@@ -67,12 +67,10 @@ impl Structure<'_, '_> {
     fn rounds(&mut self, head: NodeId, after: Option<NodeId>, steps: &mut Vec<Step>) {
         let nodes = Rc::clone(&self.loops[&head]);
         if !self.flow.has_reads(&nodes) {
-            steps.push(self.forgotten(&nodes));
-            let Some(after) = after else { return steps.push(self.lost(head)) };
-            for exit in self.exits(head).into_iter().filter(|&exit| exit != after) {
-                self.ways(&Expression::Unknown, exit, after, Some(after), steps);
-            }
-            return;
+            return match after {
+                Some(after) => self.pass_over(&nodes, after, steps),
+                None => steps.push(self.lost(head)),
+            };
         }
         self.around.push(Around { nodes: Rc::clone(&nodes), join: head, head: Some(head), after, is_level: true });
         let repeat = match &self.program.nodes[head].kind {
@@ -100,6 +98,14 @@ impl Structure<'_, '_> {
         };
         self.around.pop();
         steps.push(repeat);
+    }
+
+    /// Adds the steps of nodes that read nothing, up to a node behind them: any of their exits may be taken.
+    pub(super) fn pass_over(&mut self, nodes: &FxHashSet<NodeId>, after: NodeId, steps: &mut Vec<Step>) {
+        steps.push(self.forgotten(nodes));
+        for exit in self.exits(nodes).into_iter().filter(|&exit| exit != after) {
+            self.ways(&Expression::Unknown, exit, after, Some(after), steps);
+        }
     }
 
     /// That nothing is known of what some nodes change.

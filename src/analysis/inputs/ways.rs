@@ -22,16 +22,29 @@ pub(super) struct Merge {
     pub(super) is_passed: bool,
 }
 
+/// So many nodes that both ways behind a branch have in common, and that read nothing, are said for each of them.
+const MOST_REPEATED: usize = 48;
+
+/// What the ways behind a branch have in common in front of their join.
+pub(super) enum Common {
+    /// Something is read there.
+    Merge(Merge),
+    /// Nothing is read on the ways, whose nodes these are, and too much would be said twice.
+    Tangle(FxHashSet<NodeId>),
+}
+
 impl Structure<'_, '_> {
-    /// Where ways behind a node meet in front of the join, if something is read there and others lead past it.
-    pub(super) fn merge(&self, node: NodeId, ways: [NodeId; 2], join: Option<NodeId>) -> Option<Merge> {
+    /// What the ways behind a node have in common, if they are not to be said each by itself.
+    pub(super) fn common(&self, node: NodeId, ways: [NodeId; 2], join: Option<NodeId>) -> Option<Common> {
         if ways.iter().any(|&way| Some(way) == join || self.is_terminal[way]) {
             return None;
         }
         let [first, second] = ways.map(|way| self.reached(way, join));
         let common: FxHashSet<NodeId> = first.intersection(&second).copied().collect();
         if !self.flow.has_reads(&common) {
-            return None;
+            let is_tangle =
+                common.len() > MOST_REPEATED && !self.flow.has_reads(&first) && !self.flow.has_reads(&second);
+            return is_tangle.then(|| Common::Tangle(&first | &second));
         }
         let before: FxHashSet<NodeId> = first.union(&second).filter(|it| !common.contains(it)).copied().collect();
         let enters = |from: &NodeId| successors(&self.program.nodes[*from].kind).into_iter();
@@ -46,7 +59,7 @@ impl Structure<'_, '_> {
             Some(to) == join && self.jump(to).is_none()
         };
         let is_passed = before.iter().flat_map(enters).chain(ways).any(is_join);
-        Some(Merge { at, before, behind: common, is_passed })
+        Some(Common::Merge(Merge { at, before, behind: common, is_passed }))
     }
 
     /// The nodes that are reached from a node in front of a join, the end and what is around.

@@ -135,16 +135,15 @@ impl Unit<'_> {
                 let depends = |place: &Place| {
                     let reads = self.read_behind(*place);
                     match &self.places.info(*place).origin {
-                        Origin::Data(_) => {
-                            let leading = self.leading_to_calls.get(place);
-                            reads.iter().chain(leading.into_iter().flatten()).any(|read| wanted.contains(read))
-                        }
+                        Origin::Data(_) => reads.iter().any(|read| wanted.contains(read)),
                         Origin::Opaque(_) => is_truth || reads.iter().any(|read| wanted.contains(read)),
                         Origin::Entry(entry) => is_truth && entry.aspect != Aspect::Present,
                         Origin::Element | Origin::Counted | Origin::Joined => false,
                     }
                 };
-                if behind.iter().any(depends) { Condition::False } else { condition.clone() }
+                let leading: Vec<_> = behind.iter().filter_map(|it| self.leading_to_calls.get(it)).cloned().collect();
+                let may_depend = behind.iter().any(depends) || !self.closure(&leading).is_disjoint(wanted);
+                if may_depend { Condition::False } else { condition.clone() }
             }
             Condition::True | Condition::False => condition.clone(),
         }

@@ -78,8 +78,7 @@ impl Unit<'_> {
         let region = around.last().copied().unwrap_or_default();
         let origin = Origin::Data(reads.into());
         let place = self.places.add(PlaceInfo { text: "the call returns".into(), region, origin, definition: None });
-        let leading = self.closure(std::slice::from_ref(called));
-        self.leading_to_calls.insert(place, leading);
+        self.leading_to_calls.insert(place, called.clone());
         Condition::Logical(place, true)
     }
 

@@ -53,8 +53,8 @@ pub struct Unit<'t> {
     pub solver: ConditionSolver,
     /// Where procedures are called that may end the program, as far as procedures are known.
     pub stopping_calls: Vec<FlowPosition>,
-    /// For the places that say whether a call that is made under some condition returns, what that condition speaks of.
-    pub leading_to_calls: FxHashMap<Place, BTreeSet<Place>>,
+    /// For the places that say whether a call that is made under some condition returns, that condition.
+    pub leading_to_calls: FxHashMap<Place, Condition>,
     /// The first statement with a call that may end the program under conditions that are not told there.
     pub(super) untold_end: Option<StatementId>,
     /// What must hold as calls came back.

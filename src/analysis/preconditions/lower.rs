@@ -177,13 +177,20 @@ impl UnitContext<'_> {
         if let Some(value) = self.parameter(symbol) {
             return Some(build::integer(value));
         }
+        if let Some(known) = self.constants.borrow().get(&symbol) {
+            return Some(known.clone());
+        }
         let Some((statement, value)) = self.initial.of_variable(symbol).filter(|_| depth < MOST_ASSOCIATIONS) else {
             return Some(self.variable(symbol));
         };
+        // Its value may inquire about itself: `big = huge(big)`.
+        self.constants.borrow_mut().insert(symbol, self.variable(symbol));
         let value = self.lower_within(statement, value, depth + 1);
         let type_ = self.resolved.symbol(symbol).type_.map_or(Type::Other, type_of);
         let is_known = !value.has_unknown() && self.is_declared_from_one(symbol);
-        Some(if is_known { converted(value, type_) } else { self.variable(symbol) })
+        let value = if is_known { converted(value, type_) } else { self.variable(symbol) };
+        self.constants.borrow_mut().insert(symbol, value.clone());
+        Some(value)
     }
 
     /// An array or text with the lists behind its name.
@@ -238,7 +245,7 @@ impl UnitContext<'_> {
             return None;
         }
         if row.class == Class::TypeInquiry {
-            return self.type_inquiry(statement, row, list);
+            return self.type_inquiry(statement, row, list, depth);
         }
         if row.class == Class::Impure {
             return None;
@@ -265,9 +272,9 @@ impl UnitContext<'_> {
     }
 
     /// HUGE, TINY and EPSILON of the common kinds, the length of a text, and what names know.
-    fn type_inquiry(&self, statement: StatementId, row: &Intrinsic, list: &ArgumentList) -> Option<Formula> {
+    fn type_inquiry(&self, statement: StatementId, row: &Intrinsic, list: &ArgumentList, depth: u8) -> Option<Formula> {
         let [argument] = list.items.as_slice() else { return None };
-        let operand = self.lower(statement, argument.expression()?);
+        let operand = self.lower_within(statement, argument.expression()?, depth);
         match (row.name, operand.type_()) {
             ("huge", Type::Integer(kind)) => match kind {
                 1 => Some(build::integer(i8::MAX.into())),

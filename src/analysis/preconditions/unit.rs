@@ -37,6 +37,8 @@ pub struct UnitContext<'t> {
     /// What is known of the procedures that it calls.
     pub callees: &'t dyn Callees,
     variables: RefCell<FxHashMap<SymbolId, Formula>>,
+    /// The values of named constants.
+    pub(super) constants: RefCell<FxHashMap<SymbolId, Formula>>,
     places: RefCell<FxHashMap<StatementId, Place>>,
     /// Expressions by their statement and their place in memory.
     lowered: RefCell<FxHashMap<(StatementId, usize), Formula>>,
@@ -99,6 +101,7 @@ impl<'t> UnitContext<'t> {
             dummies,
             callees,
             variables: RefCell::default(),
+            constants: RefCell::default(),
             places: RefCell::default(),
             lowered: RefCell::default(),
             next_unknown: Cell::new(0),
