@@ -619,6 +619,21 @@ fn a_unit_that_shapes_gives_up_is_listed() {
 }
 
 #[test]
+fn shapes_names_what_does_not_fit() {
+    for (statement, told) in [
+        ("print *, 0.5*b*c", "'b' and 'c' have different extents"),
+        ("print *, min(x, b, x, c)", "'b' and 'c' have different extents"),
+        ("print *, cshift(a, [1, 2], dim=1)", "Dimension 2 of 'a' has the extent 3"),
+        ("d(3*(n/2) + 1) = 0", "subscript 1 is 3*(n/2)+1"),
+        ("w(1, 1) = 0\nx = c(n) - c(n - 3)", ""),
+    ] {
+        let text = format!("subroutine s(n, w)\nreal a(2, 3), b(2), c(4), d(3*(n/2)), w(n, 4)\n{statement}\nend\n");
+        let output = Folder::with(&[("a.f90", &text)]).run(&["shapes", "--format=concise", "a.f90"]).output;
+        assert!(output.contains(told) && output.is_empty() == told.is_empty(), "{statement}: {output}");
+    }
+}
+
+#[test]
 fn what_leaves_its_bounds_is_shown_with_its_region() {
     let text = "subroutine step(a, b, n)\n  integer :: n, i\n  real :: a(n), b(n)\n  do i = 1, n\n    \
                 b(i) = a(i) + a(i-1)\n  end do\nend subroutine\n";

@@ -171,6 +171,19 @@ fn odd_shapes() {
     }
 }
 
+#[test]
+fn odd_shapes_have_obligations() {
+    let folder = tempfile::tempdir().unwrap();
+    let calls: String = (0..1_000).map(|it| format!("if (m > {it}) then\ncall t(m, k)\nend if\n")).collect();
+    for (name, text) in shapes::all(150).into_iter().chain([("calls_that_may_stop", calls + "end\n")]) {
+        let path = folder.path().join(format!("{name}.F90"));
+        std::fs::write(&path, text).unwrap();
+        for command in ["shapes", "requires", "inputs"] {
+            run_command(&[command, "--format=concise"], &path);
+        }
+    }
+}
+
 /// The bytes of all Fortran fixtures.
 fn seeds() -> Vec<Vec<u8>> {
     let entries = walkdir::WalkDir::new(fixtures()).sort_by_file_name().into_iter().filter_map(Result::ok);

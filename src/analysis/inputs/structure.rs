@@ -412,11 +412,11 @@ fn is_chain(steps: &[Step]) -> bool {
 }
 
 /// Two ways of which neither is nothing but jumps.
-fn alternatives(condition: &Expression, first: Vec<Step>, other: Expression, second: Vec<Step>) -> Step {
+fn alternatives(condition: &Expression, first: Vec<Step>, other: Expression, mut second: Vec<Step>) -> Step {
     let mut branches = vec![Branch { when: condition.clone(), of: first }];
-    match second.as_slice() {
+    match second.as_mut_slice() {
         // A chain of conditions is one list of branches.
-        [Step::Either(more)] => branches.extend(more.iter().cloned()),
+        [Step::Either(more)] => branches.append(more),
         _ => branches.push(Branch { when: other, of: second }),
     }
     Step::Either(branches)

@@ -112,6 +112,11 @@ impl Unit<'_> {
                 pairs.extend(known_extents(array).skip(at + 1).map(|right| (array, left, Some(right))));
             }
         }
+        // That a size must be a number says nothing of an array that the statement does not name.
+        pairs.retain(|&(array, left, right)| {
+            arrays().any(|named| named.name == array.name)
+                || right.into_iter().chain([left]).all(|(_, extent)| extent.as_constant().is_none())
+        });
         pairs.extend(arrays().flat_map(|array| known_extents(array).map(move |extent| (array, extent, None))));
         let is_spoken_of = |term| any_place(term, &mut |place| parts.iter().any(|part| part.mentions(place)));
         let one = constant(1);

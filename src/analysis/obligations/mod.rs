@@ -57,7 +57,7 @@ pub use instance::Instance;
 pub use judge::{Equality, Judged, Verdict, is_of_callee};
 pub use place::{Aspect, Entry, Origin, PlaceInfo, Places, Root};
 pub use point::Point;
-pub use region::{Counter, Iteration, Region, RegionId, Regions, regions};
+pub use region::{Counter, Iteration, NotAnalysed, Region, RegionId, Regions, regions};
 pub use reshape::allocated_bounds;
 pub use state::{Dimension, Dimensions, State};
 pub use summarise::summarise;

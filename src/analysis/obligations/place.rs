@@ -133,9 +133,10 @@ impl Places {
             };
             text += sign;
             if factor.abs() != 1 {
-                text += &format!("{}*", factor.abs());
+                text += &format!("{}*{}", factor.abs(), self.operand_text(&Term::atom(atom.clone()), false));
+            } else {
+                text += &self.atom_text(atom);
             }
-            text += &self.atom_text(atom);
         }
         match term.constant_term() {
             number if text.is_empty() => number.to_string(),
@@ -157,20 +158,34 @@ impl Places {
         self.text(extent)
     }
 
+    /// A term as a factor, a dividend or a divisor: in brackets where it would mean something else without.
+    fn operand_text(&self, term: &Term, is_divisor: bool) -> String {
+        let is_plain = match term.single_term().filter(|_| term.constant_term() == 0) {
+            Some((Atom::Applied(of), 1)) if of.operation == Operation::Product => !is_divisor,
+            Some((Atom::Applied(of), 1)) => of.operation != Operation::Quotient,
+            Some((_, factor)) => factor == 1,
+            None => term.as_constant().is_some_and(|number| number >= 0),
+        };
+        if is_plain { self.text(term) } else { format!("({})", self.text(term)) }
+    }
+
     fn atom_text(&self, atom: &Atom) -> String {
         let of = match atom {
             Atom::Place(place) => return self.info(*place).text.to_string(),
             Atom::Applied(of) => of,
         };
-        let operands: Vec<String> = of.operands.iter().map(|operand| self.text(operand)).collect();
+        let each = |text: &dyn Fn(&Term) -> String| of.operands.iter().map(text).collect::<Vec<_>>();
+        let call = |name: &str| format!("{name}({})", each(&|operand| self.text(operand)).join(","));
         match of.operation {
-            Operation::Product => operands.join("*"),
-            Operation::Quotient => format!("({})/({})", operands[0], operands[1]),
-            Operation::Remainder => format!("mod({})", operands.join(",")),
-            Operation::Modulo => format!("modulo({})", operands.join(",")),
-            Operation::Minimum => format!("min({})", operands.join(",")),
-            Operation::Maximum => format!("max({})", operands.join(",")),
-            Operation::Absolute => format!("abs({})", operands.join(",")),
+            Operation::Product => each(&|factor| self.operand_text(factor, false)).join("*"),
+            Operation::Quotient => {
+                format!("{}/{}", self.operand_text(&of.operands[0], false), self.operand_text(&of.operands[1], true))
+            }
+            Operation::Remainder => call("mod"),
+            Operation::Modulo => call("modulo"),
+            Operation::Minimum => call("min"),
+            Operation::Maximum => call("max"),
+            Operation::Absolute => call("abs"),
         }
     }
 }

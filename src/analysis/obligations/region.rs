@@ -141,8 +141,28 @@ pub struct Replacements {
 /// The regions of a unit.
 pub type Regions = IndexVec<RegionId, Region>;
 
-/// Finds the regions, outer ones before inner ones; `None` if control jumps into a DO construct.
-pub fn regions(tree: &Tree, flow: &UnitFlow) -> Option<Regions> {
+/// Loops within each other in a unit that is analysed: the work grows with the cube of their number.
+const DEEPEST: usize = 128;
+
+/// Jumps back by GO TO in a unit that is analysed.
+const MOST_JUMPS_BACK: usize = 2_000;
+
+/// Why a unit is not analysed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum NotAnalysed {
+    /// There is nothing to analyse.
+    #[error("it has no statements")]
+    Empty,
+    /// Fortran 2023, 11.1.2.1, forbids it.
+    #[error("control jumps into a DO loop")]
+    JumpIntoLoop,
+    /// It is beyond the limits.
+    #[error("it has too many loops within each other")]
+    TooManyLoops,
+}
+
+/// Finds the regions, outer ones before inner ones.
+pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<Regions, NotAnalysed> {
     let ranges = ranges(tree, flow)?;
     let last = FlowPosition::new(flow.statements.len().saturating_sub(1));
     let whole = Region { end: last, ..Region::default() };
@@ -152,6 +172,9 @@ pub fn regions(tree: &Tree, flow: &UnitFlow) -> Option<Regions> {
         while open.len() > 1 && open.last().is_some_and(|&around| regions[around].end < first) {
             open.pop();
         }
+        if open.len() > DEEPEST {
+            return Err(NotAnalysed::TooManyLoops);
+        }
         let region = Region { parent: open.last().copied(), first, end, of_loop, ..Region::default() };
         open.push(regions.push(region));
     }
@@ -159,17 +182,19 @@ pub fn regions(tree: &Tree, flow: &UnitFlow) -> Option<Regions> {
     let blocks = &flow.control.blocks;
     for (source, target) in edges(flow).filter(|(source, target)| target <= source) {
         let (from, to) = (blocks[source].last, blocks[target].first);
-        let around = regions.iter_mut().rfind(|region| region.first <= to && from <= region.end)?;
-        if around.first != to && !around.reentries.contains(&target) {
+        if let Some(around) = regions.iter_mut().rfind(|region| region.first <= to && from <= region.end)
+            && around.first != to
+            && !around.reentries.contains(&target)
+        {
             around.reentries.push(target);
         }
     }
-    Some(regions)
+    Ok(regions)
 }
 
 type Range = (FlowPosition, FlowPosition, Option<LoopId>);
 
-fn ranges(tree: &Tree, flow: &UnitFlow) -> Option<Vec<Range>> {
+fn ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<Range>, NotAnalysed> {
     let is_do = |id: LoopId| {
         let of = &flow.loops.loops[id];
         matches!(tree.statements[of.header].kind, StatementKind::Do { .. })
@@ -183,11 +208,14 @@ fn ranges(tree: &Tree, flow: &UnitFlow) -> Option<Vec<Range>> {
         jumps.iter().filter(move |&&(from, to)| first < to && to <= end && !(first..=end).contains(&from.last))
     };
     if loops.iter().any(|&(first, end, _)| into(first, end).next().is_some()) {
-        return None;
+        return Err(NotAnalysed::JumpIntoLoop);
     }
     let is_by_goto =
         |&(first, end): &_| first <= end && !loops.iter().any(|&(header, last, _)| header == first && end <= last);
     let mut by_goto: Vec<_> = jumps.iter().map(|&(from, to)| (to, from.last)).filter(is_by_goto).collect();
+    if by_goto.len() > MOST_JUMPS_BACK {
+        return Err(NotAnalysed::TooManyLoops);
+    }
     // Each is made as large as what it overlaps and what jumps into it, until all are nested.
     loop {
         let mut changed = false;
@@ -214,7 +242,7 @@ fn ranges(tree: &Tree, flow: &UnitFlow) -> Option<Vec<Range>> {
     by_goto.dedup();
     loops.extend(by_goto.into_iter().map(|(first, end)| (first, end, None)));
     loops.sort_by_key(|&(first, end, of_loop)| (first, std::cmp::Reverse(end), of_loop.is_some()));
-    Some(loops)
+    Ok(loops)
 }
 
 /// The edges of the control-flow graph.

@@ -54,6 +54,9 @@ impl Loops {
         }
         let mut tangled = FixedBitSet::with_capacity(count);
         for (from, header) in back {
+            if tangled.contains(header.index()) {
+                continue;
+            }
             let blocks = of_header[header].get_or_insert_with(|| {
                 let mut blocks = FixedBitSet::with_capacity(count);
                 blocks.insert(header.index());

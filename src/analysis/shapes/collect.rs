@@ -144,6 +144,7 @@ impl Collector {
         let mut result = self.shape(point, &operations.first);
         let mut before = Vec::new();
         let mut last = &operations.first;
+        let mut shaped = operations.first.span;
         for (operator, operand) in &operations.rest {
             // What decides a logical operation need not be followed by the rest of it.
             let shape = match operator {
@@ -170,17 +171,25 @@ impl Collector {
                 | BinaryOperator::Defined(_) => self.shape(point, operand),
             };
             if !is_defined {
-                let is_array = shape.as_ref().is_some_and(|shape| !shape.is_empty());
-                let texts = if is_array {
-                    (point.text(operations.first.span), point.text(operand.span))
-                } else {
-                    Default::default()
-                };
-                result = self.conforming(&rules::SHAPES_DIFFER, operand.span, (result, texts.0), (shape, texts.1));
+                (result, shaped) = self.with_operand(point, (result, shaped), (shape, operand.span));
             }
             last = operand;
         }
         if is_defined { None } else { result }
+    }
+
+    /// The shape of what works element by element on some operands.
+    pub fn elementwise(&mut self, point: &Point<'_, '_>, operands: impl Iterator<Item = (Shape, Span)>) -> Shape {
+        operands.reduce(|before, operand| self.with_operand(point, before, operand)).map_or(Some(Vec::new()), |it| it.0)
+    }
+
+    /// The same with one more operand, and where the one stands that has given the shape: the first array.
+    fn with_operand(&mut self, point: &Point<'_, '_>, before: (Shape, Span), operand: (Shape, Span)) -> (Shape, Span) {
+        let is_array = |shape: &Shape| shape.as_ref().is_some_and(|shape| !shape.is_empty());
+        let shaped = if is_array(&before.0) { before.1 } else { operand.1 };
+        let are_arrays = is_array(&before.0) && is_array(&operand.0);
+        let named = |(shape, span)| (shape, if are_arrays { point.text(span) } else { String::new() });
+        (self.conforming(&rules::SHAPES_DIFFER, operand.1, named(before), named(operand)), shaped)
     }
 
     /// The shape of what works element by element on two operands, whose shapes must be the same.
@@ -263,7 +272,7 @@ impl Collector {
         for item in part.lists.iter().flat_map(|list| &list.items) {
             let shape = self.argument(point, item);
             if let Some(expression) = item.expression() {
-                shapes.push((shape, point.text(expression.span), expression.span));
+                shapes.push((shape, expression.span));
             }
         }
         self.procedure(point, reference);
@@ -273,13 +282,7 @@ impl Collector {
         };
         let is_scalar = interface.result.as_ref().is_some_and(|result| result.shape.is_none());
         if interface.is_elemental {
-            let mut result = Some(Vec::new());
-            let mut text = String::new();
-            for (shape, other, span) in shapes {
-                result = self.conforming(&rules::SHAPES_DIFFER, span, (result, text.clone()), (shape, other.clone()));
-                text = other;
-            }
-            return result;
+            return self.elementwise(point, shapes.into_iter());
         }
         if is_scalar { Some(Vec::new()) } else { result_shape(point, reference) }
     }

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use crate::analysis::obligations::{
-    Callees, Counts, DeclaredArrays, Demands, Judged, Point, Procedure, Source, Unit, UnitParts, Verdict, Visitor,
-    may_mean, note_equalities, regions,
+    Callees, Counts, DeclaredArrays, Demands, Judged, NotAnalysed, Point, Procedure, Source, Unit, UnitParts, Verdict,
+    Visitor, may_mean, note_equalities, regions,
 };
 use crate::analysis::stencil::computations::unit_path;
 use crate::diagnostics::Finding;
@@ -274,28 +274,28 @@ impl Visitor for Judging {
 impl UnitAnalysis<'_> {
     fn unit(&self, unit: UnitId, is_outermost: bool) -> UnitOutcome {
         self.with_unit(unit, |analysed| self.outcome(analysed, unit, is_outermost))
-            .unwrap_or_else(|| self.given_up(unit))
+            .unwrap_or_else(|why| self.given_up(unit, why))
     }
 
     /// What is said of a unit that can't be analysed: all that it demands is one obligation that is not decided.
-    fn given_up(&self, unit: UnitId) -> UnitOutcome {
+    fn given_up(&self, unit: UnitId, why: NotAnalysed) -> UnitOutcome {
         let tree = self.context.tree;
         let Some(&first) = self.context.linked.own.statements(unit).first() else { return UnitOutcome::default() };
         let undecided = UndecidedStatement {
             line: tree.source.texts.locate(tree.statements[first].span).1.line,
             demands: vec![(&rules::OUT_OF_BOUNDS, "all that its statements demand".to_owned())],
-            why: "control jumps into a DO loop".to_owned(),
+            why: why.to_string(),
         };
         let counts = Counts { demands: 1, undecided: 1, ..Counts::default() };
         UnitOutcome { counts, undecided: vec![undecided], ..UnitOutcome::default() }
     }
 
-    /// Does something with a unit of which nothing is known yet; `None` if it can't be analysed.
-    pub(super) fn with_unit<R>(&self, unit: UnitId, act: impl FnOnce(&mut Unit<'_>) -> R) -> Option<R> {
+    /// Does something with a unit of which nothing is known yet, if it can be analysed.
+    pub(super) fn with_unit<R>(&self, unit: UnitId, act: impl FnOnce(&mut Unit<'_>) -> R) -> Result<R, NotAnalysed> {
         let (tree, resolved) = (self.context.tree, self.context.resolved);
         let procedures = &self.context.linked.own;
         let statements = procedures.statements(unit).to_vec();
-        let &last = statements.last()?;
+        let &last = statements.last().ok_or(NotAnalysed::Empty)?;
         let effects = procedures.effects(unit);
         let flow = unit_flow(tree, resolved, unit, statements, effects);
         let regions = regions(tree, &flow)?;
@@ -324,7 +324,7 @@ impl UnitAnalysis<'_> {
             changed_by_internal: self.changed_by_internal,
         };
         let solver = ConditionSolver::new(self.asked.solver, self.asked.answers.clone());
-        Some(act(&mut Unit::new(parts, regions, solver)))
+        Ok(act(&mut Unit::new(parts, regions, solver)))
     }
 
     fn outcome(&self, analysed: &mut Unit<'_>, unit: UnitId, is_outermost: bool) -> UnitOutcome {

@@ -68,15 +68,8 @@ impl Collector {
     }
 
     fn elemental(&mut self, point: &mut Point<'_, '_>, arguments: &Arguments<'_>) -> Shape {
-        let mut result = Some(Vec::new());
-        let mut text = String::new();
-        for (item, shape) in arguments.list.items.iter().zip(&arguments.shapes) {
-            let other = point.text(item.span);
-            let pair = ((result, text), (shape.clone(), other.clone()));
-            result = self.conforming(&rules::SHAPES_DIFFER, item.span, pair.0, pair.1);
-            text = other;
-        }
-        result
+        let spans = arguments.list.items.iter().map(|item| item.span);
+        self.elementwise(point, arguments.shapes.iter().cloned().zip(spans))
     }
 
     fn equal_extents(
@@ -151,13 +144,12 @@ impl Collector {
             None => (!array.is_empty()).then_some(0),
         };
         if let (Some(at), Some(shift)) = (at, arguments.shape_named("shift"))
-            && !shift.is_empty()
+            && shift.len() + 1 == array.len()
         {
-            let mut rest = array.clone();
-            rest.remove(at);
-            let text = |name: &str| arguments.expression(name).map(|of| point.text(of.span)).unwrap_or_default();
-            let pair = ((Some(rest), text("array")), (Some(shift), text("shift")));
-            self.conforming(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, pair.0, pair.1);
+            let rest = (1..).zip(array.iter().cloned()).filter(|(dimension, _)| *dimension != at + 1);
+            for (left, right) in rest.zip((1..).zip(shift)) {
+                self.equal_extents(point, arguments, span, (0, left.0, left.1), (1, right.0, right.1));
+            }
         }
         Some(array)
     }

@@ -49,7 +49,7 @@ impl UnitAnalysis<'_> {
         expect(&SharedChanges::default());
         let mut changes = SharedChanges::default();
         for &unit in ring {
-            changes.add_all(&self.with_unit(unit, |of| shared_changes(of)).unwrap_or_else(SharedChanges::any));
+            changes.add_all(&self.with_unit(unit, |of| shared_changes(of)).unwrap_or_else(|_| SharedChanges::any()));
         }
         expect(&changes);
     }
@@ -57,7 +57,7 @@ impl UnitAnalysis<'_> {
     /// What is known of a procedure beforehand, apart from what it changes besides its arguments.
     fn expected(&self, id: UnitId) -> Option<Procedure> {
         let subprogram = self.context.linked.own.subprogram(id)?;
-        let mut parts = self.with_unit(id, |unit| self.declared_parts(unit, subprogram, may_be_changed))?;
+        let mut parts = self.with_unit(id, |unit| self.declared_parts(unit, subprogram, may_be_changed)).ok()?;
         for dummy in &mut parts.dummies {
             (dummy.is_explicit, dummy.dimensions) = (false, None);
         }
