@@ -70,7 +70,7 @@ impl Compiled {
         let current = current?;
         // An array as large as nothing takes a result as large as nothing, however far apart its bounds are; and
         // whether an array is allocated is no matter of shapes.
-        let of_no_matter = ["instead of -", "is not allocated"];
+        let of_no_matter = ["instead of -", "is not allocated", "DEALLOCATE unallocated"];
         if error.as_ref().is_some_and(|error| of_no_matter.iter().any(|text| error.contains(text))) {
             return None;
         }

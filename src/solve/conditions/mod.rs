@@ -62,7 +62,7 @@ const MOST_WORK: u32 = 4_000;
 const WORK_OF_Z3: u32 = 50;
 
 /// Z3 is asked of no more variables than these: it decides what is hard for its numbers, not for its length.
-const MOST_VARIABLES_FOR_Z3: usize = 24;
+const MOST_VARIABLES_FOR_Z3: usize = 16;
 
 impl ConditionSolver {
     /// A solver that nothing was asked yet, and that knows what others have answered.
