@@ -118,6 +118,17 @@ impl<'r> Cursor<'r> {
         }
     }
 
+    /// Consumes bytes as long as they are of a kind, to which ends of lines must not belong; hands them on in pieces.
+    #[inline]
+    pub fn consume_while(&mut self, is_of_kind: impl Fn(u8) -> bool, mut take: impl FnMut(&[u8])) {
+        while self.peek().is_some_and(&is_of_kind) {
+            let rest = &self.window[self.at..];
+            let count = rest.iter().position(|&byte| !is_of_kind(byte)).unwrap_or(rest.len());
+            take(&rest[..count]);
+            self.at += count;
+        }
+    }
+
     /// Consumes so many bytes.
     pub fn skip(&mut self, count: usize) {
         (0..count).for_each(|_| self.advance());

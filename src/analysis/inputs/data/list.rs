@@ -177,6 +177,10 @@ impl ListReader {
             DataType::Character(length) => self.character(cursor, length),
         };
         match read {
+            Ok(field) if self.repeat == 1 => {
+                self.repeat = 0;
+                Scanned::Value(field)
+            }
             Ok(field) => {
                 self.saved = Some((item, field));
                 self.repeated(item)
@@ -269,10 +273,9 @@ impl ListReader {
     }
 
     /// Skips blanks, and sees whether the line ends behind them.
+    #[inline]
     pub(super) fn skip_blanks(&mut self, cursor: &mut Cursor<'_>) {
-        while matches!(cursor.peek(), Some(b' ' | b'\t' | b'\r')) {
-            cursor.advance();
-        }
+        cursor.consume_while(|byte| matches!(byte, b' ' | b'\t' | b'\r'), |_| {});
         self.met_line_end = matches!(cursor.peek(), None | Some(b'\n'));
     }
 
@@ -406,10 +409,7 @@ impl ListReader {
     #[inline]
     pub(super) fn digits(&mut self, cursor: &mut Cursor<'_>) -> usize {
         let before = self.token.len();
-        while let Some(byte @ b'0'..=b'9') = cursor.peek() {
-            self.token.push(byte);
-            cursor.advance();
-        }
+        cursor.consume_while(|byte| byte.is_ascii_digit(), |digits| self.token.extend_from_slice(digits));
         self.token.len() - before
     }
 
