@@ -18,7 +18,6 @@ use super::expression::Expression;
 use super::files::Files;
 use super::plan::*;
 use super::program::Program;
-use super::ways::Common;
 
 /// The most steps of a plan.
 const MOST_STEPS: usize = 50_000;
@@ -35,6 +34,25 @@ pub(super) struct Around {
     pub(super) after: Option<NodeId>,
     /// Whether exits count it.
     pub(super) is_level: bool,
+}
+
+/// Where ways behind a branch meet, while others lead past that.
+pub(super) struct Merge {
+    pub(super) at: NodeId,
+    /// The nodes in front of it.
+    pub(super) before: FxHashSet<NodeId>,
+    /// Those from there to where all ways meet.
+    pub(super) behind: FxHashSet<NodeId>,
+    /// Whether one way leads straight to where all ways meet.
+    pub(super) is_passed: bool,
+}
+
+/// What the ways behind a branch have in common in front of their join.
+pub(super) enum Common {
+    /// Something is read there.
+    Merge(Merge),
+    /// Nothing is read on the ways, whose nodes these are, and too much would be said twice.
+    Tangle(FxHashSet<NodeId>),
 }
 
 /// The plan of a program.

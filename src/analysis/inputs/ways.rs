@@ -6,32 +6,13 @@ use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashSet;
 
 use super::code::{NodeId, NodeKind, successors};
-use super::structure::Structure;
+use super::structure::{Common, Merge, Structure};
 
 /// So many nodes behind a READ are looked at before all are.
 const NEAR: usize = 200;
 
-/// Where ways behind a branch meet, while others lead past that.
-pub(super) struct Merge {
-    pub(super) at: NodeId,
-    /// The nodes in front of it.
-    pub(super) before: FxHashSet<NodeId>,
-    /// Those from there to where all ways meet.
-    pub(super) behind: FxHashSet<NodeId>,
-    /// Whether one way leads straight to where all ways meet.
-    pub(super) is_passed: bool,
-}
-
 /// So many nodes that both ways behind a branch have in common, and that read nothing, are said for each of them.
 const MOST_REPEATED: usize = 48;
-
-/// What the ways behind a branch have in common in front of their join.
-pub(super) enum Common {
-    /// Something is read there.
-    Merge(Merge),
-    /// Nothing is read on the ways, whose nodes these are, and too much would be said twice.
-    Tangle(FxHashSet<NodeId>),
-}
 
 impl Structure<'_, '_> {
     /// What the ways behind a node have in common, if they are not to be said each by itself.
