@@ -72,6 +72,7 @@ pub fn plan(name: &str, program: &Program, flow: &Flow<'_>, needs: &Needs) -> Pl
         is_terminal: &is_terminal,
         loops: loops.into_iter().map(|(head, nodes)| (head, Rc::new(nodes))).collect(),
         count: 0,
+        under_way: FxHashSet::default(),
         around: Vec::new(),
         tested: Vec::new(),
     };
@@ -198,6 +199,8 @@ pub(super) struct Structure<'s, 'p> {
     pub(super) postdominators: Dominators<NodeId>,
     pub(super) loops: FxHashMap<NodeId, Rc<FxHashSet<NodeId>>>,
     count: usize,
+    /// The nodes whose steps are being made.
+    under_way: FxHashSet<NodeId>,
     pub(super) around: Vec<Around>,
     /// The conditions of the branches around.
     pub(super) tested: Vec<Expression>,
@@ -259,14 +262,15 @@ impl Structure<'_, '_> {
                 steps.push(if is_end { Step::Exit(Expression::logical(true), 0) } else { self.lost(node) });
                 return steps;
             }
-            if self.loops.contains_key(&node) {
-                match self.repetition(node, &mut steps) {
-                    Some(after) => node = after,
-                    None => return steps,
-                }
-                continue;
+            // A cycle with several entries is no loop: it would be unrolled without end.
+            if !self.under_way.insert(node) {
+                steps.push(self.lost(node));
+                return steps;
             }
-            match self.step(node, &mut steps) {
+            let is_loop = self.loops.contains_key(&node);
+            let next = if is_loop { self.repetition(node, &mut steps) } else { self.step(node, &mut steps) };
+            self.under_way.remove(&node);
+            match next {
                 Some(next) => node = next,
                 None => return steps,
             }
