@@ -346,10 +346,14 @@ impl<'p> Checker<'p, '_> {
         self.files.iter().flatten().any(|(_, file)| file.was_read)
     }
 
+    /// Whether a file is one of those that are checked, and certainly nothing of it was read.
+    fn is_untouched(&self, file: usize) -> bool {
+        matches!(&self.files[file], Some((_, file)) if !file.is_lost && !file.was_read)
+    }
+
     /// Whether a step may begin to read one of the files that are checked.
     fn reads_given(&self, step: &Step) -> bool {
-        let is_given = |file: usize| matches!(&self.files[file], Some((_, file)) if !file.is_lost && !file.was_read);
-        matches!(step, Step::Read(read) if is_given(read.file))
+        matches!(step, Step::Read(read) if self.is_untouched(read.file))
             || step.parts().into_iter().flatten().any(|step| self.reads_given(step))
     }
 
@@ -419,8 +423,7 @@ impl<'p> Checker<'p, '_> {
                 branches.iter().flat_map(|branch| &branch.of).for_each(|step| self.give_up(step));
             }
             // At the beginning of a file it does not matter whether these happen.
-            Step::Rewind(file) | Step::Reopen(file) if matches!(&self.files[*file], Some((_, it)) if !it.was_read && !it.is_lost) =>
-                {}
+            Step::Rewind(file) | Step::Reopen(file) if self.is_untouched(*file) => {}
             Step::Rewind(file) | Step::Back(file) => self.lose(*file),
             Step::Move(file) | Step::Reopen(file) => self.lose_for_good(*file),
             Step::Lost(_) if self.plan.is_approximate && !self.has_begun() => self.is_guessing = true,

@@ -111,6 +111,15 @@ pub enum Step {
 }
 
 impl Step {
+    /// Whether nothing follows it.
+    pub(super) fn is_jump(&self) -> bool {
+        match self {
+            Step::Exit(when, _) | Step::Cycle(when, _) => when.is_logical(true),
+            Step::Lost(_) => true,
+            _ => false,
+        }
+    }
+
     /// The steps that are part of it.
     pub fn parts(&self) -> Vec<&[Step]> {
         match self {

@@ -181,12 +181,7 @@ fn prune(steps: &mut Vec<Step>) {
         Step::Exit(when, _) | Step::Cycle(when, _) => !when.is_logical(false),
         _ => true,
     });
-    let is_end = |step: &Step| match step {
-        Step::Exit(when, _) | Step::Cycle(when, _) => when.is_logical(true),
-        Step::Lost(_) => true,
-        _ => false,
-    };
-    if let Some(end) = steps.iter().position(is_end) {
+    if let Some(end) = steps.iter().position(Step::is_jump) {
         steps.truncate(end + 1);
     }
 }

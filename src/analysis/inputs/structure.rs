@@ -36,6 +36,13 @@ pub(super) struct Around {
     pub(super) is_level: bool,
 }
 
+impl Around {
+    /// Where ways meet in it that would meet at a node, or nowhere.
+    pub(super) fn confined(&self, join: Option<NodeId>) -> NodeId {
+        join.filter(|it| self.nodes.contains(it)).unwrap_or(self.join)
+    }
+}
+
 /// Where ways behind a branch meet, while others lead past that.
 pub(super) struct Merge {
     pub(super) at: NodeId,
@@ -216,10 +223,8 @@ impl Structure<'_, '_> {
         let join = self.postdominators.immediate_dominator(node).filter(|&it| it < self.program.nodes.len());
         match self.around.last() {
             // What comes behind a loop, and is never left, does not end the ways in front of it.
-            Some(around) if around.head.is_none() => {
-                Some(join.filter(|it| around.nodes.contains(it)).unwrap_or(around.join))
-            }
-            Some(around) => join.map(|join| if around.nodes.contains(&join) { join } else { around.join }),
+            Some(around) if around.head.is_none() => Some(around.confined(join)),
+            Some(around) => join.map(|join| around.confined(Some(join))),
             None => join,
         }
     }
@@ -383,11 +388,11 @@ impl Structure<'_, '_> {
         let negated = condition.clone().not();
         match (jumps_under(&first, condition), jumps_under(&second, &negated)) {
             // Behind a jump that is always taken the condition does not hold.
-            (Some(jumps), _) if first.last().is_some_and(is_jump) => {
+            (Some(jumps), _) if first.last().is_some_and(Step::is_jump) => {
                 steps.extend(jumps);
                 steps.extend(second);
             }
-            (_, Some(jumps)) if second.last().is_some_and(is_jump) => {
+            (_, Some(jumps)) if second.last().is_some_and(Step::is_jump) => {
                 steps.extend(jumps);
                 steps.extend(first);
             }
@@ -416,15 +421,6 @@ impl Structure<'_, '_> {
             NodeKind::Branch(condition, _, otherwise) if self.is_dead(*otherwise) => condition.clone(),
             _ => Expression::logical(true),
         }
-    }
-}
-
-/// Whether nothing follows a step.
-pub(super) fn is_jump(step: &Step) -> bool {
-    match step {
-        Step::Exit(when, _) | Step::Cycle(when, _) => when.is_logical(true),
-        Step::Lost(_) => true,
-        _ => false,
     }
 }
 

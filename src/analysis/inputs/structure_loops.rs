@@ -56,9 +56,7 @@ impl Structure<'_, '_> {
         let join = behind.find(|it| !self.loops[&head].contains(it)).filter(|&it| it < self.program.nodes.len());
         match self.around.last() {
             // It is left to where what is around goes on.
-            Some(around) if around.head.is_none() => {
-                Some(join.filter(|it| around.nodes.contains(it)).unwrap_or(around.join))
-            }
+            Some(around) if around.head.is_none() => Some(around.confined(join)),
             _ => join,
         }
     }

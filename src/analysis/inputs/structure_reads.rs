@@ -6,7 +6,7 @@ use super::expression::Expression;
 use super::expression_text::text;
 use super::plan::*;
 use super::reads;
-use super::structure::{Structure, is_jump};
+use super::structure::Structure;
 
 impl Structure<'_, '_> {
     /// Adds the step of a READ; gives what follows.
@@ -53,7 +53,7 @@ impl Structure<'_, '_> {
             then: Vec::new(),
         };
         let comes_back = |caught: &Option<Caught>| match caught {
-            Some(caught) => caught.steps().is_some_and(|steps| !steps.last().is_some_and(is_jump)),
+            Some(caught) => caught.steps().is_some_and(|steps| !steps.last().is_some_and(Step::is_jump)),
             None => false,
         };
         if !comes_back(&step.end) && !comes_back(&step.error) {
