@@ -2,8 +2,8 @@
 //!
 //! Their files are read as they stand, once: directives are left out, so every branch and every body of a macro is
 //! read, and an inline expression `${…}$` stands for a name, made of its letters, that takes as many bytes. What such
-//! text hides is not known: the statements that it stands in are marked ([`LogicalStatement::hides`]), and nothing is
-//! specified on them.
+//! text hides is not known: the statements that it or a directive stands in are marked ([`LogicalStatement::hides`]),
+//! and nothing is specified on them.
 //!
 //! [`LogicalStatement::hides`]: crate::source::LogicalStatement::hides
 
@@ -14,7 +14,7 @@ use memchr::memmem;
 use super::kinds::HIDDEN_STATEMENT;
 use crate::source::classes::{first_nonblank, trim_end};
 use crate::source::cook::Origin;
-use crate::source::prescan::{Frame, Prescanner};
+use crate::source::prescan::{Continuation, Frame, Prescanner};
 
 /// What opens and closes text that fypp evaluates within a line.
 const INLINE: [(&[u8], &[u8]); 3] = [(b"${", b"}$"), (b"@{", b"}@"), (b"#{", b"}#")];
@@ -36,8 +36,11 @@ impl Prescanner<'_> {
         while !is_comment && trim_end(last).ends_with(b"&") && frame.position < bytes.len() {
             last = frame.next_line(bytes).0;
         }
-        if makes_statements && self.cooker.is_open() {
-            self.cooker.hides = true;
+        if let Some(directive) = line[first..].strip_prefix(b"#:") {
+            self.fypp_conditional(directive.trim_ascii_start(), bytes, frame);
+        }
+        if self.continuation != Continuation::None || (makes_statements && self.cooker.is_open()) {
+            self.cooker.hides |= !is_comment;
         } else if makes_statements {
             self.cooker.begin_line();
             self.cooker.hides = true;
@@ -45,6 +48,18 @@ impl Prescanner<'_> {
             self.finish_statement();
         }
         true
+    }
+
+    /// Follows `#:if` and its branches. Where each branch has another end of one statement, only the first is read.
+    fn fypp_conditional(&mut self, directive: &[u8], bytes: &[u8], frame: &mut Frame) {
+        let is_inside = self.continuation != Continuation::None;
+        let open = &mut self.preprocessor.fypp_conditionals;
+        match directive.split(|byte| !byte.is_ascii_alphabetic()).next() {
+            Some(b"if") => open.push(is_inside),
+            Some(b"endif") => drop(open.pop()),
+            Some(b"elif" | b"else") if open.last() == Some(&true) && !is_inside => skip_continuation(bytes, frame),
+            _ => {}
+        }
     }
 
     /// A line of code with names of the same lengths for the text that fypp evaluates in it.
@@ -65,6 +80,15 @@ impl Prescanner<'_> {
         }
         self.cooker.hides |= self.cooker.line_hides;
         line
+    }
+}
+
+/// Goes behind the lines that end a statement of free form, but not behind a directive.
+fn skip_continuation(bytes: &[u8], frame: &mut Frame) {
+    while !matches!(bytes[frame.position.min(bytes.len())..].trim_ascii_start(), [] | [b'#', ..]) {
+        if !matches!(frame.next_line(bytes).0.trim_ascii(), [] | [b'!', ..] | [.., b'&']) {
+            return;
+        }
     }
 }
 

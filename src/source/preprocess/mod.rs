@@ -44,6 +44,8 @@ pub(super) struct Preprocessor {
     pub is_fypp: bool,
     /// Whether it is one for pFUnit.
     is_pfunit: bool,
+    /// For each `#:if` of fypp that is open, outermost first, whether it stands inside a statement.
+    fypp_conditionals: Vec<bool>,
     /// The conditionals that are open, outermost first.
     pub conditionals: Vec<Conditional>,
     /// The lines of inactive branches so far.

@@ -405,6 +405,8 @@ pub struct Subprogram {
     pub result_type: Option<TypeSpec>,
     /// The name.
     pub name: Identifier,
+    /// The deferred arguments in braces that make it a template procedure (F202Y).
+    pub deferred: Vec<Identifier>,
     /// `*8` behind a function's name (an extension).
     pub length: Option<Length>,
     /// Dummy arguments.

@@ -9,7 +9,7 @@ use oxc_index::{IndexVec, define_index_type};
 
 use super::declaration::Prefix;
 use super::names::NameTable;
-use super::statement::{Statement, StatementKind, Subprogram};
+use super::statement::{Statement, StatementKind};
 use crate::source::{Prescanned, Span};
 
 define_index_type! {
@@ -95,10 +95,9 @@ impl Tree {
         let is_pattern = |unit: &UnitId| {
             let unit = &self.units[*unit];
             let opening = unit.opening.map(|opening| &self.statements[opening].kind);
-            let is_generic = |subprogram: &Subprogram| subprogram.prefixes.contains(&Prefix::Generic);
             match opening {
                 Some(StatementKind::Subroutine(subprogram) | StatementKind::Function(subprogram)) => {
-                    is_generic(subprogram)
+                    subprogram.prefixes.contains(&Prefix::Generic) || !subprogram.deferred.is_empty()
                 }
                 _ => unit.kind == UnitKind::Template,
             }

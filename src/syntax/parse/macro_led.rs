@@ -31,14 +31,16 @@ pub fn macro_led<'i>(
         return Some(declaration_with_colons(cx, input));
     }
     let Some((word, behind)) = macro_word(cx, input) else { return declaration_with_arguments(cx, input) };
+    if is_keyword(cx.names.borrow().text(word.name).as_bytes()) {
+        return None;
+    }
     if is_written_as_macro(cx, word) && keyword(cx, "interface", behind).is_ok_and(|(rest, ())| rest.is_empty()) {
         return Some(unit::interface(cx, behind));
     }
     if unit::header_behind_prefix(cx, behind_length(behind)) {
         return Some(unit::header(cx, input));
     }
-    (!is_keyword(cx.names.borrow().text(word.name).as_bytes()) && may_be_type(cx, word, behind))
-        .then(|| declaration(cx, word, behind))
+    may_be_type(cx, word, behind).then(|| declaration(cx, word, behind))
 }
 
 /// A declaration whose type is a macro that the user has named as one.

@@ -12,6 +12,7 @@ use crate::source::is_name_byte;
 use crate::syntax::ast::expression::{
     Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Part, Reference, Section,
 };
+use crate::syntax::ast::names::Identifier;
 
 /// R901 designator, R911 data-ref, R1520 function-reference, R1522 procedure-designator: parts joined by `%` or DEC's
 /// `.`.
@@ -32,7 +33,12 @@ pub fn reference<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Reference
 
 /// R912 part-ref: a name, bracketed lists, an image selector.
 fn part<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Part> {
-    let (mut rest, name) = identifier(cx, input)?;
+    let (mut rest, mut name) = identifier(cx, input)?;
+    if let Some(behind) = behind_instantiation(cx, rest) {
+        // Each instance is a procedure of its own, of which nothing is known: the braces belong to its name.
+        name = Identifier { name: cx.intern_between(input, behind), span: cx.span(input, behind) };
+        rest = behind;
+    }
     let mut lists = ThinVec::new();
     while rest.first() == Some(&b'(') {
         let (next, list) = argument_list(cx, rest)?;
@@ -50,6 +56,13 @@ fn part<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Part> {
         rest = next;
     }
     Ok((blank(rest), Part { name, lists, image }))
+}
+
+/// The text behind `{real, operator(+)}`, with which a template procedure is instantiated where it is used (F202Y).
+fn behind_instantiation<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<Input<'i>> {
+    let inside = input.strip_prefix(b"{").filter(|_| !cx.fixed_form())?;
+    let length = inside.iter().position(|&byte| !is_name_byte(byte) && !b" (),.:=<>+-*/".contains(&byte))?;
+    inside[length..].strip_prefix(b"}")
 }
 
 /// Whether the `.` at the beginning joins a component to a record (DEC), as opposed to opening an operator.

@@ -13,6 +13,7 @@ use super::reference::argument_list;
 use super::type_spec::{char_length, name_with_arguments, type_spec};
 use crate::source::is_name_byte;
 use crate::syntax::ast::declaration::{DummyArgument, Length, Prefix, TypeSpec};
+use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{StatementKind, Subprogram, Suffix};
 
 /// R1527 prefix-spec: the keywords.
@@ -115,15 +116,23 @@ pub fn header<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKin
         _ => return fail(rest, "FUNCTION or SUBROUTINE"),
     };
     let (rest, name) = identifier(cx, rest)?;
+    let (rest, deferred) = deferred_arguments(cx, rest)?;
     let (rest, length): (_, Option<Length>) = match rest.strip_prefix(b"*") {
         Some(behind) => char_length(cx, behind).map(|(rest, length)| (rest, Some(length)))?,
         None => (rest, None),
     };
     let (rest, dummies) = dummy_arguments(cx, rest)?;
     let (rest, suffix) = suffix(cx, rest)?;
-    let subprogram = Box::new(Subprogram { prefixes, result_type, name, length, dummies, suffix });
+    let subprogram = Box::new(Subprogram { prefixes, result_type, name, deferred, length, dummies, suffix });
     let kind = if is_function { StatementKind::Function(subprogram) } else { StatementKind::Subroutine(subprogram) };
     Ok((rest, kind))
+}
+
+/// `{t, plus}` behind the name of a template procedure (F202Y), if that comes next.
+fn deferred_arguments<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Vec<Identifier>> {
+    let Some(inside) = input.strip_prefix(b"{") else { return Ok((input, Vec::new())) };
+    let (rest, names) = comma_list(inside, |item| identifier(cx, item))?;
+    Ok((symbol("}", rest)?.0, names))
 }
 
 /// R1526 prefix: keywords, at most one type, and macros, in any order.

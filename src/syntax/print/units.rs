@@ -55,6 +55,11 @@ impl Writer<'_> {
             self.put(" ");
         }
         self.named(keyword, &subprogram.name);
+        if !subprogram.deferred.is_empty() {
+            self.put("{");
+            self.identifiers(&subprogram.deferred);
+            self.put("}");
+        }
         if let Some(length) = &subprogram.length {
             self.char_length(length);
         }
