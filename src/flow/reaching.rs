@@ -8,6 +8,7 @@
 use std::collections::BinaryHeap;
 
 use rustc_hash::FxHashSet;
+use smallvec::SmallVec;
 
 use super::UnitFlow;
 use super::effects::DefinitionId;
@@ -80,6 +81,28 @@ impl UnitFlow {
                         .iter()
                         .for_each(|&(from, value)| push(value, self.around_block(outside, from)));
                 }
+            }
+        }
+    }
+
+    /// The definitions that reach a use through values that `is_new` accepts, in any order. Who asks for many uses and
+    /// accepts each value once gets all their definitions in linear time.
+    pub fn reaching_anew(
+        &self,
+        index: usize,
+        mut is_new: impl FnMut(ValueId) -> bool,
+        mut found: impl FnMut(DefinitionId),
+    ) {
+        let mut pending: SmallVec<[ValueId; 16]> = self.values.of_use[index].into_iter().collect();
+        while let Some(value) = pending.pop() {
+            match self.values.all[value] {
+                _ if !is_new(value) => {}
+                Value::Defined(definition) => found(definition),
+                Value::Perhaps(definition, before) => {
+                    found(definition);
+                    pending.extend(before);
+                }
+                Value::Joined(_, ways) => pending.extend(self.values.ways(ways).iter().map(|&(_, value)| value)),
             }
         }
     }

@@ -115,11 +115,11 @@ impl Project {
             }
             includers
         };
-        let includers = || self.includers.get_or_init(index);
-        if self.inclusions.iter().all(|(_, included)| included.is_empty()) {
+        let includers = self.includers.get_or_init(index);
+        if includers.is_empty() {
             return &[];
         }
-        included.canonicalize().ok().and_then(|real| includers().get(&real)).map_or(&[], Vec::as_slice)
+        included.canonicalize().ok().and_then(|real| includers.get(&real)).map_or(&[], Vec::as_slice)
     }
 
     /// The options it was loaded with.

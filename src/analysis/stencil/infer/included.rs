@@ -72,7 +72,7 @@ impl Agreement<'_> {
     /// The computations of which it takes other files to say what may be inserted.
     pub fn concerned<'i>(&self, tree: &Tree, inference: &'i mut Inference) -> Vec<&'i mut InferredComputation> {
         let texts = &tree.source.texts;
-        let is_included = !self.project.includers(&texts.root().path).is_empty();
+        let is_included = !inference.computations.is_empty() && !self.project.includers(&texts.root().path).is_empty();
         let computations = inference.computations.iter_mut().filter(|one| !one.specifications.is_empty());
         computations.filter(|one| is_included || !texts.in_root(tree.statements[one.above].span)).collect()
     }

@@ -36,7 +36,7 @@ use rustc_hash::FxHashMap;
 use distances::{DistanceId, Distances};
 use levels::{LeftOut, insert};
 use node::{Node, NodeId, Nodes};
-use reaching::{Hop, Reaching, reaching};
+use reaching::{Hop, Reaching, reaching, reaching_anew};
 use state::{DISTANCES, State, Step};
 
 use super::called::Call;
@@ -340,10 +340,14 @@ impl<'a, 't> Search<'a, 't> {
                 distance: Rc::clone(&none),
                 is_handed_over: true,
             }));
-            match self.reaching(node) {
-                Some(reaching) if self.visits <= VISITS => pending.extend(reaching.hops.iter().map(|hop| hop.node)),
-                _ => root.is_incomplete = true,
+            if self.visits > VISITS || self.hops > HOPS {
+                root.is_incomplete = true;
+                continue;
             }
+            let passed = &mut self.state.passed;
+            let before = passed.len();
+            reaching_anew(self.unit, &self.nodes, self.nodes.get(node), own.taken.as_ref(), passed, &mut pending);
+            self.hops += passed.len() - before;
         }
     }
 

@@ -2,10 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use rustc_hash::FxHashSet;
+
 use super::distances::{DistanceId, Distances};
 use super::node::{Node, NodeId, Nodes};
 use crate::analysis::stencil::computations::unit::UnitContext;
-use crate::flow::{DefinitionKind, FlowPosition, LoopId, VariableId};
+use crate::flow::{Definition, DefinitionKind, FlowPosition, LoopId, ValueId, VariableId};
 
 /// What reaches one node: the right side of an assignment, or what a call takes.
 #[derive(Default)]
@@ -38,22 +40,10 @@ pub(super) fn reaching(
     distances: &mut Distances,
 ) -> Reaching {
     let effects = &unit.values.flow.effects;
-    let position = node.position();
-    let around = unit.values.flow.loops.innermost(position);
-    let is_wanted = |variable: VariableId| match node {
-        Node::Statement(_) => true,
-        Node::Called(..) => taken.is_none_or(|taken| taken.contains(&variable)),
-        Node::Returned(_, returned) => variable == returned,
-    };
+    let around = unit.values.flow.loops.innermost(node.position());
     let mut found = Reaching::default();
-    for index in unit.values.flow.flowing_uses_at(position) {
+    for index in uses(unit, node, taken) {
         let variable = effects.uses[index].variable;
-        let symbol = effects.variables.symbol(variable);
-        // A loop's variable has its value from the loop, whatever a statement that was not understood may hold.
-        let is_counted = unit.values.flow.induction_variables(around).any(|(_, counted)| counted.symbol == symbol);
-        if is_counted || !is_wanted(variable) {
-            continue;
-        }
         if unit.values.summarises && unit.values.flow.may_be_entered_with(index) {
             found.entered.push(variable);
         }
@@ -62,16 +52,10 @@ pub(super) fn reaching(
             if !may_belong(unit, around, definition.position) {
                 continue;
             }
-            let node = match definition.kind {
-                DefinitionKind::Assigned => Some(nodes.statement(definition.position)),
-                DefinitionKind::Called if !unit.values.paper => nodes.called(definition),
-                DefinitionKind::Unparsed => {
-                    found.unparsed.push(definition.position);
-                    None
-                }
-                DefinitionKind::Called | DefinitionKind::Other => None,
-            };
-            if let Some(node) = node {
+            if definition.kind == DefinitionKind::Unparsed {
+                found.unparsed.push(definition.position);
+            }
+            if let Some(node) = node_of(unit, nodes, definition) {
                 let distance = distances.id(unit.values.distance(index, reaching));
                 let is_earlier = distance != 0 || !unit.values.summarises && reaching.scope != around;
                 found.hops.push(Hop { node, variable, distance, is_earlier });
@@ -79,6 +63,58 @@ pub(super) fn reaching(
         }
     }
     found
+}
+
+/// The values that were gone through, each with the loop around the use for which that was.
+pub(super) type PassedValues = FxHashSet<(ValueId, Option<LoopId>)>;
+
+/// Adds the nodes that reach one through values that were not passed yet. Each of n calls in a loop is reached by all
+/// of them, as all may define their arguments: to ask [`reaching`] for each would take n² steps.
+pub(super) fn reaching_anew(
+    unit: &UnitContext<'_>,
+    nodes: &Nodes,
+    node: Node,
+    taken: Option<&BTreeSet<VariableId>>,
+    passed: &mut PassedValues,
+    found: &mut Vec<NodeId>,
+) {
+    let flow = unit.values.flow;
+    let around = flow.loops.innermost(node.position());
+    for index in uses(unit, node, taken) {
+        let add = |id| {
+            let definition: Definition = flow.effects.definitions[id];
+            if may_belong(unit, around, definition.position) {
+                found.extend(node_of(unit, nodes, definition));
+            }
+        };
+        flow.reaching_anew(index, |value| passed.insert((value, around)), add);
+    }
+}
+
+/// The uses whose values flow into a node, of a call that takes only `taken` if that is known.
+fn uses(unit: &UnitContext<'_>, node: Node, taken: Option<&BTreeSet<VariableId>>) -> impl Iterator<Item = usize> {
+    let flow = unit.values.flow;
+    let around = flow.loops.innermost(node.position());
+    flow.flowing_uses_at(node.position()).filter(move |&index| {
+        let variable = flow.effects.uses[index].variable;
+        let is_wanted = match node {
+            Node::Statement(_) => true,
+            Node::Called(..) => taken.is_none_or(|taken| taken.contains(&variable)),
+            Node::Returned(_, returned) => variable == returned,
+        };
+        // A loop's variable has its value from the loop, whatever a statement that was not understood may hold.
+        let symbol = flow.effects.variables.symbol(variable);
+        is_wanted && flow.induction_variables(around).all(|(_, counted)| counted.symbol != symbol)
+    })
+}
+
+/// The node of a definition that is followed.
+fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Option<NodeId> {
+    match definition.kind {
+        DefinitionKind::Assigned => Some(nodes.statement(definition.position)),
+        DefinitionKind::Called if !unit.values.paper => nodes.called(definition),
+        DefinitionKind::Called | DefinitionKind::Unparsed | DefinitionKind::Other => None,
+    }
 }
 
 /// Whether what a statement defines may belong to a root in the loop around its use: it stands in this loop or one

@@ -9,7 +9,7 @@ use smallvec::SmallVec;
 use super::distances::DistanceId;
 use super::levels::{LeftOut, insert, remove};
 use super::node::NodeId;
-use super::reaching::{Hop, Reaching};
+use super::reaching::{Hop, PassedValues, Reaching};
 use crate::flow::VariableId;
 
 /// A statement may flow to a root from this many different distances; beyond, the root is given up.
@@ -43,6 +43,8 @@ pub(super) struct State {
     met_at: Vec<NodeId>,
     /// The nodes whose reads were handed over to a call.
     pub(super) handed_over: FixedBitSet,
+    /// The values that lead to them.
+    pub(super) passed: PassedValues,
 }
 
 /// A distance at which a statement was met.
@@ -62,6 +64,7 @@ impl State {
             met: (0..nodes).map(|_| SmallVec::new()).collect(),
             met_at: Vec::new(),
             handed_over: FixedBitSet::with_capacity(nodes),
+            passed: PassedValues::default(),
         }
     }
 
@@ -88,6 +91,7 @@ impl State {
     pub(super) fn forget(&mut self) {
         self.met_at.drain(..).for_each(|node| self.met[node].clear());
         self.handed_over.clear();
+        self.passed.clear();
     }
 
     /// Puts a statement on the path.
