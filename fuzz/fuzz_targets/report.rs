@@ -21,5 +21,10 @@ fuzz_target!(|bytes: &[u8]| {
         let edited = edit::apply(bytes, &result.insertions);
         assert!(edit::without_insertions(&edited, &result.insertions).as_deref() == Some(bytes));
         analyse::<Check>(&view, CheckOptions::default());
+        // With a slip in what is specified, hints are looked for.
+        if let Some(at) = edited.windows(2).rposition(|pair| pair == b"(i").filter(|_| edited.len() > bytes.len()) {
+            let slipped = [&edited[..at], b"(j", &edited[at + 2..]].concat();
+            analyse::<Check>(&project.view(path, slipped), CheckOptions::default());
+        }
     }
 });

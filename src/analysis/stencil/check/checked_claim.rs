@@ -3,6 +3,7 @@
 use super::claim::{self, Claim};
 use super::conformance;
 use super::input::CheckInput;
+use super::locate::locate;
 use crate::analysis::stencil::attach::Attached;
 use crate::analysis::stencil::computations::{ArrayAccess, Computation, Undescribed};
 use crate::solve::Solver;
@@ -28,7 +29,7 @@ pub fn claims<'s>(
         let denoted = claim::denote(input, claim);
         denoted.is_ok_and(|denoted| conformance::violation_of(access.into(), &denoted, solver).is_none())
     };
-    let of_name = |variable| match claim::locate(input, number, attached, variable) {
+    let of_name = |variable| match locate(input, number, attached, variable) {
         Ok(claim) => CheckedClaim { read: Some((claim.computation, claim.array.described)), holds: holds(claim) },
         Err(_) => CheckedClaim { read: None, holds: false },
     };

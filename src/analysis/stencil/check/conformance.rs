@@ -70,8 +70,9 @@ impl Violation {
             Violation::Direction { .. }
             | Violation::Repeated
             | Violation::Region { .. }
-            | Violation::FixedIndex { .. } => true,
-            Violation::Kind | Violation::Undecided(_) | Violation::NotReadOnce => false,
+            | Violation::FixedIndex { .. }
+            | Violation::NotReadOnce => true,
+            Violation::Kind | Violation::Undecided(_) => false,
         }
     }
 

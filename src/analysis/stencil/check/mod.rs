@@ -18,6 +18,7 @@ mod doubt;
 mod finding;
 mod fix;
 mod input;
+mod locate;
 mod notation;
 mod permuted;
 mod repair;
@@ -26,6 +27,7 @@ mod sets;
 #[cfg(test)]
 mod tests;
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::attach::{Attached, finding as finding_at, whole_span};
@@ -48,7 +50,7 @@ pub use notation::offsets;
 use attributed::{AttributedFinding, CommentEdit, CommentEdits};
 use claim::{Claim, DenotedClaim};
 use conformance::{ArrayReads, Violation};
-use repair::{JudgedGroup, JudgedStatement, Repairs};
+use repair::{Habits, JudgedGroup, JudgedStatement, Repairs};
 
 /// Checks the specifications of a file. The findings of the front end take part in what comments allow.
 pub fn check(
@@ -63,7 +65,7 @@ pub fn check(
     let mut groups: BTreeMap<(StatementId, ArrayKey), Vec<Claim<'_>>> = BTreeMap::new();
     for (number, attached) in input.specifications.attached.iter().enumerate() {
         for variable in &attached.specification.variables {
-            match claim::locate(input, number, attached, variable) {
+            match locate::locate(input, number, attached, variable) {
                 Ok(claim) => {
                     groups.entry((claim.computation.statement, claim.array.key().clone())).or_default().push(claim);
                 }
@@ -116,7 +118,9 @@ fn add_hints<'s, 'j>(
     's: 'j,
 {
     let has_findings = |judged: &&JudgedStatement<'_>| judged.groups.iter().any(|group| group.finding.is_some());
-    let all: Vec<Repairs<'_, '_>> = judged.filter(has_findings).map(|judged| Repairs::new(input, judged)).collect();
+    let habits = LazyCell::new(|| Habits::new(input));
+    let repairs = |judged| Repairs::new(input, judged, &habits);
+    let all: Vec<Repairs<'_, '_>> = judged.filter(has_findings).map(repairs).collect();
     let cleared = repair::cleared(&all);
     for repairs in &all {
         let told = repairs.likeliest(&cleared);
@@ -201,7 +205,7 @@ impl<'s> ClaimGroup<'s> {
 impl<'s> Checking<'s, '_> {
     /// Notes that a specified array is not read (which the next finding is going to say).
     fn note_missing(&mut self, attached: &'s Attached, variable: &'s SpelledName, finding: &Finding) {
-        let computation = claim::computation_of(self.input, attached.statement);
+        let computation = locate::computation_of(self.input, attached.statement);
         if let (Some(computation), true) = (computation, finding.rule == &rules::ARRAY_NOT_READ) {
             let finding = Some(self.found.len());
             let group = JudgedGroup { array: None, name: &variable.text, claims: vec![attached], finding };

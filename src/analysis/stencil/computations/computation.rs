@@ -1,10 +1,12 @@
 //! What is said of a computation.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 use super::Reason;
 use super::coordinate::{ClassifiedRead, LeftSide};
 use crate::analysis::stencil::spec::ComputationKind;
+use crate::names::SymbolId;
 use crate::source::Span;
 use crate::syntax::{StatementId, UnitId};
 use crate::values::ArrayKey;
@@ -65,6 +67,9 @@ pub struct Undescribed {
     pub span: Span,
     /// The reads, if the reason is not in their subscripts and a statement was asked for; else none.
     pub classified: Vec<ClassifiedRead>,
+    /// The reads with any index for the subscripts to blame, if these are of one dimension, nothing can be said of the
+    /// others, and a statement was asked for; else none.
+    pub left_open: Vec<ClassifiedRead>,
     /// What can be said if the reason is in one dimension only, which is left open.
     pub partial: Option<Box<ArrayAccess>>,
 }
@@ -73,6 +78,11 @@ impl Undescribed {
     /// What can be said of the array if nothing but an upper bound is wanted.
     pub fn at_most(&self) -> Option<&ArrayAccess> {
         self.partial.as_deref()
+    }
+
+    /// The reads with any index for the subscripts to blame, if these are of one dimension; else none.
+    pub fn open_reads(&self) -> &[ClassifiedRead] {
+        self.at_most().map_or(&self.left_open, |access| &access.classified)
     }
 }
 
@@ -87,6 +97,9 @@ pub struct Computation {
     pub left: LeftSide,
     /// Whether it is a root; else it was asked for.
     pub is_root: bool,
+    /// The induction variables around it, inner ones first, each with the statements of its loop; none if no statement
+    /// was asked for.
+    pub loops: Vec<(SymbolId, RangeInclusive<StatementId>)>,
     /// The arrays, in the order of their first reads.
     pub arrays: Vec<Result<ArrayAccess, Undescribed>>,
 }

@@ -43,6 +43,16 @@ pub enum Coordinate {
     Absolute(AbsoluteIndex),
 }
 
+impl Coordinate {
+    /// What it runs over; `None` if it is absolute.
+    pub fn axis(&self) -> Option<Axis> {
+        match self {
+            Coordinate::Relative(axis, _) => Some(*axis),
+            Coordinate::Absolute(_) => None,
+        }
+    }
+}
+
 /// An index without an induction variable of the loops around its computation.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct AbsoluteIndex {
@@ -125,16 +135,25 @@ pub struct WrittenSubscript {
     pub constant: i64,
     /// The name of the constant that is all of it, as spelt, if one is.
     pub constant_name: Option<Box<str>>,
+    /// Whether it is one index, which no other statement computes.
+    pub is_plain: bool,
 }
 
 impl WrittenSubscript {
     fn new(subscript: &Subscript) -> Self {
-        let constant = match &subscript.kind {
-            SubscriptKind::Index(values) => values.first().map_or(0, |value| value.form.constant_term()),
-            _ => 0,
-        };
-        WrittenSubscript { span: subscript.span, constant, constant_name: subscript.constant_name.clone() }
+        let values: &[Index] = if let SubscriptKind::Index(values) = &subscript.kind { values } else { &[] };
+        WrittenSubscript {
+            span: subscript.span,
+            constant: values.first().map_or(0, |value| value.form.constant_term()),
+            constant_name: subscript.constant_name.clone(),
+            is_plain: is_plain(values),
+        }
     }
+}
+
+/// Whether the values of an index are just the one that is written.
+fn is_plain(values: &[Index]) -> bool {
+    matches!(values, [one] if !one.derivation.is_computed)
 }
 
 /// More reads than this for one reference are given up.
@@ -219,10 +238,10 @@ fn classify_leaving_open(
             known.push(coordinates);
         }
     }
-    for coordinates in known {
+    for (subscripts, coordinates) in std::iter::repeat_n(subscripts, known.len()).zip(known) {
         found.push(ClassifiedRead {
             coordinates,
-            subscripts: subscripts.clone(),
+            subscripts,
             span: read.span,
             ordinal: read.ordinal,
             statement: read.statement,
@@ -424,7 +443,7 @@ pub(super) fn coordinates(
 
 /// Classifies an index that has one of several values.
 fn one_of(values: &[Index], of_value: impl Fn(&Index) -> Result<Coordinate, Reason>) -> Result<Subscripted, Reason> {
-    let is_plain = matches!(values, [one] if !one.derivation.is_computed);
+    let is_plain = is_plain(values);
     if let [one] = values {
         let all = smallvec![(Some(of_value(one)?), one.derivation.origin)];
         return Ok(Subscripted { all, are_all_read: false, is_plain, leaves_out: one.derivation.at_border });

@@ -157,12 +157,18 @@ fn may_be_in_root(tree: &Tree, resolved: &Resolved, paper: bool, id: StatementId
 /// Describes a root. Where no specification is to be held against the reads, they are not needed as they are written.
 fn described(unit: &UnitContext<'_>, root: &Root, keep_classified: bool) -> Computation {
     let mut computation = relative::relativise(unit, root, &relative::by_array(root));
-    if !keep_classified {
+    if keep_classified {
+        let loops = &unit.values.flow.loops;
+        let around = unit.values.flow.induction_variables(loops.innermost(root.position));
+        computation.loops =
+            around.map(|(id, one)| (one.symbol, loops.loops[id].header..=loops.loops[id].last)).collect();
+    } else {
         for array in &mut computation.arrays {
             match array {
                 Ok(access) => access.classified = Vec::new(),
                 Err(undescribed) => {
                     undescribed.classified = Vec::new();
+                    undescribed.left_open = Vec::new();
                     undescribed.partial.iter_mut().for_each(|access| access.classified = Vec::new());
                 }
             }

@@ -45,7 +45,7 @@ pub fn relativise(unit: &UnitContext<'_>, root: &Root, by_array: &[(ArrayKey, Ve
     });
     let arrays = arrays.collect();
     let statement = unit.values.flow.statements[root.position];
-    Computation { statement, unit: unit.values.flow.unit, left, is_root: root.is_root, arrays }
+    Computation { statement, unit: unit.values.flow.unit, left, is_root: root.is_root, loops: Vec::new(), arrays }
 }
 
 /// For each statement of a unit that was not understood, by its position, the symbols of the names in its text.
@@ -74,7 +74,7 @@ fn mention(unit: &UnitContext<'_>, root: &Root, symbol: SymbolId) -> Option<Span
 fn undescribed(contributions: &[&Contribution], reason: Reason, span: Span) -> Undescribed {
     let first = &contributions[0].read;
     let (array, spelling) = (first.array.clone(), first.spelling.clone());
-    Undescribed { array, spelling, reason, span, classified: Vec::new(), partial: None }
+    Undescribed { array, spelling, reason, span, classified: Vec::new(), left_open: Vec::new(), partial: None }
 }
 
 /// Describes the reads of one array.
@@ -95,9 +95,13 @@ fn describe(
         Ok(classified) => related(left, contributions, classified, values.paper),
         Err((reason, span)) => {
             let partly = if values.paper { None } else { classify_partly(values, root, contributions) };
-            let partial = partly.and_then(|classified| related(left, contributions, classified, false).ok());
-            let partial = partial.map(|access| Box::new(ArrayAccess { is_partial: true, ..access }));
-            Err(Undescribed { partial, ..undescribed(contributions, reason, span) })
+            let mut undescribed = undescribed(contributions, reason, span);
+            match partly.map(|classified| related(left, contributions, classified, false)) {
+                Some(Ok(access)) => undescribed.partial = Some(Box::new(ArrayAccess { is_partial: true, ..access })),
+                Some(Err(other)) => undescribed.left_open = other.classified,
+                None => {}
+            }
+            Err(undescribed)
         }
     }
 }
@@ -160,13 +164,13 @@ pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Re
     };
     let frame = frame.map_err(|span| (Reason::InconsistentInductionVariables, span))?;
     let mut reads: Vec<RelativeRead> = Vec::with_capacity(classified.len());
-    let mut known: FxHashSet<RelativeRead> = FxHashSet::with_capacity_and_hasher(classified.len(), Default::default());
+    let mut known: FxHashSet<RelativeRead> = FxHashSet::default();
     for ClassifiedRead { coordinates, span, statement, .. } in classified {
         let places = coordinates.iter().enumerate().map(|(dimension, one)| frame.place(dimension, one));
         let offsets: Option<Offsets> = places.collect();
         let offsets = offsets.ok_or((Reason::NonNeighbourIndex, *span))?;
         let read = RelativeRead { offsets, span: *span, statement: *statement };
-        if known.insert(read.clone()) {
+        if classified.len() == 1 || known.insert(read.clone()) {
             reads.push(read);
         }
     }
@@ -255,12 +259,7 @@ impl<'l> Frame<'l> {
 
 /// What a factor of a matrix product is expected to follow: what it follows.
 fn of_factor(left: &LeftSide, classified: &[ClassifiedRead], rank: usize) -> Vec<Option<usize>> {
-    let axis_in = |dimension: usize| {
-        classified.iter().find_map(|read| match &read.coordinates[dimension] {
-            Coordinate::Relative(axis, _) => Some(*axis),
-            Coordinate::Absolute(_) => None,
-        })
-    };
+    let axis_in = |dimension: usize| classified.iter().find_map(|read| read.coordinates[dimension].axis());
     let followed = |axis: Axis| left.subscripts.iter().position(|one| *one == Some(axis)).map(|at| at + 1);
     (0..rank).map(|dimension| axis_in(dimension).and_then(followed)).collect()
 }
@@ -334,5 +333,6 @@ fn constant_names(classified: &[ClassifiedRead]) -> ConstantNames {
 fn is_repeated(classified: &[ClassifiedRead]) -> bool {
     let mut written: BTreeMap<&[Coordinate], (Span, u32)> = BTreeMap::new();
     let place = |read: &ClassifiedRead| (read.span, read.ordinal);
-    classified.iter().any(|read| *written.entry(&read.coordinates).or_insert(place(read)) != place(read))
+    classified.len() > 1
+        && classified.iter().any(|read| *written.entry(&read.coordinates).or_insert(place(read)) != place(read))
 }

@@ -53,6 +53,8 @@ pub struct Change {
     pub span: Span,
     /// By what.
     pub replacement: String,
+    /// The subscripts of the reference before and after, as they are written; none if they stay.
+    pub subscripts: [Vec<String>; 2],
     /// What comes of it.
     pub changed: Changed,
 }
@@ -60,31 +62,40 @@ pub struct Change {
 /// A new subscript: its text and its coordinate.
 struct NewSubscript {
     slip: Slip,
-    /// The dimensions with their new coordinates.
-    coordinates: Vec<(usize, Coordinate)>,
+    effect: Effect,
     /// All subscripts as they are written then.
     texts: Vec<String>,
 }
 
+/// What becomes of the coordinates of each read of a reference.
+enum Effect {
+    /// These dimensions get these coordinates.
+    Set(Vec<(usize, Coordinate)>),
+    /// Two dimensions change places.
+    Exchange(usize, usize),
+}
+
+impl Effect {
+    fn apply(&self, coordinates: &mut [Coordinate]) {
+        match self {
+            Effect::Set(new) => new.iter().for_each(|(dimension, one)| coordinates[*dimension] = one.clone()),
+            Effect::Exchange(one, other) => coordinates.swap(*one, *other),
+        }
+    }
+}
+
 /// The changes of the subscripts of one reference.
-pub fn of_reference(
-    input: CheckInput<'_>,
-    judged: &JudgedStatement<'_>,
-    array: ArrayId,
-    span: Span,
-    axes: &[Axis],
-) -> Vec<Change> {
+pub fn of_reference(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: ArrayId, span: Span) -> Vec<Change> {
     let all = judged.reads(array);
     // Of what is not written there nothing can be changed there.
     let Some(pattern) = all.iter().find(|read| read.span == span && read.ordinal == 0) else { return Vec::new() };
     let Some(texts) = texts_of(input, &pattern.subscripts) else { return Vec::new() };
     let mut found = Vec::new();
-    for new in subscripts(input, &pattern.subscripts, &pattern.coordinates, &texts, axes, pattern.is_plain) {
+    let variables = judged.variables_at(pattern.statement);
+    for new in subscripts(input, &pattern.subscripts, &pattern.coordinates, &texts, &variables) {
         let mut reads = all.to_vec();
         for read in reads.iter_mut().filter(|read| read.span == span) {
-            for (dimension, coordinate) in &new.coordinates {
-                read.coordinates[*dimension] = coordinate.clone();
-            }
+            new.effect.apply(&mut read.coordinates);
         }
         let Some(replacement) =
             notation::reference_with(input.scopes.tree, pattern.span, &pattern.subscripts, &new.texts)
@@ -92,23 +103,26 @@ pub fn of_reference(
             continue;
         };
         let changed = Changed { left: None, reads: [(array, reads)].into() };
-        found.push(Change { slip: new.slip, site: Site::Reference(array), span, replacement, changed });
+        let subscripts = [texts.clone(), new.texts];
+        found.push(Change { slip: new.slip, site: Site::Reference(array), span, replacement, subscripts, changed });
     }
     found
 }
 
 /// The changes of the subscripts of the left side.
-pub fn of_left_side(input: CheckInput<'_>, judged: &JudgedStatement<'_>, axes: &[Axis]) -> Vec<Change> {
+pub fn of_left_side(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<Change> {
     let left = &judged.computation.left;
     let (Some(pattern), Some(coordinates)) = (&left.written, coordinates_of(left)) else { return Vec::new() };
     let Some(texts) = texts_of(input, &pattern.subscripts) else { return Vec::new() };
     let mut found = Vec::new();
-    for new in subscripts(input, &pattern.subscripts, &coordinates, &texts, axes, true) {
+    // What is no neighbourhood index stays none: the kind of the computation depends on it.
+    let mut written = pattern.subscripts.clone();
+    written.iter_mut().zip(&left.subscripts).for_each(|(one, axis)| one.is_plain &= axis.is_some());
+    let variables = judged.variables_at(judged.computation.statement);
+    for new in subscripts(input, &written, &coordinates, &texts, &variables) {
         let mut changed = left.clone();
         let mut after = coordinates.clone();
-        for (dimension, coordinate) in &new.coordinates {
-            after[*dimension] = coordinate.clone();
-        }
+        new.effect.apply(&mut after);
         changed.axes.clear();
         let mut is_possible = true;
         for (subscript, coordinate) in changed.subscripts.iter_mut().zip(&after) {
@@ -124,7 +138,15 @@ pub fn of_left_side(input: CheckInput<'_>, judged: &JudgedStatement<'_>, axes: &
             .filter(|_| is_possible);
         let Some(replacement) = replacement else { continue };
         let changed = Changed { left: Some(changed), ..Changed::default() };
-        found.push(Change { slip: new.slip, site: Site::LeftSide, span: pattern.span, replacement, changed });
+        let subscripts = [texts.clone(), new.texts];
+        found.push(Change {
+            slip: new.slip,
+            site: Site::LeftSide,
+            span: pattern.span,
+            replacement,
+            subscripts,
+            changed,
+        });
     }
     found
 }
@@ -149,17 +171,16 @@ fn subscripts(
     written: &[WrittenSubscript],
     coordinates: &[Coordinate],
     texts: &[String],
-    axes: &[Axis],
-    is_plain: bool,
+    variables: &[Axis],
 ) -> Vec<NewSubscript> {
     let mut found = Vec::new();
     for (dimension, coordinate) in coordinates.iter().enumerate() {
         let mut add = |slip, coordinate, text| {
             let mut texts = texts.to_vec();
             texts[dimension] = text;
-            found.push(NewSubscript { slip, coordinates: vec![(dimension, coordinate)], texts });
+            found.push(NewSubscript { slip, effect: Effect::Set(vec![(dimension, coordinate)]), texts });
         };
-        let WrittenSubscript { span, constant, .. } = written[dimension];
+        let WrittenSubscript { span, constant, is_plain, .. } = written[dimension];
         match coordinate {
             Coordinate::Relative(axis @ Axis::Section(_), offset) => {
                 for by in distances() {
@@ -178,30 +199,28 @@ fn subscripts(
                         add(slip, Coordinate::Relative(*axis, offset), text);
                     }
                 }
-                for other in axes.iter().filter(|other| *other != axis && matches!(other, Axis::Variable(_))) {
+                for other in variables.iter().filter(|other| *other != axis) {
                     let text = notation::over_axis(input, *other, None, constant);
                     add(Slip::Variable, Coordinate::Relative(*other, *offset), text);
                 }
             }
-            Coordinate::Absolute(AbsoluteIndex { place: Some(place), .. }) => {
-                if let Place::Fixed(value) = Place::of(*place) {
+            Coordinate::Absolute(AbsoluteIndex { place, form }) if place.is_some() || is_plain => {
+                if let Some(Place::Fixed(value)) = place.map(Place::of) {
                     for value in distances().filter_map(|by| value.checked_add(by)) {
                         add(Slip::FixedIndex, Coordinate::Absolute(AbsoluteIndex::constant(value)), value.to_string());
                     }
                 }
-                for axis in axes.iter().filter(|axis| matches!(axis, Axis::Variable(_))) {
-                    let text = notation::over_axis(input, *axis, None, 0);
-                    add(Slip::Variable, Coordinate::Relative(*axis, 0), text);
+                // `k+1`, with the variable of a loop that is over, may be meant to be `i+1`.
+                let offset = if is_plain && form.as_constant().is_none() { constant } else { 0 };
+                for axis in variables {
+                    let text = notation::over_axis(input, *axis, None, offset);
+                    add(Slip::Variable, Coordinate::Relative(*axis, offset), text);
                 }
             }
             Coordinate::Relative(..) | Coordinate::Absolute(_) => {}
         }
     }
-    // Sections and fixed indices stand for themselves wherever they stand.
-    let is_moved_whole = |one: &Coordinate| !matches!(one, Coordinate::Relative(Axis::Variable(_), _));
-    if is_plain || coordinates.iter().all(is_moved_whole) {
-        found.extend(swaps(input, written, coordinates, texts));
-    }
+    found.extend(swaps(input, written, coordinates, texts));
     found
 }
 
@@ -225,26 +244,47 @@ fn swaps(
         for other in 0..one {
             let mut swapped = texts.to_vec();
             swapped.swap(one, other);
-            let places = vec![(one, coordinates[other].clone()), (other, coordinates[one].clone())];
-            found.push(NewSubscript { slip: Slip::Swap, coordinates: places, texts: swapped });
+            found.extend(exchange(coordinates, texts, other, one).map(|effect| NewSubscript {
+                slip: Slip::Swap,
+                effect,
+                texts: swapped,
+            }));
             let (Coordinate::Relative(first, at_first), Coordinate::Relative(second, at_second)) =
                 (&coordinates[one], &coordinates[other])
             else {
                 continue;
             };
             let (here, there) = (written[one].constant, written[other].constant);
+            let are_plain = written[one].is_plain && written[other].is_plain;
             let by = there.checked_sub(here);
             let moved = by.and_then(|by| Some((at_first.checked_add(by)?, at_second.checked_sub(by)?)));
-            let Some((at_first, at_second)) = moved.filter(|_| here != there) else { continue };
+            let Some((at_first, at_second)) = moved.filter(|_| here != there && are_plain) else { continue };
             let mut swapped = texts.to_vec();
             swapped[one] = notation::over_axis(input, *first, Some(written[one].span), there);
             swapped[other] = notation::over_axis(input, *second, Some(written[other].span), here);
             let places =
                 vec![(one, Coordinate::Relative(*first, at_first)), (other, Coordinate::Relative(*second, at_second))];
-            found.push(NewSubscript { slip: Slip::Swap, coordinates: places, texts: swapped });
+            found.push(NewSubscript { slip: Slip::Swap, effect: Effect::Set(places), texts: swapped });
         }
     }
     found
+}
+
+/// What comes of it if two subscripts change places. Sections are aligned with those of the left side by their order:
+/// where one passes another, that is known only if they are written alike.
+fn exchange(coordinates: &[Coordinate], texts: &[String], first: usize, last: usize) -> Option<Effect> {
+    let is_section = |at: &usize| matches!(coordinates[*at].axis(), Some(Axis::Section(_)));
+    let sections: Vec<usize> = (first..=last).filter(is_section).collect();
+    let (index, place) = match (is_section(&first), is_section(&last)) {
+        (true, true) => return None,
+        (true, false) if sections.len() > 1 => (last, first),
+        (false, true) if sections.len() > 1 => (first, last),
+        _ => return Some(Effect::Exchange(first, last)),
+    };
+    let places = (first..=last).filter(|at| *at == index || *at != place && is_section(at));
+    let moved = places.zip(sections.iter().copied()).chain([(place, index)]);
+    let are_alike = sections.iter().all(|&at| texts[at] == texts[place]);
+    are_alike.then(|| Effect::Set(moved.map(|(to, from)| (to, coordinates[from].clone())).collect()))
 }
 
 /// A section that begins so much farther on; `None` where no lower bound is written.
@@ -286,14 +326,21 @@ pub fn renamed(
 ) -> Option<Change> {
     let (moved, kept): (Vec<ClassifiedRead>, Vec<ClassifiedRead>) =
         judged.reads(from).iter().cloned().partition(|read| read.span == span);
-    if moved.iter().any(|read| read.ordinal != 0) {
+    if judged.is_open(from) || moved.iter().any(|read| read.ordinal != 0) {
         return None;
     }
     let mut reads = judged.reads(to).to_vec();
     reads.extend(moved);
     let replacement = with_name(input, span, judged.spelling(from), judged.spelling(to))?;
     let changed = Changed { left: None, reads: [(from, kept), (to, reads)].into() };
-    Some(Change { slip: Slip::Name, site: Site::Reference(from), span, replacement, changed })
+    Some(Change {
+        slip: Slip::Name,
+        site: Site::Reference(from),
+        span,
+        replacement,
+        subscripts: Default::default(),
+        changed,
+    })
 }
 
 /// A reference with the name of another array; only where names have no components in between.
@@ -301,7 +348,7 @@ fn with_name(input: CheckInput<'_>, span: Span, from: &str, to: &str) -> Option<
     let source = notation::compact(input.scopes.tree, span)?;
     let head = source.get(..from.len())?;
     let rest = source.get(from.len()..)?;
-    (head.eq_ignore_ascii_case(from) && rest.starts_with('(')).then(|| format!("{to}{rest}"))
+    (head.eq_ignore_ascii_case(from) && (rest.is_empty() || rest.starts_with('('))).then(|| format!("{to}{rest}"))
 }
 
 #[cfg(test)]

@@ -50,7 +50,14 @@ fn of_name(input: CheckInput<'_>, judged: &JudgedStatement<'_>, arrays: &[ArrayI
             }
         }
         let replacement = moved_bound(&text, by);
-        Some(Change { slip: slip_of(by), site: Site::Definition, span, replacement, changed })
+        Some(Change {
+            slip: slip_of(by),
+            site: Site::Definition,
+            span,
+            replacement,
+            subscripts: Default::default(),
+            changed,
+        })
     };
     distances().filter_map(moved).collect()
 }

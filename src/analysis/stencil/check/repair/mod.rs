@@ -4,11 +4,13 @@
 //! two swapped indices, another fixed index, the name of another array, on the right side, in what flows to it, or on
 //! the left. So these are undone, one at a time; a change after which everything holds that is specified of the
 //! statement is a hint. It is no verdict, and decided by the native procedure. Of several such changes those are told
-//! that clear the most statements (what is read into a scalar flows to many), of these the likeliest slips, and of more
-//! than a few equally likely ones none: no hint is better than a wrong one.
+//! that clear the most statements (what is read into a scalar flows to many), of these those that make the array
+//! subscripted as it is elsewhere, then the likeliest slips, and of more than a few equally likely ones none: no hint
+//! is better than a wrong one.
 
 mod change;
 mod definition;
+mod habit;
 mod order;
 mod world;
 
@@ -16,7 +18,6 @@ use std::collections::{BTreeSet, HashMap};
 
 use super::input::CheckInput;
 use super::notation;
-use crate::analysis::stencil::computations::{Axis, Coordinate};
 use crate::diagnostics::{Finding, Location, Note, Suggestion};
 use crate::source::Span;
 
@@ -24,6 +25,7 @@ use change::{Change, Slip};
 use order::Disorder;
 use world::{ArrayId, conforms};
 
+pub use habit::Habits;
 pub use world::{JudgedGroup, JudgedStatement};
 
 /// Equally likely changes that are told together.
@@ -51,7 +53,7 @@ pub fn cleared(repairs: &[Repairs<'_, '_>]) -> ClearedStatements {
 
 impl<'j, 's> Repairs<'j, 's> {
     /// Those of a statement with findings.
-    pub fn new(input: CheckInput<'_>, judged: &'j JudgedStatement<'s>) -> Self {
+    pub fn new(input: CheckInput<'_>, judged: &'j JudgedStatement<'s>, habits: &Habits<'s>) -> Self {
         let read: usize = (0..judged.computation.arrays.len()).map(|at| judged.reads(ArrayId::Read(at)).len()).sum();
         let mut candidates: Vec<(Likelihood, Change)> = Vec::new();
         let possible = if read > MOST_READS { Vec::new() } else { changes(input, judged) };
@@ -60,7 +62,8 @@ impl<'j, 's> Repairs<'j, 's> {
                 (other.span, &other.replacement) != (change.span, &change.replacement)
             };
             if conforms(input, judged, &change.changed) && candidates.iter().all(is_new) {
-                candidates.push(((change.slip, order::disorder(judged, &change)), change));
+                candidates
+                    .push(((habits.oddity(judged, &change), change.slip, order::disorder(judged, &change)), change));
             }
         }
         Repairs { judged, candidates }
@@ -79,8 +82,8 @@ impl<'j, 's> Repairs<'j, 's> {
             self.candidates.iter().filter(|(_, change)| Some(count(change)) == most).collect();
         let Some(best) = candidates.iter().map(|(likelihood, _)| *likelihood).min() else { return Vec::new() };
         // One pair of reads in another order is no evidence.
-        let (slip, (disorder, _)) = best;
-        candidates.retain(|((other, (pairs, _)), _)| *other == slip && *pairs <= disorder + 1);
+        let (oddity, slip, (disorder, _)) = best;
+        candidates.retain(|((odd, other, (pairs, _)), _)| (*odd, *other) == (oddity, slip) && *pairs <= disorder + 1);
         candidates.sort_by_key(|(_, change)| (change.site, change.span));
         if candidates.len() > MOST_TOLD {
             return Vec::new();
@@ -109,18 +112,17 @@ pub fn add(input: CheckInput<'_>, told: &[&Change], finding: &mut Finding) {
     }
 }
 
-/// What changes are sorted by, the likeliest first.
-type Likelihood = (Slip, Disorder);
+/// What changes are sorted by, the likeliest first; the number is their [oddity](Habits::oddity).
+type Likelihood = (isize, Slip, Disorder);
 
 /// All changes that may clear every finding.
 fn changes(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<Change> {
     let failing = judged.failing();
-    let axes = axes(judged);
     let spans = |array: ArrayId| judged.reads(array).iter().map(|read| read.span).collect::<BTreeSet<Span>>();
     let mut found = Vec::new();
     if let [array] = failing.as_slice() {
         for span in world::suspects(input, judged, *array) {
-            found.extend(change::of_reference(input, judged, *array, span, &axes));
+            found.extend(change::of_reference(input, judged, *array, span));
         }
     }
     let read = (0..judged.computation.arrays.len()).map(ArrayId::Read);
@@ -134,17 +136,6 @@ fn changes(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<Change> {
         }
     }
     found.extend(definition::changes(input, judged, &all));
-    found.extend(change::of_left_side(input, judged, &axes));
+    found.extend(change::of_left_side(input, judged));
     found
-}
-
-/// The loop variables that occur in a computation.
-fn axes(judged: &JudgedStatement<'_>) -> Vec<Axis> {
-    let reads = (0..judged.computation.arrays.len()).flat_map(|at| judged.reads(ArrayId::Read(at)));
-    let relative = reads.flat_map(|read| &read.coordinates).filter_map(|coordinate| match coordinate {
-        Coordinate::Relative(axis, _) => Some(*axis),
-        Coordinate::Absolute(_) => None,
-    });
-    let all: BTreeSet<Axis> = relative.chain(judged.computation.left.axes.keys().copied()).collect();
-    all.into_iter().collect()
 }

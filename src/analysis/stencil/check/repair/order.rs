@@ -56,11 +56,7 @@ fn unusual_axes(judged: &JudgedStatement<'_>, array: ArrayId, span: Span, after:
 }
 
 fn axes_of(read: &ClassifiedRead) -> Vec<Option<Axis>> {
-    let axis = |coordinate: &Coordinate| match coordinate {
-        Coordinate::Relative(axis, _) => Some(*axis),
-        Coordinate::Absolute(_) => None,
-    };
-    read.coordinates.iter().map(axis).collect()
+    read.coordinates.iter().map(Coordinate::axis).collect()
 }
 
 /// Of the pairs of reads that differ in one dimension, how many are written upwards, and how many downwards.

@@ -7,10 +7,17 @@ use crate::analysis::stencil::check::claim;
 use crate::analysis::stencil::check::conformance::{ArrayReads, violation};
 use crate::analysis::stencil::check::input::CheckInput;
 use crate::analysis::stencil::check::sets::{self, ComparedSets};
-use crate::analysis::stencil::computations::{ClassifiedRead, Computation, LeftSide, relate};
+use crate::analysis::stencil::computations::{
+    AbsoluteIndex, Axis, ClassifiedRead, Computation, Coordinate, LeftSide, relate,
+};
 use crate::analysis::stencil::spec::Approximation;
 use crate::solve::Native;
 use crate::source::Span;
+use crate::syntax::StatementId;
+use crate::values::ArrayKey;
+
+/// Reads of one array up to which each may be tried, whatever speaks against that.
+const ALL_SUSPECTED: usize = 32;
 
 /// Which array of a computation: one that is read, by its number, or one that is specified and not read, by the number
 /// of its group.
@@ -56,9 +63,33 @@ impl<'s> JudgedStatement<'s> {
             ArrayId::Missing(_) => &[],
             ArrayId::Read(at) => match &self.computation.arrays[at] {
                 Ok(access) => &access.classified,
+                Err(undescribed) if undescribed.classified.is_empty() => undescribed.open_reads(),
                 Err(undescribed) => &undescribed.classified,
             },
         }
+    }
+
+    /// Whether the reads of an array have any index in the place of subscripts that are no neighbourhood indices.
+    pub fn is_open(&self, array: ArrayId) -> bool {
+        let ArrayId::Read(at) = array else { return false };
+        self.computation.arrays[at].as_ref().is_err_and(|undescribed| undescribed.classified.is_empty())
+    }
+
+    /// Which array is read.
+    pub fn key(&self, array: ArrayId) -> Option<&'s ArrayKey> {
+        let ArrayId::Read(at) = array else { return None };
+        Some(self.computation.arrays[at].as_ref().map_or_else(|undescribed| &undescribed.array, |access| &access.array))
+    }
+
+    /// The loop variables that a subscript of a statement of the computation may have: those of the loops around both,
+    /// and those of its implied loops.
+    pub fn variables_at(&self, statement: StatementId) -> Vec<Axis> {
+        let reads = (0..self.computation.arrays.len()).flat_map(|at| self.reads(ArrayId::Read(at)));
+        let own = reads.filter(|read| read.statement == statement).flat_map(|read| &read.coordinates);
+        let around = self.computation.loops.iter().filter(|(_, statements)| statements.contains(&statement));
+        let all: BTreeSet<Axis> =
+            own.filter_map(Coordinate::axis).chain(around.map(|&(symbol, _)| Axis::Variable(symbol))).collect();
+        all.into_iter().filter(|axis| matches!(axis, Axis::Variable(_))).collect()
     }
 
     /// How an array is spelt.
@@ -94,12 +125,18 @@ pub fn conforms(input: CheckInput<'_>, judged: &JudgedStatement<'_>, changed: &C
     (0..judged.groups.len()).all(|number| {
         let group = &judged.groups[number];
         let array = judged.array_of(number);
-        match changed.reads.get(&array) {
-            Some(reads) => holds(input, left, &group.claims, reads),
-            None if changed.left.is_some() => holds(input, left, &group.claims, judged.reads(array)),
-            None => group.finding.is_none(),
-        }
+        let reads = match changed.reads.get(&array) {
+            Some(reads) => reads,
+            None if changed.left.is_some() => judged.reads(array),
+            None => return group.finding.is_none(),
+        };
+        let stays_open = judged.is_open(array) && reads.iter().any(has_any_index);
+        !stays_open && holds(input, left, &group.claims, reads)
     })
+}
+
+fn has_any_index(read: &ClassifiedRead) -> bool {
+    read.coordinates.iter().any(|one| matches!(one, Coordinate::Absolute(AbsoluteIndex { place: None, .. })))
 }
 
 /// The references to an array one of which must be changed if one change is to be enough: the one that is not allowed,
@@ -107,8 +144,17 @@ pub fn conforms(input: CheckInput<'_>, judged: &JudgedStatement<'_>, changed: &C
 /// be enough.
 pub fn suspects(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: ArrayId) -> BTreeSet<Span> {
     let reads = judged.reads(array);
+    if judged.is_open(array) {
+        return reads.iter().filter(|read| has_any_index(read)).map(|read| read.span).collect();
+    }
     let mut suspects: BTreeSet<Span> = reads.iter().map(|read| read.span).collect();
     let Ok(relation) = relate(&judged.computation.left, reads, input.paper) else { return suspects };
+    // Which loop variable is the usual one in a dimension follows from all reads: one slip can put the others outside.
+    let axes = |read: &ClassifiedRead| read.coordinates.iter().map(Coordinate::axis).collect::<Vec<_>>();
+    let have_same_axes = reads.windows(2).all(|pair| axes(&pair[0]) == axes(&pair[1]));
+    if !have_same_axes && reads.len() <= ALL_SUSPECTED {
+        return suspects;
+    }
     let mut must_be_among = |spans: &BTreeSet<Span>| suspects.retain(|span| spans.contains(span));
     let groups = (0..judged.groups.len()).filter(|&group| judged.array_of(group) == array);
     for attached in groups.flat_map(|group| &judged.groups[group].claims) {

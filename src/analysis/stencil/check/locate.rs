@@ -1,0 +1,133 @@
+//! Which array of which computation a name in a specification means.
+
+use super::claim::{Claim, ComputationArray, arrays};
+use super::finding::not_read;
+use super::input::CheckInput;
+use crate::analysis::stencil::attach::{Attached, finding, span_of};
+use crate::analysis::stencil::computations::Computation;
+use crate::analysis::stencil::rules;
+use crate::analysis::stencil::spec::SpelledName;
+use crate::diagnostics::Finding;
+use crate::flow::canonical;
+use crate::names::SymbolId;
+use crate::syntax::StatementId;
+
+/// Finds the array that a name in a specification means.
+///
+/// # Errors
+///
+/// The finding (S014 or S006), if there is none.
+pub fn locate<'s>(
+    input: CheckInput<'s>,
+    number: usize,
+    attached: &'s Attached,
+    variable: &'s SpelledName,
+) -> Result<Claim<'s>, Box<Finding>> {
+    let found = match attached.last {
+        None => above_assignment(input, attached, variable),
+        Some(last) => above_construct(input, attached, last, variable),
+    };
+    found.map(|(computation, array)| Claim { number, attached, variable, computation, array })
+}
+
+fn above_assignment<'s>(
+    input: CheckInput<'s>,
+    attached: &'s Attached,
+    variable: &SpelledName,
+) -> Result<(&'s Computation, ComputationArray<'s>), Box<Finding>> {
+    let computation = computation_of(input, attached.statement);
+    let found = computation.map(|computation| (computation, find(input, computation, attached.statement, variable)));
+    match found.as_ref().map(|(computation, arrays)| (*computation, arrays.as_slice())) {
+        Some((computation, [array])) => Ok((computation, *array)),
+        None | Some((_, [])) => Err(Box::new(not_read(input, attached, variable, computation))),
+        Some((_, several)) => {
+            let names: Vec<String> = several.iter().map(|array| format!("'{}'", array.spelling())).collect();
+            let message = format!("'{}' may be any of {}: write the whole name", variable.text, names.join(", "));
+            Err(unattached(input, attached, variable, message))
+        }
+    }
+}
+
+/// The computation whose root (or wanted assignment) a statement is.
+pub fn computation_of(input: CheckInput<'_>, statement: StatementId) -> Option<&Computation> {
+    let computations = input.computations;
+    let at = computations.binary_search_by_key(&statement, |computation| computation.statement).ok()?;
+    computations.get(at)
+}
+
+/// The array in the one computation that reads it in the construct below a specification.
+fn above_construct<'s>(
+    input: CheckInput<'s>,
+    attached: &Attached,
+    last: StatementId,
+    variable: &SpelledName,
+) -> Result<(&'s Computation, ComputationArray<'s>), Box<Finding>> {
+    let name = &variable.text;
+    let computations = input.computations;
+    let first = computations.partition_point(|computation| computation.statement < attached.statement);
+    let reading: Vec<_> = computations[first..]
+        .iter()
+        .take_while(|computation| computation.statement <= last)
+        .filter(|computation| computation.is_root)
+        .flat_map(|computation| {
+            find(input, computation, attached.statement, variable).into_iter().map(move |array| (computation, array))
+        })
+        .collect();
+    let tree = input.scopes.tree;
+    let message = match reading.as_slice() {
+        [found] => return Ok(*found),
+        [] => format!("No array computation in this construct reads '{name}'"),
+        several => {
+            let place = |(computation, array): &(&Computation, ComputationArray<'_>)| {
+                let line = tree.source.texts.locate(input.statement_span(computation.statement)).1.line;
+                format!("'{}' in line {line}", array.spelling())
+            };
+            let places: Vec<String> = several.iter().map(place).collect();
+            format!("'{name}' may be several arrays in this construct: {}", places.join(", "))
+        }
+    };
+    Err(unattached(input, attached, variable, message))
+}
+
+/// S006 at a name in a specification.
+fn unattached(input: CheckInput<'_>, attached: &Attached, variable: &SpelledName, message: String) -> Box<Finding> {
+    let span = span_of(&attached.text, variable.offset, variable.text.len());
+    Box::new(finding(input.scopes.tree, &rules::UNATTACHED_SPECIFICATION, span, message))
+}
+
+/// The arrays that a name above a statement can mean: that with this path (of two, the one that the statement sees),
+/// else those with such a part in their paths.
+fn find<'s>(
+    input: CheckInput<'s>,
+    computation: &'s Computation,
+    above: StatementId,
+    variable: &SpelledName,
+) -> Vec<ComputationArray<'s>> {
+    let name = variable.key();
+    let named: Vec<ComputationArray<'s>> = arrays(computation).filter(|array| array.name() == name).collect();
+    let is_seen = |array: &&ComputationArray<'s>| {
+        let symbol = array.key().symbol;
+        let resolved = input.scopes.resolved;
+        resolved.symbol_at(above, resolved.symbol(symbol).name) == Some(symbol)
+    };
+    match named.as_slice() {
+        [] => {
+            let declared = declared_at(input, above, &name);
+            let is_meant = |array: &ComputationArray<'s>| {
+                array.name().split('%').any(|part| part == name)
+                    && declared.is_none_or(|symbol| array.key().symbol == symbol)
+            };
+            arrays(computation).filter(is_meant).collect()
+        }
+        [_] => named,
+        several => several.iter().find(is_seen).map_or(named.clone(), |array| vec![*array]),
+    }
+}
+
+/// What a name is declared as where a specification stands. It means that then, and never a component of the same name.
+fn declared_at(input: CheckInput<'_>, above: StatementId, name: &str) -> Option<SymbolId> {
+    let resolved = input.scopes.resolved;
+    let symbol = resolved.symbol_at(above, input.scopes.tree.names.get(name)?)?;
+    let is_declared = resolved.symbol(symbol).declared.is_some() || resolved.symbol(symbol).use_associated;
+    is_declared.then(|| canonical(resolved, symbol))
+}

@@ -1,0 +1,65 @@
+//! How an array is subscripted elsewhere, which tells apart changes after which the same is said of it.
+//!
+//! `free` does not say which variable is meant, and of two references in different orders either may be the slip. But
+//! people keep to one name for each dimension of an array, and seldom write a variable twice in one reference.
+
+use std::collections::{BTreeSet, HashMap};
+
+use super::change::{Change, Site};
+use super::world::JudgedStatement;
+use crate::analysis::stencil::check::input::CheckInput;
+use crate::source::{Span, is_name_byte};
+use crate::values::ArrayKey;
+
+/// The references of a file's computations, by the array, a dimension, and the first name in the subscript there.
+pub struct Habits<'s>(HashMap<(&'s ArrayKey, usize, Vec<u8>), BTreeSet<Span>>);
+
+impl<'s> Habits<'s> {
+    /// Those of a file.
+    pub fn new(input: CheckInput<'s>) -> Self {
+        let mut habits = Habits(HashMap::new());
+        for computation in input.computations {
+            let left = computation.left.array.as_ref().zip(computation.left.written.as_ref());
+            let reads =
+                computation.arrays.iter().flatten().flat_map(|access| {
+                    access.classified.iter().map(|read| (&access.array, read.span, &read.subscripts))
+                });
+            for (array, span, subscripts) in reads.chain(left.map(|(array, one)| (array, one.span, &one.subscripts))) {
+                for (dimension, subscript) in subscripts.iter().enumerate() {
+                    let name = first_name(input.scopes.tree.source.texts.bytes(subscript.span));
+                    habits.0.entry((array, dimension, name)).or_default().insert(span);
+                }
+            }
+        }
+        habits
+    }
+
+    /// How many more odd subscripts a reference has after a change than before; below 0 if it has fewer.
+    pub fn oddity(&self, judged: &JudgedStatement<'s>, change: &Change) -> isize {
+        let array = match change.site {
+            Site::Reference(array) => judged.key(array),
+            Site::LeftSide => judged.computation.left.array.as_ref(),
+            Site::Definition => None,
+        };
+        let Some(array) = array else { return 0 };
+        let [before, after] = change.subscripts.each_ref().map(|texts| self.odd(array, change.span, texts));
+        after.cast_signed() - before.cast_signed()
+    }
+
+    /// The number of subscripts whose name no other reference has in that dimension, and of those that repeat a name.
+    fn odd(&self, array: &'s ArrayKey, reference: Span, subscripts: &[String]) -> usize {
+        let names: Vec<Vec<u8>> = subscripts.iter().map(|text| first_name(text.as_bytes())).collect();
+        let of_subscript = |(dimension, name): (usize, &Vec<u8>)| {
+            let mut alike = self.0.get(&(array, dimension, name.clone())).into_iter().flatten();
+            let is_alone = alike.all(|span| *span == reference);
+            usize::from(is_alone) + usize::from(!name.is_empty() && names[..dimension].contains(name))
+        };
+        names.iter().enumerate().map(of_subscript).sum()
+    }
+}
+
+/// The first name in a subscript, in lower case; empty if it has none.
+fn first_name(subscript: &[u8]) -> Vec<u8> {
+    let mut words = subscript.split(|&byte| !is_name_byte(byte));
+    words.find(|word| word.first().is_some_and(u8::is_ascii_alphabetic)).unwrap_or_default().to_ascii_lowercase()
+}

@@ -1,0 +1,62 @@
+//! The hints of `check`: what is inferred is inserted, one slip is made, and the one hint must undo it.
+
+mod common;
+use common::Folder;
+
+/// Statements in loops over `i`, `j` and `k`; `right` stands once in them, and is made `wrong`.
+#[track_caller]
+fn is_undone(body: &str, right: &str, wrong: &str) {
+    let text = format!(
+        "subroutine s(n)\nreal :: a(n,n), b(n,n), f(n,n,n), g(n,n,n), x(n), y(n), z(n)\n\
+         do k = 2, n\ndo j = 2, n\ndo i = 2, n\n{body}\nend do\nend do\nend do\nend\n"
+    );
+    let folder = Folder::with(&[("a.f90", &text)]);
+    assert_eq!(folder.run(&["infer", "a.f90"]).status, 0);
+    let specified = folder.text("a.f90");
+    assert_eq!(specified.matches(right).count(), 1, "{specified}");
+    let output = Folder::with(&[("a.f90", &specified.replace(right, wrong))]).run(&["check", "a.f90"]).output;
+    assert!(output.contains(&format!("conforms if '{wrong}' is made '{right}'\n")), "{output}");
+}
+
+#[test]
+fn a_variable_that_the_slip_took_out_of_the_statement_is_brought_back() {
+    is_undone("x(i) = f(i,j,k)", "f(i,j,k)", "f(i,i,k)");
+}
+
+#[test]
+fn of_free_variables_that_is_told_which_the_array_has_elsewhere() {
+    is_undone("x(i) = a(i,k)\ny(i) = a(i,k-1)", "a(i,k)", "a(i,i)");
+}
+
+#[test]
+fn the_variable_of_a_loop_that_is_over_is_replaced() {
+    let over = "do m = 1, n\nz(m) = 0\nend do\n";
+    is_undone(&format!("{over}y(i) = x(i+1) + z(i)"), "x(i+1)", "x(m+1)");
+    is_undone(&format!("{over}b(i,j) = a(i,j)"), "a(i,j)", "a(m,j)");
+}
+
+#[test]
+fn a_slip_that_makes_the_other_reads_look_wrong_is_found() {
+    is_undone("x(k) = f(i,j,k+1) - f(i,j,k-1)", "f(i,j,k+1)", "f(k+1,j,i)");
+}
+
+#[test]
+fn computed_indices_change_places() {
+    is_undone("ip = i + 1\nb(i,j) = a(ip,j) + a(i,j)", "a(ip,j)", "a(j,ip)");
+}
+
+#[test]
+fn an_index_beside_a_section_is_repaired() {
+    is_undone("b(:,j) = a(:,j-1) + a(:,j)", "a(:,j-1)", "a(:,j+1)");
+    is_undone("g(i,:,:) = f(i,:,:) + g(i,:,:)", "f(i,:,:)", "f(:,:,i)");
+}
+
+#[test]
+fn the_left_side_is_trusted_if_it_is_subscripted_as_elsewhere() {
+    is_undone("b(i,j) = a(i-1,j)\nx(i) = b(i,j) + a(i,j)", "a(i-1,j)", "a(j,i-1)");
+}
+
+#[test]
+fn a_name_is_repaired_where_only_a_repetition_is_lost() {
+    is_undone("t = x( i)\nz(i) = t*x(i) + y(i+1)", "x(i)", "y(i)");
+}
