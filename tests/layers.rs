@@ -36,16 +36,11 @@ const LAYERS: [(&str, &[&str]); 15] = [
 const UPWARD: [(&str, &str, &str); 0] = [];
 
 /// Folders with files that use each other in circles: in how many files, and why. The numbers shrink; nothing is added.
-const CIRCLES: [(&str, usize, &str); 16] = [
+const CIRCLES: [(&str, usize, &str); 11] = [
     ("analysis/guard", 2, "the collector of uses asks the recorder which array a symbol is"),
     ("analysis/obligations", 3, "a point is of a unit, which asks its source of demands, which looks at points"),
     ("analysis/preconditions", 12, "making an expression simplifies its parts, which makes expressions"),
-    ("analysis/stencil/attach", 2, "what `mod.rs` defines is used by the file that it uses"),
-    ("analysis/stencil/check", 10, "what `mod.rs` defines is used by the files that it uses"),
-    ("analysis/survey/render", 4, "formats ask `mod.rs` for the parts of a study, and are called by it"),
     ("names", 5, "`symbol`, `declared` and `constant`; `resolve` and `evidence`"),
-    ("region", 3, "`Interval`, `IntegerSet` and `Scheme` convert into each other"),
-    ("solve", 4, "`mod.rs` defines what a solver is, and makes each of them"),
     ("source", 1, "`prescan` and `preprocess` read files for each other"),
     ("source/preprocess", 6, "what `mod.rs` defines is used by the files that it uses"),
     ("syntax/ast", 2, "declarations hold expressions, and type specifications stand in expressions"),

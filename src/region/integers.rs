@@ -1,6 +1,6 @@
 //! Finite sets of integers, kept as ranges so that a depth of a million costs no more than one of one.
 
-use super::scheme::Extent;
+use super::extent::Extent;
 
 /// A finite, non-empty set of integers: sorted inclusive ranges that neither overlap nor touch.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -1,9 +1,9 @@
 //! What one region constant denotes in its dimension: intervals that touch the origin, with or without the origin
 //! itself (the paper's holed intervals), runs away from it, and fixed indices.
 
+use super::extent::Extent;
 use super::integers::IntegerSet;
 use super::line::{ANY_FIXED, Direction, Place, REACH, offsets_along};
-use super::scheme::Extent;
 use std::cmp::Ordering;
 
 /// A set of offsets along one direction, without gaps but for 0, or of fixed indices: one, or all. Never empty.

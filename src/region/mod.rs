@@ -19,6 +19,7 @@
 mod budget;
 mod cells;
 mod cover;
+mod extent;
 mod infer;
 mod integers;
 mod interval;
@@ -32,10 +33,11 @@ mod tests;
 mod unf;
 
 pub use budget::{Budget, Exhausted};
+pub use extent::Extent;
 pub use infer::{Inferred, RegionLanguage, infer_regions, shortest};
 pub use integers::IntegerSet;
 pub use interval::{Interval, Shape};
 pub use line::{ANY_FIXED, Direction, HIGHEST_DIMENSION, Place, REACH, SOME_FIXED, integers_of, offsets_along};
-pub use scheme::{Component, Extent, IndexScheme, IntervalScheme, Scheme, SubscriptScheme};
+pub use scheme::{Component, IndexScheme, IntervalScheme, Scheme, SubscriptScheme};
 pub use simplify::{coalesce, elongate, join, split};
 pub use unf::Unf;

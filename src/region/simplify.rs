@@ -1,9 +1,10 @@
 //! Operations that change the form of a union and not its set (elongation apart): coalesce, join, split, elongate.
 
+use super::extent::Extent;
 use super::integers::IntegerSet;
 use super::interval::Interval;
 use super::line::Place;
-use super::scheme::{Component, Extent, IntervalScheme, Scheme, SubscriptScheme};
+use super::scheme::{Component, IntervalScheme, Scheme, SubscriptScheme};
 use super::unf::Unf;
 use std::collections::BTreeMap;
 

@@ -2,10 +2,11 @@
 //! of inclusion.
 
 use super::budget::{Budget, Exhausted};
+use super::extent::Extent;
 use super::integers::IntegerSet;
 use super::interval::Interval;
 use super::line::integers_of;
-use super::scheme::{Component, Extent, IndexScheme, Scheme};
+use super::scheme::{Component, IndexScheme, Scheme};
 use std::rc::Rc;
 
 /// A finite union of schemes of equal rank. The empty union is the empty set.

@@ -6,7 +6,8 @@
 //!
 //! The bindings keep one context per thread, which is what we want: contexts can't be shared between threads.
 
-use super::{Answer, Solver, ranks_differ, told};
+use super::Native;
+use super::solver::{Answer, Solver, ranks_differ, towards_zero};
 use crate::region::{Component, IndexScheme, IntegerSet, Unf};
 use ::z3::ast::{Bool, Int};
 use ::z3::{Params, SatResult};
@@ -119,4 +120,13 @@ fn in_set(set: &IntegerSet, offset: &Int) -> Bool {
         }
     };
     Bool::or(&set.ranges().iter().map(in_range).collect::<Vec<Bool>>())
+}
+
+/// The witness that is told: the one that the native procedure finds, so that it does not depend on which solver found
+/// that there is one. Where that procedure gives up, it is the solver's own.
+fn told(found: Vec<i64>, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Vec<i64> {
+    match Native::default().difference(left, right) {
+        Answer::Witness(witness) => witness,
+        Answer::Empty | Answer::Unknown(_) => towards_zero(found, left, right),
+    }
 }

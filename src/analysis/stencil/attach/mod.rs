@@ -7,23 +7,26 @@
 
 mod inactive;
 mod lines;
+mod position;
 mod regions;
 #[cfg(test)]
 mod tests;
 
 pub use inactive::inactive;
 pub use lines::CommentLines;
+pub use position::{denote_finding, finding, span_of, whole_span};
 pub use regions::{DeclaredRegion, KnownRegions, ModuleRegions, RegionScopes, RegionSource, mentioned};
 
 use super::rules;
 use super::spec::{
-    CommentText, DenoteError, OldSpelling, ParsedSpecification, Specification, SpecificationLine, SpecificationText,
-    is_declaration, misspelt_keyword, parse, specification_texts,
+    OldSpelling, ParsedSpecification, Specification, SpecificationLine, SpecificationText, is_declaration,
+    misspelt_keyword, parse, specification_texts,
 };
-use crate::diagnostics::{Finding, Location, Rule};
+use crate::diagnostics::Finding;
 use crate::names::Resolved;
-use crate::source::{Comment, Span};
+use crate::source::Span;
 use crate::syntax::{ConstructKind, StatementId, StatementKind, Tree, UnitId};
+use position::{comment_texts, statement_below, unit_at};
 use regions::RegionDeclarations;
 
 /// A specification with the statement that follows it.
@@ -56,40 +59,6 @@ pub struct Specifications {
     pub findings: Vec<Finding>,
     /// How many stencil and access specifications are among those.
     pub lost: usize,
-}
-
-/// The source span of a part of a specification's text.
-pub fn span_of(text: &SpecificationText, offset: usize, length: usize) -> Span {
-    Span::new(text.source_offset(offset), text.source_offset(offset + length))
-}
-
-/// The source span of a specification, from its keyword on.
-pub fn whole_span(text: &SpecificationText) -> Span {
-    span_of(text, 0, text.text.len())
-}
-
-/// A finding at a span of a file.
-pub fn finding(tree: &Tree, rule: &'static Rule, span: Span, message: impl Into<String>) -> Finding {
-    Finding::new(rule, Location::of(&tree.source.texts, span), message)
-}
-
-/// The comments of a file and of what it includes.
-fn comment_texts(tree: &Tree) -> Vec<CommentText<'_>> {
-    let texts = &tree.source.texts;
-    let text_of = |comment: &Comment| CommentText {
-        text: texts.bytes(comment.span).get(1..).unwrap_or_default(),
-        start: comment.span.start + 1,
-        own_line: comment.own_line,
-        statements_before: comment.statements_before,
-    };
-    tree.source.comments.iter().map(text_of).collect()
-}
-
-/// The statement that follows a specification.
-fn statement_below(comments: &[CommentText<'_>], text: &SpecificationText) -> StatementId {
-    comments[text.comments.clone()]
-        .last()
-        .map_or(StatementId::default(), |comment| StatementId::from_raw(comment.statements_before))
 }
 
 /// Finds the specifications among the comments of a file.
@@ -179,23 +148,4 @@ fn target(tree: &Tree, next: StatementId) -> Result<Option<StatementId>, &'stati
         }
         _ => Err("The next statement holds no array computation"),
     }
-}
-
-/// The unit in which a comment in front of a statement stands.
-fn unit_at(tree: &Tree, next: StatementId) -> Option<UnitId> {
-    let unit = tree.unit_of.get(next).copied().flatten()?;
-    let of = &tree.units[unit];
-    if of.opening == Some(next) { of.parent } else { Some(unit) }
-}
-
-/// The finding for a region without a meaning.
-pub fn denote_finding(tree: &Tree, text: &SpecificationText, error: &DenoteError) -> Finding {
-    let (rule, at) = match error {
-        DenoteError::UnknownVariable(name) => {
-            (&rules::UNKNOWN_REGION_VARIABLE, span_of(text, name.offset, name.text.len()))
-        }
-        DenoteError::InvalidDimension { offset, .. } => (&rules::INVALID_DIMENSION, span_of(text, *offset, 1)),
-        DenoteError::TooLarge => (&rules::MALFORMED_SPECIFICATION, whole_span(text)),
-    };
-    finding(tree, rule, at, error.to_string())
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::Path;
 
-use super::{comment_texts, denote_finding, finding, span_of, statement_below, unit_at};
+use super::position::{comment_texts, denote_finding, finding, span_of, statement_below, unit_at};
 use crate::analysis::stencil::computations::unit_path;
 use crate::analysis::stencil::rules;
 use crate::analysis::stencil::spec::{

@@ -2,7 +2,7 @@
 //! filter gives any of them.
 
 use super::full::percent;
-use super::parts;
+use super::outline::parts;
 use crate::analysis::survey::Study;
 
 /// The lines, with a heading.

@@ -2,8 +2,8 @@
 
 use std::fmt::Write;
 
+use super::outline::{Extent, TOTAL, parts};
 use super::tables::{SHAPES, StudyTables, Table, percentage};
-use super::{Extent, TOTAL, parts};
 use crate::analysis::survey::Study;
 
 /// So many shapes stand in a summary.

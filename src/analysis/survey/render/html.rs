@@ -11,9 +11,9 @@ use minijinja::{Environment, Value, context};
 use serde_json::json;
 
 use super::full::{grouped, percent};
+use super::outline::{Heading, TOTAL, parts};
 use super::picture::{Picture, picture};
 use super::tables::{Hypothesis, REST_OF_SHAPES, Row, SHAPES, StudyTables, Table};
-use super::{Heading, TOTAL, parts};
 use crate::analysis::survey::Study;
 use crate::analysis::survey::places::Places;
 

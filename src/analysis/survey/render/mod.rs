@@ -9,17 +9,17 @@ pub mod csv;
 pub mod full;
 pub mod html;
 pub mod json;
+mod outline;
 #[cfg(feature = "parquet")]
 pub mod parquet;
 mod picture;
 pub mod rows;
 pub mod tables;
 
-use serde::Serialize;
+pub use outline::{Extent, Heading, TOTAL};
 
 use super::Study;
 use super::places::Places;
-use tables::StudyTables;
 
 /// How a study is printed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
@@ -41,29 +41,6 @@ impl SurveyFormat {
     }
 }
 
-/// The name of the sum over all packages.
-pub const TOTAL: &str = "all packages";
-
-/// How much of a study a person reads.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Extent {
-    /// The numbers that matter most.
-    Summary,
-    /// The tables of the whole.
-    Whole,
-    /// The tables of each package, too.
-    Each,
-}
-
-/// Where a study comes from.
-#[derive(Clone, Debug, Serialize)]
-pub struct Heading {
-    /// The day, such as 2026-11-29.
-    pub date: String,
-    /// The command that made it.
-    pub command: String,
-}
-
 /// Prints a study; the page lists the places, if they were kept. Nothing if the format is one of rows.
 pub fn render(
     study: &Study,
@@ -79,14 +56,4 @@ pub fn render(
         SurveyFormat::Html => html::render(study, heading, places),
         _ => String::new(),
     }
-}
-
-/// The tables of each package by name, and of their sum if there are several.
-fn parts(study: &Study) -> Vec<(&str, StudyTables)> {
-    let mut parts: Vec<(&str, StudyTables)> =
-        study.packages.iter().map(|(name, counts)| (name.as_str(), StudyTables::new(counts))).collect();
-    if parts.len() != 1 {
-        parts.push((TOTAL, StudyTables::new(&study.total())));
-    }
-    parts
 }

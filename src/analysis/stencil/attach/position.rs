@@ -1,0 +1,60 @@
+//! Where the comments of specifications stand, and findings at them.
+
+use crate::analysis::stencil::rules;
+use crate::analysis::stencil::spec::{CommentText, DenoteError, SpecificationText};
+use crate::diagnostics::{Finding, Location, Rule};
+use crate::source::{Comment, Span};
+use crate::syntax::{StatementId, Tree, UnitId};
+
+/// The source span of a part of a specification's text.
+pub fn span_of(text: &SpecificationText, offset: usize, length: usize) -> Span {
+    Span::new(text.source_offset(offset), text.source_offset(offset + length))
+}
+
+/// The source span of a specification, from its keyword on.
+pub fn whole_span(text: &SpecificationText) -> Span {
+    span_of(text, 0, text.text.len())
+}
+
+/// A finding at a span of a file.
+pub fn finding(tree: &Tree, rule: &'static Rule, span: Span, message: impl Into<String>) -> Finding {
+    Finding::new(rule, Location::of(&tree.source.texts, span), message)
+}
+
+/// The comments of a file and of what it includes.
+pub fn comment_texts(tree: &Tree) -> Vec<CommentText<'_>> {
+    let texts = &tree.source.texts;
+    let text_of = |comment: &Comment| CommentText {
+        text: texts.bytes(comment.span).get(1..).unwrap_or_default(),
+        start: comment.span.start + 1,
+        own_line: comment.own_line,
+        statements_before: comment.statements_before,
+    };
+    tree.source.comments.iter().map(text_of).collect()
+}
+
+/// The statement that follows a specification.
+pub fn statement_below(comments: &[CommentText<'_>], text: &SpecificationText) -> StatementId {
+    comments[text.comments.clone()]
+        .last()
+        .map_or(StatementId::default(), |comment| StatementId::from_raw(comment.statements_before))
+}
+
+/// The unit in which a comment in front of a statement stands.
+pub fn unit_at(tree: &Tree, next: StatementId) -> Option<UnitId> {
+    let unit = tree.unit_of.get(next).copied().flatten()?;
+    let of = &tree.units[unit];
+    if of.opening == Some(next) { of.parent } else { Some(unit) }
+}
+
+/// The finding for a region without a meaning.
+pub fn denote_finding(tree: &Tree, text: &SpecificationText, error: &DenoteError) -> Finding {
+    let (rule, at) = match error {
+        DenoteError::UnknownVariable(name) => {
+            (&rules::UNKNOWN_REGION_VARIABLE, span_of(text, name.offset, name.text.len()))
+        }
+        DenoteError::InvalidDimension { offset, .. } => (&rules::INVALID_DIMENSION, span_of(text, *offset, 1)),
+        DenoteError::TooLarge => (&rules::MALFORMED_SPECIFICATION, whole_span(text)),
+    };
+    finding(tree, rule, at, error.to_string())
+}
