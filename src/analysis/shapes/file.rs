@@ -22,6 +22,7 @@ use crate::syntax::{DummyArgument as SyntaxDummy, Expression, Reference, Stateme
 use crate::workspace::{FileView, LinkedProcedures, PublicProcedures, SummaryLookup};
 
 use super::collect::Collector;
+use super::crossed::{self, Crossing};
 use super::kept::{Leaving, ShapesOfFile};
 use super::listed::{ListedProcedure, UndecidedStatement};
 use super::{rules, statement, text};
@@ -148,6 +149,7 @@ impl<'v> FileShapes<'v> {
             context: &context,
             declared: &declared,
             changed_by_internal: &changed_by_internal,
+            crossings: crossed::crossings(tree, resolved, &declared),
             asked,
             path: view.path(),
             known: &known,
@@ -250,6 +252,7 @@ pub(super) struct UnitAnalysis<'v> {
     pub(super) context: &'v FileContext<'v>,
     pub(super) declared: &'v DeclaredArrays<'v>,
     changed_by_internal: &'v BTreeSet<SymbolId>,
+    crossings: BTreeMap<UnitId, Vec<Crossing>>,
     asked: Asked,
     pub(super) path: &'v Path,
     pub(super) known: &'v RefCell<BTreeMap<UnitId, Arc<Procedure>>>,
@@ -349,6 +352,8 @@ impl UnitAnalysis<'_> {
             }
             outcome.findings.extend(text::oddities(analysed, of));
         }
+        let crossings = self.crossings.get(&unit).map_or(&[][..], Vec::as_slice);
+        outcome.findings.extend(crossed::findings(self.context.tree, crossings, &judged));
         if self.asked.dump {
             outcome.dump = crate::analysis::obligations::dump(analysed, &judged, &text::demand_text);
         }

@@ -2,14 +2,17 @@
 //! what is right only on a square grid.
 //!
 //! Each statement says what it demands of shapes and bounds (`statement`, `collect`, `intrinsic`); what becomes of that
-//! the engine of [obligations](super::obligations) finds out; the words are made here (`text`).
+//! the engine of [obligations](super::obligations) finds out; the words are made here (`text`). Subscripts that seem
+//! to have changed places, though nothing is certain, are found beside it (`ranges`, `crossed`).
 
 mod analysis;
 mod collect;
+mod crossed;
 mod file;
 mod intrinsic;
 mod kept;
 mod listed;
+mod ranges;
 mod rules;
 mod statement;
 mod summary;

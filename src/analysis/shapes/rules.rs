@@ -14,6 +14,8 @@ pub const ALL: &[&Rule] = &[
     &ONLY_WHEN_ONE,
     &CONTRADICTORY_SIZES,
     &PERMUTED_EXTENTS,
+    &CROSSED_SUBSCRIPTS,
+    &UNUSUAL_SUBSCRIPTS,
     &MAY_FAIL,
     &CALL_BREAKS_ASSUMPTION,
 ];
@@ -214,6 +216,48 @@ pub static PERMUTED_EXTENTS: Rule = Rule {
         "subroutine warm(t, nx, ny)\n  integer, intent(in) :: nx, ny\n  real, intent(inout) :: t(nx,ny)\n  \
          call smooth(t, nx, ny)\ncontains\n  subroutine smooth(a, n, m)\n    integer, intent(in) :: n, m\n    \
          real, intent(inout) :: a(n,m)\n    a(:,1) = 0.5*a(:,1)\n  end subroutine\nend subroutine\n",
+    ),
+    ..OF_SHAPES
+};
+
+/// A014.
+pub static CROSSED_SUBSCRIPTS: Rule = Rule {
+    code: "A014",
+    name: "crossed-subscripts",
+    level: Level::Warning,
+    explanation: "A subscript runs over the bounds that another dimension of the array is declared or allocated with, \
+        and the subscript of that dimension belongs in its place, or is a number. No failure is certain, as it is with \
+        A010: a test may keep the subscripts small, or the extents may be equal wherever the statement is reached. \
+        Mostly the two have changed places. It is told once for an array in a procedure.",
+    breaks: Example::File(
+        "subroutine melt(ice, warm, nx, ny)\n  integer, intent(in) :: nx, ny\n  real, intent(inout) :: ice(nx,ny)\n  \
+         logical, intent(in) :: warm(nx,ny)\n  integer :: i, j\n  do j = 1, ny\n    do i = 1, nx\n      \
+         if (warm(i,j)) ice(j,i) = 0.0\n    end do\n  end do\nend subroutine\n",
+    ),
+    keeps: Example::File(
+        "subroutine melt(ice, warm, nx, ny)\n  integer, intent(in) :: nx, ny\n  real, intent(inout) :: ice(nx,ny)\n  \
+         logical, intent(in) :: warm(nx,ny)\n  integer :: i, j\n  do j = 1, ny\n    do i = 1, nx\n      \
+         if (warm(i,j)) ice(i,j) = 0.0\n    end do\n  end do\nend subroutine\n",
+    ),
+    ..OF_SHAPES
+};
+
+/// A015.
+pub static UNUSUAL_SUBSCRIPTS: Rule = Rule {
+    code: "A015",
+    name: "unusual-subscripts",
+    level: Level::Note,
+    explanation: "What stands in one dimension of an array here stands in another one elsewhere in the procedure, and \
+        nothing says that the array is square. Most subscripts that have changed places look so; but so does a \
+        transpose that is meant, which is why this is a note. For code on grids it is worth a warning: \
+        `rules.A015 = \"warning\"`.",
+    breaks: Example::File(
+        "real function slope(h, i, j)\n  real, intent(in) :: h(:,:)\n  integer, intent(in) :: i, j\n  \
+         slope = hypot(h(i+1,j) - h(i,j), h(j+1,i) - h(i,j))\nend function\n",
+    ),
+    keeps: Example::File(
+        "real function slope(h, i, j)\n  real, intent(in) :: h(:,:)\n  integer, intent(in) :: i, j\n  \
+         slope = hypot(h(i+1,j) - h(i,j), h(i,j+1) - h(i,j))\nend function\n",
     ),
     ..OF_SHAPES
 };
