@@ -3,18 +3,23 @@
 mod common;
 use common::Folder;
 
-/// Statements in loops over `i`, `j` and `k`; `right` stands once in them, and is made `wrong`.
-#[track_caller]
-fn is_undone(body: &str, right: &str, wrong: &str) {
+/// What is said of statements in loops over `i`, `j` and `k`; `right` stands once in them, and is made `wrong`.
+fn checked(body: &str, right: &str, wrong: &str) -> String {
     let text = format!(
-        "subroutine s(n)\nreal :: a(n,n), b(n,n), f(n,n,n), g(n,n,n), x(n), y(n), z(n)\n\
+        "subroutine s(n)\nreal :: a(n,n), b(n,n), f(n,n,n), g(n,n,n), x(n), y(n), z(n), w(0:n,n)\n\
+         integer :: l(n)\n\
          do k = 2, n\ndo j = 2, n\ndo i = 2, n\n{body}\nend do\nend do\nend do\nend\n"
     );
     let folder = Folder::with(&[("a.f90", &text)]);
     assert_eq!(folder.run(&["infer", "a.f90"]).status, 0);
     let specified = folder.text("a.f90");
     assert_eq!(specified.matches(right).count(), 1, "{specified}");
-    let output = Folder::with(&[("a.f90", &specified.replace(right, wrong))]).run(&["check", "a.f90"]).output;
+    Folder::with(&[("a.f90", &specified.replace(right, wrong))]).run(&["check", "a.f90"]).output
+}
+
+#[track_caller]
+fn is_undone(body: &str, right: &str, wrong: &str) {
+    let output = checked(body, right, wrong);
     assert!(output.contains(&format!("conforms if '{wrong}' is made '{right}'\n")), "{output}");
 }
 
@@ -57,6 +62,25 @@ fn the_left_side_is_trusted_if_it_is_subscripted_as_elsewhere() {
 }
 
 #[test]
-fn a_name_is_repaired_where_only_a_repetition_is_lost() {
-    is_undone("t = x( i)\nz(i) = t*x(i) + y(i+1)", "x(i)", "y(i)");
+fn a_bound_in_the_place_of_a_variable_is_replaced() {
+    is_undone("y(i) = x(i) + x(i+1)", "x(i)", "x(n-1)");
+}
+
+#[test]
+fn each_value_of_an_index_moves_past_sections() {
+    is_undone("m = j + 1\nif (t > 0) m = j - 1\ng(:,:,j) = f(:,:,m) + g(:,:,j)", "f(:,:,m)", "f(m,:,:)");
+}
+
+#[test]
+fn nothing_is_hinted_after_which_the_code_would_not_conform() {
+    for (body, right, wrong) in [
+        ("y(i) = x(i) + x(i+1)", "x(i)", "sum(x(:))"),
+        ("y(i) = x(i) + x(i+1)", "x(i)", "sum(x)"),
+        ("y(i) = x(i) + l(i)", "x(i) + l(i)", "x(l(i))"),
+        ("y(i) = t + z(i)\nt = x(i+1)", "x(i+1)", "x(n)"),
+        ("b(:,j) = w(1:,j) + a(:,j)", "w(1:,j)", "w(j,:)"),
+    ] {
+        let output = checked(body, right, wrong);
+        assert!(output.contains("error") && !output.contains("conforms if"), "{output}");
+    }
 }

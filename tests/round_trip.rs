@@ -162,6 +162,13 @@ fn a_quote_in_a_hollerith_constant_begins_no_text() {
 }
 
 #[test]
+fn a_keyword_is_no_macro_in_front_of_a_subprogram() {
+    let text = b"      contains\n     & elemental function f(s)\n";
+    let options = PrescanOptions { form: FormChoice::Fixed, ..PrescanOptions::default() };
+    assert_eq!(nesting::parse(prescan("a.F", text.to_vec(), &options)).not_understood().count(), 1);
+}
+
+#[test]
 fn lapack_round_trips() {
     let Some(files) = public_package("lapack", true) else { return };
     assert_eq!(all_round_trip(&files), files.len());

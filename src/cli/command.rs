@@ -64,7 +64,7 @@ pub enum Command {
     /// Find arrays that don't fit: shapes that differ, subscripts out of bounds, arguments that are too small
     ///
     /// What is reported is certain: whatever the values of the variables, the statement fails when it is reached, or it
-    /// is right only if two extents of an array are equal.
+    /// is right only if two extents of an array are equal. Only subscripts that "may be swapped" are a suspicion.
     #[command(after_help = SHAPES_EXAMPLES)]
     Shapes(ShapesArguments),
     /// Tell what must be true of arguments and settings, or the program stops

@@ -87,7 +87,7 @@ impl UnitFlow {
 
     /// The definitions that reach a use through values that `is_new` accepts, in any order. Who asks for many uses and
     /// accepts each value once gets all their definitions in linear time.
-    pub fn reaching_anew(
+    pub fn reaching_unvisited(
         &self,
         index: usize,
         mut is_new: impl FnMut(ValueId) -> bool,
@@ -95,8 +95,10 @@ impl UnitFlow {
     ) {
         let mut pending: SmallVec<[ValueId; 16]> = self.values.of_use[index].into_iter().collect();
         while let Some(value) = pending.pop() {
+            if !is_new(value) {
+                continue;
+            }
             match self.values.all[value] {
-                _ if !is_new(value) => {}
                 Value::Defined(definition) => found(definition),
                 Value::Perhaps(definition, before) => {
                     found(definition);

@@ -85,6 +85,8 @@ pub(super) struct Cooker {
     /// Whether fypp makes some of the text of the statement at hand, and of those that begin on the line at hand.
     pub hides: bool,
     pub line_hides: bool,
+    /// Whether the text at hand is another end of the statement before it, which is left out.
+    pub is_fragment: bool,
     /// Whether text of the statement waits elsewhere (a macro call whose arguments go on in the next line).
     pub awaiting: bool,
     keep_blanks: bool,
@@ -113,6 +115,7 @@ impl Cooker {
             pending_blank: false,
             hides: false,
             line_hides: false,
+            is_fragment: false,
             awaiting: false,
             keep_blanks: form == SourceForm::Free,
             start: 0,
@@ -239,6 +242,9 @@ impl Cooker {
         self.pending_blank = false;
         self.closed_at = usize::MAX;
         let label = self.label.take();
+        if std::mem::take(&mut self.is_fragment) {
+            return self.discard();
+        }
         let (start, end) = (self.start, self.cooked.len());
         if start == end && label.is_none() {
             return;

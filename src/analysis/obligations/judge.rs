@@ -142,7 +142,7 @@ impl Judged {
     }
 
     /// How many subscripts of an array are not within its bounds whatever the values.
-    fn open_subscripts_of(&self, name: &str) -> usize {
+    pub fn open_subscripts_of(&self, name: &str) -> usize {
         let is_of_array =
             |&&number: &&usize| matches!(&self.demands[number].subject, Subject::Subscript(of) if of.array == name);
         self.open.iter().filter(is_of_array).count()

@@ -226,9 +226,9 @@ pub static CROSSED_SUBSCRIPTS: Rule = Rule {
     name: "crossed-subscripts",
     level: Level::Warning,
     explanation: "A subscript runs over the bounds that another dimension of the array is declared or allocated with, \
-        and the subscript of that dimension belongs in its place, or is a number. No failure is certain, as it is with \
-        A010: a test may keep the subscripts small, or the extents may be equal wherever the statement is reached. \
-        Mostly the two have changed places. It is told once for an array in a procedure.",
+        and the subscript of that dimension belongs in its place. Usually the two are swapped. Unlike A010 this is \
+        not certain: a test may keep the subscripts small, or the extents may be equal wherever the statement is \
+        reached.",
     breaks: Example::File(
         "subroutine melt(ice, warm, nx, ny)\n  integer, intent(in) :: nx, ny\n  real, intent(inout) :: ice(nx,ny)\n  \
          logical, intent(in) :: warm(nx,ny)\n  integer :: i, j\n  do j = 1, ny\n    do i = 1, nx\n      \
@@ -247,10 +247,10 @@ pub static UNUSUAL_SUBSCRIPTS: Rule = Rule {
     code: "A015",
     name: "unusual-subscripts",
     level: Level::Note,
-    explanation: "What stands in one dimension of an array here stands in another one elsewhere in the procedure, and \
-        nothing says that the array is square. Most subscripts that have changed places look so; but so does a \
-        transpose that is meant, which is why this is a note. For code on grids it is worth a warning: \
-        `rules.A015 = \"warning\"`.",
+    explanation: "What stands in one dimension of an array here stands in another one in its bounds or elsewhere in the \
+        procedure, and nothing says that the array is square; but the evidence is weaker than for A014. Most swapped \
+        subscripts look like this, and so does a transpose that is meant: hence a note, reported once for an array in \
+        a procedure. For code on grids it is worth a warning: `rules.A015 = \"warning\"`.",
     breaks: Example::File(
         "real function slope(h, i, j)\n  real, intent(in) :: h(:,:)\n  integer, intent(in) :: i, j\n  \
          slope = hypot(h(i+1,j) - h(i,j), h(j+1,i) - h(i,j))\nend function\n",

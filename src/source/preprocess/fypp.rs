@@ -37,7 +37,7 @@ impl Prescanner<'_> {
             last = frame.next_line(bytes).0;
         }
         if let Some(directive) = line[first..].strip_prefix(b"#:") {
-            self.fypp_conditional(directive.trim_ascii_start(), bytes, frame);
+            self.fypp_conditional(directive.trim_ascii_start());
         }
         if self.continuation != Continuation::None || (makes_statements && self.cooker.is_open()) {
             self.cooker.hides |= !is_comment;
@@ -51,13 +51,17 @@ impl Prescanner<'_> {
     }
 
     /// Follows `#:if` and its branches. Where each branch has another end of one statement, only the first is read.
-    fn fypp_conditional(&mut self, directive: &[u8], bytes: &[u8], frame: &mut Frame) {
+    fn fypp_conditional(&mut self, directive: &[u8]) {
         let is_inside = self.continuation != Continuation::None;
         let open = &mut self.preprocessor.fypp_conditionals;
         match directive.split(|byte| !byte.is_ascii_alphabetic()).next() {
             Some(b"if") => open.push(is_inside),
             Some(b"endif") => drop(open.pop()),
-            Some(b"elif" | b"else") if open.last() == Some(&true) && !is_inside => skip_continuation(bytes, frame),
+            Some(b"elif" | b"else") if open.last() == Some(&true) && !is_inside => {
+                self.continuation = Continuation::Certain;
+                self.comments_seen = self.cooker.comments.len();
+                self.cooker.is_fragment = true;
+            }
             _ => {}
         }
     }
@@ -80,15 +84,6 @@ impl Prescanner<'_> {
         }
         self.cooker.hides |= self.cooker.line_hides;
         line
-    }
-}
-
-/// Goes behind the lines that end a statement of free form, but not behind a directive.
-fn skip_continuation(bytes: &[u8], frame: &mut Frame) {
-    while !matches!(bytes[frame.position.min(bytes.len())..].trim_ascii_start(), [] | [b'#', ..]) {
-        if !matches!(frame.next_line(bytes).0.trim_ascii(), [] | [b'!', ..] | [.., b'&']) {
-            return;
-        }
     }
 }
 

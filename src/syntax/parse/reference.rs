@@ -62,7 +62,8 @@ fn part<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Part> {
 fn behind_instantiation<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<Input<'i>> {
     let inside = input.strip_prefix(b"{").filter(|_| !cx.fixed_form())?;
     let length = inside.iter().position(|&byte| !is_name_byte(byte) && !b" (),.:=<>+-*/".contains(&byte))?;
-    inside[length..].strip_prefix(b"}")
+    // Without arguments it is more likely a slip: `b{i+1}`.
+    inside[length..].strip_prefix(b"}").filter(|behind| behind.starts_with(b"("))
 }
 
 /// Whether the `.` at the beginning joins a component to a record (DEC), as opposed to opening an operator.

@@ -70,9 +70,8 @@ impl Violation {
             Violation::Direction { .. }
             | Violation::Repeated
             | Violation::Region { .. }
-            | Violation::FixedIndex { .. }
-            | Violation::NotReadOnce => true,
-            Violation::Kind | Violation::Undecided(_) => false,
+            | Violation::FixedIndex { .. } => true,
+            Violation::Kind | Violation::Undecided(_) | Violation::NotReadOnce => false,
         }
     }
 

@@ -50,7 +50,7 @@ pub use notation::offsets;
 use attributed::{AttributedFinding, CommentEdit, CommentEdits};
 use claim::{Claim, DenotedClaim};
 use conformance::{ArrayReads, Violation};
-use repair::{Habits, JudgedGroup, JudgedStatement, Repairs};
+use repair::{Conventions, JudgedGroup, JudgedStatement, Repairs};
 
 /// Checks the specifications of a file. The findings of the front end take part in what comments allow.
 pub fn check(
@@ -118,8 +118,8 @@ fn add_hints<'s, 'j>(
     's: 'j,
 {
     let has_findings = |judged: &&JudgedStatement<'_>| judged.groups.iter().any(|group| group.finding.is_some());
-    let habits = LazyCell::new(|| Habits::new(input));
-    let repairs = |judged| Repairs::new(input, judged, &habits);
+    let conventions = LazyCell::new(|| Conventions::new(input));
+    let repairs = |judged| Repairs::new(input, judged, &conventions);
     let all: Vec<Repairs<'_, '_>> = judged.filter(has_findings).map(repairs).collect();
     let cleared = repair::cleared(&all);
     for repairs in &all {

@@ -176,7 +176,7 @@ pub fn reference_with(
     let mut text = String::new();
     let mut from = reference.start;
     for (WrittenSubscript { span, .. }, subscript) in written.iter().zip(subscripts) {
-        if span.start < from || span.end > reference.end {
+        if span.start < from || span.start == reference.start || span.end > reference.end {
             return None;
         }
         text += &compact(tree, Span::new(from, span.start))?;

@@ -69,7 +69,7 @@ pub struct Undescribed {
     pub classified: Vec<ClassifiedRead>,
     /// The reads with any index for the subscripts to blame, if these are of one dimension, nothing can be said of the
     /// others, and a statement was asked for; else none.
-    pub left_open: Vec<ClassifiedRead>,
+    pub partly_classified: Vec<ClassifiedRead>,
     /// What can be said if the reason is in one dimension only, which is left open.
     pub partial: Option<Box<ArrayAccess>>,
 }
@@ -82,7 +82,7 @@ impl Undescribed {
 
     /// The reads with any index for the subscripts to blame, if these are of one dimension; else none.
     pub fn open_reads(&self) -> &[ClassifiedRead] {
-        self.at_most().map_or(&self.left_open, |access| &access.classified)
+        self.at_most().map_or(&self.partly_classified, |access| &access.classified)
     }
 }
 

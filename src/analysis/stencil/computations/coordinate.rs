@@ -135,25 +135,36 @@ pub struct WrittenSubscript {
     pub constant: i64,
     /// The name of the constant that is all of it, as spelt, if one is.
     pub constant_name: Option<Box<str>>,
-    /// Whether it is one index, which no other statement computes.
-    pub is_plain: bool,
+    /// What it is.
+    pub form: WrittenForm,
+}
+
+/// What a subscript is as it is written.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum WrittenForm {
+    /// An index whose value is what is written: `i+1`.
+    Direct,
+    /// An index that another statement computes, or that an array holds: `ip`, `next(i)`.
+    Computed,
+    /// Several indices: a section, a vector, a dimension of a whole array.
+    Several,
 }
 
 impl WrittenSubscript {
     fn new(subscript: &Subscript) -> Self {
         let values: &[Index] = if let SubscriptKind::Index(values) = &subscript.kind { values } else { &[] };
+        let form = match values {
+            _ if values.iter().all(|value| value.inside.runs_over) => WrittenForm::Several,
+            [one] if !one.derivation.is_computed && !one.inside.indirect => WrittenForm::Direct,
+            _ => WrittenForm::Computed,
+        };
         WrittenSubscript {
             span: subscript.span,
             constant: values.first().map_or(0, |value| value.form.constant_term()),
             constant_name: subscript.constant_name.clone(),
-            is_plain: is_plain(values),
+            form,
         }
     }
-}
-
-/// Whether the values of an index are just the one that is written.
-fn is_plain(values: &[Index]) -> bool {
-    matches!(values, [one] if !one.derivation.is_computed)
 }
 
 /// More reads than this for one reference are given up.
@@ -238,6 +249,7 @@ fn classify_leaving_open(
             known.push(coordinates);
         }
     }
+    // Mostly there is one read, for which nothing is copied then.
     for (subscripts, coordinates) in std::iter::repeat_n(subscripts, known.len()).zip(known) {
         found.push(ClassifiedRead {
             coordinates,
@@ -443,7 +455,7 @@ pub(super) fn coordinates(
 
 /// Classifies an index that has one of several values.
 fn one_of(values: &[Index], of_value: impl Fn(&Index) -> Result<Coordinate, Reason>) -> Result<Subscripted, Reason> {
-    let is_plain = is_plain(values);
+    let is_plain = matches!(values, [one] if !one.derivation.is_computed);
     if let [one] = values {
         let all = smallvec![(Some(of_value(one)?), one.derivation.origin)];
         return Ok(Subscripted { all, are_all_read: false, is_plain, leaves_out: one.derivation.at_border });

@@ -35,7 +35,9 @@ mod summarise;
 mod unit;
 
 pub use computation::{ArrayAccess, Computation, ConstantNames, Offsets, RelativeRead, Undescribed};
-pub use coordinate::{AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenReference, WrittenSubscript};
+pub use coordinate::{
+    AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenForm, WrittenReference, WrittenSubscript,
+};
 pub use dump::dump;
 pub use forms::{FormedComputation, FormedRead, IndexForm};
 pub use function::{
@@ -168,7 +170,7 @@ fn described(unit: &UnitContext<'_>, root: &Root, keep_classified: bool) -> Comp
                 Ok(access) => access.classified = Vec::new(),
                 Err(undescribed) => {
                     undescribed.classified = Vec::new();
-                    undescribed.left_open = Vec::new();
+                    undescribed.partly_classified = Vec::new();
                     undescribed.partial.iter_mut().for_each(|access| access.classified = Vec::new());
                 }
             }

@@ -4,10 +4,11 @@ use super::world::{ArrayId, Changed, JudgedStatement};
 use crate::analysis::stencil::check::input::CheckInput;
 use crate::analysis::stencil::check::notation;
 use crate::analysis::stencil::computations::{
-    AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenSubscript,
+    AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenForm, WrittenSubscript,
 };
 use crate::region::Place;
 use crate::source::Span;
+use crate::values::ArrayKey;
 
 /// How far the constant of an index may be off.
 const FARTHEST: i64 = 4;
@@ -62,24 +63,28 @@ pub struct Change {
 /// A new subscript: its text and its coordinate.
 struct NewSubscript {
     slip: Slip,
-    effect: Effect,
+    edit: CoordinateEdit,
     /// All subscripts as they are written then.
     texts: Vec<String>,
 }
 
 /// What becomes of the coordinates of each read of a reference.
-enum Effect {
+enum CoordinateEdit {
     /// These dimensions get these coordinates.
     Set(Vec<(usize, Coordinate)>),
-    /// Two dimensions change places.
-    Exchange(usize, usize),
+    /// Each dimension gets the coordinate of the one that is named for it.
+    Permute(Vec<usize>),
 }
 
-impl Effect {
-    fn apply(&self, coordinates: &mut [Coordinate]) {
+impl CoordinateEdit {
+    fn apply(&self, coordinates: &mut Vec<Coordinate>) {
         match self {
-            Effect::Set(new) => new.iter().for_each(|(dimension, one)| coordinates[*dimension] = one.clone()),
-            Effect::Exchange(one, other) => coordinates.swap(*one, *other),
+            CoordinateEdit::Set(new) => {
+                for (dimension, coordinate) in new {
+                    coordinates[*dimension] = coordinate.clone();
+                }
+            }
+            CoordinateEdit::Permute(from) => *coordinates = from.iter().map(|&at| coordinates[at].clone()).collect(),
         }
     }
 }
@@ -93,9 +98,12 @@ pub fn of_reference(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: 
     let mut found = Vec::new();
     let variables = judged.variables_at(pattern.statement);
     for new in subscripts(input, &pattern.subscripts, &pattern.coordinates, &texts, &variables) {
+        if moves_lower_bound(input, judged.key(array), &texts, &new.texts) {
+            continue;
+        }
         let mut reads = all.to_vec();
-        for read in reads.iter_mut().filter(|read| read.span == span) {
-            new.effect.apply(&mut read.coordinates);
+        for read in reads.iter_mut().filter(|read| read.span == span && read.coordinates.len() == texts.len()) {
+            new.edit.apply(&mut read.coordinates);
         }
         let Some(replacement) =
             notation::reference_with(input.scopes.tree, pattern.span, &pattern.subscripts, &new.texts)
@@ -115,14 +123,19 @@ pub fn of_left_side(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<
     let (Some(pattern), Some(coordinates)) = (&left.written, coordinates_of(left)) else { return Vec::new() };
     let Some(texts) = texts_of(input, &pattern.subscripts) else { return Vec::new() };
     let mut found = Vec::new();
-    // What is no neighbourhood index stays none: the kind of the computation depends on it.
+    // A neighbourhood index may be written out; any other stays as it is, since the kind of computation depends on it.
     let mut written = pattern.subscripts.clone();
-    written.iter_mut().zip(&left.subscripts).for_each(|(one, axis)| one.is_plain &= axis.is_some());
+    for (one, axis) in written.iter_mut().zip(&left.subscripts).filter(|(one, _)| one.form != WrittenForm::Several) {
+        one.form = if axis.is_some() { WrittenForm::Direct } else { WrittenForm::Computed };
+    }
     let variables = judged.variables_at(judged.computation.statement);
     for new in subscripts(input, &written, &coordinates, &texts, &variables) {
+        if moves_lower_bound(input, left.array.as_ref(), &texts, &new.texts) {
+            continue;
+        }
         let mut changed = left.clone();
         let mut after = coordinates.clone();
-        new.effect.apply(&mut after);
+        new.edit.apply(&mut after);
         changed.axes.clear();
         let mut is_possible = true;
         for (subscript, coordinate) in changed.subscripts.iter_mut().zip(&after) {
@@ -178,9 +191,10 @@ fn subscripts(
         let mut add = |slip, coordinate, text| {
             let mut texts = texts.to_vec();
             texts[dimension] = text;
-            found.push(NewSubscript { slip, effect: Effect::Set(vec![(dimension, coordinate)]), texts });
+            found.push(NewSubscript { slip, edit: CoordinateEdit::Set(vec![(dimension, coordinate)]), texts });
         };
-        let WrittenSubscript { span, constant, is_plain, .. } = written[dimension];
+        let WrittenSubscript { span, constant, form, .. } = written[dimension];
+        let is_direct = form == WrittenForm::Direct;
         match coordinate {
             Coordinate::Relative(axis @ Axis::Section(_), offset) => {
                 for by in distances() {
@@ -189,7 +203,7 @@ fn subscripts(
                     }
                 }
             }
-            Coordinate::Relative(axis, offset) if is_plain => {
+            Coordinate::Relative(axis, offset) if is_direct => {
                 let sign = constant.checked_neg().and_then(|other| other.checked_sub(constant)).filter(|&by| by != 0);
                 let changes =
                     sign.map(|by| (Slip::Sign, by)).into_iter().chain(distances().map(|by| (slip_of(by), by)));
@@ -204,15 +218,15 @@ fn subscripts(
                     add(Slip::Variable, Coordinate::Relative(*other, *offset), text);
                 }
             }
-            Coordinate::Absolute(AbsoluteIndex { place, form }) if place.is_some() || is_plain => {
+            Coordinate::Absolute(AbsoluteIndex { place, form }) if place.is_some() || is_direct => {
                 if let Some(Place::Fixed(value)) = place.map(Place::of) {
                     for value in distances().filter_map(|by| value.checked_add(by)) {
                         add(Slip::FixedIndex, Coordinate::Absolute(AbsoluteIndex::constant(value)), value.to_string());
                     }
                 }
                 // `k+1`, with the variable of a loop that is over, may be meant to be `i+1`.
-                let offset = if is_plain && form.as_constant().is_none() { constant } else { 0 };
-                for axis in variables {
+                let kept = (is_direct && form.as_constant().is_none()).then_some(constant);
+                for (axis, offset) in variables.iter().flat_map(|axis| [(axis, 0), (axis, kept.unwrap_or(0))]) {
                     let text = notation::over_axis(input, *axis, None, offset);
                     add(Slip::Variable, Coordinate::Relative(*axis, offset), text);
                 }
@@ -244,9 +258,9 @@ fn swaps(
         for other in 0..one {
             let mut swapped = texts.to_vec();
             swapped.swap(one, other);
-            found.extend(exchange(coordinates, texts, other, one).map(|effect| NewSubscript {
+            found.extend(exchange(written, texts, other, one).map(|edit| NewSubscript {
                 slip: Slip::Swap,
-                effect,
+                edit,
                 texts: swapped,
             }));
             let (Coordinate::Relative(first, at_first), Coordinate::Relative(second, at_second)) =
@@ -255,16 +269,16 @@ fn swaps(
                 continue;
             };
             let (here, there) = (written[one].constant, written[other].constant);
-            let are_plain = written[one].is_plain && written[other].is_plain;
+            let are_direct = [one, other].iter().all(|&at| written[at].form == WrittenForm::Direct);
             let by = there.checked_sub(here);
             let moved = by.and_then(|by| Some((at_first.checked_add(by)?, at_second.checked_sub(by)?)));
-            let Some((at_first, at_second)) = moved.filter(|_| here != there && are_plain) else { continue };
+            let Some((at_first, at_second)) = moved.filter(|_| here != there && are_direct) else { continue };
             let mut swapped = texts.to_vec();
             swapped[one] = notation::over_axis(input, *first, Some(written[one].span), there);
             swapped[other] = notation::over_axis(input, *second, Some(written[other].span), here);
             let places =
                 vec![(one, Coordinate::Relative(*first, at_first)), (other, Coordinate::Relative(*second, at_second))];
-            found.push(NewSubscript { slip: Slip::Swap, effect: Effect::Set(places), texts: swapped });
+            found.push(NewSubscript { slip: Slip::Swap, edit: CoordinateEdit::Set(places), texts: swapped });
         }
     }
     found
@@ -272,19 +286,29 @@ fn swaps(
 
 /// What comes of it if two subscripts change places. Sections are aligned with those of the left side by their order:
 /// where one passes another, that is known only if they are written alike.
-fn exchange(coordinates: &[Coordinate], texts: &[String], first: usize, last: usize) -> Option<Effect> {
-    let is_section = |at: &usize| matches!(coordinates[*at].axis(), Some(Axis::Section(_)));
-    let sections: Vec<usize> = (first..=last).filter(is_section).collect();
-    let (index, place) = match (is_section(&first), is_section(&last)) {
-        (true, true) => return None,
-        (true, false) if sections.len() > 1 => (last, first),
-        (false, true) if sections.len() > 1 => (first, last),
-        _ => return Some(Effect::Exchange(first, last)),
+fn exchange(written: &[WrittenSubscript], texts: &[String], first: usize, last: usize) -> Option<CoordinateEdit> {
+    let is_section = |at: usize| written[at].form == WrittenForm::Several;
+    let mut from: Vec<usize> = (0..written.len()).collect();
+    from.swap(first, last);
+    // The n-th section keeps the coordinate of the n-th section.
+    let sections = (0..written.len()).filter(|&at| is_section(at));
+    for (moved, kept) in from.iter_mut().filter(|at| is_section(**at)).zip(sections) {
+        if texts[*moved] != texts[kept] {
+            return None;
+        }
+        *moved = kept;
+    }
+    Some(CoordinateEdit::Permute(from))
+}
+
+/// Whether a section without a lower bound comes to a dimension that is declared with another one.
+fn moves_lower_bound(input: CheckInput<'_>, array: Option<&ArrayKey>, before: &[String], after: &[String]) -> bool {
+    let shape = array.and_then(|array| input.scopes.resolved.symbol(array.symbol).shape.as_ref());
+    let omitted = |texts: &[String]| -> Vec<Option<i64>> {
+        let all = texts.iter().zip(shape.iter().flat_map(|shape| &shape.bounds));
+        all.filter(|(text, _)| text.starts_with(':')).map(|(_, bounds)| bounds.lower).collect()
     };
-    let places = (first..=last).filter(|at| *at == index || *at != place && is_section(at));
-    let moved = places.zip(sections.iter().copied()).chain([(place, index)]);
-    let are_alike = sections.iter().all(|&at| texts[at] == texts[place]);
-    are_alike.then(|| Effect::Set(moved.map(|(to, from)| (to, coordinates[from].clone())).collect()))
+    omitted(before) != omitted(after)
 }
 
 /// A section that begins so much farther on; `None` where no lower bound is written.
@@ -348,7 +372,7 @@ fn with_name(input: CheckInput<'_>, span: Span, from: &str, to: &str) -> Option<
     let source = notation::compact(input.scopes.tree, span)?;
     let head = source.get(..from.len())?;
     let rest = source.get(from.len()..)?;
-    (head.eq_ignore_ascii_case(from) && (rest.is_empty() || rest.starts_with('('))).then(|| format!("{to}{rest}"))
+    (head.eq_ignore_ascii_case(from) && rest.starts_with('(')).then(|| format!("{to}{rest}"))
 }
 
 #[cfg(test)]

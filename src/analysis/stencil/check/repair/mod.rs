@@ -9,8 +9,8 @@
 //! is better than a wrong one.
 
 mod change;
+mod convention;
 mod definition;
-mod habit;
 mod order;
 mod world;
 
@@ -25,7 +25,7 @@ use change::{Change, Slip};
 use order::Disorder;
 use world::{ArrayId, conforms};
 
-pub use habit::Habits;
+pub use convention::Conventions;
 pub use world::{JudgedGroup, JudgedStatement};
 
 /// Equally likely changes that are told together.
@@ -53,7 +53,7 @@ pub fn cleared(repairs: &[Repairs<'_, '_>]) -> ClearedStatements {
 
 impl<'j, 's> Repairs<'j, 's> {
     /// Those of a statement with findings.
-    pub fn new(input: CheckInput<'_>, judged: &'j JudgedStatement<'s>, habits: &Habits<'s>) -> Self {
+    pub fn new(input: CheckInput<'_>, judged: &'j JudgedStatement<'s>, conventions: &Conventions<'s>) -> Self {
         let read: usize = (0..judged.computation.arrays.len()).map(|at| judged.reads(ArrayId::Read(at)).len()).sum();
         let mut candidates: Vec<(Likelihood, Change)> = Vec::new();
         let possible = if read > MOST_READS { Vec::new() } else { changes(input, judged) };
@@ -62,8 +62,8 @@ impl<'j, 's> Repairs<'j, 's> {
                 (other.span, &other.replacement) != (change.span, &change.replacement)
             };
             if conforms(input, judged, &change.changed) && candidates.iter().all(is_new) {
-                candidates
-                    .push(((habits.oddity(judged, &change), change.slip, order::disorder(judged, &change)), change));
+                let (deviation, disorder) = (conventions.deviation(judged, &change), order::disorder(judged, &change));
+                candidates.push((Likelihood { deviation, slip: change.slip, disorder }, change));
             }
         }
         Repairs { judged, candidates }
@@ -82,8 +82,10 @@ impl<'j, 's> Repairs<'j, 's> {
             self.candidates.iter().filter(|(_, change)| Some(count(change)) == most).collect();
         let Some(best) = candidates.iter().map(|(likelihood, _)| *likelihood).min() else { return Vec::new() };
         // One pair of reads in another order is no evidence.
-        let (oddity, slip, (disorder, _)) = best;
-        candidates.retain(|((odd, other, (pairs, _)), _)| (*odd, *other) == (oddity, slip) && *pairs <= disorder + 1);
+        let is_as_likely = |one: &Likelihood| {
+            (one.deviation, one.slip) == (best.deviation, best.slip) && one.disorder.0 <= best.disorder.0 + 1
+        };
+        candidates.retain(|(one, _)| is_as_likely(one));
         candidates.sort_by_key(|(_, change)| (change.site, change.span));
         if candidates.len() > MOST_TOLD {
             return Vec::new();
@@ -112,8 +114,14 @@ pub fn add(input: CheckInput<'_>, told: &[&Change], finding: &mut Finding) {
     }
 }
 
-/// What changes are sorted by, the likeliest first; the number is their [oddity](Habits::oddity).
-type Likelihood = (isize, Slip, Disorder);
+/// What changes are sorted by, the likeliest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Likelihood {
+    /// See [`Conventions::deviation`].
+    deviation: isize,
+    slip: Slip,
+    disorder: Disorder,
+}
 
 /// All changes that may clear every finding.
 fn changes(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<Change> {

@@ -16,8 +16,8 @@ use crate::source::Span;
 use crate::syntax::StatementId;
 use crate::values::ArrayKey;
 
-/// Reads of one array up to which each may be tried, whatever speaks against that.
-const ALL_SUSPECTED: usize = 32;
+/// Reads of one array that are all tried where they run over different variables; of more, only those not allowed.
+const MOST_SUSPECTS: usize = 32;
 
 /// Which array of a computation: one that is read, by its number, or one that is specified and not read, by the number
 /// of its group.
@@ -82,8 +82,11 @@ impl<'s> JudgedStatement<'s> {
     }
 
     /// The loop variables that a subscript of a statement of the computation may have: those of the loops around both,
-    /// and those of its implied loops.
+    /// and those of its implied loops. None behind the root, whence a value comes some iterations later.
     pub fn variables_at(&self, statement: StatementId) -> Vec<Axis> {
+        if statement > self.computation.statement {
+            return Vec::new();
+        }
         let reads = (0..self.computation.arrays.len()).flat_map(|at| self.reads(ArrayId::Read(at)));
         let own = reads.filter(|read| read.statement == statement).flat_map(|read| &read.coordinates);
         let around = self.computation.loops.iter().filter(|(_, statements)| statements.contains(&statement));
@@ -152,7 +155,7 @@ pub fn suspects(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: Arra
     // Which loop variable is the usual one in a dimension follows from all reads: one slip can put the others outside.
     let axes = |read: &ClassifiedRead| read.coordinates.iter().map(Coordinate::axis).collect::<Vec<_>>();
     let have_same_axes = reads.windows(2).all(|pair| axes(&pair[0]) == axes(&pair[1]));
-    if !have_same_axes && reads.len() <= ALL_SUSPECTED {
+    if !have_same_axes && reads.len() <= MOST_SUSPECTS {
         return suspects;
     }
     let mut must_be_among = |spans: &BTreeSet<Span>| suspects.retain(|span| spans.contains(span));

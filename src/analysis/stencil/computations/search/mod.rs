@@ -36,7 +36,7 @@ use rustc_hash::FxHashMap;
 use distances::{DistanceId, Distances};
 use levels::{LeftOut, insert};
 use node::{Node, NodeId, Nodes};
-use reaching::{Hop, Reaching, reaching, reaching_anew};
+use reaching::{Hop, Reaching, reaching, reaching_unvisited};
 use state::{DISTANCES, State, Step};
 
 use super::called::Call;
@@ -346,7 +346,7 @@ impl<'a, 't> Search<'a, 't> {
             }
             let passed = &mut self.state.passed;
             let before = passed.len();
-            reaching_anew(self.unit, &self.nodes, self.nodes.get(node), own.taken.as_ref(), passed, &mut pending);
+            reaching_unvisited(self.unit, &self.nodes, self.nodes.get(node), own.taken.as_ref(), passed, &mut pending);
             self.hops += passed.len() - before;
         }
     }

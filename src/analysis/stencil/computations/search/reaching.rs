@@ -70,7 +70,7 @@ pub(super) type PassedValues = FxHashSet<(ValueId, Option<LoopId>)>;
 
 /// Adds the nodes that reach one through values that were not passed yet. Each of n calls in a loop is reached by all
 /// of them, as all may define their arguments: to ask [`reaching`] for each would take n² steps.
-pub(super) fn reaching_anew(
+pub(super) fn reaching_unvisited(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
     node: Node,
@@ -87,7 +87,7 @@ pub(super) fn reaching_anew(
                 found.extend(node_of(unit, nodes, definition));
             }
         };
-        flow.reaching_anew(index, |value| passed.insert((value, around)), add);
+        flow.reaching_unvisited(index, |value| passed.insert((value, around)), add);
     }
 }
 

@@ -12,12 +12,12 @@ use crate::source::{Span, is_name_byte};
 use crate::values::ArrayKey;
 
 /// The references of a file's computations, by the array, a dimension, and the first name in the subscript there.
-pub struct Habits<'s>(HashMap<(&'s ArrayKey, usize, Vec<u8>), BTreeSet<Span>>);
+pub struct Conventions<'s>(HashMap<(&'s ArrayKey, usize, Vec<u8>), BTreeSet<Span>>);
 
-impl<'s> Habits<'s> {
+impl<'s> Conventions<'s> {
     /// Those of a file.
     pub fn new(input: CheckInput<'s>) -> Self {
-        let mut habits = Habits(HashMap::new());
+        let mut conventions = Conventions(HashMap::new());
         for computation in input.computations {
             let left = computation.left.array.as_ref().zip(computation.left.written.as_ref());
             let reads =
@@ -27,27 +27,27 @@ impl<'s> Habits<'s> {
             for (array, span, subscripts) in reads.chain(left.map(|(array, one)| (array, one.span, &one.subscripts))) {
                 for (dimension, subscript) in subscripts.iter().enumerate() {
                     let name = first_name(input.scopes.tree.source.texts.bytes(subscript.span));
-                    habits.0.entry((array, dimension, name)).or_default().insert(span);
+                    conventions.0.entry((array, dimension, name)).or_default().insert(span);
                 }
             }
         }
-        habits
+        conventions
     }
 
-    /// How many more odd subscripts a reference has after a change than before; below 0 if it has fewer.
-    pub fn oddity(&self, judged: &JudgedStatement<'s>, change: &Change) -> isize {
+    /// How many more deviant subscripts a reference has after a change than before; below 0 if it has fewer.
+    pub fn deviation(&self, judged: &JudgedStatement<'s>, change: &Change) -> isize {
         let array = match change.site {
             Site::Reference(array) => judged.key(array),
             Site::LeftSide => judged.computation.left.array.as_ref(),
             Site::Definition => None,
         };
         let Some(array) = array else { return 0 };
-        let [before, after] = change.subscripts.each_ref().map(|texts| self.odd(array, change.span, texts));
+        let [before, after] = change.subscripts.each_ref().map(|texts| self.deviant(array, change.span, texts));
         after.cast_signed() - before.cast_signed()
     }
 
     /// The number of subscripts whose name no other reference has in that dimension, and of those that repeat a name.
-    fn odd(&self, array: &'s ArrayKey, reference: Span, subscripts: &[String]) -> usize {
+    fn deviant(&self, array: &'s ArrayKey, reference: Span, subscripts: &[String]) -> usize {
         let names: Vec<Vec<u8>> = subscripts.iter().map(|text| first_name(text.as_bytes())).collect();
         let of_subscript = |(dimension, name): (usize, &Vec<u8>)| {
             let mut alike = self.0.get(&(array, dimension, name.clone())).into_iter().flatten();
