@@ -73,6 +73,21 @@ impl<'c> Binding<'c> {
         self.actual.get(dummy)?.as_ref()
     }
 
+    /// The dummy arguments that are present, with their actual arguments.
+    fn associations(&self) -> impl Iterator<Item = (&Dummy, &Formula)> {
+        self.procedure.dummies.iter().zip(&self.actual).filter_map(|(dummy, actual)| Some((dummy, actual.as_ref()?)))
+    }
+
+    /// Whether the procedure is called for each element of an array.
+    pub fn is_elemental(&self) -> bool {
+        self.associations().any(|(dummy, actual)| dummy.rank == 0 && actual.rank() > 0)
+    }
+
+    /// Whether an argument is changed that is not followed, as pointers are not.
+    pub fn may_change_targets(&self) -> bool {
+        self.associations().any(|(dummy, actual)| dummy.is_changed && matches!(actual.kind(), Kind::Unknown(_)))
+    }
+
     /// The dummy arguments of which a variable is the actual argument, in whole or in part.
     pub fn dummies_of<'b>(&'b self, root: &'b Root) -> impl Iterator<Item = usize> + 'b {
         let is_of = move |actual: &Formula| super::effects::base(actual).is_some_and(|of| of == *root);
@@ -118,6 +133,9 @@ impl<'c> Binding<'c> {
                         Kind::Value(variable) if variable.is_optional => build::call("present", vec![actual.clone()]),
                         Kind::Value(variable) if variable.is_allocatable => self.lost(node),
                         Kind::Component(_, member) if member.is_allocatable => self.lost(node),
+                        // A pointer that is not associated counts as absent (clause 15.5.2.13).
+                        Kind::Unknown(_) => self.lost(node),
+                        Kind::Call(name, _) if &**name == "null" => self.lost(node),
                         _ => build::logical(true),
                     },
                 })
@@ -128,6 +146,10 @@ impl<'c> Binding<'c> {
                 let (dummy, actual) = (self.procedure.dummies.get(at as usize)?, self.actual(at as usize)?);
                 let has_same_bounds = variable.is_allocatable || dummy.begins_at_one && self.unit.begins_at_one(actual);
                 (dummy.has_own_shape || name.ends_with("bound") && !has_same_bounds).then(|| self.lost(node))
+            }
+            // Texts are kept without the blanks at their ends.
+            Kind::Call(name, arguments) if &**name == "len" => {
+                super::effects::base(&self.formula(arguments.first()?)).is_none().then(|| self.lost(node))
             }
             Kind::Element(array, subscripts) => {
                 let Kind::Value(variable) = array.kind() else { return None };

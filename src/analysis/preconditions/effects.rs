@@ -147,6 +147,8 @@ impl UnitContext<'_> {
         let formula = &self
             .forget_allocations(formula, &place, &|object| self.call(object, statement, reference, callee) != *object);
         let binding = Binding::new(self, statement, reference, callee, procedure);
+        let targets = if binding.may_change_targets() { self.targets.as_slice() } else { &[] };
+        let formula = &self.forget_all(formula, targets, &place);
         let mut forgotten = rustc_hash::FxHashMap::default();
         let mut renamed: rustc_hash::FxHashMap<Formula, Formula> = rustc_hash::FxHashMap::default();
         substitute_values(formula, &mut |node| {

@@ -105,7 +105,8 @@ fn elements(formula: &Formula) -> Option<usize> {
         | Kind::Input(_)
         | Kind::Unknown(_)
         | Kind::Call(..) => {
-            is_known &= node.rank() == 0;
+            // What has no known type may be an array, too.
+            is_known &= node.rank() == 0 && node.type_() != Type::Other;
             Some(node.clone())
         }
         _ => None,

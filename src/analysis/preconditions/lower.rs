@@ -19,6 +19,10 @@ use crate::syntax::{
 /// Associate names nest no deeper in any real program.
 const MOST_ASSOCIATIONS: u8 = 16;
 
+/// Intrinsic functions whose values depend on the kind of an integer, which numbers in formulas do not have.
+const BY_KIND: [&str; 9] =
+    ["dshiftl", "dshiftr", "ishftc", "leadz", "popcnt", "poppar", "sizeof", "storage_size", "trailz"];
+
 impl UnitContext<'_> {
     /// An expression where it stands; what is not followed in it is unknown.
     pub fn lower(&self, statement: StatementId, expression: &Expression) -> Formula {
@@ -33,7 +37,13 @@ impl UnitContext<'_> {
     fn lower_within(&self, statement: StatementId, expression: &Expression, depth: u8) -> Formula {
         let made = match &expression.kind {
             ExpressionKind::Literal(literal) => self.literal(statement, literal),
-            ExpressionKind::Reference(reference) => self.reference_within(statement, reference, depth),
+            ExpressionKind::Reference(reference) => {
+                // An array constant may be given by a scalar, and formulas know the ranks of common intrinsics only.
+                let rank = || self.resolved.rank(self.tree, statement, expression);
+                self.reference_within(statement, reference, depth).filter(|made| {
+                    super::effects::base(made).is_some() || rank().is_none_or(|rank| rank == made.rank())
+                })
+            }
             ExpressionKind::Parenthesised(inner) => Some(self.lower_within(statement, inner, depth)),
             ExpressionKind::Unary(operator, operand) => {
                 let operand = self.lower_within(statement, operand, depth);
@@ -247,7 +257,15 @@ impl UnitContext<'_> {
         if row.class == Class::TypeInquiry {
             return self.type_inquiry(statement, row, list, depth);
         }
-        if row.class == Class::Impure {
+        // `a(:)` is `a` in a formula, but has other bounds.
+        let is_of_section = || match row.argument("array", list, &self.tree.names).map(|array| &array.kind) {
+            Some(ExpressionKind::Reference(array)) => array.parts.last().is_some_and(|part| !part.lists.is_empty()),
+            _ => true,
+        };
+        if row.class == Class::Impure
+            || BY_KIND.contains(&row.name)
+            || matches!(row.name, "lbound" | "ubound") && is_of_section()
+        {
             return None;
         }
         let arguments = self.arguments(statement, row, list, depth)?;
@@ -275,7 +293,7 @@ impl UnitContext<'_> {
     fn type_inquiry(&self, statement: StatementId, row: &Intrinsic, list: &ArgumentList, depth: u8) -> Option<Formula> {
         let [argument] = list.items.as_slice() else { return None };
         let operand = self.lower_within(statement, argument.expression()?, depth);
-        match (row.name, operand.type_()) {
+        match (row.name, self.declared_type(statement, argument.expression()?, &operand)?) {
             ("huge", Type::Integer(kind)) => match kind {
                 1 => Some(build::integer(i8::MAX.into())),
                 2 => Some(build::integer(i16::MAX.into())),
@@ -293,6 +311,20 @@ impl UnitContext<'_> {
                 Some(build::call("len", vec![operand]))
             }
             ("kind", Type::Integer(kind) | Type::Real(kind)) if kind > 0 => Some(build::integer(kind.into())),
+            _ => None,
+        }
+    }
+
+    /// The type of an expression with its kind, if a declaration or a literal says it; `lowered` is its formula.
+    fn declared_type(&self, statement: StatementId, expression: &Expression, lowered: &Formula) -> Option<Type> {
+        if let ExpressionKind::Literal(literal) = &expression.kind {
+            let has_lost_kind = lowered.as_integer().is_some() && self.tree.names.text(literal.text).contains('_');
+            return (!has_lost_kind).then(|| lowered.type_());
+        }
+        let ExpressionKind::Reference(reference) = &expression.kind else { return None };
+        match self.resolved.classify(self.tree, statement, reference).first()? {
+            PartClass::Constant => self.resolved.type_of(self.tree, statement, reference).map(type_of),
+            PartClass::Scalar | PartClass::Array { .. } | PartClass::Substring => Some(lowered.type_()),
             _ => None,
         }
     }
@@ -364,7 +396,11 @@ impl UnitContext<'_> {
         let result = procedure.result.as_ref()?;
         let binding = super::bind::Binding::new(self, statement, reference, &callee, &procedure);
         let made = binding.formula(result);
-        (!matches!(made.kind(), Kind::Unknown(_))).then_some(made)
+        // It speaks of the values before the call, and stands in a formula of those behind it.
+        let is_stable =
+            self.is_unchanging(statement, &callee) || self.call(&made, statement, reference, &callee) == made;
+        let is_whole = made.rank() > 0 || !binding.is_elemental();
+        (is_stable && is_whole && !matches!(made.kind(), Kind::Unknown(_))).then_some(made)
     }
 }
 
@@ -403,6 +439,9 @@ pub fn converted(value: Formula, type_: Type) -> Formula {
         }
         (Kind::Text(text), Type::Character(Some(length))) if text.len() > length as usize => {
             build::text(&text.chars().take(length as usize).collect::<String>())
+        }
+        (Kind::Array(parts), _) => {
+            Formula::new(Kind::Array(parts.iter().map(|part| converted(part.clone(), type_)).collect()))
         }
         _ => value,
     }

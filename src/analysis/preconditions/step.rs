@@ -99,6 +99,9 @@ impl UnitContext<'_> {
         for at in (0..procedure.dummies.len()).filter(|&at| procedure.dummies[at].is_changed) {
             binding.actual(at).into_iter().for_each(|actual| touched.add(actual));
         }
+        if binding.may_change_targets() {
+            touched.add_roots(&self.targets);
+        }
         for root in &procedure.changes {
             match root {
                 Root::Global(_) => touched.roots |= root_bit(root),
@@ -207,7 +210,7 @@ impl UnitContext<'_> {
     }
 
     /// Whether a function to which a statement refers changes nothing.
-    fn is_unchanging(&self, id: StatementId, callee: &Callee) -> bool {
+    pub fn is_unchanging(&self, id: StatementId, callee: &Callee) -> bool {
         match &callee.procedure {
             Some(procedure) => {
                 !procedure.changes_anything

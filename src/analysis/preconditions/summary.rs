@@ -20,7 +20,7 @@ use super::procedure::{Dummy, Ends, GivenUp, Procedure, Requirement, Undecided};
 use super::unit::UnitContext;
 use crate::flow::FlowPosition;
 use crate::names::{SymbolId, SymbolKind};
-use crate::syntax::{DummyArgument, Intent, StatementKind, Subprogram, UnitKind};
+use crate::syntax::{DimensionSpec, DummyArgument, Intent, StatementKind, Subprogram, UnitKind};
 
 /// What came of a unit.
 #[derive(Clone, Debug)]
@@ -278,19 +278,21 @@ fn described(unit: &UnitContext<'_>) -> Procedure {
         let of = symbol.map(|symbol| unit.resolved.symbol(symbol));
         let value = symbol.map(|symbol| unit.variable(symbol));
         let intent = of.and_then(|of| of.intent);
+        let is_exposed = symbol.is_some_and(|symbol| unit.exposed.contains(&unit.root(symbol)));
+        let first_dimension = symbol.and_then(|symbol| unit.declared.spec(symbol)?.1.dimensions.first());
         procedure.dummies.push(Dummy {
             name: names.text(name.name).to_owned(),
             type_: value.as_ref().map_or(Type::Other, Formula::type_),
             rank: value.as_ref().map_or(0, Formula::rank),
             intent,
             is_optional: of.is_some_and(|of| of.is_optional),
-            is_changed: intent != Some(Intent::In)
+            is_changed: (intent != Some(Intent::In) || of.is_some_and(|of| of.is_pointer))
                 && of.is_none_or(|of| !of.is_value)
-                && symbol.is_none_or(|symbol| intent == Some(Intent::Out) || changed.contains(&symbol)),
+                && symbol.is_none_or(|symbol| intent == Some(Intent::Out) || is_exposed || changed.contains(&symbol)),
             passed_to: symbol
-                .filter(|_| intent.is_none_or(|intent| intent == Intent::InOut))
+                .filter(|_| !is_exposed && intent.is_none_or(|intent| intent == Intent::InOut))
                 .and_then(|symbol| unit.passed_to.get(&symbol).cloned()),
-            has_own_shape: of.is_some_and(|of| of.shape.as_ref().is_some_and(|shape| shape.is_explicit)),
+            has_own_shape: matches!(first_dimension, Some(DimensionSpec::Explicit(..) | DimensionSpec::Star(_))),
             begins_at_one: of.is_some_and(|of| {
                 of.shape.as_ref().is_none_or(|shape| {
                     !shape.bounds.is_empty() && shape.bounds.iter().all(|bounds| bounds.lower == Some(1))

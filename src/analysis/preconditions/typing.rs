@@ -88,7 +88,13 @@ fn of_call(name: &str, arguments: &[Formula]) -> (Type, u8) {
         "is_nan" | "isnan" | "ieee_is_nan" | "ieee_is_finite" | "lge" | "lgt" | "lle" | "llt" | "logical" => {
             (Type::Logical, most)
         }
-        "merge" => (first, most),
+        "spread" => (first, most.saturating_add(1)),
+        "pack" => (first, 1),
+        "dot_product" => (first, 0),
+        "matmul" => (first, arguments.iter().map(Formula::rank).min().unwrap_or(0)),
+        "reshape" if let Some(Kind::Array(extents)) = arguments.get(1).map(Formula::kind) => {
+            (first, u8::try_from(extents.len()).unwrap_or(u8::MAX))
+        }
         _ => (first, most),
     }
 }
