@@ -1,6 +1,7 @@
 //! Both procedures against brute force, and the contract with the linked Z3.
 
-use crate::region::{Direction, Interval, Place, Scheme, SubscriptScheme};
+use crate::region::{Component, Direction, IntegerSet, Interval, Place, Scheme, SubscriptScheme, Unf};
+use crate::solve::solver::towards_zero;
 use crate::solve::*;
 use ::z3::ast::{Bool, Int};
 use ::z3::{SatResult, Solver as Z3Solver};

@@ -69,7 +69,7 @@ pub struct Undescribed {
     pub classified: Vec<ClassifiedRead>,
     /// The reads with any index for the subscripts to blame, if these are of one dimension, nothing can be said of the
     /// others, and a statement was asked for; else none.
-    pub partly_classified: Vec<ClassifiedRead>,
+    pub partly_classified: Box<[ClassifiedRead]>,
     /// What can be said if the reason is in one dimension only, which is left open.
     pub partial: Option<Box<ArrayAccess>>,
 }

@@ -170,7 +170,7 @@ fn described(unit: &UnitContext<'_>, root: &Root, keep_classified: bool) -> Comp
                 Ok(access) => access.classified = Vec::new(),
                 Err(undescribed) => {
                     undescribed.classified = Vec::new();
-                    undescribed.partly_classified = Vec::new();
+                    undescribed.partly_classified = Box::default();
                     undescribed.partial.iter_mut().for_each(|access| access.classified = Vec::new());
                 }
             }

@@ -74,7 +74,15 @@ fn mention(unit: &UnitContext<'_>, root: &Root, symbol: SymbolId) -> Option<Span
 fn undescribed(contributions: &[&Contribution], reason: Reason, span: Span) -> Undescribed {
     let first = &contributions[0].read;
     let (array, spelling) = (first.array.clone(), first.spelling.clone());
-    Undescribed { array, spelling, reason, span, classified: Vec::new(), partly_classified: Vec::new(), partial: None }
+    Undescribed {
+        array,
+        spelling,
+        reason,
+        span,
+        classified: Vec::new(),
+        partly_classified: Box::default(),
+        partial: None,
+    }
 }
 
 /// Describes the reads of one array.
@@ -98,7 +106,7 @@ fn describe(
             let mut undescribed = undescribed(contributions, reason, span);
             match partly.map(|classified| related(left, contributions, classified, false)) {
                 Some(Ok(access)) => undescribed.partial = Some(Box::new(ArrayAccess { is_partial: true, ..access })),
-                Some(Err(other)) => undescribed.partly_classified = other.classified,
+                Some(Err(other)) => undescribed.partly_classified = other.classified.into(),
                 None => {}
             }
             Err(undescribed)
