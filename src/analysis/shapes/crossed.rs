@@ -141,20 +141,14 @@ pub fn findings(tree: &Tree, crossings: &[Crossing], judged: &[Judged]) -> Vec<F
     let squares: BTreeSet<String> = judged.iter().filter_map(square).collect();
     let mut reported = BTreeSet::new();
     let mut found = Vec::new();
-    for crossing in crossings.iter().filter(|crossing| !squares.contains(&crossing.array)) {
-        let judged = verdicts.get(&crossing.statement);
-        if judged.is_some_and(|judged| is_within_bounds(judged, &crossing.array)) {
-            continue;
-        }
-        let is_evident = match judged.map(|one| &one.verdict) {
-            Some(Verdict::Assumed) => crossing.is_evident,
-            // A test that is not understood may say that the extents are equal.
-            Some(Verdict::Undecided(_)) | None => false,
-            Some(Verdict::Holds | Verdict::Unreachable) => continue,
-            Some(Verdict::Fails(..) | Verdict::Contradicts(_) | Verdict::OnlyIf(_)) => continue,
-        };
-        if reported.insert((&crossing.array, crossing.dimensions, is_evident.then_some(crossing.statement))) {
-            found.push(finding(tree, crossing, is_evident));
+    for crossing in crossings {
+        let is_open = verdicts.get(&crossing.statement).is_none_or(|judged| {
+            matches!(judged.verdict, Verdict::Assumed | Verdict::Undecided(_))
+                && !is_within_bounds(judged, &crossing.array)
+        });
+        let once_for = (&crossing.array, crossing.dimensions, crossing.is_evident.then_some(crossing.statement));
+        if is_open && !squares.contains(&crossing.array) && reported.insert(once_for) {
+            found.push(finding(tree, crossing));
         }
     }
     found
@@ -166,10 +160,10 @@ fn is_within_bounds(judged: &Judged, array: &str) -> bool {
     (0..judged.demands.len()).any(is_of_array) && judged.open_subscripts_of(array) == 0
 }
 
-fn finding(tree: &Tree, crossing: &Crossing, is_evident: bool) -> Finding {
+fn finding(tree: &Tree, crossing: &Crossing) -> Finding {
     let at = |span| Location::of(&tree.source.texts, span);
     let (array, [first, last]) = (&crossing.array, crossing.dimensions.map(|dimension| dimension + 1));
-    let rule = if is_evident { &rules::CROSSED_SUBSCRIPTS } else { &rules::UNUSUAL_SUBSCRIPTS };
+    let rule = if crossing.is_evident { &rules::CROSSED_SUBSCRIPTS } else { &rules::UNUSUAL_SUBSCRIPTS };
     let witness = at(crossing.witness);
     let mut place = format!("line {}", witness.start.line);
     if witness.path != at(crossing.reference).path {
