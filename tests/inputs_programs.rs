@@ -58,3 +58,12 @@ fn ways_that_cross_are_not_said_one_by_one() {
     let printed = checked(&format!("{tests}x = 0\n9 read *, n\nend\n"), "x\n", &["main.f90"]);
     assert!(printed.starts_with("run.nml:1:1: I001 error"), "{printed}");
 }
+
+#[test]
+fn rounds_that_get_no_further_are_given_up() {
+    for round in ["read (5, layout()) n", "read (5, *) n\nrewind 5"] {
+        let source = format!("character(9), external :: layout\ndo\n{round}\nend do\nend\n");
+        let printed = checked(&source, "1\n2\n", &["main.f90"]);
+        assert!(printed.contains("'run.nml' is not checked"), "{printed}");
+    }
+}

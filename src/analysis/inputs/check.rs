@@ -95,6 +95,8 @@ pub struct Checked {
 pub(super) const GROUP_BITS: u32 = 24;
 /// The most times that a file goes back to one record.
 const MOST_BACKSPACES: usize = 1000;
+/// The most rounds in a row of a repetition without a count that get no further in the files than an earlier one.
+const MOST_IDLE_ROUNDS: usize = 1000;
 /// The most facts that are told.
 pub(super) const MOST_FACTS: usize = 1000;
 
@@ -372,6 +374,7 @@ impl<'p> Checker<'p, '_> {
             }
         };
         let mut round = 0;
+        let (mut most_lines, mut idle_rounds) = (0, 0);
         loop {
             if let Some((count, lower, rounds)) = rounds {
                 let value = lower + round * i128::from(count.step);
@@ -391,9 +394,13 @@ impl<'p> Checker<'p, '_> {
                 Go::Cycle(level) => return Go::Cycle(level - 1),
                 go @ (Go::End | Go::Abort | Go::Lost) => return go,
             }
-            // A round without end that reads nothing would never come to an end.
-            if rounds.is_none() && self.order == before {
-                return Go::Abort;
+            // Rounds without a count come to no end if they read nothing, or nothing new.
+            if rounds.is_none() {
+                let lines: u64 = self.files.iter().flatten().map(|(_, file)| u64::from(file.cursor.place().line)).sum();
+                (most_lines, idle_rounds) = if lines > most_lines { (lines, 0) } else { (most_lines, idle_rounds + 1) };
+                if self.order == before || idle_rounds > MOST_IDLE_ROUNDS {
+                    return Go::Abort;
+                }
             }
         }
     }
