@@ -2,8 +2,8 @@
 //! give the right hint. Prints a table by the kind of slip.
 //!
 //! By default a sample of the slips in `corpus/` is tried. `CAMFORT_MUTANTS=DIR` takes the files below a directory
-//! instead, which are looked at together, `CAMFORT_EVERY=N` each N-th slip of a kind (1: all), `CAMFORT_SHOW=1` prints
-//! what is missed.
+//! instead, which are looked at together, `CAMFORT_EVERY=N` each N-th slip of a kind (1: all), `CAMFORT_KINDS=A,B` only
+//! slips of these kinds, `CAMFORT_SHOW=1` prints what is missed.
 #![allow(clippy::print_stdout, reason = "the table is a result of its own")]
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,7 +23,7 @@ use camfort_rs::syntax::{StatementId, Tree};
 use camfort_rs::workspace::{Project, SourceOptions};
 
 mod common;
-use common::{fortran_files, replaced, root};
+use common::{fortran_files, is_asked, replaced, root};
 
 /// The kinds of slips.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -229,7 +229,7 @@ fn try_file(
     for (slip, edits) in found.iter().filter(|one| one.is_root).flat_map(|one| subject.mutants(one)) {
         let turn = turn.entry(slip).or_default();
         *turn += 1;
-        if !turn.is_multiple_of(every) {
+        if !turn.is_multiple_of(every) || !is_asked(slip) {
             continue;
         }
         let text = mutated(&bytes, &edits);
@@ -301,5 +301,6 @@ fn slips_are_caught_and_hints_undo_them() {
     for slip in [Slip::Variable, Slip::Swap] {
         assert_eq!(of(slip).caught + of(slip).absorbed, of(slip).tried, "{slip:?}: {:?}", of(slip));
         assert!(percent(of(slip).caught, of(slip).tried) >= 90.0, "{slip:?}: {:?}", of(slip));
+        assert!(percent(of(slip).restored, of(slip).tried) >= 85.0, "{slip:?}: {:?}", of(slip));
     }
 }

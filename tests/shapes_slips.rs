@@ -26,7 +26,7 @@ use camfort_rs::syntax::{
 use camfort_rs::workspace::{FileView, Project, SourceOptions};
 
 mod common;
-use common::{fortran_files, replaced, root};
+use common::{fortran_files, is_asked, replaced, root};
 
 /// The kinds of slips.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -365,9 +365,6 @@ fn try_file(
     let Ok(bytes) = std::fs::read(path) else { return };
     let view = sessions.plain.project().view(path, bytes.as_slice());
     let slips = Subject::new(&view, &bytes).slips();
-    let kinds = std::env::var("CAMFORT_KINDS").ok();
-    let is_asked =
-        |slip: Slip| kinds.as_ref().is_none_or(|kinds| kinds.split(',').any(|kind| kind == format!("{slip:?}")));
     let wanted: Vec<(Slip, Edits)> = slips
         .into_iter()
         .filter(|(slip, _)| is_asked(*slip))

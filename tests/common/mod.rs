@@ -187,3 +187,8 @@ pub fn gfortran_is_there() -> bool {
 pub fn setting(name: &str) -> Option<u64> {
     std::env::var(name).ok().and_then(|text| text.parse().ok())
 }
+
+/// Whether a bench is to try slips of a kind: `CAMFORT_KINDS=A,B` names it, or is not set.
+pub fn is_asked(slip: impl std::fmt::Debug) -> bool {
+    std::env::var("CAMFORT_KINDS").ok().is_none_or(|kinds| kinds.split(',').any(|kind| kind == format!("{slip:?}")))
+}
