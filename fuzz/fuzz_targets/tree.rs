@@ -59,6 +59,7 @@ fn lines(text: &[u8]) -> Vec<&[u8]> {
     text.split(|&byte| byte == b'\n').map(<[u8]>::trim_ascii_start).filter(|line| !unknown(line)).collect()
 }
 
+/// Whether a byte is no blank of any sort: at the end of a line all are alike, in a Hollerith constant too.
 fn is_ink(byte: &&u8) -> bool {
-    **byte != b' '
+    !b" \t\x0b\x0c\r\0\x1a".contains(byte)
 }
