@@ -180,7 +180,11 @@ struct Shares {
     /// Those after which the code reads the same elements as before, or as often.
     absorbed: usize,
     caught: usize,
+    /// Those that the first hint undoes.
     restored: usize,
+    /// Those that it undoes, or one of the hints that are given with it as equally good.
+    offered: usize,
+    /// Those with hints of which none undoes them.
     misled: usize,
 }
 
@@ -237,7 +241,7 @@ fn try_file(
         let mut told = findings.iter().filter(|finding| is_told(finding));
         let is_caught = told.clone().next().is_some();
         let hints = told.find(|finding| !finding.suggestions.is_empty()).map(|finding| finding.suggestions.as_slice());
-        let is_restored = hints.is_some_and(|hints| hints.iter().any(|hint| with_hint(&text, hint) == original));
+        let right = hints.and_then(|hints| hints.iter().position(|hint| with_hint(&text, hint) == original));
         // What is inferred without what is there says what the code reads.
         let now = analyse::<Infer>(&project.view(path, without_specifications(&text)), InferOptions::default());
         let is_absorbed = edit::apply(&without_specifications(&text), &now.insertions) == text;
@@ -245,9 +249,10 @@ fn try_file(
         of_slip.tried += 1;
         of_slip.absorbed += usize::from(is_absorbed);
         of_slip.caught += usize::from(is_caught);
-        of_slip.restored += usize::from(is_restored);
-        of_slip.misled += usize::from(hints.is_some() && !is_restored);
-        if std::env::var_os("CAMFORT_SHOW").is_some() && !(is_caught && is_restored) {
+        of_slip.restored += usize::from(right == Some(0));
+        of_slip.offered += usize::from(right.is_some());
+        of_slip.misled += usize::from(hints.is_some() && right.is_none());
+        if std::env::var_os("CAMFORT_SHOW").is_some() && right != Some(0) {
             show(&view.texts().clone(), slip, &edits, &subject, &findings);
         }
     }
@@ -279,28 +284,23 @@ fn slips_are_caught_and_hints_undo_them() {
     for path in &files {
         try_file(&project, path, every, &mut turn, &mut shares);
     }
-    println!(
-        "| slip | tried | absorbed | caught | first hint restores | first hint misleads |\n|---|---|---|---|---|---|"
-    );
+    println!("| slip | tried | absorbed | caught | first hint restores | one hint restores | hints mislead |");
+    println!("|---|---|---|---|---|---|---|");
     let percent = |count: usize, of: usize| 100.0 * count as f64 / of.max(1) as f64;
-    for (slip, Shares { tried, absorbed, caught, restored, misled }) in &shares {
-        println!(
-            "| {slip:?} | {tried} | {:.1} % | {:.1} % | {:.1} % | {:.1} % |",
-            percent(*absorbed, *tried),
-            percent(*caught, *tried),
-            percent(*restored, *tried),
-            percent(*misled, *tried)
-        );
+    for (slip, &Shares { tried, absorbed, caught, restored, offered, misled }) in &shares {
+        let cells =
+            [absorbed, caught, restored, offered, misled].map(|count| format!("{:.1} %", percent(count, tried)));
+        println!("| {slip:?} | {tried} | {} |", cells.join(" | "));
     }
     let of = |slip: Slip| shares.get(&slip).copied().unwrap_or_default();
     let offsets = of(Slip::Offset);
     assert!(offsets.tried >= 20, "{offsets:?}");
     // Of what is read in two places one may be read elsewhere without a trace.
     assert_eq!(offsets.caught + offsets.absorbed, offsets.tried, "{offsets:?}");
-    assert!(percent(offsets.restored, offsets.caught) >= 90.0, "{offsets:?}");
+    assert!(percent(offsets.offered, offsets.caught) >= 90.0, "{offsets:?}");
     for slip in [Slip::Variable, Slip::Swap] {
         assert_eq!(of(slip).caught + of(slip).absorbed, of(slip).tried, "{slip:?}: {:?}", of(slip));
         assert!(percent(of(slip).caught, of(slip).tried) >= 90.0, "{slip:?}: {:?}", of(slip));
-        assert!(percent(of(slip).restored, of(slip).tried) >= 85.0, "{slip:?}: {:?}", of(slip));
+        assert!(percent(of(slip).offered, of(slip).tried) >= 85.0, "{slip:?}: {:?}", of(slip));
     }
 }
