@@ -399,7 +399,7 @@ c= stencil readOnce, pointed(dim=1)*pointed(dim=2) :: a
         "{output}"
     );
     // A reference over several lines.
-    assert!(output.contains("if 'a(i,j)' is made 'a(i+1,j)'"), "{output}");
+    assert!(output.contains("is made 'b(i,j)', or 'a(i,j)' is made 'a(i+1,j)'"), "{output}");
     assert!(output.contains("if 'A(I-1,J)' is made 'A(I,J)'"), "{output}");
 }
 

@@ -62,6 +62,14 @@ fn the_left_side_is_trusted_if_it_is_subscripted_as_elsewhere() {
 }
 
 #[test]
+fn of_equally_good_changes_that_comes_first_which_leaves_less() {
+    let left = checked("y(i) = x(i)", "y(i)", "y(i+1)");
+    assert!(left.contains("conforms if 'y(i+1)' is made 'y(i)', or 'x(i)' is made 'x(i+1)'\n"), "{left}");
+    let right = checked("y(i) = x(i)", "x(i)", "x(i+1)");
+    assert!(right.contains("conforms if 'x(i+1)' is made 'x(i)', or 'y(i)' is made 'y(i+1)'\n"), "{right}");
+}
+
+#[test]
 fn a_bound_in_the_place_of_a_variable_is_replaced() {
     is_undone("y(i) = x(i) + x(i+1)", "x(i)", "x(n-1)");
 }

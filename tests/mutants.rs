@@ -1,5 +1,6 @@
 //! The mutation bench: what is inferred is inserted, then one slip is made in the code, and `check` must say so and
-//! give the right hint. Prints a table by the kind of slip.
+//! give the right hint. Prints a table by the kind of slip, stencils and other computations apart: only the
+//! specification of a stencil says which variable an index follows.
 //!
 //! By default a sample of the slips in `corpus/` is tried. `CAMFORT_MUTANTS=DIR` takes the files below a directory
 //! instead, which are looked at together, `CAMFORT_EVERY=N` each N-th slip of a kind (1: all), `CAMFORT_KINDS=A,B` only
@@ -14,6 +15,7 @@ use camfort_rs::analysis::stencil::check::Require;
 use camfort_rs::analysis::stencil::computations::{
     self, AbsoluteIndex, Axis, ClassifiedRead, Computation, Coordinate, WrittenSubscript,
 };
+use camfort_rs::analysis::stencil::spec::ComputationKind;
 use camfort_rs::analysis::stencil::{Check, CheckOptions, Infer, InferOptions};
 use camfort_rs::diagnostics::{Finding, Location, Severity, Suggestion, edit};
 use camfort_rs::names::Resolved;
@@ -188,6 +190,19 @@ struct Shares {
     misled: usize,
 }
 
+impl Shares {
+    fn plus(self, other: Shares) -> Shares {
+        Shares {
+            tried: self.tried + other.tried,
+            absorbed: self.absorbed + other.absorbed,
+            caught: self.caught + other.caught,
+            restored: self.restored + other.restored,
+            offered: self.offered + other.offered,
+            misled: self.misled + other.misled,
+        }
+    }
+}
+
 fn check_of(project: &Project, path: &Path, bytes: &[u8]) -> Vec<Finding> {
     let options = CheckOptions { require: Require::All, ..CheckOptions::default() };
     analyse::<Check>(&project.view(path, bytes), options).findings
@@ -214,7 +229,7 @@ fn try_file(
     path: &Path,
     every: usize,
     turn: &mut BTreeMap<Slip, usize>,
-    shares: &mut BTreeMap<Slip, Shares>,
+    shares: &mut BTreeMap<(Slip, bool), Shares>,
 ) {
     let Ok(bare) = std::fs::read(path) else { return };
     let inferred = analyse::<Infer>(&project.view(path, bare.as_slice()), InferOptions::default());
@@ -230,7 +245,8 @@ fn try_file(
     let found = computations::computations(tree, resolved, false, &wanted, &computations::NoLibrary);
     let subject = Subject { tree, resolved, bytes: &bytes };
     let original = compact(&bytes);
-    for (slip, edits) in found.iter().filter(|one| one.is_root).flat_map(|one| subject.mutants(one)) {
+    let roots = found.iter().filter(|one| one.is_root);
+    for (root, (slip, edits)) in roots.flat_map(|root| subject.mutants(root).into_iter().map(move |one| (root, one))) {
         let turn = turn.entry(slip).or_default();
         *turn += 1;
         if !turn.is_multiple_of(every) || !is_asked(slip) {
@@ -245,7 +261,7 @@ fn try_file(
         // What is inferred without what is there says what the code reads.
         let now = analyse::<Infer>(&project.view(path, without_specifications(&text)), InferOptions::default());
         let is_absorbed = edit::apply(&without_specifications(&text), &now.insertions) == text;
-        let of_slip = shares.entry(slip).or_default();
+        let of_slip = shares.entry((slip, root.left.kind == ComputationKind::Access)).or_default();
         of_slip.tried += 1;
         of_slip.absorbed += usize::from(is_absorbed);
         of_slip.caught += usize::from(is_caught);
@@ -284,20 +300,26 @@ fn slips_are_caught_and_hints_undo_them() {
     for path in &files {
         try_file(&project, path, every, &mut turn, &mut shares);
     }
-    println!("| slip | tried | absorbed | caught | first hint restores | one hint restores | hints mislead |");
-    println!("|---|---|---|---|---|---|---|");
+    println!("| slip | in | tried | absorbed | caught | first hint restores | one hint restores | hints mislead |");
+    println!("|---|---|---|---|---|---|---|---|");
     let percent = |count: usize, of: usize| 100.0 * count as f64 / of.max(1) as f64;
-    for (slip, &Shares { tried, absorbed, caught, restored, offered, misled }) in &shares {
+    for (&(slip, is_access), &Shares { tried, absorbed, caught, restored, offered, misled }) in &shares {
         let cells =
             [absorbed, caught, restored, offered, misled].map(|count| format!("{:.1} %", percent(count, tried)));
-        println!("| {slip:?} | {tried} | {} |", cells.join(" | "));
+        let kind = if is_access { "access" } else { "stencil" };
+        println!("| {slip:?} | {kind} | {tried} | {} |", cells.join(" | "));
     }
-    let of = |slip: Slip| shares.get(&slip).copied().unwrap_or_default();
+    let of = |slip: Slip| {
+        let [one, other] = [false, true].map(|is_access| shares.get(&(slip, is_access)).copied().unwrap_or_default());
+        one.plus(other)
+    };
     let offsets = of(Slip::Offset);
     assert!(offsets.tried >= 20, "{offsets:?}");
     // Of what is read in two places one may be read elsewhere without a trace.
     assert_eq!(offsets.caught + offsets.absorbed, offsets.tried, "{offsets:?}");
     assert!(percent(offsets.offered, offsets.caught) >= 90.0, "{offsets:?}");
+    let left = of(Slip::LeftSide);
+    assert!(percent(left.restored, left.tried) >= 80.0, "{left:?}");
     for slip in [Slip::Variable, Slip::Swap] {
         assert_eq!(of(slip).caught + of(slip).absorbed, of(slip).tried, "{slip:?}: {:?}", of(slip));
         assert!(percent(of(slip).caught, of(slip).tried) >= 90.0, "{slip:?}: {:?}", of(slip));

@@ -60,6 +60,14 @@ pub struct Change {
     pub changed: Changed,
 }
 
+impl Change {
+    /// By how many characters it makes the subscripts of its reference longer; below 0 if shorter.
+    pub fn growth(&self) -> isize {
+        let [before, after] = self.subscripts.each_ref().map(|texts| texts.iter().map(String::len).sum::<usize>());
+        after.cast_signed() - before.cast_signed()
+    }
+}
+
 /// A new subscript: its text and its coordinate.
 struct NewSubscript {
     slip: Slip,

@@ -75,6 +75,8 @@ impl<'j, 's> Repairs<'j, 's> {
     }
 
     /// The changes that are as likely as any other one: those that clear the most statements, then the likeliest slips.
+    /// That which leaves the shortest subscripts comes first: `b(i+1) = a(i)` is rather meant to be `b(i) = a(i)` than
+    /// `b(i+1) = a(i+1)`.
     pub fn likeliest(&self, cleared: &ClearedStatements) -> Vec<&Change> {
         let count = |change: &Change| cleared.get(&(change.span, change.replacement.clone())).copied().unwrap_or(0);
         let most = self.candidates.iter().map(|(_, change)| count(change)).max();
@@ -86,7 +88,7 @@ impl<'j, 's> Repairs<'j, 's> {
             (one.deviation, one.slip) == (best.deviation, best.slip) && one.disorder.0 <= best.disorder.0 + 1
         };
         candidates.retain(|(one, _)| is_as_likely(one));
-        candidates.sort_by_key(|(_, change)| (change.site, change.span));
+        candidates.sort_by_key(|(_, change)| (change.growth(), change.site, change.span));
         if candidates.len() > MOST_TOLD {
             return Vec::new();
         }
