@@ -7,7 +7,7 @@ use std::path::Path;
 
 use camfort_rs::analysis::Session;
 use camfort_rs::analysis::stencil::{Check, CheckOptions, StencilOptions};
-use camfort_rs::solve::Procedure;
+use camfort_rs::solve::DecisionProcedure;
 use camfort_rs::workspace::{Project, SourceOptions};
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_main};
 
@@ -37,7 +37,7 @@ fn file(number: usize) -> String {
 }
 
 /// The number of specifications that hold in so many files, which must be all.
-fn check(files: &[String], procedure: Procedure) -> usize {
+fn check(files: &[String], procedure: DecisionProcedure) -> usize {
     let project = Project::load(&[], SourceOptions::default());
     let stencils = StencilOptions { solver: procedure, ..StencilOptions::default() };
     let session: Session<'_, Check> = Session::new(&project, CheckOptions { stencils, ..CheckOptions::default() });
@@ -53,7 +53,7 @@ fn growing(criterion: &mut Criterion) {
     group.sample_size(10);
     for count in [2, 20, 200] {
         group.throughput(Throughput::Elements((count * PER_FILE) as u64));
-        for (name, procedure) in [("z3", Procedure::Z3), ("native", Procedure::Native)] {
+        for (name, procedure) in [("z3", DecisionProcedure::Z3), ("native", DecisionProcedure::Native)] {
             let specifications = BenchmarkId::new(name, count * PER_FILE);
             group.bench_function(specifications, |bencher| {
                 bencher.iter(|| check(black_box(&files[..count]), procedure))

@@ -10,7 +10,7 @@ use std::process::ExitCode;
 use camfort_rs::analysis::analyse;
 use camfort_rs::analysis::stencil::check::Require;
 use camfort_rs::analysis::stencil::{Check, CheckOptions, CheckOutcome, StencilOptions};
-use camfort_rs::solve::Procedure;
+use camfort_rs::solve::DecisionProcedure;
 use camfort_rs::workspace::{Project, SourceOptions};
 use libtest_mimic::{Arguments, Failed, Trial};
 
@@ -59,7 +59,7 @@ fn check(path: &Path) -> Result<(), Failed> {
         _ => Require::Nothing,
     };
     let (expected, optional) = marks(&text);
-    for procedure in [Procedure::Z3, Procedure::Native, Procedure::Both] {
+    for procedure in [DecisionProcedure::Z3, DecisionProcedure::Native, DecisionProcedure::Both] {
         let project = Project::load(&[path.to_path_buf()], SourceOptions::default());
         let view = project.view(path, bytes.as_slice());
         let stencils = StencilOptions { solver: procedure, ..StencilOptions::default() };

@@ -7,7 +7,9 @@
 
 use std::fmt::Write as _;
 
-use camfort_rs::analysis::inputs::data::{Cursor, Format, FormatSteps, FormattedReader, ListReader, Scanned};
+use camfort_rs::analysis::inputs::data::{
+    Cursor, FormatSpecification, FormatSteps, FormattedReader, ListReader, Scanned,
+};
 use camfort_rs::analysis::inputs::{DataType, Value};
 
 mod common;
@@ -221,7 +223,7 @@ fn compare(cases: &[Case]) {
 /// What the readers of this crate make of a case, printed alike.
 fn own(number: usize, case: &Case, out: &mut String) {
     let mut cursor = Cursor::new(case.data.as_slice());
-    let steps = case.format.as_ref().map(|format| FormatSteps::new(&Format::parse(format).unwrap()));
+    let steps = case.format.as_ref().map(|format| FormatSteps::new(&FormatSpecification::parse(format).unwrap()));
     let mut list = ListReader::new(case.comma);
     let mut formatted = FormattedReader::new();
     for read in 1..=READS {

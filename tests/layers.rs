@@ -1,5 +1,5 @@
 //! The layers of the house hold: no folder of `src` uses one that stands above it, and no files of a folder use each
-//! other in a circle.
+//! other in a circle. And its words: no two types have one name.
 //!
 //! What is read are the paths of the code itself (`use` lines and paths in expressions, as tokens), without tests and
 //! comments. A path is followed through re-exports to the file that has the item, so that `super::Thing` counts for the
@@ -100,6 +100,18 @@ fn files_of_a_folder_use_each_other_in_no_circle() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
+#[test]
+fn a_type_name_means_one_thing() {
+    let modules = Modules::read();
+    let mut files: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for module in modules.0.values() {
+        module.types.iter().for_each(|name| files.entry(name).or_default().push(&module.file));
+    }
+    assert!(files.len() > 500, "{}", files.len());
+    files.retain(|_, files| files.len() > 1);
+    assert!(files.is_empty(), "{files:#?}");
+}
+
 /// The folder of a file of `src`, or its name without extension if it stands there by itself.
 fn folder(file: &str) -> &str {
     file.split('/').next().unwrap_or(file).trim_end_matches(".rs")
@@ -138,6 +150,8 @@ struct Module {
     imported: Vec<(String, ModulePath)>,
     /// All other paths.
     paths: Vec<ModulePath>,
+    /// The types and traits that it defines, outside of its functions and implementations.
+    types: Vec<String>,
 }
 
 impl Modules {
@@ -156,8 +170,10 @@ impl Modules {
             let text = fs::read_to_string(entry.path()).expect("a source file can be read");
             let tokens: TokenStream = text.parse().expect("a source file is Rust");
             let here = module_path(&below);
-            let mut module = Module { file: below.to_string_lossy().replace('\\', "/"), ..Module::default() };
-            module.scan(&here, &tokens.into_iter().collect::<Vec<_>>());
+            let tokens: Vec<TokenTree> = tokens.into_iter().collect();
+            let file = below.to_string_lossy().replace('\\', "/");
+            let mut module = Module { file, types: type_names(&tokens), ..Module::default() };
+            module.scan(&here, &tokens);
             modules.insert(here, module);
         }
         assert!(modules.len() > 100, "{}", modules.len());
@@ -205,6 +221,22 @@ impl Modules {
         self.0.contains_key(path)
             || of_module.is_some_and(|of| of.exported.iter().any(|(exported, _)| exported == name))
     }
+}
+
+/// The names of the types and traits that some items define, those of ids included.
+fn type_names(tokens: &[TokenTree]) -> Vec<String> {
+    let of_item = |item: &[TokenTree]| match item {
+        [TokenTree::Ident(word), TokenTree::Ident(name), ..]
+            if ["struct", "enum", "trait", "type"].iter().any(|keyword| word == keyword) =>
+        {
+            vec![name.to_string()]
+        }
+        [TokenTree::Ident(word), _, TokenTree::Group(body)] if word == "define_index_type" => {
+            type_names(&body.stream().into_iter().collect::<Vec<_>>())
+        }
+        _ => Vec::new(),
+    };
+    tokens.windows(3).flat_map(of_item).collect()
 }
 
 /// The module that a file is.

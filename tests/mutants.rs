@@ -19,7 +19,7 @@ use camfort_rs::analysis::stencil::spec::ComputationKind;
 use camfort_rs::analysis::stencil::{Check, CheckOptions, Infer, InferOptions};
 use camfort_rs::diagnostics::{Finding, Location, Severity, Suggestion, edit};
 use camfort_rs::names::Resolved;
-use camfort_rs::region::Place;
+use camfort_rs::region::DecodedIndex;
 use camfort_rs::source::{SourceTexts, Span};
 use camfort_rs::syntax::{StatementId, Tree};
 use camfort_rs::workspace::{Project, SourceOptions};
@@ -138,7 +138,7 @@ impl Subject<'_> {
                     }
                 }
                 Coordinate::Absolute(AbsoluteIndex { place: Some(place), .. }) => {
-                    if let Place::Fixed(value) = Place::of(*place) {
+                    if let DecodedIndex::Fixed(value) = DecodedIndex::decode(*place) {
                         add(Slip::FixedIndex, Some((value + 1).to_string()));
                     }
                 }

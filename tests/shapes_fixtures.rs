@@ -9,7 +9,7 @@ use std::process::ExitCode;
 use camfort_rs::analysis::shapes::{ShapeOptions, Shapes};
 use camfort_rs::analysis::{RULES, analyse};
 use camfort_rs::diagnostics::Levels;
-use camfort_rs::solve::Procedure;
+use camfort_rs::solve::DecisionProcedure;
 use camfort_rs::workspace::{Project, SourceOptions};
 use libtest_mimic::{Arguments, Failed, Trial};
 
@@ -66,7 +66,7 @@ fn holds(path: &Path, files: &[PathBuf]) -> Result<(), Failed> {
     let bytes = std::fs::read(path)?;
     let (expected, allowed) = marks(&String::from_utf8_lossy(&bytes));
     let possible = path.file_stem().is_some_and(|stem| stem.to_string_lossy().ends_with("_possible"));
-    for solver in [Procedure::Z3, Procedure::Native] {
+    for solver in [DecisionProcedure::Z3, DecisionProcedure::Native] {
         let options = ShapeOptions { solver, possible, rules: RULES, levels: Levels::default() };
         let project = Project::load(files, SourceOptions::default());
         let outcome = analyse::<Shapes>(&project.view(path, bytes.clone()), options);

@@ -16,7 +16,7 @@ use camfort_rs::analysis::shapes::{ShapeOptions, Shapes};
 use camfort_rs::analysis::{RULES, Session};
 use camfort_rs::diagnostics::Levels;
 use camfort_rs::names::{PartClass, Resolved};
-use camfort_rs::solve::Procedure;
+use camfort_rs::solve::DecisionProcedure;
 use camfort_rs::source::Span;
 use camfort_rs::syntax::visit::walk_references;
 use camfort_rs::syntax::{
@@ -341,8 +341,12 @@ struct Sessions<'p> {
 
 impl<'p> Sessions<'p> {
     fn new(project: &'p Project) -> Self {
-        let options =
-            |possible| ShapeOptions { solver: Procedure::Z3, possible, rules: RULES, levels: Levels::default() };
+        let options = |possible| ShapeOptions {
+            solver: DecisionProcedure::Z3,
+            possible,
+            rules: RULES,
+            levels: Levels::default(),
+        };
         Sessions { plain: Session::new(project, options(false)), possible: Session::new(project, options(true)) }
     }
 

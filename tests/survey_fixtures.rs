@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use camfort_rs::analysis::analyse;
 use camfort_rs::analysis::stencil::infer::Reason;
 use camfort_rs::analysis::stencil::{Infer, InferOptions};
-use camfort_rs::analysis::survey::render::tables::{StudyTables, Whole};
+use camfort_rs::analysis::survey::render::tables::{StudyTables, TableTotal};
 use camfort_rs::analysis::survey::{
     Action, ArrayRow, Assignment, Contiguity, Counts, LeftClass, Position, Relation, Reuse, RightClass,
     SpecificationOutcome,
@@ -182,9 +182,9 @@ fn every_file_has_a_survey() {
         assert!(counts.sizes.understood_files <= 1 && counts.sizes.physical_lines <= counts.sizes.raw_lines);
         for table in StudyTables::new(&counts).tables {
             let whole = match table.whole {
-                Whole::Computations => counts.computations(),
-                Whole::Assignments => counts.assignments,
-                Whole::Specifications => counts.specifications.values().sum(),
+                TableTotal::Computations => counts.computations(),
+                TableTotal::Assignments => counts.assignments,
+                TableTotal::Specifications => counts.specifications.values().sum(),
             };
             assert_eq!(table.total, whole, "{} of {}", table.id, path.display());
         }

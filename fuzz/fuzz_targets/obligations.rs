@@ -10,7 +10,7 @@ use camfort_rs::analysis::requires::{RequireOptions, Requires};
 use camfort_rs::analysis::shapes::{ShapeOptions, Shapes};
 use camfort_rs::analysis::{RULES, analyse};
 use camfort_rs::diagnostics::Levels;
-use camfort_rs::solve::Procedure;
+use camfort_rs::solve::DecisionProcedure;
 use camfort_rs::source::FormChoice;
 use camfort_rs::workspace::{Project, SourceOptions};
 use libfuzzer_sys::fuzz_target;
@@ -20,7 +20,7 @@ fuzz_target!(|bytes: &[u8]| {
     let data = bytes.iter().position(|&byte| byte == 0).map_or(bytes, |zero| &bytes[zero + 1..]);
     let data_path = std::env::temp_dir().join(format!("camfort-rs-fuzz-{}", std::process::id()));
     std::fs::write(&data_path, data).expect("a folder for temporary files");
-    let (solver, rules, levels) = (Procedure::default(), RULES, Levels::default());
+    let (solver, rules, levels) = (DecisionProcedure::default(), RULES, Levels::default());
     for form in [FormChoice::Free, FormChoice::Fixed] {
         let project = Project::load(&[], SourceOptions { form, ..SourceOptions::default() });
         let view = project.view(path, bytes);

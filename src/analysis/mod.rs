@@ -35,20 +35,20 @@ pub struct Description {
 }
 
 impl Description {
-    const fn of<A: Analysis>() -> Self {
+    const fn new<A: Analysis>() -> Self {
         Description { name: A::NAME, about: A::ABOUT, rules: A::RULES }
     }
 }
 
 /// The analyses.
 pub const ALL: [Description; 7] = [
-    Description::of::<stencil::Infer>(),
-    Description::of::<stencil::Check>(),
-    Description::of::<guard::Guard>(),
-    Description::of::<survey::Survey>(),
-    Description::of::<shapes::Shapes>(),
-    Description::of::<requires::Requires>(),
-    Description::of::<inputs::Inputs>(),
+    Description::new::<stencil::Infer>(),
+    Description::new::<stencil::Check>(),
+    Description::new::<guard::Guard>(),
+    Description::new::<survey::Survey>(),
+    Description::new::<shapes::Shapes>(),
+    Description::new::<requires::Requires>(),
+    Description::new::<inputs::Inputs>(),
 ];
 
 /// The rules of all analyses, and those of the source itself.

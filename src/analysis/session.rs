@@ -1,7 +1,7 @@
 //! What the analyses have in common, and how one is run over the files of a project.
 
 use crate::diagnostics::Rule;
-use crate::workspace::{Asks, FileView, Project, Summaries, SummaryLookup};
+use crate::workspace::{Asks, FileSummaries, FileView, Project, SummaryLookup};
 
 /// Something that can be said of the files of a project.
 pub trait Analysis: Sync {
@@ -43,13 +43,13 @@ pub struct Context<'c, S> {
 pub struct Session<'p, A: Analysis> {
     project: &'p Project,
     analysis: A,
-    summaries: Summaries<A::Summary>,
+    summaries: FileSummaries<A::Summary>,
 }
 
 impl<'p, A: Analysis> Session<'p, A> {
     /// The beginning of a run.
     pub fn new(project: &'p Project, options: A::Options) -> Self {
-        Session { project, analysis: A::new(options), summaries: Summaries::default() }
+        Session { project, analysis: A::new(options), summaries: FileSummaries::default() }
     }
 
     /// The files.
@@ -59,11 +59,11 @@ impl<'p, A: Analysis> Session<'p, A> {
 
     /// What the analysis says of a file.
     pub fn analyse(&self, view: &FileView<'_>) -> A::Outcome {
-        self.with(|analysis, context| analysis.analyse(view, context))
+        self.ask(|analysis, context| analysis.analyse(view, context))
     }
 
     /// What else the analysis can say.
-    pub fn with<R>(&self, ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
+    pub fn ask<R>(&self, ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
         let summarise =
             |view: &FileView<'_>, others: &SummaryLookup<'_, A::Summary>| self.analysis.summarise(view, others);
         let summaries = SummaryLookup::new(self.project, &self.summaries, &summarise, A::ASKS);

@@ -7,7 +7,7 @@ use clap::{Args, ValueEnum};
 use clap_complete::Shell;
 
 use crate::diagnostics::Format;
-use crate::solve::Procedure;
+use crate::solve::DecisionProcedure;
 use crate::source::prescan::FormChoice;
 use crate::workspace::FixedLineLength;
 
@@ -72,7 +72,7 @@ impl PathArguments {
 pub struct SourceArguments {
     /// The source form; `auto` tells it from the extension and the text [default: auto]
     #[arg(long, value_enum)]
-    pub form: Option<Form>,
+    pub form: Option<FormArgument>,
     /// Columns that count on a fixed-form line (72, 80, 132), or `none` for all; `auto` is 72, or 132 where 72 make no
     /// sense [default: auto]
     #[arg(long, value_name = "N|none|auto", value_parser = line_length)]
@@ -90,7 +90,7 @@ pub struct SourceArguments {
     /// What compares code and specification: Z3, the native procedure, or both, where a disagreement is an error
     /// [default: z3]
     #[arg(long, value_enum, value_name = "z3|native|both", hide_possible_values = true)]
-    pub solver: Option<Procedure>,
+    pub solver: Option<DecisionProcedure>,
     /// Read this configuration file, not the `camfort.toml` or `fpm.toml` that is nearest above the paths; or take a
     /// setting as it would stand in one, such as `rules.S011 = "off"`; repeatable
     #[arg(long, value_name = "FILE|KEY=VALUE")]
@@ -150,19 +150,19 @@ pub struct OutputArguments {
 /// Values of `--form`.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "the values of the option")]
-pub enum Form {
+pub enum FormArgument {
     Auto,
     Fixed,
     Free,
 }
 
-impl Form {
+impl FormArgument {
     /// What it asks of the prescanner.
     pub fn choice(self) -> FormChoice {
         match self {
-            Form::Auto => FormChoice::Auto,
-            Form::Fixed => FormChoice::Fixed,
-            Form::Free => FormChoice::Free,
+            FormArgument::Auto => FormChoice::Auto,
+            FormArgument::Fixed => FormChoice::Fixed,
+            FormArgument::Free => FormChoice::Free,
         }
     }
 }
@@ -178,7 +178,7 @@ pub enum Stops {
 /// Values of `--marker`.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "the values of the option")]
-pub enum Marker {
+pub enum MarkerArgument {
     #[value(name = "=")]
     Equals,
     #[value(name = "!")]
@@ -189,14 +189,14 @@ pub enum Marker {
     Less,
 }
 
-impl Marker {
+impl MarkerArgument {
     /// The character.
     pub fn character(self) -> char {
         match self {
-            Marker::Equals => '=',
-            Marker::Exclamation => '!',
-            Marker::Greater => '>',
-            Marker::Less => '<',
+            MarkerArgument::Equals => '=',
+            MarkerArgument::Exclamation => '!',
+            MarkerArgument::Greater => '>',
+            MarkerArgument::Less => '<',
         }
     }
 }

@@ -5,10 +5,10 @@ use clap::Args;
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
-use super::fixing::{Changes, Extent};
+use super::fixing::{FileFixes, FixScope};
 use super::flags::Flags;
-use super::narrowing::{Narrowing, NarrowingArguments};
-use super::run::{self, Outcome, OutputSettings, Task, file_summary};
+use super::narrowing::{FindingFilter, NarrowingArguments};
+use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::terminal::Terminal;
 use crate::analysis::Session;
@@ -69,16 +69,16 @@ pub struct CheckArguments {
 
 /// What happens with the fixes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Mode {
+enum CheckMode {
     /// They are told.
     Report,
     /// They are made.
-    Edit(Edit),
+    Edit(FixDestination),
 }
 
 /// Where the fixed text goes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Edit {
+enum FixDestination {
     /// The change is made, and shown; what is left is told.
     InPlace,
     /// The change is shown.
@@ -90,10 +90,10 @@ enum Edit {
 /// What a run is to do with each file.
 #[derive(Debug)]
 struct CheckTask {
-    mode: Mode,
-    extent: Extent,
+    mode: CheckMode,
+    extent: FixScope,
     options: CheckOptions,
-    narrowing: Narrowing,
+    narrowing: FindingFilter,
     output_settings: OutputSettings,
 }
 
@@ -102,21 +102,21 @@ impl CheckTask {
     fn new(arguments: &CheckArguments, settings: &Settings) -> anyhow::Result<Self> {
         let from_stdin = arguments.paths.reads_stdin()?;
         let mode = match (arguments.diff, arguments.fix) {
-            (true, _) => Mode::Edit(Edit::Diff),
-            (false, true) if from_stdin => Mode::Edit(Edit::Filter),
-            (false, true) => Mode::Edit(Edit::InPlace),
-            (false, false) => Mode::Report,
+            (true, _) => CheckMode::Edit(FixDestination::Diff),
+            (false, true) if from_stdin => CheckMode::Edit(FixDestination::Filter),
+            (false, true) => CheckMode::Edit(FixDestination::InPlace),
+            (false, false) => CheckMode::Report,
         };
-        let prints_data = matches!(mode, Mode::Edit(Edit::Diff | Edit::Filter));
-        let writes_files = mode == Mode::Edit(Edit::InPlace);
+        let prints_data = matches!(mode, CheckMode::Edit(FixDestination::Diff | FixDestination::Filter));
+        let writes_files = mode == CheckMode::Edit(FixDestination::InPlace);
         let options = &arguments.output_options;
         let contents = Contents::Findings;
         let output_settings = OutputSettings::new(options, settings, contents, prints_data, writes_files)?;
-        let narrowing = Narrowing::new(&arguments.narrowing, &arguments.paths)?;
+        let narrowing = FindingFilter::new(&arguments.narrowing, &arguments.paths)?;
         let extent = match (arguments.unsafe_fixes, arguments.fix_code) {
-            (true, _) => Extent::Unsafe,
-            (false, true) => Extent::Code,
-            (false, false) => Extent::Safe,
+            (true, _) => FixScope::Unsafe,
+            (false, true) => FixScope::Code,
+            (false, false) => FixScope::Safe,
         };
         Ok(CheckTask { mode, extent, options: settings.check_options(), narrowing, output_settings })
     }
@@ -132,17 +132,17 @@ impl CheckTask {
     /// Fixes a file: what is found in it then, if that is what is to be reported.
     fn fix<'p>(
         &self,
-        edit: Edit,
+        edit: FixDestination,
         session: &Session<'p, Check>,
         view: &FileView<'_>,
         result: &CheckOutcome,
-        outcome: &mut Outcome,
+        outcome: &mut FileOutcome,
     ) -> anyhow::Result<Option<(FileView<'p>, CheckOutcome)>> {
-        let changes = Changes::new(self.extent, view, &result.findings);
+        let changes = FileFixes::new(self.extent, view, &result.findings);
         let (path, bytes) = (view.path(), view.bytes());
         outcome.summary.other_fixes = changes.others;
         if changes.lines.is_empty() {
-            if edit == Edit::Filter {
+            if edit == FixDestination::Filter {
                 outcome.data = bytes.to_vec();
             }
             return Ok(None);
@@ -154,11 +154,11 @@ impl CheckTask {
         let fixed_view = session.project().view(path, fixed.as_slice());
         let after = self.analyse(session, &fixed_view);
         // What is left may be more: a region variable that nothing uses any more.
-        if Changes::new(self.extent, &fixed_view, &after.findings).findings >= changes.findings {
+        if FileFixes::new(self.extent, &fixed_view, &after.findings).findings >= changes.findings {
             bail!("'{}' is left as it is: fixing would not help (please report this)", path.display());
         }
         // First of all, so that nothing is told of a change that is not made.
-        if edit == Edit::InPlace {
+        if edit == FixDestination::InPlace {
             edit::write_atomically(path, bytes, &fixed)?;
         }
         outcome.summary.changed_files = 1;
@@ -167,14 +167,14 @@ impl CheckTask {
             outcome.notes.push(format!("{}: {}", path.display(), counted(changes.lines.len(), "change")));
         }
         match edit {
-            Edit::Filter => outcome.data = fixed,
-            Edit::Diff => outcome.data = edit::unified_diff(path, bytes, &fixed),
-            Edit::InPlace if self.output_settings.output.format.is_for_people() => {
+            FixDestination::Filter => outcome.data = fixed,
+            FixDestination::Diff => outcome.data = edit::unified_diff(path, bytes, &fixed),
+            FixDestination::InPlace if self.output_settings.output.format.is_for_people() => {
                 outcome.data = edit::unified_diff(path, bytes, &fixed);
             }
-            Edit::InPlace => {}
+            FixDestination::InPlace => {}
         }
-        Ok((edit != Edit::Diff).then_some((fixed_view, after)))
+        Ok((edit != FixDestination::Diff).then_some((fixed_view, after)))
     }
 }
 
@@ -185,11 +185,11 @@ impl Task for CheckTask {
         self.options.clone()
     }
 
-    fn act(&self, session: &Session<'_, Check>, view: &FileView<'_>) -> Outcome {
-        let mut outcome = Outcome::default();
+    fn act(&self, session: &Session<'_, Check>, view: &FileView<'_>) -> FileOutcome {
+        let mut outcome = FileOutcome::default();
         let result = self.analyse(session, view);
         let mut left = None;
-        if let Mode::Edit(edit) = self.mode {
+        if let CheckMode::Edit(edit) = self.mode {
             match self.fix(edit, session, view, &result, &mut outcome) {
                 Ok(fixed) => left = fixed,
                 Err(error) => outcome.failures.push(format!("{error:#}")),
@@ -219,11 +219,11 @@ impl Task for CheckTask {
     fn closing(&self, summary: &Summary, failed: bool) -> String {
         let files = counted(summary.changed_files, "file");
         let edit_line = match self.mode {
-            Mode::Report | Mode::Edit(Edit::Filter) => String::new(),
-            Mode::Edit(_) if summary.changed_files == 0 && failed => String::new(),
-            Mode::Edit(_) if summary.changed_files == 0 => "nothing to fix".to_owned(),
-            Mode::Edit(Edit::InPlace) => format!("{files} fixed"),
-            Mode::Edit(Edit::Diff) => format!("{files} would be fixed"),
+            CheckMode::Report | CheckMode::Edit(FixDestination::Filter) => String::new(),
+            CheckMode::Edit(_) if summary.changed_files == 0 && failed => String::new(),
+            CheckMode::Edit(_) if summary.changed_files == 0 => "nothing to fix".to_owned(),
+            CheckMode::Edit(FixDestination::InPlace) => format!("{files} fixed"),
+            CheckMode::Edit(FixDestination::Diff) => format!("{files} would be fixed"),
         };
         let others = match summary.other_fixes {
             0 => String::new(),

@@ -5,7 +5,7 @@ use clap::builder::PossibleValue;
 
 use crate::analysis::stencil::check::Require;
 use crate::diagnostics::{Format, Level};
-use crate::solve::Procedure;
+use crate::solve::DecisionProcedure;
 
 /// The names of the values of a type, each with its meaning.
 macro_rules! choices {
@@ -42,7 +42,7 @@ choices! {
         Warning = "warning": "A person should look at them",
         Error = "error": "Something is wrong",
     }
-    Procedure {
+    DecisionProcedure {
         Z3 = "z3": "Z3",
         Native = "native": "The native procedure",
         Both = "both": "Both; a disagreement is an error",

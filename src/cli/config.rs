@@ -14,13 +14,13 @@ use anyhow::{anyhow, bail};
 use serde::Deserialize;
 use toml::de::DeTable;
 
-use super::arguments::{Form, Marker, Stops};
+use super::arguments::{FormArgument, MarkerArgument, Stops};
 use super::config_keys::{UnknownKey, unknown_keys};
-use super::config_values::{Choice, LineLength, Located, RuleUrl, list};
+use super::config_values::{EnumValue, LineLength, Located, RuleUrl, list};
 use crate::analysis::RULES;
 use crate::analysis::stencil::check::Require;
 use crate::diagnostics::{Format, Level, paths};
-use crate::solve::Procedure;
+use crate::solve::DecisionProcedure;
 use crate::source::SourceTexts;
 use crate::workspace::{discovery, files};
 
@@ -30,7 +30,7 @@ const OWN_NAME: &str = "camfort.toml";
 const MANIFEST_NAME: &str = "fpm.toml";
 
 /// Severities of rules, by code or name.
-pub type RuleTable = BTreeMap<Located<String>, Located<Choice<Level>>>;
+pub type RuleTable = BTreeMap<Located<String>, Located<EnumValue<Level>>>;
 
 /// What a configuration file says. Paths and globs count from its directory.
 #[derive(Deserialize, Debug, Default)]
@@ -38,7 +38,7 @@ pub type RuleTable = BTreeMap<Located<String>, Located<Choice<Level>>>;
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(title = "camfort.toml"))]
 pub struct Config {
     /// The source form; `auto` tells it from the extension and the text.
-    pub form: Option<Located<Choice<Form>>>,
+    pub form: Option<Located<EnumValue<FormArgument>>>,
     /// Columns that count on a fixed-form line; `auto` is 72, or 132 where 72 make no sense.
     pub fixed_line_length: Option<Located<LineLength>>,
     /// Files for which form or line length are others; of several that match a file, the last wins.
@@ -56,9 +56,9 @@ pub struct Config {
     #[cfg_attr(test, schemars(schema_with = "super::config_tests::rules_schema"))]
     pub rules: RuleTable,
     /// Which computations `check` wants a specification for.
-    pub require: Option<Located<Choice<Require>>>,
+    pub require: Option<Located<EnumValue<Require>>>,
     /// What decides whether code and specification agree.
-    pub solver: Option<Located<Choice<Procedure>>>,
+    pub solver: Option<Located<EnumValue<DecisionProcedure>>>,
     /// Whether to infer as the paper and CamFort do.
     pub paper: Option<Located<bool>>,
     /// Whether `infer` leaves out specifications that say no more than `pointed`.
@@ -68,14 +68,14 @@ pub struct Config {
     /// Whether `infer` says what is read at most where the index of one dimension is not known.
     pub partial_dimensions: Option<Located<bool>>,
     /// The character behind the comment sign of inserted specifications.
-    pub marker: Option<Located<Choice<Marker>>>,
+    pub marker: Option<Located<EnumValue<MarkerArgument>>>,
     /// Characters of a comment line that `infer` inserts up to which it is not broken; by default none is.
     pub line_length: Option<Located<NonZeroUsize>>,
     /// The address of the page of a rule, with `{code}` in place of its code: terminals make a link of the code.
     #[cfg_attr(test, schemars(with = "Option<String>", regex(pattern = r"^(https?|file)://[!-~]*\{code\}[!-~]*$")))]
     pub rule_url: Option<Located<RuleUrl>>,
     /// How results are printed.
-    pub format: Option<Located<Choice<Format>>>,
+    pub format: Option<Located<EnumValue<Format>>>,
     /// Whether warnings count as errors in the exit status.
     pub error_on_warning: Option<Located<bool>>,
     /// What `requires` and `inputs` take for a failure.
@@ -98,7 +98,7 @@ pub struct RequiresTable {
     #[serde(deserialize_with = "list")]
     pub fatal: Option<Located<Vec<Located<String>>>>,
     /// Which STOP with a text is a failure: each (`text`), or one that is reached under a condition.
-    pub stops: Option<Located<Choice<Stops>>>,
+    pub stops: Option<Located<EnumValue<Stops>>>,
 }
 
 impl RequiresTable {
@@ -115,7 +115,7 @@ pub struct FilesTable {
     /// The files: without a slash the name of a file at any depth, with one a path.
     pub glob: Located<String>,
     /// Their source form.
-    pub form: Option<Located<Choice<Form>>>,
+    pub form: Option<Located<EnumValue<FormArgument>>>,
     /// Their line length.
     pub fixed_line_length: Option<Located<LineLength>>,
     /// Undefined macros that stand for types in them.

@@ -33,14 +33,14 @@ pub fn unknown_keys<T: DeserializeOwned>(table: &DeTable<'_>) -> Vec<UnknownKey>
 fn known_keys<T: DeserializeOwned>() -> &'static [&'static str] {
     let mut keys: &'static [&'static str] = &[];
     // It gives no values: to ask for the keys is the purpose, and always ends in an error.
-    let _ = T::deserialize(Asked(&mut keys));
+    let _ = T::deserialize(KeyRecorder(&mut keys));
     keys
 }
 
 /// Takes note of the keys that are asked for.
-struct Asked<'k>(&'k mut &'static [&'static str]);
+struct KeyRecorder<'k>(&'k mut &'static [&'static str]);
 
-impl<'de> Deserializer<'de> for Asked<'_> {
+impl<'de> Deserializer<'de> for KeyRecorder<'_> {
     type Error = Error;
 
     fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Error> {

@@ -6,7 +6,7 @@ use clap::ValueEnum;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 
 use super::config::Config;
-use super::config_values::{Choice, LineLength, Located, hint, names};
+use super::config_values::{EnumValue, LineLength, Located, hint, names};
 use crate::analysis::RULES;
 use crate::diagnostics::Level;
 use crate::diagnostics::documented::assert_made_from;
@@ -25,7 +25,7 @@ impl<T: JsonSchema> JsonSchema for Located<T> {
     }
 }
 
-impl<T: ValueEnum> JsonSchema for Choice<T> {
+impl<T: ValueEnum> JsonSchema for EnumValue<T> {
     fn inline_schema() -> bool {
         true
     }
@@ -55,7 +55,7 @@ impl JsonSchema for LineLength {
 
 /// Rules by code or name, in any letter case; editors complete them as they are in the table.
 pub fn rules_schema(generator: &mut SchemaGenerator) -> Schema {
-    let level = Choice::<Level>::json_schema(generator);
+    let level = EnumValue::<Level>::json_schema(generator);
     let properties: serde_json::Map<String, serde_json::Value> =
         RULES.words().iter().map(|name| ((*name).to_owned(), level.clone().to_value())).collect();
     json_schema!({ "type": "object", "properties": properties, "additionalProperties": false })

@@ -63,12 +63,12 @@ impl<T: Ord> Ord for Located<T> {
 pub fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
     deserializer: D,
 ) -> Result<Option<Located<Vec<T>>>, D::Error> {
-    struct List<T>(Vec<T>);
+    struct ListValue<T>(Vec<T>);
 
     struct Items<T>(PhantomData<T>);
 
     impl<'de, T: Deserialize<'de>> Visitor<'de> for Items<T> {
-        type Value = List<T>;
+        type Value = ListValue<T>;
 
         fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
             formatter.write_str("a list of texts, such as [\"one\", \"two\"]")
@@ -79,22 +79,22 @@ pub fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
             while let Some(item) = items.next_element()? {
                 list.push(item);
             }
-            Ok(List(list))
+            Ok(ListValue(list))
         }
     }
 
-    impl<'de, T: Deserialize<'de>> Deserialize<'de> for List<T> {
+    impl<'de, T: Deserialize<'de>> Deserialize<'de> for ListValue<T> {
         fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
             deserializer.deserialize_seq(Items(PhantomData))
         }
     }
 
-    Ok(Some(Located::<List<T>>::deserialize(deserializer)?.map(|list| list.0)))
+    Ok(Some(Located::<ListValue<T>>::deserialize(deserializer)?.map(|list| list.0)))
 }
 
 /// One of the values that the command line has for an option too.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Choice<T>(pub T);
+pub struct EnumValue<T>(pub T);
 
 /// The names of the values.
 pub fn names<T: ValueEnum>() -> Vec<String> {
@@ -106,11 +106,11 @@ pub fn name<T: ValueEnum>(value: &T) -> String {
     value.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
 }
 
-impl<'de, T: ValueEnum> Deserialize<'de> for Choice<T> {
+impl<'de, T: ValueEnum> Deserialize<'de> for EnumValue<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         struct Word<T>(PhantomData<T>);
         impl<T: ValueEnum> Visitor<'_> for Word<T> {
-            type Value = Choice<T>;
+            type Value = EnumValue<T>;
 
             fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
                 let names: Vec<String> = names::<T>().iter().map(|name| format!("\"{name}\"")).collect();
@@ -121,7 +121,7 @@ impl<'de, T: ValueEnum> Deserialize<'de> for Choice<T> {
                 let names = names::<T>();
                 let known: Vec<&str> = names.iter().map(String::as_str).collect();
                 let unknown = |_| E::custom(format!("unknown value '{word}'; {}", hint(word, &known)));
-                T::from_str(word, false).map(Choice).map_err(unknown)
+                T::from_str(word, false).map(EnumValue).map_err(unknown)
             }
         }
         deserializer.deserialize_str(Word(PhantomData))

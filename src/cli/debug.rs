@@ -34,7 +34,7 @@ fn print(phase: Phase, arguments: &FileArguments, terminal: &mut Terminal) -> an
     let named = [path.to_path_buf()];
     let config = config::find(&named, &arguments.source.config)?;
     let settings = Settings::new(&named, arguments.source.flags(), config.as_ref())?;
-    settings.tell_refused(terminal);
+    settings.report_refused(terminal);
     let text = Driver::new(Some(1))?.install(|| dump(phase, path, bytes, settings));
     terminal.print(&text)?;
     Ok(Exit::Clean)
@@ -72,7 +72,7 @@ fn dump(phase: Phase, path: &Path, bytes: Vec<u8>, settings: Settings) -> Vec<u8
         }
         Phase::Obligations => {
             let session = Session::<Shapes>::new(&project, shape_options);
-            session.with(|_, context| shapes::dump(&view, &context.summaries, settings.stencils.solver))
+            session.ask(|_, context| shapes::dump(&view, &context.summaries, settings.stencils.solver))
         }
     };
     text.into_bytes()

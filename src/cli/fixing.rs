@@ -9,7 +9,7 @@ use crate::workspace::FileView;
 
 /// Which changes are made.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Extent {
+pub enum FixScope {
     /// Those of comments that are safe.
     Safe,
     /// All of comments.
@@ -20,7 +20,7 @@ pub enum Extent {
 
 /// The changes of a file.
 #[derive(Debug, Default)]
-pub struct Changes {
+pub struct FileFixes {
     /// The lines, by place; they don't overlap.
     pub lines: Vec<LineChange>,
     /// How many findings they are to remove.
@@ -31,13 +31,13 @@ pub struct Changes {
     repairs_code: bool,
 }
 
-impl Changes {
+impl FileFixes {
     /// The changes for what was found in a file.
-    pub fn new(extent: Extent, view: &FileView<'_>, findings: &[Finding]) -> Changes {
-        let repairs = if extent == Extent::Code { repairs(view, findings) } else { BTreeMap::new() };
+    pub fn new(extent: FixScope, view: &FileView<'_>, findings: &[Finding]) -> FileFixes {
+        let repairs = if extent == FixScope::Code { repairs(view, findings) } else { BTreeMap::new() };
         let of_finding = |finding: &Finding| match (&finding.fix, extent) {
-            (Some(fix), Extent::Unsafe) => Some(fix.changes.clone()),
-            (Some(fix), Extent::Safe | Extent::Code) => fix.safe_changes.clone(),
+            (Some(fix), FixScope::Unsafe) => Some(fix.changes.clone()),
+            (Some(fix), FixScope::Safe | FixScope::Code) => fix.safe_changes.clone(),
             (None, _) => None,
         };
         let fixed: Vec<Vec<LineChange>> = findings.iter().filter_map(of_finding).collect();
@@ -47,7 +47,7 @@ impl Changes {
         let is_other = |finding: &&Finding| {
             finding.fix.is_some() && of_finding(finding).is_none() && !is_repaired(finding, &repairs)
         };
-        Changes {
+        FileFixes {
             repairs_code: !in_code.is_empty(),
             lines: edit::in_turn(in_code.iter().chain(fixed.iter().flatten())),
             findings: fixed.len() + of_code,

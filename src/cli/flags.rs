@@ -2,28 +2,28 @@
 
 use std::path::PathBuf;
 
-use super::arguments::{Form, Marker, SourceArguments};
+use super::arguments::{FormArgument, MarkerArgument, SourceArguments};
 use crate::analysis::stencil::check::Require;
 use crate::diagnostics::Format;
-use crate::solve::Procedure;
+use crate::solve::DecisionProcedure;
 use crate::workspace::FixedLineLength;
 
 /// What was typed that decides settings. A command leaves out what it has no option for.
 #[derive(Clone, Debug, Default)]
 #[allow(missing_docs, reason = "the options of these names")]
 pub struct Flags {
-    pub form: Option<Form>,
+    pub form: Option<FormArgument>,
     pub fixed_line_length: Option<FixedLineLength>,
     pub include: Vec<PathBuf>,
     pub define: Vec<String>,
     pub exclude: Vec<String>,
     pub require: Option<Require>,
-    pub solver: Option<Procedure>,
+    pub solver: Option<DecisionProcedure>,
     pub paper: bool,
     pub nontrivial: bool,
     pub fixed: bool,
     pub partial_dimensions: bool,
-    pub marker: Option<Marker>,
+    pub marker: Option<MarkerArgument>,
     pub format: Option<Format>,
     pub error_on_warning: bool,
     pub exit_zero: bool,

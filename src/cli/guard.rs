@@ -16,7 +16,9 @@ use super::terminal::{Progress, Terminal};
 use crate::analysis::RULES;
 use crate::analysis::guard::base::{self, Base};
 use crate::analysis::guard::fixes::{self, Comments};
-use crate::analysis::guard::{self, ArrayFindings, GuardOptions, ProgramComparison, Recorded, Recorder, Sides, lock};
+use crate::analysis::guard::{
+    self, ArrayFindings, GuardOptions, ProgramComparison, ProgramRecorder, Recorded, Sides, lock,
+};
 use crate::analysis::stencil::CheckOptions;
 use crate::diagnostics::counts::counted;
 use crate::diagnostics::edit::{self, LineChange, NewFile};
@@ -91,14 +93,14 @@ pub fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow::Resul
     let flags = run::flags(&paths, &arguments.source, options);
     let mut settings = run::settings(flags, &paths, &arguments.source)?;
     if let Some(base) = arguments.base.as_deref().map(Path::new).filter(|base| base.is_dir()) {
-        settings.source.roots = settings.source.roots.with(base);
+        settings.source.roots = settings.source.roots.with_directory(base);
     }
     if options.show_settings {
         terminal.print(settings.show().as_bytes())?;
         return Ok(Exit::Clean);
     }
     terminal.write_to(options.output_file.as_deref())?;
-    settings.tell_refused(terminal);
+    settings.report_refused(terminal);
     let driver = Driver::new(options.jobs)?;
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None, settings.source.roots.clone())?;
     let found = discovery::find(&paths.paths, &exclusions);
@@ -161,11 +163,11 @@ fn with_recorder<T>(
     settings: &Settings,
     looks: usize,
     quiet: bool,
-    record: impl FnOnce(Recorder<'_>) -> T,
+    record: impl FnOnce(ProgramRecorder<'_>) -> T,
 ) -> T {
     let mut progress = Progress::new(looks, !quiet);
     let options = GuardOptions { paper: settings.stencils.paper, rules: RULES };
-    let recorded = record(Recorder { driver, options, progress: &mut |files| progress.advance(files) });
+    let recorded = record(ProgramRecorder { driver, options, progress: &mut |files| progress.advance(files) });
     progress.finish();
     recorded
 }
@@ -214,10 +216,10 @@ fn compare(
         false => None,
     };
     // What was made or shown is told by that.
-    let mut told: Vec<Finding> = comments.into_iter().filter(|finding| !edits || finding.fix.is_none()).collect();
-    told.extend(sides.now.allowances.unused(|rule| rule.is_reported_by("guard")));
+    let mut reported: Vec<Finding> = comments.into_iter().filter(|finding| !edits || finding.fix.is_none()).collect();
+    reported.extend(sides.now.allowances.unused(|rule| rule.is_reported_by("guard")));
     let failed = !failures.is_empty() || fixed.as_ref().is_some_and(|applied| applied.failed);
-    let counts = tell(groups, told, &output_settings, terminal)?;
+    let counts = report(groups, reported, &output_settings, terminal)?;
     if !quiet {
         if let Some(applied) = &fixed {
             terminal.note(&edit_line(applied.files, arguments.diff));
@@ -246,8 +248,8 @@ fn apply(
     comments: &[Finding],
     only_show: bool,
     terminal: &mut Terminal,
-) -> anyhow::Result<Applied> {
-    let mut applied = Applied::default();
+) -> anyhow::Result<EditedFiles> {
+    let mut applied = EditedFiles::default();
     let change = |(path, changes): &(PathBuf, Vec<LineChange>)| changed(project, path, changes, only_show);
     let ended = driver.each(&fixes::changes(comments), change, |shown| {
         let printed = match shown {
@@ -268,7 +270,7 @@ fn apply(
 
 /// What was done with the files.
 #[derive(Default)]
-struct Applied {
+struct EditedFiles {
     /// How many were changed, or would be.
     files: usize,
     /// Whether one could not be changed.
@@ -299,7 +301,7 @@ fn edit_line(files: usize, only_show: bool) -> String {
 }
 
 /// Prints the findings array by array.
-fn tell(
+fn report(
     groups: Vec<ArrayFindings>,
     comments: Vec<Finding>,
     output_settings: &OutputSettings,
@@ -319,14 +321,14 @@ fn tell(
     };
     for ArrayFindings { heading, uses, is_harmless } in groups {
         let output = if is_harmless { teller.output } else { &of_heading };
-        let mut text = teller.tell(output, heading.into_iter().collect(), &mut document)?;
-        text.push_str(&teller.tell(teller.output, uses, &mut document)?);
+        let mut text = teller.report(output, heading.into_iter().collect(), &mut document)?;
+        text.push_str(&teller.report(teller.output, uses, &mut document)?);
         output_settings.print(&text, terminal)?;
         if terminal.output_closed() {
             break;
         }
     }
-    let text = teller.tell(teller.output, comments, &mut document)?;
+    let text = teller.report(teller.output, comments, &mut document)?;
     output_settings.print(&text, terminal)?;
     document.tail(|text| output_settings.print(text, terminal))?;
     Ok(teller.counts)
@@ -340,7 +342,7 @@ struct Teller<'m> {
 }
 
 impl Teller<'_> {
-    fn tell(&mut self, output: &Output, findings: Vec<Finding>, document: &mut Document) -> io::Result<String> {
+    fn report(&mut self, output: &Output, findings: Vec<Finding>, document: &mut Document) -> io::Result<String> {
         let mut text = String::new();
         for mut finding in findings {
             let path = finding.location.path.clone();

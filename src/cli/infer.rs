@@ -10,13 +10,15 @@ use anyhow::{Context, anyhow, bail, ensure};
 use clap::Args;
 
 use super::Exit;
-use super::arguments::{Marker, OutputArguments, PathArguments, SourceArguments};
+use super::arguments::{MarkerArgument, OutputArguments, PathArguments, SourceArguments};
 use super::flags::Flags;
-use super::run::{self, Outcome, OutputSettings, Task, file_summary};
+use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::terminal::{Terminal, confirmed, is_interactive};
 use crate::analysis::Session;
-use crate::analysis::stencil::infer::{IncludedInsertions, ListedComputation, Narrowing, Selection, remaining};
+use crate::analysis::stencil::infer::{
+    IncludedInsertions, InferenceFilter, ListedComputation, ReportSelection, remaining,
+};
 use crate::analysis::stencil::{Infer, InferOptions, InferOutcome, Summary};
 use crate::diagnostics::counts::counted;
 use crate::diagnostics::edit::{self, LineInsertion};
@@ -80,7 +82,7 @@ pub struct InferArguments {
     pub yes: bool,
     /// The character behind the comment sign: `=`, `!`, `>` or `<` [default: =]
     #[arg(long, value_enum, value_name = "CHAR", hide_possible_values = true)]
-    pub marker: Option<Marker>,
+    pub marker: Option<MarkerArgument>,
 
     #[command(flatten)]
     #[allow(missing_docs, reason = "documented at its type")]
@@ -101,7 +103,7 @@ fn lines(text: &str) -> Result<RangeInclusive<u32>, String> {
 
 /// What happens with the specifications.
 #[derive(Clone, PartialEq, Eq, Debug)]
-enum Mode {
+enum InferMode {
     /// They go into the files.
     InPlace,
     /// The change is printed.
@@ -120,10 +122,10 @@ const UNASKED_LINES: usize = 1_000;
 /// What a run is to do with each file.
 #[derive(Debug)]
 struct InferTask {
-    mode: Mode,
+    mode: InferMode,
     options: InferOptions,
     output_settings: OutputSettings,
-    selection: Selection,
+    selection: ReportSelection,
     /// Whether a report for people tells the numbers of each file and lists nothing.
     is_digest: bool,
     /// Whether a person is asked before many lines are inserted.
@@ -142,17 +144,18 @@ impl InferTask {
             Some(_) if from_stdin => {
                 bail!("--output can't be combined with '-': the edited text goes to standard output")
             }
-            Some(folder) => Mode::Copy(folder.clone()),
-            None if arguments.diff => Mode::Diff,
-            None if arguments.report => Mode::Report,
-            None if from_stdin => Mode::Filter,
-            None => Mode::InPlace,
+            Some(folder) => InferMode::Copy(folder.clone()),
+            None if arguments.diff => InferMode::Diff,
+            None if arguments.report => InferMode::Report,
+            None if from_stdin => InferMode::Filter,
+            None => InferMode::InPlace,
         };
-        let prints_data = matches!(mode, Mode::Diff | Mode::Filter);
-        let writes_files = matches!(mode, Mode::InPlace | Mode::Copy(_));
-        let is_digest = mode == Mode::Report && settings.format == Format::Full && !lists(arguments);
-        let selection = Selection { specifications: mode == Mode::Report && !is_digest, reasons: arguments.why };
-        let asks = mode == Mode::InPlace && !arguments.yes && is_interactive();
+        let prints_data = matches!(mode, InferMode::Diff | InferMode::Filter);
+        let writes_files = matches!(mode, InferMode::InPlace | InferMode::Copy(_));
+        let is_digest = mode == InferMode::Report && settings.format == Format::Full && !lists(arguments);
+        let selection =
+            ReportSelection { specifications: mode == InferMode::Report && !is_digest, reasons: arguments.why };
+        let asks = mode == InferMode::InPlace && !arguments.yes && is_interactive();
         let options = &arguments.output_options;
         let contents = Contents::Entries(ListedComputation::NAME);
         let output_settings = OutputSettings::new(options, settings, contents, prints_data, writes_files)
@@ -175,7 +178,7 @@ impl InferTask {
     }
 
     /// Counts what was inserted into a file, and says it if that was asked for.
-    fn count(&self, path: &Path, insertions: &[LineInsertion], outcome: &mut Outcome) {
+    fn count(&self, path: &Path, insertions: &[LineInsertion], outcome: &mut FileOutcome) {
         outcome.summary.insertions += insertions.len();
         outcome.summary.changed_files += usize::from(!insertions.is_empty());
         if self.output_settings.verbose && !insertions.is_empty() {
@@ -185,17 +188,17 @@ impl InferTask {
 
     /// What was, or would be, done to files.
     fn edit_line(&self, summary: &Summary, failed: bool) -> String {
-        if summary.insertions == 0 && self.mode != Mode::Filter && self.mode != Mode::Report {
+        if summary.insertions == 0 && self.mode != InferMode::Filter && self.mode != InferMode::Report {
             // Where something went wrong, there may have been something to insert.
             return if failed { String::new() } else { "nothing to insert".to_owned() };
         }
         let lines = counted(summary.insertions, "line");
         let files = counted(summary.changed_files, "file");
         match &self.mode {
-            Mode::Report | Mode::Filter => String::new(),
-            Mode::InPlace => format!("{lines} inserted into {files}"),
-            Mode::Diff => format!("{lines} would be inserted into {files}"),
-            Mode::Copy(folder) => {
+            InferMode::Report | InferMode::Filter => String::new(),
+            InferMode::InPlace => format!("{lines} inserted into {files}"),
+            InferMode::Diff => format!("{lines} would be inserted into {files}"),
+            InferMode::Copy(folder) => {
                 printable(&format!("{lines} inserted into the copies of {files} in '{}'", folder.display()))
                     .into_owned()
             }
@@ -210,7 +213,7 @@ impl Task for InferTask {
         self.options.clone()
     }
 
-    fn act(&self, session: &Session<'_, Infer>, view: &FileView<'_>) -> Outcome {
+    fn act(&self, session: &Session<'_, Infer>, view: &FileView<'_>) -> FileOutcome {
         let mut result = session.analyse(view);
         let findings = std::mem::take(&mut result.findings);
         let computations = result.inference.computations.iter();
@@ -224,7 +227,8 @@ impl Task for InferTask {
         let listing = Some((summary, entries.collect()));
         let report = Report { path: view.path(), texts: Some(view.texts()), findings, listing };
         let report = self.output_settings.output.render(report);
-        let mut outcome = Outcome { report, summary: Summary::new(summary, &result.inference), ..Outcome::default() };
+        let mut outcome =
+            FileOutcome { report, summary: Summary::new(summary, &result.inference), ..FileOutcome::default() };
         if let Err(error) = act(self, view, &result, &mut outcome) {
             outcome.failures.push(format!("{error:#}"));
         }
@@ -237,7 +241,7 @@ impl Task for InferTask {
 
     fn output_directory(&self) -> Option<&Path> {
         match &self.mode {
-            Mode::Copy(folder) => Some(folder),
+            InferMode::Copy(folder) => Some(folder),
             _ => None,
         }
     }
@@ -269,9 +273,9 @@ impl Task for InferTask {
         }
     }
 
-    fn finish(&self) -> Outcome {
+    fn finish(&self) -> FileOutcome {
         let included = std::mem::take(&mut *self.included.lock().unwrap_or_else(PoisonError::into_inner));
-        let mut outcome = Outcome::default();
+        let mut outcome = FileOutcome::default();
         for one in included {
             let edited = edit::apply(&one.bytes, &one.insertions);
             match edit::write_atomically(&one.path, &one.bytes, &edited) {
@@ -344,15 +348,15 @@ fn digest(path: &Path, result: &InferOutcome) -> String {
 }
 
 /// What of the files is asked for.
-fn narrowing(arguments: &InferArguments) -> anyhow::Result<Narrowing> {
+fn narrowing(arguments: &InferArguments) -> anyhow::Result<InferenceFilter> {
     ensure!(arguments.lines.is_none() || names_one_file(arguments), "--lines needs one file");
     let InferArguments { procedure, lines, array, .. } = arguments;
-    Ok(Narrowing { procedure: procedure.clone(), lines: lines.clone(), array: array.clone() })
+    Ok(InferenceFilter { procedure: procedure.clone(), lines: lines.clone(), array: array.clone() })
 }
 
 /// Edits, as the mode says.
-fn act(plan: &InferTask, view: &FileView<'_>, result: &InferOutcome, outcome: &mut Outcome) -> anyhow::Result<()> {
-    if plan.mode == Mode::Report {
+fn act(plan: &InferTask, view: &FileView<'_>, result: &InferOutcome, outcome: &mut FileOutcome) -> anyhow::Result<()> {
+    if plan.mode == InferMode::Report {
         if plan.is_digest {
             outcome.data = digest(view.path(), result).into_bytes();
         }
@@ -365,18 +369,18 @@ fn act(plan: &InferTask, view: &FileView<'_>, result: &InferOutcome, outcome: &m
         outcome.notes.push(format!("'{}' is left as it is: its specifications have errors ({codes})", path.display()));
     }
     let edited = edited_text(view, insertions)?;
-    let is_left_to_the_end = plan.mode == Mode::InPlace && !view.project().includers(path).is_empty();
+    let is_left_to_the_end = plan.mode == InferMode::InPlace && !view.project().includers(path).is_empty();
     match &plan.mode {
-        Mode::InPlace if insertions.is_empty() => {}
-        Mode::InPlace if is_left_to_the_end => {
+        InferMode::InPlace if insertions.is_empty() => {}
+        InferMode::InPlace if is_left_to_the_end => {
             let (path, bytes, insertions) = (path.to_path_buf(), bytes.to_vec(), insertions.to_vec());
             plan.write_at_end(IncludedInsertions { path, bytes, insertions });
         }
-        Mode::InPlace => edit::write_atomically(path, bytes, &edited)?,
-        Mode::Diff => outcome.data = edit::unified_diff(path, bytes, &edited),
-        Mode::Filter => outcome.data.clone_from(&edited),
-        Mode::Copy(folder) => write_copy(&copy_path(folder, path), &edited)?,
-        Mode::Report => {}
+        InferMode::InPlace => edit::write_atomically(path, bytes, &edited)?,
+        InferMode::Diff => outcome.data = edit::unified_diff(path, bytes, &edited),
+        InferMode::Filter => outcome.data.clone_from(&edited),
+        InferMode::Copy(folder) => write_copy(&copy_path(folder, path), &edited)?,
+        InferMode::Report => {}
     }
     if !is_left_to_the_end {
         plan.count(path, insertions, outcome);
@@ -389,7 +393,7 @@ fn act_on_included(
     plan: &InferTask,
     view: &FileView<'_>,
     included: &IncludedInsertions,
-    outcome: &mut Outcome,
+    outcome: &mut FileOutcome,
 ) -> anyhow::Result<()> {
     let IncludedInsertions { path, bytes, insertions } = included;
     let edited = edit::apply(bytes, insertions);
@@ -397,13 +401,13 @@ fn act_on_included(
         bail!("'{}' is left as it is: inserting would change the program (please report this)", path.display());
     }
     match &plan.mode {
-        Mode::InPlace => {
+        InferMode::InPlace => {
             plan.write_at_end(included.clone());
             return Ok(());
         }
-        Mode::Diff => outcome.data.extend(edit::unified_diff(path, bytes, &edited)),
-        Mode::Copy(folder) => write_copy(&copy_path(folder, path), &edited)?,
-        Mode::Filter | Mode::Report => return Ok(()),
+        InferMode::Diff => outcome.data.extend(edit::unified_diff(path, bytes, &edited)),
+        InferMode::Copy(folder) => write_copy(&copy_path(folder, path), &edited)?,
+        InferMode::Filter | InferMode::Report => return Ok(()),
     }
     plan.count(path, insertions, outcome);
     Ok(())

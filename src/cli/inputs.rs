@@ -10,7 +10,7 @@ use clap::Args;
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
-use super::run::{self, Outcome, OutputSettings, Task, file_summary};
+use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::terminal::Terminal;
 use crate::analysis::Session;
@@ -73,7 +73,7 @@ struct InputsTask {
     is_json: bool,
     output_settings: OutputSettings,
     /// Whether a program reads the data files that were named.
-    is_held: AtomicBool,
+    is_data_read: AtomicBool,
     /// Whether programs are named that read nothing.
     is_verbose: bool,
     /// How many read nothing, and what is printed for one.
@@ -89,11 +89,11 @@ impl Task for InputsTask {
         self.options.clone()
     }
 
-    fn act(&self, session: &Session<'_, Inputs>, view: &FileView<'_>) -> Outcome {
+    fn act(&self, session: &Session<'_, Inputs>, view: &FileView<'_>) -> FileOutcome {
         let plans = session.analyse(view).plans;
         let not_understood = view.not_understood();
         let summary = Summary::new(file_summary(view, &not_understood), &Inference::default());
-        let mut outcome = Outcome { summary, ..Outcome::default() };
+        let mut outcome = FileOutcome { summary, ..FileOutcome::default() };
         if self.check.is_empty() {
             for plan in &plans {
                 if !self.is_json && !self.is_verbose && reads_nothing(plan) {
@@ -112,7 +112,7 @@ impl Task for InputsTask {
             match checked(plan, &self.check) {
                 Ok(Some(DataFindings { findings, texts: of, unchecked })) => {
                     self.unchecked.lock().unwrap_or_else(PoisonError::into_inner).extend(unchecked);
-                    self.is_held.store(true, Ordering::Relaxed);
+                    self.is_data_read.store(true, Ordering::Relaxed);
                     found.extend(findings);
                     texts = texts.or(of);
                 }
@@ -124,7 +124,7 @@ impl Task for InputsTask {
                     known(plan)
                 )),
                 Err(error) => {
-                    self.is_held.store(true, Ordering::Relaxed);
+                    self.is_data_read.store(true, Ordering::Relaxed);
                     outcome.failures.push(format!("{error:#}"));
                 }
             }
@@ -137,8 +137,8 @@ impl Task for InputsTask {
         &self.output_settings
     }
 
-    fn finish(&self) -> Outcome {
-        let mut outcome = Outcome::default();
+    fn finish(&self) -> FileOutcome {
+        let mut outcome = FileOutcome::default();
         if let Ok(silent) = self.silent.lock() {
             outcome.data = match &*silent {
                 (0, _) => Vec::new(),
@@ -146,7 +146,7 @@ impl Task for InputsTask {
                 (count, _) => format!("{count} programs read nothing\n").into_bytes(),
             };
         }
-        if !self.check.is_empty() && !self.is_held.load(Ordering::Relaxed) {
+        if !self.check.is_empty() && !self.is_data_read.load(Ordering::Relaxed) {
             outcome
                 .failures
                 .push(format!("no program that was given reads {}: nothing was checked", self.check.join(", ")));
@@ -278,7 +278,7 @@ pub fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Resu
     if let Some(plan) = plan {
         return run_plan(plan, check, &output_settings, &settings, output_options, terminal);
     }
-    let is_held = AtomicBool::new(false);
+    let is_data_read = AtomicBool::new(false);
     let options = InputOptions { approximate: *approximate, ..settings.input_options() };
     let is_verbose = output_options.verbose;
     let silent = Mutex::default();
@@ -287,7 +287,7 @@ pub fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Resu
         options,
         is_json,
         output_settings,
-        is_held,
+        is_data_read,
         is_verbose,
         silent,
         unchecked: Mutex::default(),

@@ -33,7 +33,7 @@ pub struct NarrowingArguments {
 
 /// What a run reports of its findings.
 #[derive(Debug, Default)]
-pub struct Narrowing {
+pub struct FindingFilter {
     baseline: Option<BaselineUse>,
     changes: Option<Changes>,
 }
@@ -55,7 +55,7 @@ struct Found {
     findings: BTreeSet<KnownFinding>,
 }
 
-impl Narrowing {
+impl FindingFilter {
     /// What the arguments mean.
     ///
     /// # Errors
@@ -69,7 +69,7 @@ impl Narrowing {
             .since
             .as_deref()
             .map(|revision| Changes::since(revision, first).with_context(|| format!("--since '{revision}'")));
-        Ok(Narrowing { baseline: baseline.transpose()?, changes: changes.transpose()? })
+        Ok(FindingFilter { baseline: baseline.transpose()?, changes: changes.transpose()? })
     }
 
     /// Takes out of the findings of a file those that are not to be reported.

@@ -9,12 +9,12 @@ use clap::Args;
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
-use super::run::{self, Outcome, OutputSettings, Task, file_summary};
+use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::terminal::Terminal;
 use crate::analysis::Session;
 use crate::analysis::requires::{
-    ListedProcedure, ProcedureRequirements, REQUIREMENT_UNDOCUMENTED, RequireOptions, RequirementCounts, Requires,
+    ProcedureRequirements, REQUIREMENT_UNDOCUMENTED, RequireOptions, RequirementCounts, RequirementsEntry, Requires,
     RequiresOutcome, schema,
 };
 use crate::analysis::stencil::Summary;
@@ -90,23 +90,23 @@ impl Task for RequiresTask {
         self.options.clone()
     }
 
-    fn act(&self, session: &Session<'_, Requires>, view: &FileView<'_>) -> Outcome {
+    fn act(&self, session: &Session<'_, Requires>, view: &FileView<'_>) -> FileOutcome {
         let RequiresOutcome { findings, procedures } = session.analyse(view);
         let not_understood = view.not_understood();
         let file = file_summary(view, &not_understood);
         let mut summary = Summary::new(file, &Inference::default());
         let is_asked = |procedure: &&ProcedureRequirements| Some(&procedure.name) == self.entry.as_ref();
         let counts_them = |it: &&ProcedureRequirements| self.entry.is_none() || is_asked(it);
-        summary.requirements = RequirementCounts::of(procedures.iter().filter(counts_them));
+        summary.requirements = RequirementCounts::from_procedures(procedures.iter().filter(counts_them));
         if let Some(printing) = &self.schema {
             if let Some(procedure) = procedures.iter().find(is_asked) {
                 let text = format!("{:#}\n", schema(procedure, printing.approximate));
                 let mut found = printing.found.lock().unwrap_or_else(PoisonError::into_inner);
                 found.insert(view.path().to_path_buf(), text);
             }
-            return Outcome { summary, ..Outcome::default() };
+            return FileOutcome { summary, ..FileOutcome::default() };
         }
-        let listed = procedures.iter().filter(counts_them).map(|procedure| ListedProcedure {
+        let listed = procedures.iter().filter(counts_them).map(|procedure| RequirementsEntry {
             procedure,
             is_shown: self.entry.is_some() || procedure.is_outermost,
             shows_undecided: self.undecided,
@@ -114,7 +114,7 @@ impl Task for RequiresTask {
         let listing = Some((file, listed.collect()));
         let report = Report { path: view.path(), texts: Some(view.texts()), findings, listing };
         let report = self.output_settings.output.render(report);
-        Outcome { report, summary, ..Outcome::default() }
+        FileOutcome { report, summary, ..FileOutcome::default() }
     }
 
     fn output_settings(&self) -> &OutputSettings {
@@ -139,7 +139,7 @@ pub fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> anyhow::Re
         settings.stencils.levels.ask(&REQUIREMENT_UNDOCUMENTED, Level::Note);
     }
     let options = settings.require_options();
-    let contents = Contents::Entries(ListedProcedure::NAME);
+    let contents = Contents::Entries(RequirementsEntry::NAME);
     let output_settings = OutputSettings::new(output_options, &settings, contents, *schema, false)?;
     let entry = entry.as_ref().map(|entry| entry.to_ascii_lowercase());
     let schema = schema.then(|| SchemaPrinting { approximate: *approximate, found: Mutex::default() });

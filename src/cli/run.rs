@@ -1,8 +1,8 @@
 //! A run over files: what `infer` and `check` have in common.
 //!
 //! [`run`] finds the files, indexes their modules, lets a [`Task`] work on each of them in parallel, prints what came
-//! of them in the order of their paths, and gives the exit status. What comes of one file is an [`Outcome`]: text and
-//! counts, nothing that refers to the file any more. So what is kept of files until it is printed is small.
+//! of them in the order of their paths, and gives the exit status. What comes of one file is a [`FileOutcome`]: text
+//! and counts, nothing that refers to the file any more. So what is kept of files until it is printed is small.
 
 use std::io::{self, IsTerminal, Read};
 use std::ops::ControlFlow;
@@ -33,7 +33,7 @@ pub trait Task: Sync {
     /// What it asks of it.
     fn options(&self) -> <Self::Analysis as Analysis>::Options;
     /// Analyses a file, and acts on it.
-    fn act(&self, session: &Session<'_, Self::Analysis>, view: &FileView<'_>) -> Outcome;
+    fn act(&self, session: &Session<'_, Self::Analysis>, view: &FileView<'_>) -> FileOutcome;
     /// How its results are printed.
     fn output_settings(&self) -> &OutputSettings;
     /// A directory in which the run writes, to be passed over.
@@ -55,8 +55,8 @@ pub trait Task: Sync {
         Ok(())
     }
     /// What is left to do when all files were acted on.
-    fn finish(&self) -> Outcome {
-        Outcome::default()
+    fn finish(&self) -> FileOutcome {
+        FileOutcome::default()
     }
     /// The table of `--statistics`.
     fn table(&self, summary: &Summary) -> String;
@@ -66,7 +66,7 @@ pub trait Task: Sync {
 
 /// What came of one file.
 #[derive(Debug, Default)]
-pub struct Outcome {
+pub struct FileOutcome {
     /// Findings and, as selected, specifications and reasons.
     pub report: Rendered,
     /// The diff, or the edited text of standard input: bytes as they are in the file.
@@ -180,7 +180,7 @@ pub fn run<T: Task>(
         return Ok(Exit::Clean);
     }
     terminal.write_to(options.output_file.as_deref())?;
-    settings.tell_refused(terminal);
+    settings.report_refused(terminal);
     let driver = Driver::new(options.jobs.or_else(|| T::Analysis::ASKS.and_then(|_| Driver::with_spare_thread())))?;
     let roots = settings.source.roots.clone();
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, task.output_directory(), roots)?;
@@ -202,7 +202,7 @@ pub fn run<T: Task>(
         let (name, text) = (paths.stdin_name().to_path_buf(), standard_input()?);
         settings.source.files = settings.source.files.with_overlay(move |path| (path == name).then(|| text.clone()));
     }
-    let elsewhere = || match paths.isolated {
+    let other_files = || match paths.isolated {
         true => Vec::new(),
         false => discovery::rest_of_projects(&found.files, &exclusions),
     };
@@ -213,7 +213,7 @@ pub fn run<T: Task>(
     terminal.print(document.head().as_bytes())?;
     let mut run = Run { task, terminal, document, summary: Summary::default(), failed: false };
     let is_own = |path: &Path| exclusions.leave(&paths.paths, path);
-    run.over_files(&found, elsewhere, is_own, settings.source, &driver, !options.quiet)?;
+    run.over_files(&found, other_files, is_own, settings.source, &driver, !options.quiet)?;
     run.close(options, &settings.exit, always_table)
 }
 
@@ -260,7 +260,7 @@ impl<T: Task> Run<'_, T> {
     fn over_files(
         &mut self,
         found: &DiscoveredFiles,
-        elsewhere: impl FnOnce() -> Vec<PathBuf>,
+        other_files: impl FnOnce() -> Vec<PathBuf>,
         is_own: impl Fn(&Path) -> bool,
         options: SourceOptions,
         driver: &Driver,
@@ -276,7 +276,7 @@ impl<T: Task> Run<'_, T> {
         // Each file is looked at twice: for its modules, and to be analysed.
         let mut progress = Progress::new(2 * found.files.len(), show_progress);
         let files = &found.files;
-        let project = driver.project(files, files, options, elsewhere, || progress.advance(1)).owning(is_own);
+        let project = driver.project(files, files, options, other_files, || progress.advance(1)).owning(is_own);
         let session = Session::new(&project, task.options());
         progress.aside(|| task.approve(driver, &project, &session, files))?;
         let act = |_: &PathBuf, view: &FileView<'_>| task.act(&session, view);
@@ -297,7 +297,7 @@ impl<T: Task> Run<'_, T> {
     }
 
     /// Prints what came of one file, and counts it.
-    fn print(&mut self, outcome: Outcome) -> anyhow::Result<()> {
+    fn print(&mut self, outcome: FileOutcome) -> anyhow::Result<()> {
         let Emitted { text: report, findings } = self.document.add(outcome.report)?;
         findings.iter().for_each(|finding| self.summary.findings.add(finding));
         self.terminal.print(&outcome.data)?;
@@ -336,20 +336,20 @@ impl<T: Task> Run<'_, T> {
 }
 
 /// The outcome for a file that could not be analysed.
-fn failed(task: &impl Task, path: &Path, failure: &FileFailure) -> Outcome {
+fn failed(task: &impl Task, path: &Path, failure: &FileFailure) -> FileOutcome {
     match failure {
         FileFailure::Unreadable(reason) => unreadable(task, path, reason),
-        FileFailure::Internal => Outcome { failures: vec![failure.message(path)], ..Outcome::default() },
+        FileFailure::Internal => FileOutcome { failures: vec![failure.message(path)], ..FileOutcome::default() },
     }
 }
 
 /// The outcome for a path that is missing or can't be read.
-fn unreadable(task: &impl Task, path: &Path, reason: &str) -> Outcome {
+fn unreadable(task: &impl Task, path: &Path, reason: &str) -> FileOutcome {
     let start = LineColumn { line: 1, column: 1 };
     let location = Location { path: path.to_path_buf(), start, end: start };
     let message = format!("Cannot read '{}': {reason}", path.display());
     let findings = vec![Finding::new(&rules::UNREADABLE_FILE, location, message)];
-    let mut outcome = Outcome { is_unreadable: true, ..Outcome::default() };
+    let mut outcome = FileOutcome { is_unreadable: true, ..FileOutcome::default() };
     outcome.report = task.output_settings().output.render(Report::of_findings(path, None, findings));
     outcome
 }

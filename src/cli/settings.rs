@@ -11,9 +11,9 @@ use anyhow::ensure;
 use clap::ValueEnum;
 use globset::Glob;
 
-use super::arguments::{Form, Marker, Stops};
+use super::arguments::{FormArgument, MarkerArgument, Stops};
 use super::config::{Config, ConfigFile, FilesTable, RuleTable};
-use super::config_values::{Choice, Located, RuleUrl, name, nearest};
+use super::config_values::{EnumValue, Located, RuleUrl, name, nearest};
 use super::flags::Flags;
 use super::terminal::Terminal;
 use crate::analysis::RULES;
@@ -22,11 +22,11 @@ use crate::analysis::preconditions::{FailureOptions, FatalProcedure};
 use crate::analysis::requires::RequireOptions;
 use crate::analysis::shapes::ShapeOptions;
 use crate::analysis::stencil::check::Require;
-use crate::analysis::stencil::infer::Narrowing;
+use crate::analysis::stencil::infer::InferenceFilter;
 use crate::analysis::stencil::{CheckOptions, InferOptions, StencilOptions};
 use crate::diagnostics::{Format, Level, Levels, Rule, paths};
 use crate::server::DataSettings;
-use crate::solve::Procedure;
+use crate::solve::DecisionProcedure;
 use crate::workspace::{ExpansionCommand, FileForms, Files, FixedLineLength, SourceOptions, SourceRoots, SpecialFiles};
 
 /// Characters of a setting up to which the comments behind it are aligned.
@@ -61,7 +61,7 @@ pub struct Settings {
     pub exit: ExitSettings,
     /// Sentences on commands of the configuration file that are not run.
     refused: Vec<String>,
-    lines: Vec<Line>,
+    lines: Vec<SettingLine>,
 }
 
 /// What findings make of the exit status.
@@ -75,7 +75,7 @@ pub struct ExitSettings {
 
 /// A key, its value in TOML, and where that comes from.
 #[derive(Clone, Debug)]
-struct Line {
+struct SettingLine {
     key: String,
     value: String,
     from: String,
@@ -87,22 +87,22 @@ impl Settings {
         let nothing = Config::default();
         let config = file.map_or(&nothing, |file| &file.config);
         let directory = file.map(|file| file.directory.clone()).unwrap_or_default();
-        let mut merge = Merge { file, lines: Vec::new(), refused: Vec::new() };
+        let mut merge = SettingsMerge { file, lines: Vec::new(), refused: Vec::new() };
 
-        let form = merge.choice("form", flags.form, &config.form, Form::Auto);
+        let form = merge.choice("form", flags.form, &config.form, FormArgument::Auto);
         let fixed_line_length = merge.fixed_line_length(flags.fixed_line_length, config);
         let roots = merge.roots(named, &flags, &directory);
         let include_directories = merge.include_directories(flags.include, config, &directory);
         let defines = merge.list("defines", flags.define, config.defines.clone(), |text| string(text));
         let excluded = merge.excluded(&flags.exclude, config)?;
         let require = merge.choice("require", flags.require, &config.require, Require::Nothing);
-        let procedure = merge.choice("solver", flags.solver, &config.solver, Procedure::default());
+        let procedure = merge.choice("solver", flags.solver, &config.solver, DecisionProcedure::default());
         let paper = merge.switch("paper", flags.paper, &config.paper);
         let nontrivial = merge.switch("nontrivial", flags.nontrivial, &config.nontrivial);
         let fixed = merge.switch("fixed", flags.fixed, &config.fixed);
         let partial_dimensions =
             merge.switch("partial-dimensions", flags.partial_dimensions, &config.partial_dimensions);
-        let marker = merge.choice("marker", flags.marker, &config.marker, Marker::Equals);
+        let marker = merge.choice("marker", flags.marker, &config.marker, MarkerArgument::Equals);
         let line_length = merge.line_length(&config.line_length);
         let rule_url = merge.rule_url(&config.rule_url);
         let format = merge.choice("format", flags.format, &config.format, Format::Full);
@@ -151,13 +151,13 @@ impl Settings {
     }
 
     /// Says which commands of the configuration file are not run.
-    pub fn tell_refused(&self, terminal: &mut Terminal) {
+    pub fn report_refused(&self, terminal: &mut Terminal) {
         self.refused.iter().for_each(|sentence| terminal.note(&format!("warning: {sentence}")));
     }
 
     /// What `infer` is asked.
     pub fn infer_options(&self) -> InferOptions {
-        let narrowing = Narrowing::default();
+        let narrowing = InferenceFilter::default();
         InferOptions { stencils: self.stencils.clone(), marker: self.marker, line_length: self.line_length, narrowing }
     }
 
@@ -194,7 +194,7 @@ impl Settings {
             settings.iter().map(|line| line.chars().count()).filter(|&width| width <= WIDEST).max().unwrap_or(0);
         let lines = settings.iter().zip(&self.lines);
         lines
-            .map(|(setting, Line { from, .. })| match from.is_empty() {
+            .map(|(setting, SettingLine { from, .. })| match from.is_empty() {
                 true => format!("{setting}\n"),
                 false => format!("{setting:<width$}  # {from}\n"),
             })
@@ -203,15 +203,15 @@ impl Settings {
 }
 
 /// A merge under way.
-struct Merge<'f> {
+struct SettingsMerge<'f> {
     file: Option<&'f ConfigFile>,
-    lines: Vec<Line>,
+    lines: Vec<SettingLine>,
     refused: Vec<String>,
 }
 
-impl Merge<'_> {
+impl SettingsMerge<'_> {
     fn write(&mut self, key: &str, value: String, from: String) {
-        self.lines.push(Line { key: key.to_owned(), value, from });
+        self.lines.push(SettingLine { key: key.to_owned(), value, from });
     }
 
     fn place<T>(&self, placed: &Located<T>) -> String {
@@ -246,7 +246,13 @@ impl Merge<'_> {
         value
     }
 
-    fn choice<T: ValueEnum>(&mut self, key: &str, flag: Option<T>, file: &Option<Located<Choice<T>>>, default: T) -> T {
+    fn choice<T: ValueEnum>(
+        &mut self,
+        key: &str,
+        flag: Option<T>,
+        file: &Option<Located<EnumValue<T>>>,
+        default: T,
+    ) -> T {
         let file = file.as_ref().map(|placed| placed.as_ref().map(|choice| choice.0.clone()));
         self.one(key, flag, file, default, |value| string(&name(value)))
     }
@@ -425,7 +431,7 @@ impl Merge<'_> {
                 }
             }
             if let Some((first, _)) = rules.first_key_value() {
-                let text = |(called, level): (&Located<String>, &Located<Choice<Level>>)| {
+                let text = |(called, level): (&Located<String>, &Located<EnumValue<Level>>)| {
                     format!("{} = {}", string(&called.value), string(&name(&level.value.0)))
                 };
                 let texts: Vec<String> = rules.iter().map(text).collect();

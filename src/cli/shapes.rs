@@ -4,7 +4,7 @@ use clap::Args;
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
-use super::run::{self, Outcome, OutputSettings, Task, file_summary};
+use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::terminal::Terminal;
 use crate::analysis::Session;
@@ -64,7 +64,7 @@ impl Task for ShapesTask {
         self.options.clone()
     }
 
-    fn act(&self, session: &Session<'_, Shapes>, view: &FileView<'_>) -> Outcome {
+    fn act(&self, session: &Session<'_, Shapes>, view: &FileView<'_>) -> FileOutcome {
         let ShapesOutcome { findings, counts, mut procedures } = session.analyse(view);
         let not_understood = view.not_understood();
         let file = file_summary(view, &not_understood);
@@ -73,7 +73,7 @@ impl Task for ShapesTask {
         let listing = self.shown.is_any().then_some((file, procedures));
         let report = Report { path: view.path(), texts: Some(view.texts()), findings, listing };
         let report = self.output_settings.output.render(report);
-        Outcome { report, summary: Summary { obligations: counts, ..of_file }, ..Outcome::default() }
+        FileOutcome { report, summary: Summary { obligations: counts, ..of_file }, ..FileOutcome::default() }
     }
 
     fn output_settings(&self) -> &OutputSettings {

@@ -159,7 +159,7 @@ impl Progress {
     }
 
     /// Says something behind the percentage.
-    pub fn tell(&self, text: impl FnOnce() -> String) {
+    pub fn describe(&self, text: impl FnOnce() -> String) {
         if let Some(bar) = &self.bar {
             bar.set_message(text());
         }

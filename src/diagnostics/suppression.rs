@@ -13,7 +13,7 @@ use crate::source::{Comment, Prescanned, SourceTexts, Span};
 #[derive(Debug, Default)]
 pub struct Allowances {
     /// By where the rule is named and what stands below. (A file that is included twice says everything twice.)
-    allowances: BTreeMap<(Location, Lines), Allowance>,
+    allowances: BTreeMap<(Location, LineRange), Allowance>,
     /// Findings on comments that are meant as one and are none.
     pub faults: Vec<Finding>,
 }
@@ -23,23 +23,23 @@ pub struct Allowances {
 struct Allowance {
     rule: &'static Rule,
     /// The block of comments. It is covered, and so are the lines of the statement, which may stand in another file.
-    block: Lines,
+    block: LineRange,
     is_used: bool,
 }
 
 /// Lines of a file, the last included.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-struct Lines {
+struct LineRange {
     path: PathBuf,
     first: u32,
     last: u32,
 }
 
-impl Lines {
+impl LineRange {
     /// The lines from the beginning of one span to the end of another in the same file.
     fn between(texts: &SourceTexts, first: Span, last: Span) -> Self {
         let (path, start, _) = texts.locate(first);
-        Lines { path: path.to_path_buf(), first: start.line, last: texts.locate(last).2.line }
+        LineRange { path: path.to_path_buf(), first: start.line, last: texts.locate(last).2.line }
     }
 
     fn hold(&self, location: &Location) -> bool {
@@ -60,9 +60,10 @@ impl Allowances {
             if block.iter().all(|comment| entries(texts.bytes(comment.span)).is_none()) {
                 continue;
             }
-            let lines = Lines::between(texts, first.span, last.span);
+            let lines = LineRange::between(texts, first.span, last.span);
             let below = source.statements.get(first.statements_before as usize);
-            let statement = below.map_or_else(|| lines.clone(), |below| Lines::between(texts, below.span, below.span));
+            let statement =
+                below.map_or_else(|| lines.clone(), |below| LineRange::between(texts, below.span, below.span));
             for comment in block {
                 read.read_comment(texts, comment.span, registry, (&lines, &statement));
             }
@@ -72,7 +73,7 @@ impl Allowances {
 
     /// The findings of a file that are neither off nor allowed by a comment, and the comments that allow nothing, of
     /// the rules that the run judges; in order of place.
-    pub fn told(
+    pub fn unsuppressed(
         source: &Prescanned,
         registry: Registry,
         levels: &Levels,
@@ -88,8 +89,14 @@ impl Allowances {
         findings
     }
 
-    fn read_comment(&mut self, texts: &SourceTexts, comment: Span, registry: Registry, covered: (&Lines, &Lines)) {
-        let fault = |span, message: String| Finding::new(&UNUSED_ALLOW, Location::of(texts, span), message);
+    fn read_comment(
+        &mut self,
+        texts: &SourceTexts,
+        comment: Span,
+        registry: Registry,
+        covered: (&LineRange, &LineRange),
+    ) {
+        let fault = |span, message: String| Finding::new(&UNUSED_ALLOW, Location::from_span(texts, span), message);
         match entries(texts.bytes(comment)) {
             None => {}
             Some(Err(message)) => self.faults.push(fault(comment, message.to_owned())),
@@ -102,7 +109,7 @@ impl Allowances {
                         Some(rule) => {
                             let (block, statement) = (covered.0.clone(), covered.1.clone());
                             let allowance = Allowance { rule, block, is_used: false };
-                            self.allowances.insert((Location::of(texts, span), statement), allowance);
+                            self.allowances.insert((Location::from_span(texts, span), statement), allowance);
                         }
                     }
                 }
@@ -119,7 +126,7 @@ impl Allowances {
     /// Whether a comment allows a finding, where it stands or at `anchor`: the statement that what it speaks of belongs
     /// to. The comment counts as used then.
     pub fn silence(&mut self, finding: &Finding, anchor: Option<&Location>) -> bool {
-        let is_covered = |lines: &Lines| lines.hold(&finding.location) || anchor.is_some_and(|at| lines.hold(at));
+        let is_covered = |lines: &LineRange| lines.hold(&finding.location) || anchor.is_some_and(|at| lines.hold(at));
         let mut allowances = self.allowances.iter_mut().filter(|(_, one)| one.rule == finding.rule);
         match allowances.find(|((_, statement), one)| is_covered(statement) || is_covered(&one.block)) {
             Some((_, allowance)) if finding.rule.is_silenceable => {

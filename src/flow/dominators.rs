@@ -51,7 +51,7 @@ impl Dominators {
 
     /// The dominance frontier of a block.
     pub fn frontier(&self, block: BlockId) -> &[BlockId] {
-        self.frontier.of(block)
+        self.frontier.items(block)
     }
 }
 

@@ -7,7 +7,7 @@ use smallvec::{SmallVec, smallvec};
 
 use super::loops::LoopNest;
 use super::position::FlowPosition;
-use crate::intrinsics::{self, Class};
+use crate::intrinsics::{self, IntrinsicClass};
 use crate::names::{Resolved, SymbolKind};
 use crate::syntax::declarative;
 use crate::syntax::{
@@ -131,7 +131,7 @@ pub fn control_flow(
 }
 
 /// The positions to which control can go directly from a statement.
-type Targets = SmallVec<[FlowPosition; 2]>;
+type NextPositions = SmallVec<[FlowPosition; 2]>;
 
 /// Finds where control goes after each statement.
 struct Successors<'t> {
@@ -160,8 +160,8 @@ impl<'t> Successors<'t> {
         Successors { tree, resolved, statements, labels, assigned }
     }
 
-    fn all(&self) -> IndexVec<FlowPosition, Targets> {
-        self.statements.indices().map(|position| self.of(position)).collect()
+    fn all(&self) -> IndexVec<FlowPosition, NextPositions> {
+        self.statements.indices().map(|position| self.next_positions(position)).collect()
     }
 
     /// Position of a statement, or of the first behind it that the unit owns.
@@ -169,7 +169,7 @@ impl<'t> Successors<'t> {
         FlowPosition::new(self.statements.as_raw_slice().partition_point(|&other| other < id))
     }
 
-    fn of(&self, position: FlowPosition) -> Targets {
+    fn next_positions(&self, position: FlowPosition) -> NextPositions {
         let id = self.statements[position];
         let statement = &self.tree.statements[id];
         let mut targets = self.targets(position, id, statement);
@@ -181,7 +181,7 @@ impl<'t> Successors<'t> {
         targets
     }
 
-    fn targets(&self, position: FlowPosition, id: StatementId, statement: &Statement) -> Targets {
+    fn targets(&self, position: FlowPosition, id: StatementId, statement: &Statement) -> NextPositions {
         if let Some(construct) = self.tree.construct_of[id] {
             let shape = &self.tree.constructs[construct];
             if is_header(shape, id) && shape.headers.first() != Some(&id) && !is_sequential(shape.kind) {
@@ -198,7 +198,13 @@ impl<'t> Successors<'t> {
     }
 
     /// Where control goes from the opening statement of a construct.
-    fn opening(&self, id: StatementId, statement: &Statement, construct: ConstructId, shape: &Construct) -> Targets {
+    fn opening(
+        &self,
+        id: StatementId,
+        statement: &Statement,
+        construct: ConstructId,
+        shape: &Construct,
+    ) -> NextPositions {
         match shape.kind {
             ConstructKind::If | ConstructKind::SelectCase | ConstructKind::SelectRank | ConstructKind::SelectType => {
                 self.branches_from(id, shape)
@@ -228,7 +234,7 @@ impl<'t> Successors<'t> {
 
     /// From a header of a branching construct: into its own body, and to the next header or behind the construct. Every
     /// CASE can be reached from SELECT; there is no way from one CASE header to the next.
-    fn branches_from(&self, id: StatementId, shape: &Construct) -> Targets {
+    fn branches_from(&self, id: StatementId, shape: &Construct) -> NextPositions {
         let end = self.position(shape.end.unwrap_or(shape.last + 1));
         let index = shape.headers.binary_search(&id).unwrap_or(0);
         if shape.kind == ConstructKind::If {
@@ -244,7 +250,7 @@ impl<'t> Successors<'t> {
         if index > 0 {
             return self.inside_or_end(smallvec![self.position(id) + 1], shape, end);
         }
-        let mut targets: Targets = shape.headers[1..].iter().map(|&header| self.position(header)).collect();
+        let mut targets: NextPositions = shape.headers[1..].iter().map(|&header| self.position(header)).collect();
         let has_default = shape.headers[1..].iter().any(|&header| self.is_default(header));
         if !has_default {
             targets.push(end);
@@ -253,14 +259,14 @@ impl<'t> Successors<'t> {
     }
 
     /// An empty branch body is followed by the next header: control goes to the end instead.
-    fn inside_or_end(&self, targets: Targets, shape: &Construct, end: FlowPosition) -> Targets {
+    fn inside_or_end(&self, targets: NextPositions, shape: &Construct, end: FlowPosition) -> NextPositions {
         let body = targets.first().copied();
         let skip = |target: FlowPosition| {
             let id = self.statements.get(target).copied();
             let is_header = id.is_some_and(|id| is_header(shape, id));
             if Some(target) == body && is_header { end } else { target }
         };
-        let mut replaced: Targets = targets.iter().skip(1).copied().collect();
+        let mut replaced: NextPositions = targets.iter().skip(1).copied().collect();
         replaced.extend(body.map(skip));
         replaced
     }
@@ -273,7 +279,7 @@ impl<'t> Successors<'t> {
     }
 
     /// Where an action statement leads.
-    fn action(&self, position: FlowPosition, id: StatementId, kind: &StatementKind) -> Targets {
+    fn action(&self, position: FlowPosition, id: StatementId, kind: &StatementKind) -> NextPositions {
         use StatementKind as Kind;
         match kind {
             Kind::If { action, .. } => {
@@ -283,7 +289,7 @@ impl<'t> Successors<'t> {
             }
             Kind::GoTo(label) => self.label(*label).into_iter().collect(),
             Kind::ComputedGoTo(labels, _) => {
-                let mut targets: Targets = labels.iter().filter_map(|&label| self.label(label)).collect();
+                let mut targets: NextPositions = labels.iter().filter_map(|&label| self.label(label)).collect();
                 targets.extend(self.following(position, id));
                 targets
             }
@@ -292,7 +298,7 @@ impl<'t> Successors<'t> {
                 labels.iter().filter_map(|&label| self.label(label)).collect()
             }
             Kind::ArithmeticIf(_, labels) => labels.iter().filter_map(|&label| self.label(label)).collect(),
-            Kind::Return(_) | StatementKind::Stop { .. } => Targets::new(),
+            Kind::Return(_) | StatementKind::Stop { .. } => NextPositions::new(),
             Kind::Cycle(name) => match self.enclosing_loop(id, name.map(|name| name.name)) {
                 Some(construct) => self.loop_again(construct),
                 None => self.following(position, id),
@@ -301,17 +307,17 @@ impl<'t> Successors<'t> {
                 Some(construct) => self.after_construct(construct),
                 None => self.following(position, id),
             },
-            Kind::Call { procedure } if self.ends_program(id, procedure) => Targets::new(),
+            Kind::Call { procedure } if self.ends_program(id, procedure) => NextPositions::new(),
             Kind::Call { procedure } => {
                 let lists = procedure.parts.iter().flat_map(|part| &part.lists);
                 let returns = lists.flat_map(|list| &list.items).filter_map(alternate_return);
-                let mut targets: Targets = returns.filter_map(|label| self.label(label)).collect();
+                let mut targets: NextPositions = returns.filter_map(|label| self.label(label)).collect();
                 targets.extend(self.following(position, id));
                 targets
             }
             Kind::InputOutput(transfer) => {
                 let labels = transfer.control.iter().filter_map(|control| self.branch_label(control));
-                let mut targets: Targets = labels.filter_map(|label| self.label(label)).collect();
+                let mut targets: NextPositions = labels.filter_map(|label| self.label(label)).collect();
                 targets.extend(self.following(position, id));
                 targets
             }
@@ -357,7 +363,8 @@ impl<'t> Successors<'t> {
     /// The intrinsic subroutines EXIT and ABORT (GNU, DEC) don't return.
     fn ends_program(&self, id: StatementId, procedure: &Reference) -> bool {
         let [part] = procedure.parts.as_slice() else { return false };
-        intrinsics::subroutine(self.tree.names.text(part.name.name)).is_some_and(|row| row.class == Class::Terminating)
+        intrinsics::subroutine(self.tree.names.text(part.name.name))
+            .is_some_and(|row| row.class == IntrinsicClass::Terminating)
             && self
                 .resolved
                 .symbol_at(id, part.name.name)
@@ -381,7 +388,7 @@ impl<'t> Successors<'t> {
     /// Where control goes behind an ordinary statement. One that ends a labelled DO without END DO, or ends a construct
     /// that does ("10 END IF"), leads back to the loop's header; any other to the next position, or, in front of a
     /// further header of a branching construct, to the end of that construct.
-    fn following(&self, position: FlowPosition, id: StatementId) -> Targets {
+    fn following(&self, position: FlowPosition, id: StatementId) -> NextPositions {
         let mut ending = self.tree.construct_of[id];
         while let Some(construct) = ending {
             let shape = &self.tree.constructs[construct];
@@ -397,7 +404,7 @@ impl<'t> Successors<'t> {
     }
 
     /// The position itself; if a further header of a branching construct stands there, the end of that construct.
-    fn not_into_next_branch(&self, next: FlowPosition) -> Targets {
+    fn not_into_next_branch(&self, next: FlowPosition) -> NextPositions {
         let Some(&next_id) = self.statements.get(next) else { return smallvec![next] };
         let Some(construct) = self.tree.construct_of[next_id] else { return smallvec![next] };
         let shape = &self.tree.constructs[construct];
@@ -409,13 +416,13 @@ impl<'t> Successors<'t> {
     }
 
     /// Back to the header of a loop.
-    fn loop_again(&self, construct: ConstructId) -> Targets {
+    fn loop_again(&self, construct: ConstructId) -> NextPositions {
         let header = self.tree.constructs[construct].headers.first();
         header.map(|&header| self.position(header)).into_iter().collect()
     }
 
     /// Where control goes when a construct is left: behind its last statement, or back to the loop that ends there too.
-    fn after_construct(&self, construct: ConstructId) -> Targets {
+    fn after_construct(&self, construct: ConstructId) -> NextPositions {
         let shape = &self.tree.constructs[construct];
         let mut outer = shape.parent;
         while let Some(current) = outer {

@@ -42,7 +42,7 @@ impl<G: Idx, T: Copy + Default> Grouped<G, T> {
     }
 
     /// The items of a group.
-    pub fn of(&self, group: G) -> &[T] {
+    pub fn items(&self, group: G) -> &[T] {
         let first = group.index().checked_sub(1).map_or(0, |before| self.ends.raw[before]);
         &self.items[first as usize..self.ends[group] as usize]
     }

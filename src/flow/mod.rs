@@ -32,7 +32,7 @@ pub use position::FlowPosition;
 pub use reaching::Reaching;
 pub use scalar::{associated_element, canonical, may_be_scalar, scalar_at, scalar_of, selector_of};
 pub use statement::{assignment_of, is_statement_function, names_in_text};
-pub use values::{Value, ValueId, Values};
+pub use values::{SsaValue, SsaValues, ValueId};
 
 use oxc_index::{IndexVec, index_vec};
 
@@ -56,7 +56,7 @@ pub struct UnitFlow {
     /// What the statements do to scalars.
     pub effects: Effects,
     /// The values that uses read.
-    pub values: Values,
+    pub values: SsaValues,
 }
 
 /// Analyses a unit whose own statements are `statements` (see [`own_statements`]) with these effects.
@@ -146,7 +146,7 @@ impl UnitFlow {
         let kills: Vec<FlowPosition> = self
             .values
             .definitions
-            .of(variable)
+            .items(variable)
             .iter()
             .map(|&definition| self.effects.definitions[definition])
             .filter(|definition| definition.kills)

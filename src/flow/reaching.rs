@@ -15,7 +15,7 @@ use super::effects::DefinitionId;
 use super::graph::BlockId;
 use super::loops::LoopId;
 use super::position::FlowPosition;
-use super::values::{Value, ValueId};
+use super::values::{SsaValue, ValueId};
 
 /// A definition that reaches a use.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -40,8 +40,8 @@ impl UnitFlow {
         match self.values.of_use[index] {
             None => {}
             Some(value) => match self.values.all[value] {
-                Value::Defined(definition) => found.push(self.reached(definition, scope)),
-                Value::Perhaps(..) | Value::Joined(..) => self.go_back(value, scope, most, &mut found),
+                SsaValue::Defined(definition) => found.push(self.reached(definition, scope)),
+                SsaValue::Perhaps(..) | SsaValue::Joined(..) => self.go_back(value, scope, most, &mut found),
             },
         }
         found.sort_unstable();
@@ -67,13 +67,13 @@ impl UnitFlow {
                 }
             };
             match self.values.all[value] {
-                Value::Defined(definition) => found.push(self.reached(definition, scope)),
-                Value::Perhaps(definition, before) => {
+                SsaValue::Defined(definition) => found.push(self.reached(definition, scope)),
+                SsaValue::Perhaps(definition, before) => {
                     let reached = self.reached(definition, scope);
                     found.push(reached);
                     before.into_iter().for_each(|before| push(before, reached.scope));
                 }
-                Value::Joined(block, ways) => {
+                SsaValue::Joined(block, ways) => {
                     let scope = self.around_block(scope, block);
                     let outside = self.before_header(scope, block);
                     self.values
@@ -99,12 +99,12 @@ impl UnitFlow {
                 continue;
             }
             match self.values.all[value] {
-                Value::Defined(definition) => found(definition),
-                Value::Perhaps(definition, before) => {
+                SsaValue::Defined(definition) => found(definition),
+                SsaValue::Perhaps(definition, before) => {
                     found(definition);
                     pending.extend(before);
                 }
-                Value::Joined(_, ways) => pending.extend(self.values.ways(ways).iter().map(|&(_, value)| value)),
+                SsaValue::Joined(_, ways) => pending.extend(self.values.ways(ways).iter().map(|&(_, value)| value)),
             }
         }
     }
@@ -120,9 +120,9 @@ impl UnitFlow {
                 continue;
             }
             match self.values.all[value] {
-                Value::Defined(_) => {}
-                Value::Perhaps(_, before) => pending.push(before),
-                Value::Joined(block, ways) => {
+                SsaValue::Defined(_) => {}
+                SsaValue::Perhaps(_, before) => pending.push(before),
+                SsaValue::Joined(block, ways) => {
                     let ways = self.values.ways(ways);
                     if ways.len() < self.control.predecessors(block).count() {
                         return true;

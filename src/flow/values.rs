@@ -19,13 +19,13 @@ use super::grouped::Grouped;
 use super::position::FlowPosition;
 
 define_index_type! {
-    /// Index of a value in [`Values::all`].
+    /// Index of a value in [`SsaValues::all`].
     pub struct ValueId = u32;
 }
 
 /// One value of one variable; `None` for a value before it: the one with which the unit is entered.
 #[derive(Clone, Copy, Debug)]
-pub enum Value {
+pub enum SsaValue {
     /// What a definition leaves behind for sure.
     Defined(DefinitionId),
     /// What is there behind a definition that may leave the variable, or a part of it, as it was.
@@ -34,7 +34,7 @@ pub enum Value {
     Joined(BlockId, Ways),
 }
 
-/// The ways on which values arrive at a join: a range of [`Values::ways`].
+/// The ways on which values arrive at a join: a range of [`SsaValues::ways`].
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Ways {
     first: u32,
@@ -43,9 +43,9 @@ pub struct Ways {
 
 /// The values of all scalars of a unit.
 #[derive(Clone, Debug, Default)]
-pub struct Values {
+pub struct SsaValues {
     /// The values that some use reads, directly or through others.
-    pub all: IndexVec<ValueId, Value>,
+    pub all: IndexVec<ValueId, SsaValue>,
     /// For each use (same order as in [`Effects`]) the value that it reads, if any definition reaches it.
     pub of_use: Vec<Option<ValueId>>,
     /// For each variable its definitions, in order.
@@ -53,7 +53,7 @@ pub struct Values {
     ways: Vec<(BlockId, ValueId)>,
 }
 
-impl Values {
+impl SsaValues {
     /// For each way to a join the block it comes from and the value.
     pub fn ways(&self, ways: Ways) -> &[(BlockId, ValueId)] {
         &self.ways[ways.first as usize..ways.end as usize]
@@ -61,8 +61,8 @@ impl Values {
 }
 
 /// Finds the values of all scalars.
-pub fn values(flow: &ControlFlow, dominators: &Dominators, effects: &Effects) -> Values {
-    let mut values = Values { of_use: vec![None; effects.uses.len()], ..Values::default() };
+pub fn values(flow: &ControlFlow, dominators: &Dominators, effects: &Effects) -> SsaValues {
+    let mut values = SsaValues { of_use: vec![None; effects.uses.len()], ..SsaValues::default() };
     let count = effects.variables.len();
     let definitions =
         Grouped::new(count, effects.definitions.iter().map(|one| one.variable).zip((0..).map(DefinitionId::new)));
@@ -80,9 +80,9 @@ pub fn values(flow: &ControlFlow, dominators: &Dominators, effects: &Effects) ->
         final_id: Vec::new(),
     };
     for variable in (0..count).map(VariableId::new) {
-        work.definitions = definitions.of(variable);
-        if !work.definitions.is_empty() && !uses.of(variable).is_empty() {
-            work.find(uses.of(variable), &mut values);
+        work.definitions = definitions.items(variable);
+        if !work.definitions.is_empty() && !uses.items(variable).is_empty() {
+            work.find(uses.items(variable), &mut values);
         }
     }
     values.definitions = definitions;
@@ -90,7 +90,7 @@ pub fn values(flow: &ControlFlow, dominators: &Dominators, effects: &Effects) ->
 }
 
 /// A block in which a variable gets a value: at its entry by a join, inside by definitions, or both.
-struct Site {
+struct DefiningBlock {
     block: BlockId,
     is_join: bool,
     /// Range of the block's definitions in [`OneVariable::definitions`].
@@ -115,7 +115,7 @@ struct OneVariable<'a> {
     /// Its definitions, in order.
     definitions: &'a [DefinitionId],
     /// The sites in preorder of the dominator tree.
-    sites: Vec<Site>,
+    sites: Vec<DefiningBlock>,
     /// For each block with a site its place among them, while joins are placed; else for none.
     site_at: IndexVec<BlockId, Option<u32>>,
     /// Blocks whose frontier is still to be looked at while joins are placed.
@@ -130,7 +130,7 @@ struct OneVariable<'a> {
 }
 
 impl OneVariable<'_> {
-    fn find(&mut self, uses: &[u32], values: &mut Values) {
+    fn find(&mut self, uses: &[u32], values: &mut SsaValues) {
         self.place_sites(uses);
         self.final_id.clear();
         self.final_id.resize(self.definitions.len() + self.sites.len(), None);
@@ -172,7 +172,7 @@ impl OneVariable<'_> {
             while last < self.definitions.len() as u32 && self.block(last) == block {
                 last += 1;
             }
-            self.sites.push(Site { block, is_join: false, definitions: first..last, above: None });
+            self.sites.push(DefiningBlock { block, is_join: false, definitions: first..last, above: None });
             first = last;
         }
         if !self.is_simple(uses) {
@@ -233,7 +233,7 @@ impl OneVariable<'_> {
             for &join in self.dominators.frontier(block) {
                 let at = *self.site_at[join].get_or_insert_with(|| {
                     self.blocks.push(join);
-                    self.sites.push(Site { block: join, is_join: false, definitions: 0..0, above: None });
+                    self.sites.push(DefiningBlock { block: join, is_join: false, definitions: 0..0, above: None });
                     self.sites.len() as u32 - 1
                 });
                 self.sites[at as usize].is_join = true;
@@ -277,7 +277,7 @@ impl OneVariable<'_> {
     }
 
     /// The final id of a value; it and what it is made of are kept.
-    fn keep(&mut self, local: Local, values: &mut Values) -> ValueId {
+    fn keep(&mut self, local: Local, values: &mut SsaValues) -> ValueId {
         let mut pending = Vec::new();
         let id = self.reserve(local, &mut pending, values);
         while let Some((local, id)) = pending.pop() {
@@ -285,7 +285,7 @@ impl OneVariable<'_> {
                 Local::Definition(definition) => {
                     let before = self.value_before(self.block(definition), definition);
                     let before = before.map(|before| self.reserve(before, &mut pending, values));
-                    if let Value::Perhaps(_, known) = &mut values.all[id] {
+                    if let SsaValue::Perhaps(_, known) = &mut values.all[id] {
                         *known = before;
                     }
                 }
@@ -297,7 +297,7 @@ impl OneVariable<'_> {
                             values.ways.push((from, value));
                         }
                     }
-                    if let Value::Joined(_, known) = &mut values.all[id] {
+                    if let SsaValue::Joined(_, known) = &mut values.all[id] {
                         *known = Ways { first, end: values.ways.len() as u32 };
                     }
                 }
@@ -307,7 +307,7 @@ impl OneVariable<'_> {
     }
 
     /// The final id of a value; a new one is put into the list of those whose parts are still to be found.
-    fn reserve(&mut self, local: Local, pending: &mut Vec<(Local, ValueId)>, values: &mut Values) -> ValueId {
+    fn reserve(&mut self, local: Local, pending: &mut Vec<(Local, ValueId)>, values: &mut SsaValues) -> ValueId {
         let slot = self.slot(local);
         if let Some(id) = self.final_id[slot] {
             return id;
@@ -317,11 +317,11 @@ impl OneVariable<'_> {
         let value = match local {
             Local::Definition(definition) => {
                 let global = self.definitions[definition as usize];
-                if self.kills(definition) { Value::Defined(global) } else { Value::Perhaps(global, None) }
+                if self.kills(definition) { SsaValue::Defined(global) } else { SsaValue::Perhaps(global, None) }
             }
-            Local::Join(site) => Value::Joined(self.sites[site as usize].block, Ways::default()),
+            Local::Join(site) => SsaValue::Joined(self.sites[site as usize].block, Ways::default()),
         };
-        if !matches!(value, Value::Defined(_)) {
+        if !matches!(value, SsaValue::Defined(_)) {
             pending.push((local, id));
         }
         values.all.push(value);

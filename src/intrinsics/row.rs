@@ -9,9 +9,9 @@ pub struct Intrinsic {
     /// The name, lower case.
     pub name: &'static str,
     /// What kind of procedure it is.
-    pub class: Class,
+    pub class: IntrinsicClass,
     /// The dummy arguments in order, those that are optional last. MAX and MIN take any number of further ones.
-    pub arguments: &'static [DummyArgument],
+    pub arguments: &'static [IntrinsicDummy],
     /// The shape of the result; of a subroutine, whether it works element by element.
     pub shape: ResultShape,
     /// How the value follows from integers.
@@ -20,7 +20,7 @@ pub struct Intrinsic {
 
 /// A dummy argument of an intrinsic procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct DummyArgument {
+pub struct IntrinsicDummy {
     /// The keyword, lower case.
     pub name: &'static str,
     /// What the procedure does with it.
@@ -31,7 +31,7 @@ pub struct DummyArgument {
 
 /// The kinds of intrinsic procedures (clause 16.1).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Class {
+pub enum IntrinsicClass {
     /// A function of scalars that works on arrays element by element.
     Elemental,
     /// A function that asks about a variable and does not read its value.
@@ -100,7 +100,7 @@ pub enum ResultShape {
 impl Intrinsic {
     /// Whether it asks about its first argument and does not read its value.
     pub fn is_inquiry(&self) -> bool {
-        matches!(self.class, Class::Inquiry | Class::TypeInquiry)
+        matches!(self.class, IntrinsicClass::Inquiry | IntrinsicClass::TypeInquiry)
     }
 
     /// The position of the dummy argument with this keyword, from 0.
@@ -128,14 +128,14 @@ macro_rules! rows {
     ) $(-> $shape:ident)? $(= $evaluation:ident)?;)*) => {
         &[$($crate::intrinsics::row::Intrinsic {
             name: stringify!($name),
-            class: $crate::intrinsics::row::Class::$class,
+            class: $crate::intrinsics::row::IntrinsicClass::$class,
             arguments: &[
-                $($crate::intrinsics::row::DummyArgument {
+                $($crate::intrinsics::row::IntrinsicDummy {
                     name: stringify!($required),
                     intent: $crate::intrinsics::row::intent!($($intent)?),
                     is_optional: false,
                 },)*
-                $($($crate::intrinsics::row::DummyArgument {
+                $($($crate::intrinsics::row::IntrinsicDummy {
                     name: stringify!($optional),
                     intent: $crate::intrinsics::row::intent!($($intent_of_optional)?),
                     is_optional: true,

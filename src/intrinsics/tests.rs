@@ -54,10 +54,10 @@ fn the_tables_are_sorted_and_names_are_unique() {
 #[test]
 fn classes_are_those_of_the_standard() {
     let classes = [
-        (ELEMENTAL, Class::Elemental),
-        (INQUIRY, Class::Inquiry),
-        (TYPE_INQUIRY, Class::TypeInquiry),
-        (TRANSFORMATIONAL, Class::Transformational),
+        (ELEMENTAL, IntrinsicClass::Elemental),
+        (INQUIRY, IntrinsicClass::Inquiry),
+        (TYPE_INQUIRY, IntrinsicClass::TypeInquiry),
+        (TRANSFORMATIONAL, IntrinsicClass::Transformational),
     ];
     for (names, class) in classes {
         names.split_whitespace().for_each(|name| assert_eq!(known(name).class, class, "{name}"));
@@ -87,7 +87,7 @@ fn optional_arguments_are_last_and_keywords_unique() {
 #[test]
 fn arguments_are_those_of_the_standard() {
     let written = |row: &Intrinsic| {
-        let one = |dummy: &DummyArgument| format!("{}{}", dummy.name, if dummy.is_optional { "?" } else { "" });
+        let one = |dummy: &IntrinsicDummy| format!("{}{}", dummy.name, if dummy.is_optional { "?" } else { "" });
         row.arguments.iter().map(one).collect::<Vec<_>>().join(" ")
     };
     assert_eq!(written(known("maxloc")), "array dim? mask? kind? back?");
@@ -105,7 +105,12 @@ fn arguments_are_those_of_the_standard() {
     assert_eq!(intents("random_seed"), [Out, In, Out]);
     assert_eq!(intents("system_clock"), [Out, Out, Out]);
     assert_eq!(intents("get_command_argument"), [In, Out, Out, Out, InOut]);
-    let pure = [Class::Elemental, Class::Inquiry, Class::TypeInquiry, Class::Transformational];
+    let pure = [
+        IntrinsicClass::Elemental,
+        IntrinsicClass::Inquiry,
+        IntrinsicClass::TypeInquiry,
+        IntrinsicClass::Transformational,
+    ];
     let changes = |row: &&Intrinsic| row.arguments.iter().any(|dummy| dummy.intent != In);
     let changing = functions::GENERIC.iter().filter(|row| pure.contains(&row.class)).filter(changes);
     assert_eq!(changing.map(|row| row.name).collect::<Vec<_>>(), ["next", "previous"]);

@@ -9,7 +9,7 @@
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
-use super::scopes::{Association, Scope, ScopeKind, Scopes};
+use super::scopes::{HostAssociation, Scope, ScopeKind, Scopes};
 use super::symbol::ScopeId;
 use crate::syntax::Name;
 
@@ -93,5 +93,5 @@ fn is_link(scope: &Scope) -> bool {
         ScopeKind::Block(_) | ScopeKind::Associate(_) | ScopeKind::Guard(..) | ScopeKind::Type(_) => true,
         ScopeKind::File | ScopeKind::Unit(_) => false,
     };
-    is_construct && scope.association == Association::All && scope.uses.is_empty() && scope.unseen.is_empty()
+    is_construct && scope.association == HostAssociation::All && scope.uses.is_empty() && scope.unseen.is_empty()
 }

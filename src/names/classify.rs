@@ -4,7 +4,7 @@
 use smallvec::{SmallVec, smallvec};
 
 use super::declared::Properties;
-use super::entity::{Facts, resolve_type, type_of};
+use super::entity::{EntityProperties, resolve_type, type_of};
 use super::resolve::Resolution;
 use super::resolved::{Member, Resolved, is_complex_part};
 use super::symbol::*;
@@ -222,7 +222,7 @@ fn class_of(symbol: &Symbol, part: &Part) -> PartClass {
     }
 }
 
-fn component_class(component: &Component, part: &Part) -> PartClass {
+fn component_class(component: &TypeComponent, part: &Part) -> PartClass {
     if component.is_procedure {
         return PartClass::Function;
     }
@@ -315,7 +315,7 @@ impl Resolution<'_> {
         let shape =
             shape.filter(|shape| shape.rank > 0 || shape.bounds.is_empty() && is_assumed(&self.resolved, whole));
         let kind = SymbolKind::AssociateName { statement, index, whole };
-        let facts = Facts { kind, type_, shape, elements: None };
+        let facts = EntityProperties { kind, type_, shape, elements: None };
         self.enter(opened, name.name, facts, Properties::default(), Some(name.span));
     }
 }

@@ -8,7 +8,7 @@ use super::declared::{DeclaredBase, DeclaredType, Properties};
 use super::entity::Resolver;
 use super::resolve::Resolution;
 use super::resolved::{Member, is_complex_part};
-use super::symbol::{BaseType, Component, ScopeId, Shape, SymbolType, TypeId};
+use super::symbol::{BaseType, ScopeId, Shape, SymbolType, TypeComponent, TypeId};
 use super::unseen::TypeOwner;
 use crate::syntax::visit::Access;
 use crate::syntax::{Name, Reference};
@@ -90,7 +90,7 @@ impl Resolution<'_> {
 
     /// Lets the evidence decide about the components of types that were not seen.
     pub(super) fn conclude_components(&mut self) {
-        let mut known: BTreeMap<(TypeId, Name), Component> = BTreeMap::new();
+        let mut known: BTreeMap<(TypeId, Name), TypeComponent> = BTreeMap::new();
         let unseen = &self.resolved.unseen;
         for (&(id, name), evidence) in &self.of_components {
             let structure = unseen.find(TypeOwner::Component(id, name));
@@ -98,7 +98,7 @@ impl Resolution<'_> {
             if rank == 0 && structure.is_none() && !evidence.is_procedure {
                 continue;
             }
-            let component = Component {
+            let component = TypeComponent {
                 name: self.tree.names.text(name).to_owned(),
                 type_: structure.map(|id| SymbolType::plain(BaseType::Derived(id))),
                 shape: (rank > 0).then(|| Shape::of_rank(rank)),

@@ -34,7 +34,7 @@ pub enum Constant<N> {
     /// `- x`.
     Negate(Box<Constant<N>>),
     /// Operations of one precedence level, left to right.
-    Chain(Box<Constant<N>>, Vec<(Operation, Constant<N>)>),
+    Chain(Box<Constant<N>>, Vec<(IntegerOperation, Constant<N>)>),
     /// `[a, b, …]`.
     Array(Vec<Constant<N>>),
     /// Not integer arithmetic.
@@ -53,7 +53,7 @@ pub struct TypedLiteral<N> {
 /// The operations of integer arithmetic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "each is named after its operator")]
-pub enum Operation {
+pub enum IntegerOperation {
     Add,
     Subtract,
     Multiply,
@@ -106,7 +106,7 @@ impl<N: Clone> Constant<N> {
 
 impl Constant<Name> {
     /// The constant form of an expression of a tree.
-    pub fn of(expression: &Expression, names: &NameTable) -> Self {
+    pub fn from_expression(expression: &Expression, names: &NameTable) -> Self {
         convert(expression, names, 0)
     }
 }
@@ -166,13 +166,13 @@ fn convert_arguments(function: Name, list: &ArgumentList, names: &NameTable, dep
     arguments
 }
 
-fn operation_of(operator: BinaryOperator) -> Option<Operation> {
+fn operation_of(operator: BinaryOperator) -> Option<IntegerOperation> {
     match operator {
-        BinaryOperator::Add => Some(Operation::Add),
-        BinaryOperator::Subtract => Some(Operation::Subtract),
-        BinaryOperator::Multiply => Some(Operation::Multiply),
-        BinaryOperator::Divide => Some(Operation::Divide),
-        BinaryOperator::Power => Some(Operation::Power),
+        BinaryOperator::Add => Some(IntegerOperation::Add),
+        BinaryOperator::Subtract => Some(IntegerOperation::Subtract),
+        BinaryOperator::Multiply => Some(IntegerOperation::Multiply),
+        BinaryOperator::Divide => Some(IntegerOperation::Divide),
+        BinaryOperator::Power => Some(IntegerOperation::Power),
         _ => None,
     }
 }
@@ -227,16 +227,16 @@ pub fn evaluate<N: Clone + Eq + Hash>(constant: &Constant<N>, environment: &impl
 
 fn evaluate_chain<N: Clone + Eq + Hash>(
     first: &Constant<N>,
-    rest: &[(Operation, Constant<N>)],
+    rest: &[(IntegerOperation, Constant<N>)],
     environment: &impl Environment<N>,
 ) -> Option<i64> {
     // Only `**` associates to the right, and it has a level of its own.
-    if let Some(((Operation::Power, last), before)) = rest.split_last() {
+    if let Some(((IntegerOperation::Power, last), before)) = rest.split_last() {
         let mut value = evaluate(last, environment)?;
         for (_, operand) in before.iter().rev() {
-            value = apply(Operation::Power, evaluate(operand, environment)?, value)?;
+            value = apply(IntegerOperation::Power, evaluate(operand, environment)?, value)?;
         }
-        return apply(Operation::Power, evaluate(first, environment)?, value);
+        return apply(IntegerOperation::Power, evaluate(first, environment)?, value);
     }
     let mut value = evaluate(first, environment)?;
     for (operation, operand) in rest {
@@ -245,13 +245,13 @@ fn evaluate_chain<N: Clone + Eq + Hash>(
     Some(value)
 }
 
-fn apply(operation: Operation, left: i64, right: i64) -> Option<i64> {
+fn apply(operation: IntegerOperation, left: i64, right: i64) -> Option<i64> {
     match operation {
-        Operation::Add => left.checked_add(right),
-        Operation::Subtract => left.checked_sub(right),
-        Operation::Multiply => left.checked_mul(right),
-        Operation::Divide => left.checked_div(right),
-        Operation::Power => power(left, right),
+        IntegerOperation::Add => left.checked_add(right),
+        IntegerOperation::Subtract => left.checked_sub(right),
+        IntegerOperation::Multiply => left.checked_mul(right),
+        IntegerOperation::Divide => left.checked_div(right),
+        IntegerOperation::Power => power(left, right),
     }
 }
 

@@ -6,7 +6,7 @@ use super::declared::*;
 use super::entity::type_of;
 use super::external::external_include;
 use super::interface::attach_interfaces;
-use super::scopes::{Association, ScopeKind, Scopes, Unseen};
+use super::scopes::{HostAssociation, ScopeKind, Scopes, Unseen};
 use super::symbol::{BaseType, ScopeId};
 use crate::source::{IncludeObstacle, SourceNote, Span};
 use crate::syntax::*;
@@ -21,7 +21,7 @@ pub struct Declarations {
 }
 
 /// What one pass over the statements collects.
-pub(super) struct Collector<'t> {
+pub(super) struct DeclarationCollector<'t> {
     pub(super) tree: &'t Tree,
     pub(super) scopes: Scopes,
     types: Vec<(ScopeId, Option<Name>, Option<Name>)>,
@@ -34,7 +34,8 @@ pub(super) struct Collector<'t> {
 /// Collects the declarations of a tree.
 pub fn declare(tree: &Tree) -> Declarations {
     let scopes = Scopes::of_tree(tree);
-    let mut collector = Collector { tree, scopes, types: Vec::new(), open_generic: Vec::new(), last_enumerator: None };
+    let mut collector =
+        DeclarationCollector { tree, scopes, types: Vec::new(), open_generic: Vec::new(), last_enumerator: None };
     for id in tree.statements.indices() {
         collector.statement(id);
     }
@@ -45,7 +46,7 @@ pub fn declare(tree: &Tree) -> Declarations {
     Declarations { scopes: collector.scopes, types: collector.types }
 }
 
-impl Collector<'_> {
+impl DeclarationCollector<'_> {
     fn statement(&mut self, id: StatementId) {
         let tree = self.tree;
         let statement = &tree.statements[id];
@@ -346,12 +347,12 @@ impl Collector<'_> {
         let mode = mode.map(|mode| self.tree.names.text(mode.name));
         let scope = self.scopes.get_mut(scope);
         let association = match mode {
-            Some("none") => Association::Nothing,
-            _ if names.is_empty() => Association::All,
-            _ => Association::Listed(names.iter().map(|name| name.name).collect()),
+            Some("none") => HostAssociation::Nothing,
+            _ if names.is_empty() => HostAssociation::All,
+            _ => HostAssociation::Listed(names.iter().map(|name| name.name).collect()),
         };
         match (&mut scope.association, association) {
-            (Association::Listed(listed), Association::Listed(more)) => listed.extend(more),
+            (HostAssociation::Listed(listed), HostAssociation::Listed(more)) => listed.extend(more),
             (current, association) => *current = association,
         }
     }
@@ -508,8 +509,8 @@ pub fn implicit_type(scopes: &Scopes, scope: ScopeId, name: Name, names: &NameTa
         }
         // An interface body has no host association, and so no implicit typing from its host.
         at = match current.association {
-            Association::All => current.parent.map(|parent| scopes.unit_scope(parent)),
-            Association::Listed(_) | Association::Nothing => None,
+            HostAssociation::All => current.parent.map(|parent| scopes.unit_scope(parent)),
+            HostAssociation::Listed(_) | HostAssociation::Nothing => None,
         };
     }
     let is_integer = (b'i'..=b'n').contains(&letter);

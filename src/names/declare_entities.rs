@@ -1,14 +1,14 @@
 //! Declared entities: type declarations, attributes in both forms, procedure declarations, PARAMETER, enumerators,
 //! groups that share storage or a name, Cray pointers.
 
-use super::constant::{Constant, Operation};
-use super::declare::Collector;
+use super::constant::{Constant, IntegerOperation};
+use super::declare::DeclarationCollector;
 use super::declared::*;
 use super::entity::{shape_of, type_of};
 use super::symbol::{BaseType, ScopeId};
 use crate::syntax::*;
 
-impl Collector<'_> {
+impl DeclarationCollector<'_> {
     pub(super) fn type_declaration(&mut self, scope: ScopeId, declaration: &TypeDeclaration) {
         for entity in &declaration.entities {
             let type_ = type_of(&declaration.type_spec, entity.length.as_ref(), &self.tree.names);
@@ -23,7 +23,7 @@ impl Collector<'_> {
     fn initial(&mut self, scope: ScopeId, entity: &Entity, is_parameter: bool) {
         let names = &self.tree.names;
         let value = match &entity.initial {
-            Some(Initializer::Value(value)) if is_parameter => Constant::of(value, names),
+            Some(Initializer::Value(value)) if is_parameter => Constant::from_expression(value, names),
             Some(_) if !is_parameter => {
                 self.touch(scope, entity.name).properties.saved = true;
                 return;
@@ -85,7 +85,8 @@ impl Collector<'_> {
             Attribute::Volatile | Attribute::Asynchronous | Attribute::Bind(_) => properties.volatile = true,
             Attribute::Dimension(shape) => declared.shape = Some(shape_of(shape, names)),
             Attribute::Rank(rank) => {
-                declared.shape = Some(DeclaredShape { dimensions: Vec::new(), rank: Constant::of(rank, names) });
+                declared.shape =
+                    Some(DeclaredShape { dimensions: Vec::new(), rank: Constant::from_expression(rank, names) });
             }
             Attribute::External => {
                 declared.kind =
@@ -161,7 +162,7 @@ impl Collector<'_> {
 
     pub(super) fn parameters(&mut self, scope: ScopeId, values: &[(Identifier, Expression)]) {
         for (name, value) in values {
-            let value = Constant::of(value, &self.tree.names);
+            let value = Constant::from_expression(value, &self.tree.names);
             self.touch(scope, *name).kind = DeclaredKind::Parameter(value);
         }
     }
@@ -188,9 +189,9 @@ impl Collector<'_> {
     pub(super) fn enumerators(&mut self, scope: ScopeId, values: &[(Identifier, Option<Expression>)]) {
         for (name, value) in values {
             let value = match (value, self.last_enumerator) {
-                (Some(value), _) => Constant::of(value, &self.tree.names),
+                (Some(value), _) => Constant::from_expression(value, &self.tree.names),
                 (None, Some(last)) => {
-                    let one = (Operation::Add, Constant::Integer(1));
+                    let one = (IntegerOperation::Add, Constant::Integer(1));
                     Constant::Chain(Box::new(Constant::Name(last)), vec![one])
                 }
                 (None, None) => Constant::Integer(0),

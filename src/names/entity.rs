@@ -6,8 +6,8 @@ use std::sync::Arc;
 use super::constant::{Constant, Environment, evaluate, evaluate_elements};
 use super::declared::*;
 use super::symbol::{
-    BaseType, Bounds, Component, DerivedTypeTable, Dummy, MemberIndex, ProcedureInterface, Shape, SymbolKind,
-    SymbolType, TypeId,
+    BaseType, Bounds, DerivedTypeTable, InterfaceDummy, MemberIndex, ProcedureInterface, Shape, SymbolKind, SymbolType,
+    TypeComponent, TypeId,
 };
 use crate::syntax::Name;
 use crate::syntax::{
@@ -48,11 +48,11 @@ fn intrinsic_type(
         IntrinsicType::Byte => BaseType::Byte,
     };
     let kind = kind.as_ref().map(|kind| match kind {
-        KindSelector::Kind(kind) => Constant::of(kind, names),
+        KindSelector::Kind(kind) => Constant::from_expression(kind, names),
         KindSelector::Bytes(bytes) => Constant::Integer(*bytes),
     });
     let given = |length: &Length| match length {
-        Length::Expression(length) => Constant::of(length, names),
+        Length::Expression(length) => Constant::from_expression(length, names),
         Length::Assumed | Length::Deferred => Constant::Unknown,
     };
     if base == BaseType::Character {
@@ -66,7 +66,7 @@ fn intrinsic_type(
 
 /// The written form of a shape.
 pub fn shape_of(spec: &ArraySpec, names: &NameTable) -> DeclaredShape<Name> {
-    let constant = |bound: &Expression| Constant::of(bound, names);
+    let constant = |bound: &Expression| Constant::from_expression(bound, names);
     let lower = |bound: &Option<Expression>| Some(bound.as_ref().map_or(Constant::Integer(1), constant));
     let dimensions = spec.dimensions.iter().map(|dimension| match dimension {
         DimensionSpec::Explicit(from, to) => DeclaredBounds { lower: lower(from), upper: Some(constant(to)) },
@@ -88,7 +88,7 @@ pub trait Resolver<N>: Environment<N> {
 
 /// What is known of a declared name after resolution.
 #[derive(Clone, Debug)]
-pub struct Facts {
+pub struct EntityProperties {
     /// What it is.
     pub kind: SymbolKind,
     /// Type.
@@ -99,15 +99,15 @@ pub struct Facts {
     pub elements: Option<Arc<[i64]>>,
 }
 
-impl Facts {
+impl EntityProperties {
     /// A symbol of which nothing is known.
     pub fn unknown() -> Self {
-        Facts { kind: SymbolKind::Unknown, type_: None, shape: None, elements: None }
+        EntityProperties { kind: SymbolKind::Unknown, type_: None, shape: None, elements: None }
     }
 }
 
 /// Resolves a declaration.
-pub fn facts<N: Clone + Eq + Hash>(declared: &Declared<N>, resolver: &impl Resolver<N>) -> Facts {
+pub fn facts<N: Clone + Eq + Hash>(declared: &Declared<N>, resolver: &impl Resolver<N>) -> EntityProperties {
     let mut type_ = declared.type_.as_ref().map(|type_| resolve_type(type_, resolver));
     let mut shape = declared.shape.as_ref().map(|shape| resolve_shape(shape, &declared.properties, resolver));
     let mut elements = None;
@@ -143,7 +143,7 @@ pub fn facts<N: Clone + Eq + Hash>(declared: &Declared<N>, resolver: &impl Resol
         DeclaredKind::Module => SymbolKind::Module,
         DeclaredKind::ConstructName => SymbolKind::ConstructName,
     };
-    Facts { kind, type_, shape, elements }
+    EntityProperties { kind, type_, shape, elements }
 }
 
 /// R822: `x(*) = [1, 2, 3]` takes its upper bound from the value.
@@ -193,14 +193,14 @@ fn resolve_interface<N: Clone + Eq + Hash>(
     interface: &DeclaredInterface<N>,
     resolver: &impl Resolver<N>,
 ) -> ProcedureInterface {
-    let dummy = |declared: &Declared<N>| Dummy {
+    let dummy = |declared: &Declared<N>| InterfaceDummy {
         name: resolver.text(&declared.name).to_owned(),
         type_: declared.type_.as_ref().map(|type_| resolve_type(type_, resolver)),
         shape: declared.shape.as_ref().map(|shape| resolve_shape(shape, &declared.properties, resolver)),
         properties: declared.properties,
         is_procedure: is_procedure(&declared.kind),
     };
-    let alternate_return = || Dummy {
+    let alternate_return = || InterfaceDummy {
         name: "*".to_owned(),
         type_: None,
         shape: None,
@@ -244,7 +244,7 @@ pub fn resolve_derived_type<N: Clone + Eq + Hash>(
     for component in &declared.components {
         let name = resolver.text(&component.name).to_owned();
         table.by_name.insert(name.clone(), MemberIndex::Component(table.components.len() as u32));
-        table.components.push(Component {
+        table.components.push(TypeComponent {
             name,
             type_: component.type_.as_ref().map(|type_| resolve_type(type_, resolver)),
             shape: component.shape.as_ref().map(|shape| resolve_shape(shape, &component.properties, resolver)),

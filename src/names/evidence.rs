@@ -9,7 +9,7 @@ use crate::syntax::{ArgumentValue, Part, Reference};
 
 /// How a name is used in a file.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Evidence {
+pub struct NameEvidence {
     /// It comes through USE.
     pub is_imported: bool,
     /// It comes from a known external module.
@@ -26,7 +26,7 @@ pub struct Evidence {
     pub subscripts: usize,
 }
 
-impl Evidence {
+impl NameEvidence {
     /// Adds one use.
     pub fn add(&mut self, reference: &Reference, access: Access) {
         if let Some(part) = reference.parts.first() {

@@ -4,7 +4,7 @@
 use std::ops::ControlFlow;
 
 use super::index::{LookUp, ModuleIndex, NameSource, UseTarget};
-use super::resolved::{Origin, Resolved};
+use super::resolved::{ImportOrigin, Resolved};
 use super::scopes::Unseen;
 use super::symbol::{SymbolId, SymbolKind};
 use crate::syntax::{Name, StatementId, Tree};
@@ -15,7 +15,7 @@ pub enum Specific<'a> {
     /// This symbol of the file.
     Symbol(SymbolId),
     /// A name of a module of the project.
-    OfModule(Origin<'a>),
+    OfModule(ImportOrigin<'a>),
     /// An external procedure of which a module has an interface body.
     External {
         /// Its name.
@@ -87,7 +87,7 @@ fn add_specifics<'a>(
                 let kind = &symbol.facts.kind;
                 found.push(match kind.interface().is_some_and(|interface| interface.is_external) {
                     true => Specific::External { name, is_function: matches!(kind, SymbolKind::Function { .. }) },
-                    false => Specific::OfModule(Origin { module, file, name }),
+                    false => Specific::OfModule(ImportOrigin { module, file, name }),
                 });
             }
             ControlFlow::Continue(())

@@ -15,7 +15,7 @@ use smallvec::{SmallVec, smallvec};
 
 use super::constant::Environment;
 use super::declared::{Accessibility, DeclaredDerivedType, DeclaredKind, DeclaredUse, ModuleSummary, Properties};
-use super::entity::{Facts, Resolver, facts, resolve_derived_type};
+use super::entity::{EntityProperties, Resolver, facts, resolve_derived_type};
 use super::external::{External, external_constant, external_module};
 use super::symbol::{BaseType, Bounds, DerivedTypeTable, SymbolKind, SymbolType, TypeId};
 
@@ -73,7 +73,7 @@ pub struct SharedSymbol {
     /// Its name in the module.
     pub name: String,
     /// What is known of it.
-    pub facts: Facts,
+    pub facts: EntityProperties,
     /// Its attributes.
     pub properties: Properties,
 }
@@ -217,7 +217,7 @@ impl ModuleIndex {
     }
 
     /// This index with more modules on top, which hide those of the same name.
-    pub(super) fn with(&self, summaries: Vec<ModuleSummary>) -> Self {
+    pub(super) fn with_modules(&self, summaries: Vec<ModuleSummary>) -> Self {
         let base = Arc::clone(&self.own);
         let own = build(Some(&base), summaries);
         ModuleIndex { base: Some(base), own: Arc::new(own) }
@@ -381,7 +381,7 @@ fn enter(layer: &mut Layer, summary: &mut ModuleSummary) -> ModuleEntry {
     let types_from = layer.first_type + layer.types.len() as u32;
     layer.types.extend(summary.types.iter().map(|_| DerivedTypeTable::default()));
     let symbols = summary.symbols.iter().map(|declared| {
-        let mut facts = Facts::unknown();
+        let mut facts = EntityProperties::unknown();
         if let DeclaredKind::DerivedType(index) = declared.kind {
             facts.kind = SymbolKind::DerivedType;
             facts.type_ = Some(SymbolType::plain(BaseType::Derived(TypeId::from_raw(types_from + index))));
@@ -525,7 +525,10 @@ impl Environment<String> for ModuleView<'_> {
 
     fn parameter(&self, name: &String) -> Option<i64> {
         match self.tables.find(self.module, name, true) {
-            LookUp::Symbol(_, SharedSymbol { facts: Facts { kind: SymbolKind::Parameter(value), .. }, .. }) => *value,
+            LookUp::Symbol(
+                _,
+                SharedSymbol { facts: EntityProperties { kind: SymbolKind::Parameter(value), .. }, .. },
+            ) => *value,
             LookUp::External(value) => value,
             LookUp::Symbol(..) | LookUp::Doubtful | LookUp::Absent => None,
         }

@@ -48,7 +48,7 @@ pub use declared::{DeclaredBinding, ModuleSummary, PassedObject, Properties};
 pub use doubt::Doubt;
 pub use generic::Specific;
 pub use index::ModuleIndex;
-pub use resolved::{BoundProcedure, Origin, Resolved};
+pub use resolved::{BoundProcedure, ImportOrigin, Resolved};
 pub use scopes::ScopeKind;
 pub use summary::external_subroutines;
 pub use symbol::*;

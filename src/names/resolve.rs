@@ -11,8 +11,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::chains::Chains;
 use super::declare::{Declarations, declare, implicit_type};
 use super::declared::Properties;
-use super::entity::{Facts, facts, resolve_derived_type, resolve_type};
-use super::evidence::Evidence;
+use super::entity::{EntityProperties, facts, resolve_derived_type, resolve_type};
+use super::evidence::NameEvidence;
 use super::index::{LookUp, ModuleIndex, UseTarget};
 use super::resolved::{Resolved, ScopeView};
 use super::scopes::{FILE_SCOPE, ScopeKind, Scopes};
@@ -28,9 +28,9 @@ pub(super) struct Resolution<'t> {
     pub(super) tree: &'t Tree,
     pub(super) resolved: Resolved,
     /// For each symbol how it is used.
-    pub(super) evidence: IndexVec<SymbolId, Evidence>,
+    pub(super) evidence: IndexVec<SymbolId, NameEvidence>,
     /// How the components are used of types that were not seen.
-    pub(super) of_components: FxHashMap<(TypeId, Name), Evidence>,
+    pub(super) of_components: FxHashMap<(TypeId, Name), NameEvidence>,
     /// For each scope the names that its USE statements do not give: whether they might.
     absent: IndexVec<ScopeId, FxHashMap<Name, bool>>,
     /// The scopes that headers and guards open.
@@ -41,7 +41,7 @@ pub(super) struct Resolution<'t> {
 pub fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
     let declarations = declare(tree);
     let own = summaries_of(tree, &declarations);
-    let index = if own.is_empty() { index.clone() } else { index.with(own) };
+    let index = if own.is_empty() { index.clone() } else { index.with_modules(own) };
     let count = declarations.scopes.all.len();
     let mut resolved = Resolved {
         notes: Vec::new(),
@@ -165,7 +165,7 @@ impl Resolution<'_> {
                 if is_type && !is_constant {
                     continue;
                 }
-                let mut facts = Facts::unknown();
+                let mut facts = EntityProperties::unknown();
                 if let super::declared::DeclaredKind::DerivedType(index) = declared.kind {
                     let id = TypeId::from_raw(self.resolved.index.type_count() + index);
                     facts.kind = SymbolKind::DerivedType;
@@ -181,7 +181,7 @@ impl Resolution<'_> {
         &mut self,
         scope: ScopeId,
         name: Name,
-        facts: Facts,
+        facts: EntityProperties,
         properties: Properties,
         declared: Option<Span>,
     ) -> SymbolId {
@@ -211,7 +211,7 @@ impl Resolution<'_> {
             equivalenced: properties.equivalenced,
             elements: facts.elements,
         });
-        self.evidence.push(Evidence::default());
+        self.evidence.push(NameEvidence::default());
         self.resolved.maps[scope].insert(name, id);
         self.resolved.chains.enter(scope, name);
         id
@@ -256,7 +256,7 @@ impl Resolution<'_> {
                     continue;
                 }
                 let kind = if dummy.is_procedure { SymbolKind::ExternalProcedure } else { SymbolKind::Variable };
-                let facts = Facts { kind, type_: dummy.type_, shape: dummy.shape.clone(), elements: None };
+                let facts = EntityProperties { kind, type_: dummy.type_, shape: dummy.shape.clone(), elements: None };
                 self.enter(scope, name, facts, dummy.properties, None);
             }
         }
@@ -293,7 +293,7 @@ impl Resolution<'_> {
             LookUp::Symbol(_, shared) => (shared.facts.clone(), shared.properties, false),
             LookUp::External(value) => {
                 let kind = value.map_or(SymbolKind::Unknown, |value| SymbolKind::Parameter(Some(value)));
-                (Facts { kind, ..Facts::unknown() }, Properties::default(), true)
+                (EntityProperties { kind, ..EntityProperties::unknown() }, Properties::default(), true)
             }
             LookUp::Doubtful => {
                 self.absent[scope].insert(name, true);
@@ -348,7 +348,7 @@ impl Resolution<'_> {
     }
 
     fn enter_function(&mut self, scope: ScopeId, part: &Part, type_: Option<SymbolType>) -> SymbolId {
-        let facts = Facts { type_, ..Facts::unknown() };
+        let facts = EntityProperties { type_, ..EntityProperties::unknown() };
         self.enter(scope, part.name.name, facts, Properties::default(), Some(part.name.span))
     }
 
@@ -375,14 +375,14 @@ impl Resolution<'_> {
     }
 
     /// Notes how a name is used that occurs in a scope; if none is declared, it is declared by its use.
-    fn occur(&mut self, scope: ScopeId, name: Name) -> &mut Evidence {
+    fn occur(&mut self, scope: ScopeId, name: Name) -> &mut NameEvidence {
         let id = match self.lookup(scope, name) {
             Ok(id) => id,
             Err(doubtful) => {
                 let unit = self.resolved.scopes.unit_scope(scope);
                 let type_ = self.implied_type(scope, name);
                 let kind = if doubtful && type_.is_none() { SymbolKind::Unknown } else { SymbolKind::Variable };
-                let facts = Facts { kind, type_, shape: None, elements: None };
+                let facts = EntityProperties { kind, type_, shape: None, elements: None };
                 let id = self.enter(unit, name, facts, Properties::default(), None);
                 self.resolved.symbols[id].is_doubtful = doubtful;
                 id

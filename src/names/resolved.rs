@@ -11,7 +11,7 @@ use super::constant::{Constant, Environment, evaluate};
 use super::declared::{DeclaredBinding, PassedObject};
 use super::entity::Resolver;
 use super::index::{LookUp, ModuleIndex, SharedSymbol, UseTarget};
-use super::scopes::{Association, FILE_SCOPE, Scope, ScopeKind, Scopes, Unseen};
+use super::scopes::{FILE_SCOPE, HostAssociation, Scope, ScopeKind, Scopes, Unseen};
 use super::symbol::*;
 use super::unseen::{TypeOwner, UnseenTypes};
 use crate::source::Span;
@@ -19,7 +19,7 @@ use crate::syntax::{Expression, Name, NameTable, Reference, StatementId, Tree};
 
 /// Where an imported name comes from.
 #[derive(Clone, Copy, Debug)]
-pub struct Origin<'a> {
+pub struct ImportOrigin<'a> {
     /// The module that declares it.
     pub module: &'a str,
     /// The file of that module.
@@ -108,9 +108,9 @@ impl Resolved {
     pub(super) fn scope_seen_from(&self, scope: ScopeId, name: Name) -> Option<ScopeId> {
         let scope: &Scope = self.scopes.all.get(scope)?;
         match &scope.association {
-            Association::All => scope.parent,
-            Association::Listed(names) if names.contains(&name) => scope.parent,
-            Association::Listed(_) | Association::Nothing => None,
+            HostAssociation::All => scope.parent,
+            HostAssociation::Listed(names) if names.contains(&name) => scope.parent,
+            HostAssociation::Listed(_) | HostAssociation::Nothing => None,
         }
     }
 
@@ -128,7 +128,7 @@ impl Resolved {
     }
 
     /// The component that a name means in a type, inherited ones included.
-    pub fn component(&self, type_: TypeId, name: &str) -> Option<&Component> {
+    pub fn component(&self, type_: TypeId, name: &str) -> Option<&TypeComponent> {
         if let Member::Component(component, _) = self.member(type_, name) { Some(component) } else { None }
     }
 
@@ -208,15 +208,15 @@ impl Resolved {
     /// The value of an integer constant expression of a statement; `None` when it is none, or overflows 64 bits.
     pub fn constant(&self, tree: &Tree, statement: StatementId, expression: &Expression) -> Option<i64> {
         let view = ScopeView { resolved: self, names: &tree.names, scope: self.scope_of(statement) };
-        evaluate(&Constant::of(expression, &tree.names), &view)
+        evaluate(&Constant::from_expression(expression, &tree.names), &view)
     }
 
     /// Where a name that was imported through USE comes from.
-    pub fn origin<'a>(&'a self, tree: &'a Tree, symbol: SymbolId) -> Option<Origin<'a>> {
+    pub fn origin<'a>(&'a self, tree: &'a Tree, symbol: SymbolId) -> Option<ImportOrigin<'a>> {
         let of = self.symbol(symbol);
         let LookUp::Symbol(id, shared) = self.find_used(of.scope, of.name, &tree.names) else { return None };
         let (module, file) = self.index.module(id)?;
-        Some(Origin { module, file, name: &shared.name })
+        Some(ImportOrigin { module, file, name: &shared.name })
     }
 
     /// The file of the project with an external function of this name.
@@ -244,8 +244,8 @@ impl Resolved {
                 }
             }
             at = match current.association {
-                Association::Nothing => None,
-                Association::All | Association::Listed(_) => current.parent,
+                HostAssociation::Nothing => None,
+                HostAssociation::All | HostAssociation::Listed(_) => current.parent,
             };
         }
         used
@@ -292,7 +292,7 @@ impl Resolved {
 /// What a name means behind an object.
 pub(super) enum Member<'a> {
     /// A component, and the type that has it.
-    Component(&'a Component, TypeId),
+    Component(&'a TypeComponent, TypeId),
     /// A type-bound procedure, and the type that binds it.
     Binding(&'a DerivedTypeTable, &'a DeclaredBinding<String>),
     /// Nothing that was seen, but this type may have more.

@@ -26,7 +26,7 @@ pub struct Scope {
     /// The scope of the unit (or file) that it lies in, or itself.
     unit: ScopeId,
     /// Which names of the scope around it can be seen.
-    pub association: Association,
+    pub association: HostAssociation,
     /// Declared names in the order of their first mention.
     pub symbols: Vec<Declared<Name>>,
     /// Index into `symbols`.
@@ -68,7 +68,7 @@ pub enum ScopeKind {
 
 /// Which names of the host a scope can see.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Association {
+pub enum HostAssociation {
     /// All.
     All,
     /// Those that IMPORT lists.
@@ -103,7 +103,7 @@ impl Scope {
         }
     }
 
-    fn new(kind: ScopeKind, parent: Option<ScopeId>, unit: ScopeId, association: Association) -> Self {
+    fn new(kind: ScopeKind, parent: Option<ScopeId>, unit: ScopeId, association: HostAssociation) -> Self {
         Scope {
             kind,
             parent,
@@ -178,13 +178,13 @@ impl Scopes {
     /// The scopes of a tree, still empty.
     pub fn of_tree(tree: &Tree) -> Scopes {
         let mut scopes = Scopes {
-            all: index_vec![Scope::new(ScopeKind::File, None, ScopeId::from(0_usize), Association::Nothing)],
+            all: index_vec![Scope::new(ScopeKind::File, None, ScopeId::from(0_usize), HostAssociation::Nothing)],
             of_statement: IndexVec::with_capacity(tree.statements.len()),
             of_construct: index_vec![None; tree.constructs.len()],
         };
         for (id, unit) in tree.units.iter_enumerated() {
             let parent = unit.parent.map(Scopes::of_unit);
-            let association = if sees_host(tree, unit) { Association::All } else { Association::Nothing };
+            let association = if sees_host(tree, unit) { HostAssociation::All } else { HostAssociation::Nothing };
             scopes.all.push(Scope::new(ScopeKind::Unit(id), parent, Scopes::of_unit(id), association));
         }
         // The scope that a statement has which stands directly in a construct.
@@ -225,7 +225,7 @@ impl Scopes {
             _ => None,
         };
         if let Some(kind) = kind {
-            let scope = self.all.push(Scope::new(kind, Some(outer), unit_scope, Association::All));
+            let scope = self.all.push(Scope::new(kind, Some(outer), unit_scope, HostAssociation::All));
             inside[construct_id] = Some(scope);
             self.of_construct[construct_id] = Some(scope);
             return outer;

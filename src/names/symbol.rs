@@ -270,9 +270,9 @@ pub struct Bounds {
 #[derive(Clone, Debug, Default)]
 pub struct ProcedureInterface {
     /// Dummy arguments in order; an alternate return has the name `*`.
-    pub dummies: Vec<Dummy>,
+    pub dummies: Vec<InterfaceDummy>,
     /// A function's result.
-    pub result: Option<Dummy>,
+    pub result: Option<InterfaceDummy>,
     /// ELEMENTAL.
     pub is_elemental: bool,
     /// PURE, SIMPLE, or ELEMENTAL without IMPURE.
@@ -293,7 +293,7 @@ impl ProcedureInterface {
     }
 
     /// The dummy argument that an argument at a position is for.
-    pub fn dummy_for(&self, argument: &Argument, position: usize, names: &NameTable) -> Option<&Dummy> {
+    pub fn dummy_for(&self, argument: &Argument, position: usize, names: &NameTable) -> Option<&InterfaceDummy> {
         let dummies = self.dummies.iter().map(|dummy| dummy.name.as_str());
         self.dummies.get(argument.dummy(position, dummies, names)?)
     }
@@ -301,7 +301,7 @@ impl ProcedureInterface {
 
 /// A dummy argument or function result in an interface.
 #[derive(Clone, Debug)]
-pub struct Dummy {
+pub struct InterfaceDummy {
     /// The lower-case name.
     pub name: String,
     /// Type.
@@ -325,7 +325,7 @@ pub struct DerivedTypeTable {
     /// understood.
     pub is_open: bool,
     /// Components in order, without inherited ones.
-    pub components: Vec<Component>,
+    pub components: Vec<TypeComponent>,
     /// The module that declares it; `None` for a type of another unit.
     pub module: Option<String>,
     /// Type-bound procedures in order.
@@ -345,7 +345,7 @@ pub(super) enum MemberIndex {
 
 /// A component of a derived type.
 #[derive(Clone, Debug)]
-pub struct Component {
+pub struct TypeComponent {
     /// The lower-case name.
     pub name: String,
     /// Type.

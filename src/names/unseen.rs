@@ -5,7 +5,7 @@
 
 use rustc_hash::FxHashMap;
 
-use super::symbol::{Component, DerivedTypeTable, MemberIndex, TypeId};
+use super::symbol::{DerivedTypeTable, MemberIndex, TypeComponent, TypeId};
 use crate::syntax::Name;
 
 /// By what a type is told whose declaration was not found.
@@ -57,7 +57,7 @@ impl UnseenTypes {
     }
 
     /// Adds a component to a type.
-    pub fn add(&mut self, id: TypeId, component: Component) {
+    pub fn add(&mut self, id: TypeId, component: TypeComponent) {
         let at = id.raw().checked_sub(self.first).map(|at| at as usize);
         if let Some(table) = at.and_then(|at| self.tables.get_mut(at)) {
             let index = MemberIndex::Component(table.components.len() as u32);

@@ -1,14 +1,14 @@
 //! What a CALL does to the arguments.
 
-use super::effects::Collector;
+use super::effects::EffectCollector;
 use super::known::{ArgumentEffect, ArgumentEffects};
 use crate::flow::{DefinitionKind, scalar_of};
-use crate::intrinsics::{self, Class, Intrinsic};
-use crate::names::{Dummy, PassedObject, ProcedureInterface, SymbolKind};
+use crate::intrinsics::{self, Intrinsic, IntrinsicClass};
+use crate::names::{InterfaceDummy, PassedObject, ProcedureInterface, SymbolKind};
 use crate::syntax::visit::{Access, walk_argument, walk_indices, walk_list};
 use crate::syntax::{Argument, ExpressionKind, Intent, Part, Reference};
 
-impl<'t> Collector<'t> {
+impl<'t> EffectCollector<'t> {
     /// A call, or an undefined macro, which may be one. It may change its arguments, those left out for which a dummy
     /// argument with INTENT(IN) is known.
     pub(super) fn call(&mut self, procedure: &'t Reference) {
@@ -67,9 +67,10 @@ impl<'t> Collector<'t> {
     /// The dummy arguments of a procedure whose body or interface was seen, each with what is done to it.
     fn dummies(&self, procedure: &Reference) -> ArgumentEffects {
         let effects = |interface: &ProcedureInterface| -> ArgumentEffects {
-            let intent =
-                |dummy: &Dummy| if dummy.properties.value { Some(Intent::In) } else { dummy.properties.intent };
-            let effect = |dummy: &Dummy| ArgumentEffect::of_intent(intent(dummy));
+            let intent = |dummy: &InterfaceDummy| {
+                if dummy.properties.value { Some(Intent::In) } else { dummy.properties.intent }
+            };
+            let effect = |dummy: &InterfaceDummy| ArgumentEffect::of_intent(intent(dummy));
             interface.dummies.iter().map(|dummy| (dummy.name.clone(), effect(dummy))).collect()
         };
         let [part] = procedure.parts.as_slice() else {
@@ -83,7 +84,7 @@ impl<'t> Collector<'t> {
             };
         };
         if let Some(intrinsic) = self.intrinsic(procedure) {
-            let effect = |dummy: &intrinsics::DummyArgument| ArgumentEffect::of_intent(Some(dummy.intent));
+            let effect = |dummy: &intrinsics::IntrinsicDummy| ArgumentEffect::of_intent(Some(dummy.intent));
             return intrinsic.arguments.iter().map(|dummy| (dummy.name.to_owned(), effect(dummy))).collect();
         }
         let Some(symbol) = self.resolved.symbol_at(self.id, part.name.name) else { return Vec::new() };
@@ -100,6 +101,8 @@ impl<'t> Collector<'t> {
         let symbol = self.resolved.symbol_at(self.id, part.name.name)?;
         let is_intrinsic = matches!(self.resolved.symbol(symbol).kind, SymbolKind::Intrinsic);
         let found = intrinsics::subroutine(self.tree.names.text(part.name.name)).filter(|_| is_intrinsic);
-        found.filter(|intrinsic| intrinsic.class != Class::LibrarySubroutine && intrinsic.class != Class::Terminating)
+        found.filter(|intrinsic| {
+            intrinsic.class != IntrinsicClass::LibrarySubroutine && intrinsic.class != IntrinsicClass::Terminating
+        })
     }
 }

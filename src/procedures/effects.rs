@@ -1,6 +1,6 @@
 //! What a statement does to scalars: which it defines, which it may change, and which flow into it.
 
-use super::known::Known;
+use super::known::KnownProcedures;
 use super::namelist::{namelist_read, namelist_symbols};
 use crate::flow::{
     Definition, DefinitionKind, Effects, FlowPosition, Use, canonical, is_statement_function, may_be_scalar,
@@ -19,14 +19,19 @@ use crate::syntax::{
 
 /// Collects the effects of a unit's own statements.
 pub fn effects(tree: &Tree, resolved: &Resolved, statements: &[StatementId]) -> Effects {
-    let known = Known { changes_nothing: &|_| false, arguments: &|_| None };
+    let known = KnownProcedures { changes_nothing: &|_| false, arguments: &|_| None };
     effects_knowing(tree, resolved, statements, &known)
 }
 
 /// The same, where more is known of procedures.
-pub fn effects_knowing(tree: &Tree, resolved: &Resolved, statements: &[StatementId], known: &Known<'_>) -> Effects {
+pub fn effects_knowing(
+    tree: &Tree,
+    resolved: &Resolved,
+    statements: &[StatementId],
+    known: &KnownProcedures<'_>,
+) -> Effects {
     let results = results(tree, resolved, statements);
-    let mut collector = Collector {
+    let mut collector = EffectCollector {
         tree,
         resolved,
         known,
@@ -88,10 +93,10 @@ fn results(tree: &Tree, resolved: &Resolved, statements: &[StatementId]) -> Vec<
 }
 
 /// Collects effects; CALLs see [`super::called`].
-pub(super) struct Collector<'t> {
+pub(super) struct EffectCollector<'t> {
     pub(super) tree: &'t Tree,
     pub(super) resolved: &'t Resolved,
-    pub(super) known: &'t Known<'t>,
+    pub(super) known: &'t KnownProcedures<'t>,
     pub(super) id: StatementId,
     pub(super) position: FlowPosition,
     /// The variables that hold what the unit returns.
@@ -105,7 +110,7 @@ pub(super) struct Collector<'t> {
     pub(super) effects: Effects,
 }
 
-impl<'t> StatementVisitor<'t> for Collector<'t> {
+impl<'t> StatementVisitor<'t> for EffectCollector<'t> {
     fn names(&self) -> &'t NameTable {
         &self.tree.names
     }
@@ -127,7 +132,7 @@ impl<'t> StatementVisitor<'t> for Collector<'t> {
     }
 }
 
-impl<'t> Visitor<'t> for Collector<'t> {
+impl<'t> Visitor<'t> for EffectCollector<'t> {
     fn name(&mut self, name: Identifier, access: Access) {
         match access {
             Access::Assigned | Access::DoVariable => {
@@ -198,7 +203,7 @@ impl<'t> Visitor<'t> for Collector<'t> {
     }
 }
 
-impl<'t> Collector<'t> {
+impl<'t> EffectCollector<'t> {
     fn statement(&mut self, statement: &'t Statement) {
         self.kind(&statement.kind);
         // What a preprocessor makes of an assignment is not known: it may define more, and what it defines is no known

@@ -6,7 +6,7 @@ use oxc_index::{IndexSlice, IndexVec};
 use rustc_hash::FxHashMap;
 
 use super::effects::effects_knowing;
-use super::known::Known;
+use super::known::KnownProcedures;
 use super::summaries::Summaries;
 use crate::flow::{Effects, own_statements};
 use crate::names::{BoundProcedure, Resolved, ScopeKind, Symbol, SymbolId, SymbolKind};
@@ -15,7 +15,7 @@ use crate::syntax::{DummyArgument, Name, StatementId, StatementKind, Subprogram,
 
 /// Where a procedure is.
 #[derive(Clone, Copy, Debug)]
-pub enum Location<'a> {
+pub enum ProcedureLocation<'a> {
     /// In this file.
     Here(UnitId),
     /// In another file of the project.
@@ -116,7 +116,7 @@ impl<'t> FileProcedures<'t> {
     /// The dummy arguments of the procedure of this file that a symbol stands for, in order: the name, lower case, and
     /// whether it is an array.
     pub fn dummies_of(&self, symbol: SymbolId) -> Option<Vec<(&'t str, bool)>> {
-        let Location::Here(unit) = self.location(symbol)? else { return None };
+        let ProcedureLocation::Here(unit) = self.location(symbol)? else { return None };
         let (subprogram, &last) = (self.subprogram(unit)?, self.own[unit].last()?);
         let (tree, resolved) = (self.tree, self.resolved);
         let described = subprogram.dummies.iter().map(|dummy| match dummy {
@@ -146,9 +146,9 @@ impl<'t> FileProcedures<'t> {
     }
 
     /// Where the procedure is that a symbol stands for.
-    pub fn location(&self, symbol: SymbolId) -> Option<Location<'_>> {
+    pub fn location(&self, symbol: SymbolId) -> Option<ProcedureLocation<'_>> {
         if let Some(unit) = self.inner(symbol) {
-            return Some(Location::Here(unit));
+            return Some(ProcedureLocation::Here(unit));
         }
         let of = self.resolved.symbol(symbol);
         let is_procedure = matches!(
@@ -182,28 +182,33 @@ impl<'t> FileProcedures<'t> {
     }
 
     /// Where an external procedure is: in this file, or a function in another one.
-    pub fn external<'a>(&'a self, name: &'a str, is_function: bool) -> Option<Location<'a>> {
+    pub fn external<'a>(&'a self, name: &'a str, is_function: bool) -> Option<ProcedureLocation<'a>> {
         let own = self.tree.names.get(name).and_then(|name| self.by_name.get(&(None, name)));
         if let Some(&unit) = own {
-            return unit.map(Location::Here);
+            return unit.map(ProcedureLocation::Here);
         }
         // What is called is no function.
         let file = self.resolved.file_of_external_function(name).filter(|_| is_function)?;
-        Some(Location::OtherFile { file, module: None, name })
+        Some(ProcedureLocation::OtherFile { file, module: None, name })
     }
 
     /// Where a procedure of a module is, all names in lower case; the file is that of the module.
-    pub fn location_in<'a>(&'a self, module: &'a str, file: Option<&'a Path>, name: &'a str) -> Option<Location<'a>> {
+    pub fn location_in<'a>(
+        &'a self,
+        module: &'a str,
+        file: Option<&'a Path>,
+        name: &'a str,
+    ) -> Option<ProcedureLocation<'a>> {
         if let (Some(of), Some(name)) = (self.tree.names.get(module), self.tree.names.get(name))
             && let Some(&unit) = self.by_name.get(&(Some(of), name))
         {
-            return unit.map(Location::Here);
+            return unit.map(ProcedureLocation::Here);
         }
-        Some(Location::OtherFile { file: file?, module: Some(module), name })
+        Some(ProcedureLocation::OtherFile { file: file?, module: Some(module), name })
     }
 
     /// Where the procedure is that is bound to a type, if it is known which one it is.
-    pub fn location_of_bound<'a>(&'a self, bound: &BoundProcedure<'a>) -> Option<Location<'a>> {
+    pub fn location_of_bound<'a>(&'a self, bound: &BoundProcedure<'a>) -> Option<ProcedureLocation<'a>> {
         let (module, name) = bound.procedure?;
         self.location_in(module, self.resolved.file_of_module(module), name)
     }
@@ -215,7 +220,7 @@ impl<'t> FileProcedures<'t> {
             walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, _| {
                 let Some(first) = reference.parts.first().filter(|first| !first.lists.is_empty()) else { return };
                 let symbol = self.resolved.symbol_at(id, first.name.name);
-                if let Some(Location::Here(unit)) = symbol.and_then(|symbol| self.location(symbol)) {
+                if let Some(ProcedureLocation::Here(unit)) = symbol.and_then(|symbol| self.location(symbol)) {
                     found.push(unit);
                 }
             });
@@ -236,7 +241,7 @@ impl<'t> FileProcedures<'t> {
     }
 
     /// The effects of a unit's own statements, where more is known of procedures than their declarations say.
-    pub fn effects_knowing(&self, unit: UnitId, known: &Known<'_>) -> Effects {
+    pub fn effects_knowing(&self, unit: UnitId, known: &KnownProcedures<'_>) -> Effects {
         effects_knowing(self.tree, self.resolved, &self.own[unit], known)
     }
 }

@@ -29,7 +29,7 @@ impl ArgumentEffect {
 pub type ArgumentEffects = Vec<(String, ArgumentEffect)>;
 
 /// What is known of the procedures that a unit refers to, beside what their declarations say.
-pub struct Known<'k> {
+pub struct KnownProcedures<'k> {
     /// Whether a function that is not declared PURE changes nothing.
     pub changes_nothing: &'k dyn Fn(SymbolId) -> bool,
     /// What a subroutine does to its arguments.

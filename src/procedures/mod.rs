@@ -21,7 +21,7 @@ mod summaries;
 mod tests;
 
 pub use effects::{effects, effects_knowing};
-pub use file::{FileProcedures, Location};
-pub use known::{ArgumentEffect, ArgumentEffects, Known};
+pub use file::{FileProcedures, ProcedureLocation};
+pub use known::{ArgumentEffect, ArgumentEffects, KnownProcedures};
 pub use namelist::{namelist_read, namelist_symbols};
-pub use summaries::{References, Summaries};
+pub use summaries::{Dependencies, Summaries};

@@ -3,9 +3,9 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::file::{FileProcedures, Location};
-use super::known::Known;
-use super::summaries::References;
+use super::file::{FileProcedures, ProcedureLocation};
+use super::known::KnownProcedures;
+use super::summaries::Dependencies;
 use crate::flow::Effects;
 use crate::names::{ScopeKind, SymbolId};
 use crate::syntax::declarative;
@@ -15,11 +15,11 @@ impl FileProcedures<'_> {
     /// Whether a symbol stands for a function of this file that evidently changes nothing but its own variables. One
     /// that refers to itself, directly or through others, counts as changing something.
     pub fn is_pure(&self, symbol: SymbolId) -> bool {
-        matches!(self.location(symbol), Some(Location::Here(unit)) if self.is_pure_unit(unit))
+        matches!(self.location(symbol), Some(ProcedureLocation::Here(unit)) if self.is_pure_unit(unit))
     }
 
     fn is_pure_unit(&self, unit: UnitId) -> bool {
-        let references = |unit| self.purity_references(unit).map_or(References::None(false), References::To);
+        let references = |unit| self.purity_references(unit).map_or(Dependencies::None(false), Dependencies::To);
         // What is left to say is whether all that it refers to is pure; that was asked for before.
         self.purity
             .get(unit, &false, references, |_, referenced| referenced.iter().all(|&unit| self.is_pure_unit(unit)))
@@ -30,11 +30,11 @@ impl FileProcedures<'_> {
         let subprogram = self.function(unit)?;
         let found = RefCell::new(Vec::new());
         let note = |symbol: SymbolId| {
-            let Some(Location::Here(unit)) = self.location(symbol) else { return false };
+            let Some(ProcedureLocation::Here(unit)) = self.location(symbol) else { return false };
             found.borrow_mut().push(unit);
             true
         };
-        let effects = self.effects_knowing(unit, &Known { changes_nothing: &note, arguments: &|_| None });
+        let effects = self.effects_knowing(unit, &KnownProcedures { changes_nothing: &note, arguments: &|_| None });
         self.is_without_side_effects(subprogram, unit, &effects).then(|| found.into_inner())
     }
 
@@ -77,7 +77,10 @@ impl FileProcedures<'_> {
 
     /// The effects of a unit's own statements.
     pub fn effects(&self, unit: UnitId) -> Effects {
-        self.effects_knowing(unit, &Known { changes_nothing: &|symbol| self.is_pure(symbol), arguments: &|_| None })
+        self.effects_knowing(
+            unit,
+            &KnownProcedures { changes_nothing: &|symbol| self.is_pure(symbol), arguments: &|_| None },
+        )
     }
 
     /// The variables of their hosts that internal procedures with these effects may change.

@@ -6,7 +6,7 @@ use std::hash::Hash;
 use rustc_hash::FxHashMap;
 
 /// What a summary is made of.
-pub enum References<K, V> {
+pub enum Dependencies<K, V> {
     /// The summaries of these, and what the procedure does itself.
     To(Vec<K>),
     /// Nothing else: this is it.
@@ -33,7 +33,7 @@ impl<K, V> Default for Summaries<K, V> {
 }
 
 /// A key that is being looked at.
-struct Step<K> {
+struct PendingKey<K> {
     key: K,
     references: Vec<K>,
     /// How many of the references have been looked at.
@@ -53,7 +53,7 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
         &self,
         key: K,
         conservative: &V,
-        references: impl Fn(K) -> References<K, V>,
+        references: impl Fn(K) -> Dependencies<K, V>,
         summarise: impl Fn(K, &[K]) -> V,
     ) -> V {
         self.get_or_ring(key, conservative, references, summarise, |_| {})
@@ -64,14 +64,14 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
         &self,
         key: K,
         conservative: &V,
-        references: impl Fn(K) -> References<K, V>,
+        references: impl Fn(K) -> Dependencies<K, V>,
         summarise: impl Fn(K, &[K]) -> V,
-        told_ring: impl Fn(&[K]),
+        on_ring: impl Fn(&[K]),
     ) -> V {
         if let Some(known) = self.known(key) {
             return known;
         }
-        let mut path: Vec<Step<K>> = Vec::new();
+        let mut path: Vec<PendingKey<K>> = Vec::new();
         // The keys that may still turn out to be in one ring with a key of the path, in the order in which they were
         // met.
         let mut open: Vec<K> = Vec::new();
@@ -80,12 +80,12 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
         loop {
             if let Some(key) = next.take() {
                 match references(key) {
-                    References::None(summary) => self.note(key, summary),
-                    References::To(references) => {
+                    Dependencies::None(summary) => self.note(key, summary),
+                    Dependencies::To(references) => {
                         let place = open.len();
                         open.push(key);
                         places.insert(key, place);
-                        path.push(Step { key, references, seen: 0, place, first: place, is_in_ring: false });
+                        path.push(PendingKey { key, references, seen: 0, place, first: place, is_in_ring: false });
                     }
                 }
             }
@@ -119,7 +119,7 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
                 let summary = summarise(done.key, &done.references);
                 self.note(done.key, summary);
             } else {
-                told_ring(&ring);
+                on_ring(&ring);
             }
         }
         self.known(key).unwrap_or_else(|| conservative.clone())
@@ -152,8 +152,8 @@ mod tests {
             key: usize,
         ) -> Option<u64> {
             let references = |key: usize| match graph[key].as_slice() {
-                [] => References::None(Some(1)),
-                all => References::To(all.to_vec()),
+                [] => Dependencies::None(Some(1)),
+                all => Dependencies::To(all.to_vec()),
             };
             let summarise = |_, references: &[usize]| {
                 made.set(made.get() + 1);

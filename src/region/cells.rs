@@ -10,7 +10,7 @@ use super::budget::{Budget, Exhausted};
 use super::cover::least_cover;
 use super::integers::IntegerSet;
 use super::interval::Interval;
-use super::line::{Direction, Place};
+use super::line::{DecodedIndex, Direction};
 use super::maximal::{Sections, maximal_products};
 use super::scheme::{Component, IntervalScheme};
 use super::unf::Unf;
@@ -28,16 +28,16 @@ const UNIT: SetId = SetId(1);
 
 /// What a set holds of the other dimensions over each block of its first, and over what is in no block (the last).
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Node {
+struct CellNode {
     dimension: usize,
     children: Vec<SetId>,
 }
 
 /// One dimension.
 #[derive(Debug)]
-struct Dimension {
+struct CellAxis {
     /// First and last place of each block, in order.
-    blocks: Vec<(Place, Place)>,
+    blocks: Vec<(DecodedIndex, DecodedIndex)>,
     /// The intervals that consist of blocks.
     intervals: Vec<Interval>,
 }
@@ -54,10 +54,10 @@ pub(super) fn least_products(union: &Unf<IntegerSet>, budget: &mut Budget) -> Re
 /// The sets over some dimensions.
 #[derive(Debug)]
 struct Cells {
-    dimensions: Vec<Dimension>,
+    dimensions: Vec<CellAxis>,
     /// The sets, by their numbers less those of the two above.
-    nodes: Vec<Node>,
-    numbers: FxHashMap<Node, SetId>,
+    nodes: Vec<CellNode>,
+    numbers: FxHashMap<CellNode, SetId>,
     intersections: FxHashMap<(SetId, SetId), SetId>,
     differences: FxHashMap<(SetId, SetId), SetId>,
 }
@@ -71,7 +71,7 @@ impl Cells {
                 Component::Within(set) => Some(set.ranges()),
                 Component::Every => None,
             });
-            Dimension::new(IntegerRanges::of(ranges.flatten().copied(), budget)?, budget)
+            CellAxis::new(IntegerRanges::new(ranges.flatten().copied(), budget)?, budget)
         };
         let dimensions = (0..union.rank()).map(dimension).collect::<Result<Vec<_>, _>>()?;
         let mut cells = Cells {
@@ -86,7 +86,7 @@ impl Cells {
         Ok((cells, whole))
     }
 
-    fn number(&mut self, node: Node) -> SetId {
+    fn number(&mut self, node: CellNode) -> SetId {
         if node.children.iter().all(|child| *child == EMPTY) {
             return EMPTY;
         }
@@ -100,7 +100,7 @@ impl Cells {
     }
 
     /// A set that has dimensions; `None` of the two that have none.
-    fn node(&self, set: SetId) -> Option<&Node> {
+    fn node(&self, set: SetId) -> Option<&CellNode> {
         self.nodes.get(set.0.checked_sub(UNIT.0 + 1)? as usize)
     }
 
@@ -136,7 +136,7 @@ impl Cells {
             });
             children.push(self.union_of(dimension + 1, over.collect(), known, budget)?);
         }
-        let set = self.number(Node { dimension, children });
+        let set = self.number(CellNode { dimension, children });
         known.insert(tails, set);
         Ok(set)
     }
@@ -180,7 +180,7 @@ impl Cells {
         budget.spend(pairs.len())?;
         let children = pairs.into_iter().map(|(one, other)| operation(self, one, other, budget));
         let children = children.collect::<Result<_, _>>()?;
-        Ok(self.number(Node { dimension, children }))
+        Ok(self.number(CellNode { dimension, children }))
     }
 
     /// Cells of a set, told by the number of the block in each dimension, by which whoever covers them covers the set:
@@ -191,10 +191,11 @@ impl Cells {
             return Ok(if set == UNIT { vec![Vec::new()] } else { Vec::new() });
         };
         let blocks = self.dimensions[node.dimension].blocks.len();
-        let any_fixed = self.dimensions[node.dimension].blocks.iter().position(|(first, _)| *first == Place::SomeFixed);
+        let any_fixed =
+            self.dimensions[node.dimension].blocks.iter().position(|(first, _)| *first == DecodedIndex::SomeFixed);
         let mut found = Vec::new();
         for (at, child) in node.children.iter().enumerate() {
-            let is_fixed = |block: &(Place, Place)| block.0.direction().is_none();
+            let is_fixed = |block: &(DecodedIndex, DecodedIndex)| block.0.direction().is_none();
             let is_known_fixed = self.dimensions[node.dimension].blocks.get(at).is_some_and(is_fixed);
             let above = any_fixed.filter(|any| *any != at && is_known_fixed).unwrap_or(blocks);
             let own = if at == blocks { *child } else { self.difference(*child, node.children[above], budget)? };
@@ -207,7 +208,7 @@ impl Cells {
 
     fn holds_cell(&self, product: &IntervalScheme, cell: &[usize]) -> bool {
         let in_dimension =
-            |((component, block), dimension): ((&Component<Interval>, &usize), &Dimension)| match component {
+            |((component, block), dimension): ((&Component<Interval>, &usize), &CellAxis)| match component {
                 Component::Every => true,
                 Component::Within(interval) => {
                     dimension.blocks.get(*block).is_some_and(|(first, _)| interval.holds_place(*first))
@@ -257,22 +258,22 @@ impl Sections for Cells {
 /// The ranges of one dimension: of the offsets along each direction, and the fixed indices.
 struct IntegerRanges {
     directions: BTreeMap<Direction, Vec<(i64, i64)>>,
-    fixed: BTreeSet<Place>,
+    fixed: BTreeSet<DecodedIndex>,
 }
 
 impl IntegerRanges {
     /// The ranges of integers that belong to places each, told apart.
-    fn of(ranges: impl Iterator<Item = (i64, i64)>, budget: &mut Budget) -> Result<Self, Exhausted> {
+    fn new(ranges: impl Iterator<Item = (i64, i64)>, budget: &mut Budget) -> Result<Self, Exhausted> {
         let mut found = IntegerRanges { directions: BTreeMap::new(), fixed: BTreeSet::new() };
         for (first, last) in ranges {
-            match (Place::of(first), Place::of(last)) {
-                (Place::Offset(direction, first), Place::Offset(_, last)) => {
+            match (DecodedIndex::decode(first), DecodedIndex::decode(last)) {
+                (DecodedIndex::Offset(direction, first), DecodedIndex::Offset(_, last)) => {
                     found.directions.entry(direction).or_default().push((first, last));
                 }
-                (_, Place::SomeFixed) => drop(found.fixed.insert(Place::SomeFixed)),
+                (_, DecodedIndex::SomeFixed) => drop(found.fixed.insert(DecodedIndex::SomeFixed)),
                 _ => {
                     budget.spend(usize::try_from(last.abs_diff(first)).unwrap_or(usize::MAX))?;
-                    found.fixed.extend((first..=last).map(Place::of));
+                    found.fixed.extend((first..=last).map(DecodedIndex::decode));
                 }
             }
         }
@@ -280,18 +281,18 @@ impl IntegerRanges {
     }
 }
 
-impl Dimension {
+impl CellAxis {
     fn new(ranges: IntegerRanges, budget: &mut Budget) -> Result<Self, Exhausted> {
-        let mut dimension = Dimension { blocks: Vec::new(), intervals: Vec::new() };
+        let mut dimension = CellAxis { blocks: Vec::new(), intervals: Vec::new() };
         for (direction, ranges) in ranges.directions {
             let blocks = blocks(ranges);
             budget.spend(blocks.len() * blocks.len())?;
             dimension.intervals.extend(intervals(direction, &blocks));
-            let place = |value| Place::Offset(direction, value);
+            let place = |value| DecodedIndex::Offset(direction, value);
             dimension.blocks.extend(blocks.into_iter().map(|(first, last)| (place(first), place(last))));
         }
         dimension.blocks.extend(ranges.fixed.iter().map(|place| (*place, *place)));
-        dimension.intervals.extend(ranges.fixed.into_iter().map(Interval::at));
+        dimension.intervals.extend(ranges.fixed.into_iter().map(Interval::from_index));
         Ok(dimension)
     }
 }
@@ -301,10 +302,10 @@ fn blocks(ranges: Vec<(i64, i64)>) -> Vec<(i64, i64)> {
     // A cut is told by the first integer behind it.
     let ends = ranges.iter().flat_map(|(first, last)| [*first, last + 1]).chain([0]);
     let cuts: BTreeSet<i64> = ends.flat_map(|cut| [cut, 1 - cut]).collect();
-    let Some(held) = IntegerSet::from_ranges(ranges) else { return Vec::new() };
+    let Some(members) = IntegerSet::from_ranges(ranges) else { return Vec::new() };
     let cuts: Vec<i64> = cuts.into_iter().collect();
     let between = cuts.windows(2).map(|cuts| (cuts[0], cuts[1] - 1));
-    between.filter(|(first, _)| held.contains(*first)).collect()
+    between.filter(|(first, _)| members.contains(*first)).collect()
 }
 
 /// The printable intervals along a direction that consist of these blocks.

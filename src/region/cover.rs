@@ -18,7 +18,7 @@ const COVER_STEPS: u64 = 1_000_000;
 /// The value of a cover, less is better: products, constants, size, then the indices of the products.
 type Cost = (usize, usize, Reverse<u128>, Vec<usize>);
 
-struct Search<'a> {
+struct CoverSearch<'a> {
     products: &'a [IntervalScheme],
     /// Per product: the elements that it holds.
     covered_by: Vec<FixedBitSet>,
@@ -50,7 +50,7 @@ pub(super) fn least_cover(
     };
     let covered_by = (0..products.len()).map(covered).collect();
     let candidates = hardest.iter().map(|holders| holders.ones().collect()).collect();
-    let mut search = Search { products, covered_by, candidates, best: None, budget: Budget::new(COVER_STEPS) };
+    let mut search = CoverSearch { products, covered_by, candidates, best: None, budget: Budget::new(COVER_STEPS) };
     let mut open = FixedBitSet::with_capacity(hardest.len());
     open.insert_range(..);
     search.best = Some(search.greedy(open.clone()));
@@ -76,7 +76,7 @@ fn hardest(elements: Vec<FixedBitSet>, budget: &mut Budget) -> Result<Vec<FixedB
     Ok(kept)
 }
 
-impl Search<'_> {
+impl CoverSearch<'_> {
     fn cost(&self, chosen: &[usize]) -> Cost {
         let mut sorted = chosen.to_vec();
         sorted.sort_unstable();

@@ -14,7 +14,8 @@ pub trait Extent: Clone + Ord {
     fn holds(&self, value: i64) -> bool;
 }
 
-/// The integer of a [`Place`](super::Place); that of a fixed index of which nothing is known stands for all of them.
+/// The integer of a [`DecodedIndex`](super::DecodedIndex); that of a fixed index of which nothing is known stands for
+/// all of them.
 impl Extent for i64 {
     fn intersection(&self, other: &Self) -> Option<Self> {
         if self.is_subset(other) { Some(*self) } else { other.is_subset(self).then_some(*other) }

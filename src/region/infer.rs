@@ -9,8 +9,8 @@ use super::budget::{Budget, Exhausted};
 use super::cells::least_products;
 use super::cover::least_cover;
 use super::integers::IntegerSet;
-use super::interval::{Interval, Shape};
-use super::line::{Direction, Place};
+use super::interval::{Interval, IntervalKind};
+use super::line::{DecodedIndex, Direction};
 use super::maximal::maximal_products;
 use super::scheme::{Component, IntervalScheme, Scheme, SubscriptScheme};
 use super::simplify::{coalesce, join, split};
@@ -62,13 +62,13 @@ pub fn infer_regions(reads: &[SubscriptScheme], language: RegionLanguage) -> Inf
     }
     let reads = distinct(rank, reads);
     let place = |code: &i64| match language {
-        RegionLanguage::Paper => Place::Offset(Direction::Usual, *code),
-        RegionLanguage::Extended => Place::of(*code),
+        RegionLanguage::Paper => DecodedIndex::Offset(Direction::Usual, *code),
+        RegionLanguage::Extended => DecodedIndex::decode(*code),
     };
     let corner = |read: &&SubscriptScheme| read.components.iter().map(|component| component.map(place)).collect();
     let corners: Vec<Corner> = reads.iter().map(corner).collect();
     match language {
-        RegionLanguage::Paper => Bounds::of(&corners).regions(rank),
+        RegionLanguage::Paper => BoundingStaircases::new(&corners).regions(rank),
         RegionLanguage::Extended => {
             let union = Unf::new(rank, reads.into_iter().cloned()).to_index();
             extended(rank, &corners, union)
@@ -82,7 +82,7 @@ pub fn shortest(union: &Unf<Interval>) -> Option<Unf<Interval>> {
     let mut budget = Budget::new(SHAPE_STEPS);
     let components = || union.schemes().iter().flat_map(|scheme| &scheme.components);
     let is_shifted = |component: &Component<Interval>| match component {
-        Component::Within(interval) => interval.shape() == Shape::Shifted,
+        Component::Within(interval) => interval.shape() == IntervalKind::Shifted,
         Component::Every => false,
     };
     let regions = if components().any(is_shifted) {
@@ -100,8 +100,8 @@ pub fn shortest(union: &Unf<Interval>) -> Option<Unf<Interval>> {
 
 /// The regions of reads that are those of places. (Those farther away than any place are held between bounds.)
 fn extended(rank: usize, corners: &[Corner], union: Unf<IntegerSet>) -> Inferred {
-    let bounds = Bounds::of(corners);
-    let has_integer = |component: &Component<Place>| match component {
+    let bounds = BoundingStaircases::new(corners);
+    let has_integer = |component: &Component<DecodedIndex>| match component {
         Component::Within(place) => place.code().is_some(),
         Component::Every => true,
     };
@@ -128,17 +128,19 @@ fn without_fixed(rank: usize, corners: &[Corner], at_least: Option<Unf<Interval>
     let is_too_long = |regions: &Unf<Interval>| is_long(regions) && corners.iter().any(has_known_fixed);
     let at_least = if at_least.as_ref().is_some_and(is_too_long) {
         let others: Vec<Corner> = corners.iter().filter(|corner| !has_known_fixed(corner)).cloned().collect();
-        Bounds::of(&others).at_least(rank)
+        BoundingStaircases::new(&others).at_least(rank)
     } else {
         at_least
     };
     let at_most = if is_too_long(&at_most) {
-        let any = |component: &Component<Place>| match component {
-            Component::Within(Place::Fixed(_) | Place::Named(_)) => Component::Within(Place::SomeFixed),
-            Component::Within(Place::Offset(..) | Place::SomeFixed) | Component::Every => *component,
+        let any = |component: &Component<DecodedIndex>| match component {
+            Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_)) => {
+                Component::Within(DecodedIndex::SomeFixed)
+            }
+            Component::Within(DecodedIndex::Offset(..) | DecodedIndex::SomeFixed) | Component::Every => *component,
         };
         let corners: BTreeSet<Corner> = corners.iter().map(|corner| corner.iter().map(any).collect()).collect();
-        Bounds::of(&corners.into_iter().collect::<Vec<_>>()).at_most(rank)
+        BoundingStaircases::new(&corners.into_iter().collect::<Vec<_>>()).at_most(rank)
     } else {
         at_most
     };
@@ -147,7 +149,7 @@ fn without_fixed(rank: usize, corners: &[Corner], at_least: Option<Unf<Interval>
 
 /// Whether a read has a fixed index of which something is known.
 fn has_known_fixed(read: &Corner) -> bool {
-    read.iter().any(|component| matches!(component, Component::Within(Place::Fixed(_) | Place::Named(_))))
+    read.iter().any(|component| matches!(component, Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_))))
 }
 
 /// Whether a union has more constants than one has patience to read.
@@ -156,7 +158,7 @@ fn is_long(regions: &Unf<Interval>) -> bool {
 }
 
 /// The two staircases between which a union of reads lies.
-struct Bounds {
+struct BoundingStaircases {
     inside: Vec<Corner>,
     around: Vec<Corner>,
     /// Whether they are the same, and so the union itself.
@@ -164,9 +166,9 @@ struct Bounds {
     budget: Budget,
 }
 
-impl Bounds {
+impl BoundingStaircases {
     /// Of these reads.
-    fn of(reads: &[Corner]) -> Self {
+    fn new(reads: &[Corner]) -> Self {
         let mut budget = Budget::new(SHAPE_STEPS);
         let around = Staircase::around(reads.iter().cloned(), &mut budget);
         let (inside, is_complete) = match part_inside(reads, &mut budget) {
@@ -175,7 +177,7 @@ impl Bounds {
         };
         let around = around.map_or_else(|Exhausted| reads.to_vec(), |around| around.corners().to_vec());
         let are_same = inside == around && is_complete;
-        Bounds { inside, around, are_same, budget }
+        BoundingStaircases { inside, around, are_same, budget }
     }
 
     fn at_least(&mut self, rank: usize) -> Option<Unf<Interval>> {
@@ -201,7 +203,7 @@ fn distinct(rank: usize, reads: &[SubscriptScheme]) -> Vec<&SubscriptScheme> {
     let of_rank = reads.iter().filter(|read| read.rank() == rank);
     let distinct: BTreeSet<&SubscriptScheme> = of_rank.collect();
     let is_several = |component: &Component<i64>| match component {
-        Component::Within(code) => Place::of(*code) == Place::SomeFixed,
+        Component::Within(code) => DecodedIndex::decode(*code) == DecodedIndex::SomeFixed,
         Component::Every => true,
     };
     let several: Vec<_> = distinct.iter().copied().filter(|read| read.components.iter().any(is_several)).collect();
@@ -211,9 +213,10 @@ fn distinct(rank: usize, reads: &[SubscriptScheme]) -> Vec<&SubscriptScheme> {
 
 /// Whether a read is its own elongation.
 fn touches_origin(read: &Corner) -> bool {
-    let is_near = |component: &Component<Place>| match component {
-        Component::Within(Place::Offset(_, value)) => (-1..=1).contains(value),
-        Component::Within(Place::Fixed(_) | Place::Named(_) | Place::SomeFixed) | Component::Every => true,
+    let is_near = |component: &Component<DecodedIndex>| match component {
+        Component::Within(DecodedIndex::Offset(_, value)) => (-1..=1).contains(value),
+        Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed)
+        | Component::Every => true,
     };
     read.iter().all(is_near)
 }
@@ -231,7 +234,7 @@ fn part_inside(reads: &[Corner], budget: &mut Budget) -> Result<Staircase, Exhau
 fn extreme_corners(scheme: &IntervalScheme, budget: &mut Budget) -> Result<Vec<Corner>, Exhausted> {
     let mut corners: Vec<Corner> = vec![Vec::new()];
     for component in &scheme.components {
-        let values: Vec<Component<Place>> = match component {
+        let values: Vec<Component<DecodedIndex>> = match component {
             Component::Within(interval) => interval.extremes().map(Component::Within).collect(),
             Component::Every => vec![Component::Every],
         };
@@ -246,7 +249,7 @@ fn extreme_corners(scheme: &IntervalScheme, budget: &mut Budget) -> Result<Vec<C
 /// The set with these corners as few products; as more than need be when the budget ends.
 fn regions(rank: usize, corners: &[Corner], budget: &mut Budget) -> Unf<Interval> {
     least_regions(rank, corners, budget).unwrap_or_else(|Exhausted| {
-        let reaching = |component: &Component<Place>| component.map(|place| Interval::reaching(*place));
+        let reaching = |component: &Component<DecodedIndex>| component.map(|place| Interval::reaching(*place));
         let elongated = corners.iter().map(|corner| Scheme::new(corner.iter().map(reaching).collect()));
         printable(Unf::new(rank, elongated))
     })

@@ -3,7 +3,7 @@
 
 use super::extent::Extent;
 use super::integers::IntegerSet;
-use super::line::{ANY_FIXED, Direction, Place, REACH, offsets_along};
+use super::line::{ANY_FIXED, DecodedIndex, Direction, REACH, offsets_along};
 use std::cmp::Ordering;
 
 /// A set of offsets along one direction, without gaps but for 0, or of fixed indices: one, or all. Never empty.
@@ -20,7 +20,7 @@ pub struct Interval {
 
 /// Which region constant denotes an interval; in the order of terms in a printed specification.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Shape {
+pub enum IntervalKind {
     /// Only the origin.
     Pointed,
     /// `[-k..0]`.
@@ -75,25 +75,25 @@ impl Interval {
         }
     }
 
-    /// The set of one place; for [`Place::SomeFixed`], all fixed indices.
-    pub fn at(place: Place) -> Self {
+    /// The set of one place; for [`DecodedIndex::SomeFixed`], all fixed indices.
+    pub fn from_index(place: DecodedIndex) -> Self {
         match place {
-            Place::Offset(direction, value) => Interval::run(direction, value, value),
-            Place::Fixed(value) | Place::Named(value) => {
+            DecodedIndex::Offset(direction, value) => Interval::run(direction, value, value),
+            DecodedIndex::Fixed(value) | DecodedIndex::Named(value) => {
                 Interval { direction: None, lower: value, upper: value, contains_zero: value == 0 }
             }
-            Place::SomeFixed => Interval::ANY_FIXED,
+            DecodedIndex::SomeFixed => Interval::ANY_FIXED,
         }
     }
 
     /// The least interval around a place that touches the origin: of offsets `[0..0]`, `[1..value]` or `[value..-1]`,
     /// of fixed indices the place itself.
-    pub fn reaching(place: Place) -> Self {
+    pub fn reaching(place: DecodedIndex) -> Self {
         match place {
-            Place::Offset(direction, value) => {
+            DecodedIndex::Offset(direction, value) => {
                 Interval::run(direction, value.min(value.signum()), value.max(value.signum()))
             }
-            Place::Fixed(_) | Place::Named(_) | Place::SomeFixed => Interval::at(place),
+            DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed => Interval::from_index(place),
         }
     }
 
@@ -110,11 +110,11 @@ impl Interval {
     }
 
     /// The fixed index, or that it may be any; `None` if these are offsets.
-    pub fn fixed(&self) -> Option<Place> {
+    pub fn fixed(&self) -> Option<DecodedIndex> {
         match self.direction {
             Some(_) => None,
-            None if self.lower < self.upper => Some(Place::SomeFixed),
-            None => Some(Place::of(self.integers().0)),
+            None if self.lower < self.upper => Some(DecodedIndex::SomeFixed),
+            None => Some(DecodedIndex::decode(self.integers().0)),
         }
     }
 
@@ -136,31 +136,33 @@ impl Interval {
     }
 
     /// Which constant denotes the interval.
-    pub fn shape(&self) -> Shape {
+    pub fn shape(&self) -> IntervalKind {
         match (self.lower, self.upper) {
-            _ if self.direction.is_none() => Shape::Fixed,
-            (lower, upper) if lower > 0 || upper < 0 => Shape::Shifted,
-            (0, 0) => Shape::Pointed,
-            (_, 0) => Shape::Backward,
-            (0, _) => Shape::Forward,
-            (lower, upper) if lower.unsigned_abs() == upper.unsigned_abs() => Shape::Centered,
-            _ => Shape::Asymmetric,
+            _ if self.direction.is_none() => IntervalKind::Fixed,
+            (lower, upper) if lower > 0 || upper < 0 => IntervalKind::Shifted,
+            (0, 0) => IntervalKind::Pointed,
+            (_, 0) => IntervalKind::Backward,
+            (0, _) => IntervalKind::Forward,
+            (lower, upper) if lower.unsigned_abs() == upper.unsigned_abs() => IntervalKind::Centered,
+            _ => IntervalKind::Asymmetric,
         }
     }
 
     /// Whether one constant denotes it.
     pub fn is_printable(&self) -> bool {
-        self.shape() != Shape::Asymmetric
+        self.shape() != IntervalKind::Asymmetric
     }
 
     /// The distance of the farther bound from the origin; of a shifted one, from the nearer bound.
     pub fn depth(&self) -> u64 {
         match self.shape() {
-            Shape::Shifted => self.lower.abs_diff(self.upper),
-            Shape::Fixed => 0,
-            Shape::Pointed | Shape::Backward | Shape::Forward | Shape::Centered | Shape::Asymmetric => {
-                self.lower.unsigned_abs().max(self.upper.unsigned_abs())
-            }
+            IntervalKind::Shifted => self.lower.abs_diff(self.upper),
+            IntervalKind::Fixed => 0,
+            IntervalKind::Pointed
+            | IntervalKind::Backward
+            | IntervalKind::Forward
+            | IntervalKind::Centered
+            | IntervalKind::Asymmetric => self.lower.unsigned_abs().max(self.upper.unsigned_abs()),
         }
     }
 
@@ -194,26 +196,26 @@ impl Interval {
 
     /// Its elements that need one each to be reached: the two ends and, if it belongs, the origin. Every union of
     /// intervals that touch the origin or are fixed which holds them holds the whole.
-    pub fn extremes(&self) -> impl Iterator<Item = Place> {
+    pub fn extremes(&self) -> impl Iterator<Item = DecodedIndex> {
         let ends = self.direction.map(|direction| {
             let ends = [(self.lower, self.lower < 0), (0, self.contains_zero), (self.upper, self.upper > 0)];
             let present = ends.into_iter().filter(|(_, is_present)| *is_present);
-            present.map(move |(value, _)| Place::Offset(direction, value))
+            present.map(move |(value, _)| DecodedIndex::Offset(direction, value))
         });
         ends.into_iter().flatten().chain(self.fixed())
     }
 
-    /// Whether a place belongs to it; [`Place::SomeFixed`] only to all fixed indices.
-    pub fn holds_place(&self, place: Place) -> bool {
+    /// Whether a place belongs to it; [`DecodedIndex::SomeFixed`] only to all fixed indices.
+    pub fn holds_place(&self, place: DecodedIndex) -> bool {
         match place {
-            Place::Offset(direction, value) => {
+            DecodedIndex::Offset(direction, value) => {
                 let is_within = self.lower <= value && value <= self.upper && (value != 0 || self.contains_zero);
                 self.direction == Some(direction) && is_within
             }
-            Place::Fixed(value) | Place::Named(value) => {
+            DecodedIndex::Fixed(value) | DecodedIndex::Named(value) => {
                 self.direction.is_none() && self.lower <= value && value <= self.upper
             }
-            Place::SomeFixed => *self == Interval::ANY_FIXED,
+            DecodedIndex::SomeFixed => *self == Interval::ANY_FIXED,
         }
     }
 
@@ -235,7 +237,7 @@ impl Interval {
         IntegerSet::from_ranges(below_and_above.into_iter().chain(at_zero)).unwrap_or_else(|| IntegerSet::single(zero))
     }
 
-    fn key(&self) -> (Shape, bool, i64, u64, i64, i64, bool, Option<Direction>) {
+    fn key(&self) -> (IntervalKind, bool, i64, u64, i64, i64, bool, Option<Direction>) {
         let is_any = *self == Interval::ANY_FIXED;
         let (amount, hole) = (self.amount(), !self.contains_zero);
         (self.shape(), is_any, amount, self.depth(), self.upper.saturating_neg(), self.lower, hole, self.direction)
@@ -274,6 +276,6 @@ impl Extent for Interval {
     }
 
     fn holds(&self, value: i64) -> bool {
-        self.holds_place(Place::of(value))
+        self.holds_place(DecodedIndex::decode(value))
     }
 }

@@ -38,7 +38,7 @@ pub enum Direction {
 
 /// What an integer of the line stands for.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Place {
+pub enum DecodedIndex {
     /// So far from a loop variable.
     Offset(Direction, i64),
     /// A fixed index with this value.
@@ -49,43 +49,43 @@ pub enum Place {
     SomeFixed,
 }
 
-impl Place {
+impl DecodedIndex {
     /// The integer of the place; `None` if it is too far from the middle of its band, or its dimension too high.
     pub fn code(self) -> Option<i64> {
         let (band, value) = match self {
-            Place::Offset(Direction::Usual, value) => (0, value),
-            Place::Offset(Direction::Free, value) => (FREE, value),
-            Place::Offset(Direction::Along(dimension), value) => {
+            DecodedIndex::Offset(Direction::Usual, value) => (0, value),
+            DecodedIndex::Offset(Direction::Free, value) => (FREE, value),
+            DecodedIndex::Offset(Direction::Along(dimension), value) => {
                 let is_known = (1..=HIGHEST_DIMENSION).contains(&dimension);
                 (is_known.then(|| ALONG + dimension as i64)?, value)
             }
-            Place::Fixed(value) => ((value < NAMES).then_some(FIXED)?, value),
-            Place::Named(value) => ((NAMES..REACH).contains(&value).then_some(FIXED)?, value),
-            Place::SomeFixed => (FIXED, REACH),
+            DecodedIndex::Fixed(value) => ((value < NAMES).then_some(FIXED)?, value),
+            DecodedIndex::Named(value) => ((NAMES..REACH).contains(&value).then_some(FIXED)?, value),
+            DecodedIndex::SomeFixed => (FIXED, REACH),
         };
         (-REACH..=REACH).contains(&value).then(|| (band << BAND_BITS) + value)
     }
 
     /// The place with this integer; one that belongs to no band is taken for an offset along the usual direction.
-    pub fn of(code: i64) -> Self {
+    pub fn decode(code: i64) -> Self {
         let (band, value) = split(code);
         match band {
-            FREE => Place::Offset(Direction::Free, value),
-            FIXED if value >= REACH => Place::SomeFixed,
-            FIXED if value >= NAMES => Place::Named(value),
-            FIXED => Place::Fixed(value),
+            FREE => DecodedIndex::Offset(Direction::Free, value),
+            FIXED if value >= REACH => DecodedIndex::SomeFixed,
+            FIXED if value >= NAMES => DecodedIndex::Named(value),
+            FIXED => DecodedIndex::Fixed(value),
             band if (ALONG + 1..=ALONG + HIGHEST_DIMENSION as i64).contains(&band) => {
-                Place::Offset(Direction::Along((band - ALONG) as usize), value)
+                DecodedIndex::Offset(Direction::Along((band - ALONG) as usize), value)
             }
-            _ => Place::Offset(Direction::Usual, code),
+            _ => DecodedIndex::Offset(Direction::Usual, code),
         }
     }
 
     /// What an offset counts from; `None` if the index is fixed.
     pub fn direction(self) -> Option<Direction> {
         match self {
-            Place::Offset(direction, _) => Some(direction),
-            Place::Fixed(_) | Place::Named(_) | Place::SomeFixed => None,
+            DecodedIndex::Offset(direction, _) => Some(direction),
+            DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed => None,
         }
     }
 
@@ -95,11 +95,11 @@ impl Place {
         let hash = name.bytes().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
             (hash ^ u64::from(byte.to_ascii_lowercase())).wrapping_mul(0x0000_0100_0000_01b3)
         });
-        Place::Named(NAMES + (hash % (NAMES as u64 - 1)) as i64)
+        DecodedIndex::Named(NAMES + (hash % (NAMES as u64 - 1)) as i64)
     }
 }
 
-/// The integers of all fixed indices, first and last. The last one is that of [`Place::SomeFixed`].
+/// The integers of all fixed indices, first and last. The last one is that of [`DecodedIndex::SomeFixed`].
 pub const ANY_FIXED: (i64, i64) = ((FIXED << BAND_BITS) - REACH, (FIXED << BAND_BITS) + REACH);
 
 /// The integer of a fixed index of which nothing is known.
@@ -112,7 +112,7 @@ pub fn integers_of(code: i64) -> (i64, i64) {
 
 /// The first and the last integer of the offsets along a direction; `None` if its dimension is too high.
 pub fn offsets_along(direction: Direction) -> Option<(i64, i64)> {
-    let end = |value| Place::Offset(direction, value).code();
+    let end = |value| DecodedIndex::Offset(direction, value).code();
     Some((end(-REACH)?, end(REACH)?))
 }
 
@@ -127,7 +127,7 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    fn place() -> impl Strategy<Value = Place> {
+    fn place() -> impl Strategy<Value = DecodedIndex> {
         let direction = prop_oneof![
             Just(Direction::Usual),
             Just(Direction::Free),
@@ -135,51 +135,53 @@ mod tests {
         ];
         let value = prop_oneof![-4..4i64, Just(REACH), Just(-REACH)];
         prop_oneof![
-            (direction, value).prop_map(|(direction, value)| Place::Offset(direction, value)),
-            (-REACH..NAMES).prop_map(Place::Fixed),
-            "[a-z]{1,8}".prop_map(|name| Place::named(&name)),
-            Just(Place::SomeFixed)
+            (direction, value).prop_map(|(direction, value)| DecodedIndex::Offset(direction, value)),
+            (-REACH..NAMES).prop_map(DecodedIndex::Fixed),
+            "[a-z]{1,8}".prop_map(|name| DecodedIndex::named(&name)),
+            Just(DecodedIndex::SomeFixed)
         ]
     }
 
     proptest! {
         #[test]
         fn every_place_has_an_integer_of_its_own(place in place()) {
-            prop_assert_eq!(place.code().map(Place::of), Some(place));
+            prop_assert_eq!(place.code().map(DecodedIndex::decode), Some(place));
         }
     }
 
     #[test]
     fn offsets_along_the_usual_direction_are_their_own_integers() {
-        assert_eq!(Place::Offset(Direction::Usual, -3).code(), Some(-3));
-        assert_eq!(Place::of(5), Place::Offset(Direction::Usual, 5));
+        assert_eq!(DecodedIndex::Offset(Direction::Usual, -3).code(), Some(-3));
+        assert_eq!(DecodedIndex::decode(5), DecodedIndex::Offset(Direction::Usual, 5));
     }
 
     #[test]
     fn what_has_no_place_has_no_integer() {
-        assert_eq!(Place::Offset(Direction::Usual, REACH + 1).code(), None);
-        assert_eq!(Place::Offset(Direction::Along(HIGHEST_DIMENSION + 1), 0).code(), None);
-        assert_eq!(Place::Offset(Direction::Along(0), 0).code(), None);
-        assert_eq!(Place::Fixed(NAMES).code(), None);
+        assert_eq!(DecodedIndex::Offset(Direction::Usual, REACH + 1).code(), None);
+        assert_eq!(DecodedIndex::Offset(Direction::Along(HIGHEST_DIMENSION + 1), 0).code(), None);
+        assert_eq!(DecodedIndex::Offset(Direction::Along(0), 0).code(), None);
+        assert_eq!(DecodedIndex::Fixed(NAMES).code(), None);
         for offset in [i64::MIN, i64::MAX, -(1 << BAND_BITS)] {
-            assert_eq!(Place::of(offset), Place::Offset(Direction::Usual, offset));
+            assert_eq!(DecodedIndex::decode(offset), DecodedIndex::Offset(Direction::Usual, offset));
             assert_eq!(integers_of(offset), (offset, offset));
         }
-        assert_eq!(Place::Named(REACH).code(), None);
+        assert_eq!(DecodedIndex::Named(REACH).code(), None);
     }
 
     #[test]
     fn names_differ_by_their_letters_only() {
-        assert_eq!(Place::named("Wall"), Place::named("wall"));
-        assert_ne!(Place::named("wall"), Place::named("well"));
+        assert_eq!(DecodedIndex::named("Wall"), DecodedIndex::named("wall"));
+        assert_ne!(DecodedIndex::named("wall"), DecodedIndex::named("well"));
     }
 
     #[test]
     fn every_fixed_index_lies_between_the_two_ends() {
         let (first, last) = ANY_FIXED;
-        for place in [Place::Fixed(-7), Place::Fixed(NAMES - 1), Place::named("n"), Place::SomeFixed] {
+        for place in
+            [DecodedIndex::Fixed(-7), DecodedIndex::Fixed(NAMES - 1), DecodedIndex::named("n"), DecodedIndex::SomeFixed]
+        {
             assert!(place.code().is_some_and(|code| (first..=last).contains(&code)), "{place:?}");
         }
-        assert!(Place::Offset(Direction::Along(1), -REACH).code().is_some_and(|code| code > last));
+        assert!(DecodedIndex::Offset(Direction::Along(1), -REACH).code().is_some_and(|code| code > last));
     }
 }

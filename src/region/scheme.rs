@@ -68,7 +68,7 @@ pub struct Scheme<T> {
 pub type IndexScheme = Scheme<IntegerSet>;
 /// A product of intervals or Z: what a product of region constants denotes.
 pub type IntervalScheme = Scheme<Interval>;
-/// A product of single integers, each that of a [`Place`](super::Place), or Z: what one read denotes.
+/// A product of single integers, each that of a [`DecodedIndex`](super::DecodedIndex), or Z: what one read denotes.
 pub type SubscriptScheme = Scheme<i64>;
 
 impl<T: Extent> Scheme<T> {

@@ -3,7 +3,7 @@
 use super::extent::Extent;
 use super::integers::IntegerSet;
 use super::interval::Interval;
-use super::line::Place;
+use super::line::DecodedIndex;
 use super::scheme::{Component, IntervalScheme, Scheme, SubscriptScheme};
 use super::unf::Unf;
 use std::collections::BTreeMap;
@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 /// Stretches a read to the origin, in each dimension along its own direction: the least product around it of printable
 /// intervals that touch the origin or are fixed. Every such product around the read holds this one.
 pub fn elongate(read: &SubscriptScheme) -> IntervalScheme {
-    read.map(|code| Interval::reaching(Place::of(*code)))
+    read.map(|code| Interval::reaching(DecodedIndex::decode(*code)))
 }
 
 /// Merges schemes that differ in one dimension until none do. Same set; the result depends on the set of schemes only.

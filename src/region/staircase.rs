@@ -14,14 +14,14 @@ use rustc_hash::FxHashMap;
 
 use super::budget::{Budget, Exhausted};
 use super::interval::Interval;
-use super::line::{Direction, Place};
+use super::line::{DecodedIndex, Direction};
 use super::maximal::Sections;
 use super::scheme::Component;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A corner, or the tail of one: one component per dimension.
-pub(super) type Corner = Vec<Component<Place>>;
+pub(super) type Corner = Vec<Component<DecodedIndex>>;
 
 /// What sorting and copying a vector costs, in comparisons.
 const BOOKKEEPING: usize = 16;
@@ -33,23 +33,23 @@ pub(super) struct Staircase {
 }
 
 /// Whether the elongation of `far` holds that of `near`, in one dimension.
-fn reaches(far: &Component<Place>, near: &Component<Place>) -> bool {
+fn reaches(far: &Component<DecodedIndex>, near: &Component<DecodedIndex>) -> bool {
     let (far, near) = match (far, near) {
         (Component::Every, _) => return true,
         (_, Component::Every) => return false,
         (Component::Within(far), Component::Within(near)) => (far, near),
     };
     match (far, near) {
-        (Place::Offset(far_along, far), Place::Offset(near_along, near)) => {
+        (DecodedIndex::Offset(far_along, far), DecodedIndex::Offset(near_along, near)) => {
             far_along == near_along && far.signum() == near.signum() && far.unsigned_abs() >= near.unsigned_abs()
         }
-        (Place::SomeFixed, near) => near.direction().is_none(),
+        (DecodedIndex::SomeFixed, near) => near.direction().is_none(),
         (far, near) => far == near,
     }
 }
 
 /// The farthest value that both reach; none if they lie on different sides of the origin.
-fn meet(left: &Component<Place>, right: &Component<Place>) -> Option<Component<Place>> {
+fn meet(left: &Component<DecodedIndex>, right: &Component<DecodedIndex>) -> Option<Component<DecodedIndex>> {
     if reaches(left, right) {
         Some(*right)
     } else if reaches(right, left) {
@@ -66,23 +66,24 @@ fn corner_reaches(far: &Corner, near: &Corner) -> bool {
 /// A measure that is greater for a vector that reaches another one: unconstrained dimensions, then those of which no
 /// more than that they are fixed is known, then the distance from the origin.
 fn distance(vector: &Corner) -> (usize, usize, u128) {
-    let along = |component: &Component<Place>| match component {
-        Component::Within(Place::Offset(_, value)) => u128::from(value.unsigned_abs()),
-        Component::Within(Place::Fixed(_) | Place::Named(_) | Place::SomeFixed) | Component::Every => 0,
+    let along = |component: &Component<DecodedIndex>| match component {
+        Component::Within(DecodedIndex::Offset(_, value)) => u128::from(value.unsigned_abs()),
+        Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed)
+        | Component::Every => 0,
     };
-    let unknown = |component: &&Component<Place>| **component == Component::Within(Place::SomeFixed);
+    let unknown = |component: &&Component<DecodedIndex>| **component == Component::Within(DecodedIndex::SomeFixed);
     let unconstrained = vector.iter().filter(|component| component.is_every()).count();
     (unconstrained, vector.iter().filter(unknown).count(), vector.iter().map(along).sum())
 }
 
 /// On which side of the origin of which direction a component lies; `None` in it if it is fixed.
-type Side = Option<(Direction, i64)>;
+type HalfAxis = Option<(Direction, i64)>;
 
 /// The sides of a vector's components; none if one of them is unconstrained.
-fn sides(vector: &Corner) -> Option<Vec<Side>> {
-    let side = |component: &Component<Place>| match component {
-        Component::Within(Place::Offset(direction, value)) => Some(Some((*direction, value.signum()))),
-        Component::Within(Place::Fixed(_) | Place::Named(_) | Place::SomeFixed) => Some(None),
+fn sides(vector: &Corner) -> Option<Vec<HalfAxis>> {
+    let side = |component: &Component<DecodedIndex>| match component {
+        Component::Within(DecodedIndex::Offset(direction, value)) => Some(Some((*direction, value.signum()))),
+        Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed) => Some(None),
         Component::Every => None,
     };
     vector.iter().map(side).collect()
@@ -96,7 +97,7 @@ impl Staircase {
         farthest_first.sort_by_cached_key(|vector| Reverse(distance(vector)));
         // A vector is reached by farther ones only, so those kept so far decide. One without an unconstrained dimension
         // reaches only vectors on the same sides; one with some may reach any.
-        let mut by_sides: FxHashMap<Vec<Side>, Vec<Corner>> = FxHashMap::default();
+        let mut by_sides: FxHashMap<Vec<HalfAxis>, Vec<Corner>> = FxHashMap::default();
         let mut unconstrained: Vec<Corner> = Vec::new();
         for vector in farthest_first {
             let sides = sides(&vector);
@@ -138,7 +139,7 @@ impl Staircase {
     }
 
     /// The staircase of the other dimensions over one value of the first.
-    fn section(&self, value: &Component<Place>, budget: &mut Budget) -> Result<Self, Exhausted> {
+    fn section(&self, value: &Component<DecodedIndex>, budget: &mut Budget) -> Result<Self, Exhausted> {
         let tails = self.corners.iter().filter_map(|corner| {
             let (first, tail) = corner.split_first()?;
             reaches(first, value).then(|| tail.to_vec())
@@ -160,10 +161,10 @@ impl Sections for Staircases {
     /// No other depths than the corners'.
     fn first_components(&self, set: &Staircase, _: &mut Budget) -> Result<Vec<Component<Interval>>, Exhausted> {
         let mut directions: BTreeMap<Direction, BTreeSet<i64>> = BTreeMap::new();
-        let mut fixed: BTreeSet<Place> = BTreeSet::new();
+        let mut fixed: BTreeSet<DecodedIndex> = BTreeSet::new();
         for first in set.corners.iter().filter_map(|corner| corner.first()) {
             match *first {
-                Component::Within(Place::Offset(direction, value)) => {
+                Component::Within(DecodedIndex::Offset(direction, value)) => {
                     directions.entry(direction).or_default().insert(value);
                 }
                 Component::Within(place) => drop(fixed.insert(place)),
@@ -171,7 +172,7 @@ impl Sections for Staircases {
             }
         }
         let touching = directions.iter().flat_map(|(direction, values)| touching_intervals(*direction, values));
-        let all = touching.chain(fixed.into_iter().map(Interval::at));
+        let all = touching.chain(fixed.into_iter().map(Interval::from_index));
         Ok(all.map(Component::Within).chain([Component::Every]).collect())
     }
 
@@ -213,14 +214,14 @@ fn touching_intervals(direction: Direction, values: &BTreeSet<i64>) -> Vec<Inter
 
 /// The greatest staircase inside the union of these reads: the vectors whose elongation consists of reads.
 pub(super) fn exact_part(reads: &[Corner], budget: &mut Budget) -> Result<Staircase, Exhausted> {
-    let tails: Vec<&[Component<Place>]> = reads.iter().map(Vec::as_slice).collect();
+    let tails: Vec<&[Component<DecodedIndex>]> = reads.iter().map(Vec::as_slice).collect();
     exact_tails(&tails, budget)
 }
 
-fn exact_tails(tails: &[&[Component<Place>]], budget: &mut Budget) -> Result<Staircase, Exhausted> {
+fn exact_tails(tails: &[&[Component<DecodedIndex>]], budget: &mut Budget) -> Result<Staircase, Exhausted> {
     budget.spend(tails.len() + 1)?;
     let mut unconstrained = Vec::new();
-    let mut at_place: BTreeMap<Place, Vec<&[Component<Place>]>> = BTreeMap::new();
+    let mut at_place: BTreeMap<DecodedIndex, Vec<&[Component<DecodedIndex>]>> = BTreeMap::new();
     for tail in tails {
         match tail.split_first() {
             Some((Component::Within(place), rest)) => at_place.entry(*place).or_default().push(rest),
@@ -230,16 +231,20 @@ fn exact_tails(tails: &[&[Component<Place>]], budget: &mut Budget) -> Result<Sta
         }
     }
     let mut corners: Vec<Corner> = Vec::new();
-    let mut extend = |first: Component<Place>, section: &Staircase| {
+    let mut extend = |first: Component<DecodedIndex>, section: &Staircase| {
         corners.extend(section.corners.iter().map(|tail| [first].iter().chain(tail).copied().collect::<Corner>()));
     };
     if !unconstrained.is_empty() {
         extend(Component::Every, &exact_tails(&unconstrained, budget)?);
     }
-    let any_fixed = at_place.get(&Place::SomeFixed).cloned().unwrap_or_default();
-    let section = |place: Place, budget: &mut Budget| match at_place.get(&place) {
+    let any_fixed = at_place.get(&DecodedIndex::SomeFixed).cloned().unwrap_or_default();
+    let section = |place: DecodedIndex, budget: &mut Budget| match at_place.get(&place) {
         Some(own) => {
-            let above = if matches!(place, Place::Fixed(_) | Place::Named(_)) { any_fixed.as_slice() } else { &[] };
+            let above = if matches!(place, DecodedIndex::Fixed(_) | DecodedIndex::Named(_)) {
+                any_fixed.as_slice()
+            } else {
+                &[]
+            };
             exact_tails(&[own, above, &unconstrained].concat(), budget).map(Some)
         }
         // Only what is entered over a larger component passes here.
@@ -247,7 +252,7 @@ fn exact_tails(tails: &[&[Component<Place>]], budget: &mut Budget) -> Result<Sta
     };
     let fixed = at_place.keys().filter(|place| place.direction().is_none());
     let directions: BTreeSet<Direction> = at_place.keys().filter_map(|place| place.direction()).collect();
-    let origins = directions.iter().map(|direction| Place::Offset(*direction, 0));
+    let origins = directions.iter().map(|direction| DecodedIndex::Offset(*direction, 0));
     for place in fixed.copied().chain(origins) {
         if let Some(there) = section(place, budget)? {
             extend(Component::Within(place), &there);
@@ -256,7 +261,7 @@ fn exact_tails(tails: &[&[Component<Place>]], budget: &mut Budget) -> Result<Sta
     for (direction, sign) in directions.iter().flat_map(|direction| [(*direction, 1), (*direction, -1)]) {
         let mut value = sign;
         let mut common: Option<Staircase> = None;
-        while let Some(next) = section(Place::Offset(direction, value), budget)? {
+        while let Some(next) = section(DecodedIndex::Offset(direction, value), budget)? {
             let reached = match common {
                 Some(earlier) => earlier.intersection(&next, budget)?,
                 None => next,
@@ -264,7 +269,7 @@ fn exact_tails(tails: &[&[Component<Place>]], budget: &mut Budget) -> Result<Sta
             if reached.is_empty() {
                 break;
             }
-            extend(Component::Within(Place::Offset(direction, value)), &reached);
+            extend(Component::Within(DecodedIndex::Offset(direction, value)), &reached);
             common = Some(reached);
             value += sign;
         }

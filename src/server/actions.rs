@@ -5,26 +5,26 @@ use std::path::Path;
 
 use gen_lsp_types::{CodeAction, CodeActionKind, Position, Range, TextEdit, Uri, WorkspaceEdit};
 
-use super::lines::Places;
+use super::lines::PositionMap;
 use crate::analysis::stencil::AssistOutcome;
 use crate::analysis::stencil::assist::AssistedComputation;
 use crate::diagnostics::edit::{LineChange, LineInsertion};
 use crate::diagnostics::{Finding, Location};
 
 /// A document and what is known of it.
-pub struct Subject<'s> {
+pub struct ActionContext<'s> {
     /// What the editor calls it.
     pub uri: &'s Uri,
     /// Its file.
     pub path: &'s Path,
     /// Its places.
-    pub places: &'s Places<'s>,
+    pub places: &'s PositionMap<'s>,
     /// What is known.
     pub outcome: &'s AssistOutcome,
 }
 
 /// What can be done about a range.
-pub fn actions(subject: &Subject<'_>, range: Range) -> Vec<CodeAction> {
+pub fn actions(subject: &ActionContext<'_>, range: Range) -> Vec<CodeAction> {
     let (first, last) = (subject.places.line_column(range.start).line, subject.places.line_column(range.end).line);
     let touches = |location: &Location| {
         location.path == subject.path && location.start.line <= last && first <= location.end.line
@@ -48,7 +48,7 @@ pub fn actions(subject: &Subject<'_>, range: Range) -> Vec<CodeAction> {
     actions
 }
 
-fn of_finding(subject: &Subject<'_>, finding: &Finding) -> Vec<CodeAction> {
+fn of_finding(subject: &ActionContext<'_>, finding: &Finding) -> Vec<CodeAction> {
     let mut actions = Vec::new();
     for suggestion in finding.suggestions.iter().filter(|one| one.location.path == subject.path) {
         let title = format!("Change the code to '{}'", suggestion.replacement);
@@ -67,7 +67,7 @@ fn of_finding(subject: &Subject<'_>, finding: &Finding) -> Vec<CodeAction> {
 }
 
 /// A comment above what a finding is about that silences its rule there.
-fn allow(subject: &Subject<'_>, finding: &Finding) -> CodeAction {
+fn allow(subject: &ActionContext<'_>, finding: &Finding) -> CodeAction {
     let line = finding.location.start.line;
     let blocks = &subject.outcome.blocks;
     let first =
@@ -87,7 +87,7 @@ fn allow(subject: &Subject<'_>, finding: &Finding) -> CodeAction {
 
 /// The insertion of what some computations lack.
 fn insert<'c>(
-    subject: &Subject<'_>,
+    subject: &ActionContext<'_>,
     title: &str,
     computations: impl Iterator<Item = &'c AssistedComputation>,
 ) -> Option<CodeAction> {
@@ -97,20 +97,20 @@ fn insert<'c>(
     (!edits.is_empty()).then(|| CodeAction { kind, ..action(subject, title.to_owned(), edits) })
 }
 
-fn action(subject: &Subject<'_>, title: String, edits: Vec<TextEdit>) -> CodeAction {
+fn action(subject: &ActionContext<'_>, title: String, edits: Vec<TextEdit>) -> CodeAction {
     let changes = HashMap::from([(subject.uri.clone(), edits)]);
     let edit = WorkspaceEdit { changes: Some(changes), ..WorkspaceEdit::default() };
     CodeAction { title, kind: Some(CodeActionKind::QuickFix), edit: Some(edit), ..CodeAction::default() }
 }
 
 /// A line that is put above another one.
-pub fn insertion(places: &Places<'_>, insertion: &LineInsertion) -> TextEdit {
+pub fn insertion(places: &PositionMap<'_>, insertion: &LineInsertion) -> TextEdit {
     let LineInsertion { before_line, text } = insertion;
     line_change(places, &LineChange { first_line: *before_line, line_count: 0, lines: vec![text.clone()] })
 }
 
 /// Whole lines that are replaced.
-fn line_change(places: &Places<'_>, change: &LineChange) -> TextEdit {
+fn line_change(places: &PositionMap<'_>, change: &LineChange) -> TextEdit {
     let at = |line: u32| -> Position { places.line_start(line) };
     let range = Range { start: at(change.first_line), end: at(change.first_line + change.line_count) };
     let end = places.line_end();

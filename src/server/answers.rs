@@ -10,27 +10,27 @@ use lsp_server::{ErrorCode, ExtractError, Request, Response};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::actions::{self, Subject};
-use super::documents::Known;
+use super::actions::{self, ActionContext};
+use super::documents::DocumentAnalysis;
 use super::hover::hover;
-use super::lines::Places;
-use super::regions::{self, Regions};
+use super::lines::PositionMap;
+use super::regions::{self, RegionNavigator};
 use super::symbols;
 use crate::analysis::Session;
 use crate::analysis::stencil::Assist;
 
 /// The answer to a request about a document of which this is known.
-pub fn answer(request: Request, path: &Path, known: &Known, session: &Session<'_, Assist>) -> Response {
-    let places = Places::new(&known.document.text);
+pub fn answer(request: Request, path: &Path, known: &DocumentAnalysis, session: &Session<'_, Assist>) -> Response {
+    let places = PositionMap::new(&known.document.text);
     let outcome = &known.outcome;
-    let regions = || Regions { path, uri: &known.document.uri, outcome, places: &places, session };
+    let regions = || RegionNavigator { path, uri: &known.document.uri, outcome, places: &places, session };
     match request.method.as_str() {
         "textDocument/hover" => respond(request, |parameters: HoverParams| {
             let at = places.line_column(parameters.text_document_position_params.position);
             Ok(hover(outcome, path, &places, at))
         }),
         "textDocument/codeAction" => respond(request, |parameters: CodeActionParams| {
-            let subject = Subject { uri: &known.document.uri, path, places: &places, outcome };
+            let subject = ActionContext { uri: &known.document.uri, path, places: &places, outcome };
             let mut actions = actions::actions(&subject, parameters.range);
             if let Some(only) = parameters.context.only {
                 let is_wanted = |kind: &gen_lsp_types::CodeActionKind| {

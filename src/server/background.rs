@@ -15,8 +15,8 @@ use lsp_server::{Message, Notification};
 
 use super::comparison::ProjectComparison;
 use super::diagnostics::diagnostics;
-use super::documents::{Document, Documents};
-use super::lines::Places;
+use super::documents::{Documents, OpenDocument};
+use super::lines::PositionMap;
 use super::settings::DataSettings;
 use crate::analysis::inputs::{self, DataPath, InputOptions, Inputs, data_path};
 use crate::analysis::shapes::{ShapeOptions, Shapes};
@@ -30,19 +30,19 @@ const IDLE: Duration = Duration::from_millis(400);
 
 /// The documents that wait for a longer look.
 #[derive(Debug, Default)]
-pub struct Waiting {
-    state: Mutex<State>,
+pub struct WaitingDocuments {
+    state: Mutex<BackgroundState>,
     changed: Condvar,
 }
 
 #[derive(Debug, Default)]
-struct State {
+struct BackgroundState {
     documents: BTreeSet<PathBuf>,
     is_closed: bool,
 }
 
-impl Waiting {
-    fn lock(&self) -> MutexGuard<'_, State> {
+impl WaitingDocuments {
+    fn lock(&self) -> MutexGuard<'_, BackgroundState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -85,11 +85,11 @@ impl Waiting {
 #[derive(Debug)]
 pub struct Board {
     sender: Sender<Message>,
-    told: Mutex<HashMap<PathBuf, Told>>,
+    published: Mutex<HashMap<PathBuf, Published>>,
 }
 
 #[derive(Debug)]
-struct Told {
+struct Published {
     version: i32,
     diagnostics: Vec<Diagnostic>,
 }
@@ -97,33 +97,33 @@ struct Told {
 impl Board {
     /// Nothing was told yet.
     pub fn new(sender: Sender<Message>) -> Self {
-        Board { sender, told: Mutex::default() }
+        Board { sender, published: Mutex::default() }
     }
 
-    fn lock(&self) -> MutexGuard<'_, HashMap<PathBuf, Told>> {
-        self.told.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> MutexGuard<'_, HashMap<PathBuf, Published>> {
+        self.published.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Tells what was found in a document.
-    pub fn tell(&self, path: &Path, document: &Document, findings: &[Finding]) {
+    pub fn publish(&self, path: &Path, document: &OpenDocument, findings: &[Finding]) {
         let diagnostics = of_document(path, document, findings);
-        let mut told = self.lock();
-        self.publish(document, diagnostics.clone());
-        told.insert(path.to_path_buf(), Told { version: document.version, diagnostics });
+        let mut published = self.lock();
+        self.send(document, diagnostics.clone());
+        published.insert(path.to_path_buf(), Published { version: document.version, diagnostics });
     }
 
     /// Tells what was found in it besides, unless there is nothing, or another version was looked at since.
-    fn tell_more(&self, path: &Path, document: &Document, findings: &[Finding]) {
+    fn publish_more(&self, path: &Path, document: &OpenDocument, findings: &[Finding]) {
         let more = of_document(path, document, findings);
-        let told = self.lock();
-        let first = told.get(path).filter(|first| first.version == document.version && !more.is_empty());
+        let published = self.lock();
+        let first = published.get(path).filter(|first| first.version == document.version && !more.is_empty());
         if let Some(first) = first {
-            self.publish(document, first.diagnostics.iter().cloned().chain(more).collect());
+            self.send(document, first.diagnostics.iter().cloned().chain(more).collect());
         }
     }
 
     /// Where nobody listens any more, there is nobody to tell.
-    fn publish(&self, document: &Document, diagnostics: Vec<Diagnostic>) {
+    fn send(&self, document: &OpenDocument, diagnostics: Vec<Diagnostic>) {
         let (uri, version) = (document.uri.clone(), Some(document.version));
         let parameters = PublishDiagnosticsParams { uri, version, diagnostics };
         let notification = Notification::new("textDocument/publishDiagnostics".to_owned(), parameters);
@@ -131,8 +131,8 @@ impl Board {
     }
 }
 
-fn of_document(path: &Path, document: &Document, findings: &[Finding]) -> Vec<Diagnostic> {
-    diagnostics(findings, path, &document.uri, &Places::new(&document.text))
+fn of_document(path: &Path, document: &OpenDocument, findings: &[Finding]) -> Vec<Diagnostic> {
+    diagnostics(findings, path, &document.uri, &PositionMap::new(&document.text))
 }
 
 /// A longer look at documents.
@@ -157,18 +157,18 @@ pub struct Look<'l> {
 
 impl Look<'_> {
     /// Looks at the documents that wait, until there will be none.
-    pub fn run(&self, waiting: &Waiting) {
+    pub fn run(&self, waiting: &WaitingDocuments) {
         while let Some(path) = waiting.next() {
             let Some(document) = self.documents.get(&path) else { continue };
             // An internal error in what both threads use is told by the other one.
             let findings = catch_unwind(AssertUnwindSafe(|| self.findings(&path, &document))).unwrap_or_default();
             if self.documents.get(&path).is_some_and(|now| now == document) {
-                self.board.tell_more(&path, &document, &findings);
+                self.board.publish_more(&path, &document, &findings);
             }
         }
     }
 
-    fn findings(&self, path: &Path, document: &Document) -> Vec<Finding> {
+    fn findings(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
         if !document.is_fortran {
             return self.in_data(path, document);
         }
@@ -189,7 +189,7 @@ impl Look<'_> {
     }
 
     /// What is wrong with a data file, by the programs that the configuration names.
-    fn in_data(&self, path: &Path, document: &Document) -> Vec<Finding> {
+    fn in_data(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
         let mut findings = Vec::new();
         for DataSettings { name, sources, .. } in self.data.iter().filter(|it| it.path == path) {
             let session: Session<'_, Inputs> = Session::new(self.project, self.inputs.clone());

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use super::settings::GuardSettings;
 use crate::analysis::RULES;
 use crate::analysis::guard::base::{self, Base};
-use crate::analysis::guard::{self, GuardOptions, Recorded, Recorder, Sides, spell_as_source};
+use crate::analysis::guard::{self, GuardOptions, ProgramRecorder, Recorded, Sides, spell_as_source};
 use crate::diagnostics::{Finding, Severity};
 use crate::source::SourceTexts;
 use crate::workspace::program::Versions;
@@ -35,7 +35,7 @@ impl ProjectComparison<'_> {
         let GuardSettings { exclusions, paper, levels } = self.settings;
         let (base, program) = base::open(self.base, self.roots, self.paths.to_vec(), options, exclusions)?;
         let guard_options = GuardOptions { paper: *paper, rules: RULES };
-        let mut recorder = Recorder { driver: self.driver, options: guard_options, progress: &mut |_| () };
+        let mut recorder = ProgramRecorder { driver: self.driver, options: guard_options, progress: &mut |_| () };
         let mut sides = match base {
             Base::Lock(snapshot) => {
                 let (now, project) = recorder.program(&program);

@@ -7,16 +7,16 @@ use gen_lsp_types::{
     Message, Uri,
 };
 
-use super::lines::Places;
+use super::lines::PositionMap;
 use crate::diagnostics::{Finding, Severity, rules};
 
 /// What is told of a document: the findings in it. (Those in files that it includes are told of these.)
-pub fn diagnostics(findings: &[Finding], path: &Path, uri: &Uri, places: &Places<'_>) -> Vec<Diagnostic> {
+pub fn diagnostics(findings: &[Finding], path: &Path, uri: &Uri, places: &PositionMap<'_>) -> Vec<Diagnostic> {
     let here = findings.iter().filter(|finding| finding.location.path == path);
     here.map(|finding| diagnostic(finding, path, uri, places)).collect()
 }
 
-fn diagnostic(finding: &Finding, path: &Path, uri: &Uri, places: &Places<'_>) -> Diagnostic {
+fn diagnostic(finding: &Finding, path: &Path, uri: &Uri, places: &PositionMap<'_>) -> Diagnostic {
     let here = |location: &crate::diagnostics::Location| location.path == path;
     // A person looks for the subscript that is wrong, not for the statement that it has a part in.
     let primary = finding.marks.iter().find(|mark| mark.is_primary && here(&mark.location));

@@ -6,13 +6,13 @@ use std::sync::{Arc, PoisonError, RwLock};
 
 use gen_lsp_types::{TextDocumentContentChangeEvent, Uri};
 
-use super::lines::Lines;
+use super::lines::LineIndex;
 use crate::analysis::stencil::AssistOutcome;
 use crate::diagnostics::paths;
 
 /// A document at some time.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Document {
+pub struct OpenDocument {
     /// What the editor calls it.
     pub uri: Uri,
     /// Its version.
@@ -24,20 +24,20 @@ pub struct Document {
 }
 
 /// What is known of a document.
-pub struct Known {
+pub struct DocumentAnalysis {
     /// The document, as it was then.
-    pub document: Document,
+    pub document: OpenDocument,
     /// What was found.
     pub outcome: AssistOutcome,
 }
 
 /// The open documents, by the paths of their files.
 #[derive(Clone, Debug, Default)]
-pub struct Documents(Arc<RwLock<BTreeMap<PathBuf, Document>>>);
+pub struct Documents(Arc<RwLock<BTreeMap<PathBuf, OpenDocument>>>);
 
 impl Documents {
     /// Opens a document, or replaces it.
-    pub fn open(&self, path: PathBuf, document: Document) {
+    pub fn open(&self, path: PathBuf, document: OpenDocument) {
         self.0.write().unwrap_or_else(PoisonError::into_inner).insert(path, document);
     }
 
@@ -56,7 +56,7 @@ impl Documents {
     }
 
     /// A document as it is now.
-    pub fn get(&self, path: &Path) -> Option<Document> {
+    pub fn get(&self, path: &Path) -> Option<OpenDocument> {
         self.0.read().unwrap_or_else(PoisonError::into_inner).get(path).cloned()
     }
 
@@ -71,7 +71,7 @@ fn changed(text: String, change: TextDocumentContentChangeEvent) -> String {
     match change {
         TextDocumentContentChangeEvent::TextDocumentContentChangeWholeDocument(whole) => whole.text,
         TextDocumentContentChangeEvent::TextDocumentContentChangePartial(part) => {
-            let lines = Lines::new(&text);
+            let lines = LineIndex::new(&text);
             let start = lines.offset(part.range.start);
             let end = lines.offset(part.range.end).max(start);
             [&text[..start], &part.text, &text[end..]].concat()
@@ -132,7 +132,7 @@ mod tests {
         let path = PathBuf::from("/a.f90");
         documents.open(
             path.clone(),
-            Document { uri: "file:///a.f90".into(), version: 1, text: "ä𝔸b\nc\n".into(), is_fortran: true },
+            OpenDocument { uri: "file:///a.f90".into(), version: 1, text: "ä𝔸b\nc\n".into(), is_fortran: true },
         );
         let part = |line: u32, from: u32, to: u32, text: &str| {
             let at = |character| Position { line, character };

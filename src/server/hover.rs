@@ -5,7 +5,7 @@ use std::path::Path;
 
 use gen_lsp_types::{Contents, Hover, MarkupContent, MarkupKind};
 
-use super::lines::{Places, holds};
+use super::lines::{PositionMap, holds};
 use super::picture::picture;
 use crate::analysis::stencil::AssistOutcome;
 use crate::analysis::stencil::assist::{AssistedArray, AssistedComputation};
@@ -16,7 +16,7 @@ use crate::source::LineColumn;
 const MOST_OFFSETS: usize = 12;
 
 /// What is to be said at a place of a document.
-pub fn hover(outcome: &AssistOutcome, path: &Path, places: &Places<'_>, at: LineColumn) -> Option<Hover> {
+pub fn hover(outcome: &AssistOutcome, path: &Path, places: &PositionMap<'_>, at: LineColumn) -> Option<Hover> {
     let (location, arrays) = subject(outcome, path, at)?;
     let texts: Vec<String> = arrays.into_iter().map(array_text).collect();
     let value = texts.join("\n---\n\n");

@@ -7,18 +7,18 @@ use crate::source::{LineColumn, SourceText, SourceTexts};
 
 /// A text with the beginnings of its lines, which end with LF, CR LF or CR.
 #[derive(Debug)]
-pub struct Lines<'t> {
+pub struct LineIndex<'t> {
     text: &'t str,
     starts: Vec<usize>,
 }
 
-impl<'t> Lines<'t> {
+impl<'t> LineIndex<'t> {
     /// The lines of a text.
     pub fn new(text: &'t str) -> Self {
         let bytes = text.as_bytes();
         let ends = memchr::memchr2_iter(b'\n', b'\r', bytes);
         let ends = ends.filter(|&at| bytes[at] == b'\n' || bytes.get(at + 1) != Some(&b'\n'));
-        Lines { text, starts: std::iter::once(0).chain(ends.map(|at| at + 1)).collect() }
+        LineIndex { text, starts: std::iter::once(0).chain(ends.map(|at| at + 1)).collect() }
     }
 
     /// The line at this number without its end; empty behind the last.
@@ -56,15 +56,15 @@ impl<'t> Lines<'t> {
 
 /// The text of a document with both ways to count in it.
 #[derive(Debug)]
-pub struct Places<'t> {
-    lines: Lines<'t>,
+pub struct PositionMap<'t> {
+    lines: LineIndex<'t>,
     source: SourceTexts,
 }
 
-impl<'t> Places<'t> {
+impl<'t> PositionMap<'t> {
     /// The places of a text.
     pub fn new(text: &'t str) -> Self {
-        Places { lines: Lines::new(text), source: SourceTexts::new("", text.as_bytes().to_vec()) }
+        PositionMap { lines: LineIndex::new(text), source: SourceTexts::new("", text.as_bytes().to_vec()) }
     }
 
     fn source(&self) -> &SourceText {
@@ -128,7 +128,7 @@ mod tests {
 
     #[test]
     fn characters_beyond_the_first_plane_are_two_units() {
-        let lines = Lines::new("a𝔸b\r\nä\rc");
+        let lines = LineIndex::new("a𝔸b\r\nä\rc");
         assert_eq!(lines.position(5), position(0, 3));
         assert_eq!(lines.offset(position(0, 3)), 5);
         // The second half of a character is no position: it means the character.
@@ -141,7 +141,7 @@ mod tests {
 
     #[test]
     fn columns_are_characters_and_a_mark_is_none() {
-        let places = Places::new("\u{feff}ab\nä𝔸b = c\n");
+        let places = PositionMap::new("\u{feff}ab\nä𝔸b = c\n");
         assert_eq!(places.position(LineColumn { line: 1, column: 2 }), position(0, 2));
         assert_eq!(places.position(LineColumn { line: 2, column: 3 }), position(1, 3));
         assert_eq!(places.line_column(position(1, 3)), LineColumn { line: 2, column: 3 });
@@ -152,7 +152,7 @@ mod tests {
     proptest! {
         #[test]
         fn positions_and_offsets_agree(text in "([abä𝔸]{0,3}(\n|\r\n|\r)?){0,6}") {
-            let lines = Lines::new(&text);
+            let lines = LineIndex::new(&text);
             for (offset, character) in text.char_indices() {
                 let is_inside_end = character == '\n' && text[..offset].ends_with('\r');
                 if !is_inside_end {

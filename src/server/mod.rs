@@ -40,8 +40,8 @@ use serde::de::DeserializeOwned;
 use crate::workspace::discovery;
 use crate::workspace::{Driver, files};
 use background::Board;
-use documents::{Document, Documents, path_of};
-use queue::{Job, Queue};
+use documents::{Documents, OpenDocument, path_of};
+use queue::{Job, JobQueue};
 use settings::STACK_BYTES;
 pub use settings::{DataSettings, GuardSettings, LoadSettings, ServerSettings};
 use worker::{Worker, cancelled};
@@ -63,7 +63,7 @@ pub fn serve(connection: &Connection, driver: Driver, load: &LoadSettings<'_>) -
         server_info: Some(ServerInfo::new("camfort-rs".to_owned(), Some(env!("CARGO_PKG_VERSION").to_owned()))),
     };
     connection.initialize_finish(id, serde_json::to_value(result)?)?;
-    let (documents, queue) = (Documents::default(), Queue::default());
+    let (documents, queue) = (Documents::default(), JobQueue::default());
     let sender = connection.sender.clone();
     let board = Board::new(sender.clone());
     let worker = Worker { documents: &documents, queue: &queue, sender, board, load, roots, driver, guard_base };
@@ -114,7 +114,7 @@ fn capabilities(hints: bool) -> ServerCapabilities {
 struct Listener<'l> {
     connection: &'l Connection,
     documents: &'l Documents,
-    queue: &'l Queue,
+    queue: &'l JobQueue,
 }
 
 impl Listener<'_> {
@@ -185,7 +185,7 @@ impl Listener<'_> {
         let language = serde_json::to_string(&opened.language_id).unwrap_or_default().to_ascii_lowercase();
         let is_fortran = discovery::is_fortran(&path) || language.contains("fortran");
         let (uri, version, text) = (opened.uri, opened.version, opened.text.into());
-        let document = Document { uri, version, text, is_fortran };
+        let document = OpenDocument { uri, version, text, is_fortran };
         self.documents.open(path.clone(), document);
         match is_saved {
             true => self.queue.add(Job::Check(path)),

@@ -81,35 +81,35 @@ fn signed(number: i64) -> String {
 mod tests {
     use super::*;
 
-    fn of(offsets: &[&[Option<i64>]]) -> Option<String> {
+    fn drawn(offsets: &[&[Option<i64>]]) -> Option<String> {
         picture(offsets.iter().copied())
     }
 
     #[test]
     fn a_star_without_its_centre() {
-        let star = of(&[&[Some(-1), Some(0)], &[Some(1), Some(0)], &[Some(0), Some(-1)], &[Some(0), Some(1)]]);
+        let star = drawn(&[&[Some(-1), Some(0)], &[Some(1), Some(0)], &[Some(0), Some(-1)], &[Some(0), Some(1)]]);
         let expected = "→ dimension 1, ↑ dimension 2\n  · ● ·\n  ● ○ ●\n  · ● ·\n";
         assert_eq!(star.as_deref(), Some(expected));
     }
 
     #[test]
     fn dimensions_in_which_nothing_moves_are_left_out() {
-        let row = of(&[&[None, Some(0), Some(0)], &[None, Some(0), Some(2)]]);
+        let row = drawn(&[&[None, Some(0), Some(0)], &[None, Some(0), Some(2)]]);
         assert_eq!(row.as_deref(), Some("→ dimension 3\n  ◉ · ●\n"));
-        assert_eq!(of(&[&[Some(0), None]]), None);
-        assert_eq!(of(&[]), None);
+        assert_eq!(drawn(&[&[Some(0), None]]), None);
+        assert_eq!(drawn(&[]), None);
     }
 
     #[test]
     fn the_third_dimension_is_in_layers() {
-        let layers = of(&[&[Some(1), Some(0), Some(0)], &[Some(0), Some(1), Some(0)], &[Some(0), Some(0), Some(1)]]);
+        let layers = drawn(&[&[Some(1), Some(0), Some(0)], &[Some(0), Some(1), Some(0)], &[Some(0), Some(0), Some(1)]]);
         let expected = "→ dimension 1, ↑ dimension 2\ndimension 3: 0\n  ● ·\n  ○ ●\ndimension 3: +1\n  · ·\n  ● ·\n";
         assert_eq!(layers.as_deref(), Some(expected));
     }
 
     #[test]
     fn what_is_too_wide_is_not_drawn() {
-        assert_eq!(of(&[&[Some(475_797)]]), None);
-        assert_eq!(of(&[&[Some(i64::MIN)], &[Some(i64::MAX)]]), None);
+        assert_eq!(drawn(&[&[Some(475_797)]]), None);
+        assert_eq!(drawn(&[&[Some(i64::MIN)], &[Some(i64::MAX)]]), None);
     }
 }

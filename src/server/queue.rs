@@ -29,13 +29,13 @@ pub enum Job {
 
 /// The jobs that wait.
 #[derive(Debug, Default)]
-pub struct Queue {
-    state: Mutex<State>,
+pub struct JobQueue {
+    state: Mutex<QueueState>,
     changed: Condvar,
 }
 
 #[derive(Debug, Default)]
-struct State {
+struct QueueState {
     configure: bool,
     changed_files: BTreeSet<PathBuf>,
     requests: VecDeque<(Request, PathBuf)>,
@@ -47,8 +47,8 @@ struct State {
     is_closed: bool,
 }
 
-impl Queue {
-    fn lock(&self) -> MutexGuard<'_, State> {
+impl JobQueue {
+    fn lock(&self) -> MutexGuard<'_, QueueState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -157,7 +157,7 @@ mod tests {
 
     #[test]
     fn requests_come_first_and_a_document_waits_once() {
-        let queue = Queue::default();
+        let queue = JobQueue::default();
         let path = PathBuf::from("/a.f90");
         queue.add(Job::Check(path.clone()));
         queue.add(Job::Check(path.clone()));
@@ -173,7 +173,7 @@ mod tests {
 
     #[test]
     fn what_is_cancelled_is_not_answered() {
-        let queue = Queue::default();
+        let queue = JobQueue::default();
         for id in [1, 2] {
             queue.add(Job::Answer(request(id), PathBuf::new()));
         }

@@ -5,14 +5,14 @@ use std::path::{Path, PathBuf};
 
 use gen_lsp_types::{Location as PlaceOfFile, Position, TextEdit, Uri, WorkspaceEdit};
 
-use super::lines::{Places, holds};
+use super::lines::{PositionMap, holds};
 use crate::analysis::Session;
 use crate::analysis::stencil::assist::RegionMention;
 use crate::analysis::stencil::{Assist, AssistOutcome};
 use crate::diagnostics::paths;
 
 /// A document, and the session that knows other files.
-pub struct Regions<'r> {
+pub struct RegionNavigator<'r> {
     /// Its file.
     pub path: &'r Path,
     /// What the editor calls it.
@@ -20,12 +20,12 @@ pub struct Regions<'r> {
     /// What is known of it.
     pub outcome: &'r AssistOutcome,
     /// Its places.
-    pub places: &'r Places<'r>,
+    pub places: &'r PositionMap<'r>,
     /// The session.
     pub session: &'r Session<'r, Assist>,
 }
 
-impl Regions<'_> {
+impl RegionNavigator<'_> {
     /// The mention of a region variable at a position.
     pub fn mention(&self, position: Position) -> Option<&RegionMention> {
         let at = self.places.line_column(position);
@@ -42,7 +42,7 @@ impl Regions<'_> {
         }
         let (text, mentions) = self.mentions_in(&wanted.file)?;
         let found = mentions.iter().find(is_wanted)?;
-        let range = Places::new(&text).range(&found.location);
+        let range = PositionMap::new(&text).range(&found.location);
         Some(PlaceOfFile { uri: paths::uri(&wanted.file).into(), range })
     }
 
@@ -57,7 +57,13 @@ impl Regions<'_> {
         changes.extend(self.edits(self.uri, self.places, &self.outcome.regions, wanted, name)?);
         for path in self.other_files(&wanted.name) {
             if let Some((text, mentions)) = self.mentions_in(&path) {
-                changes.extend(self.edits(&paths::uri(&path).into(), &Places::new(&text), &mentions, wanted, name)?);
+                changes.extend(self.edits(
+                    &paths::uri(&path).into(),
+                    &PositionMap::new(&text),
+                    &mentions,
+                    wanted,
+                    name,
+                )?);
             }
         }
         Ok(WorkspaceEdit { changes: Some(changes), ..WorkspaceEdit::default() })
@@ -67,7 +73,7 @@ impl Regions<'_> {
     fn edits(
         &self,
         uri: &Uri,
-        places: &Places<'_>,
+        places: &PositionMap<'_>,
         mentions: &[RegionMention],
         wanted: &crate::analysis::stencil::assist::RegionVariable,
         name: &str,
@@ -97,7 +103,7 @@ impl Regions<'_> {
     /// The text of another file, and the region variables that it mentions.
     fn mentions_in(&self, path: &Path) -> Option<(String, Vec<RegionMention>)> {
         let view = self.session.project().read(path).ok()?;
-        let mentions = self.session.with(|assist, context| assist.regions(&view, context));
+        let mentions = self.session.ask(|assist, context| assist.regions(&view, context));
         Some((String::from_utf8_lossy(view.bytes()).into_owned(), mentions))
     }
 }

@@ -2,13 +2,13 @@
 
 use gen_lsp_types::{DocumentSymbol, InlayHint, Label, Position, SymbolKind};
 
-use super::lines::Places;
+use super::lines::PositionMap;
 use crate::analysis::stencil::AssistOutcome;
 use crate::analysis::stencil::assist::AssistedComputation;
 use crate::diagnostics::Location;
 
 /// The specifications and region variables of a document, in order of place.
-pub fn symbols(outcome: &AssistOutcome, places: &Places<'_>) -> Vec<DocumentSymbol> {
+pub fn symbols(outcome: &AssistOutcome, places: &PositionMap<'_>) -> Vec<DocumentSymbol> {
     let written = outcome.specifications.iter().map(|one| (&one.location, one.text.clone(), SymbolKind::Property));
     let declared = outcome.regions.iter().filter(|mention| mention.is_declaration);
     let declared = declared.map(|one| (&one.location, one.variable.name.clone(), SymbolKind::Constant));
@@ -18,14 +18,14 @@ pub fn symbols(outcome: &AssistOutcome, places: &Places<'_>) -> Vec<DocumentSymb
 }
 
 #[allow(deprecated, reason = "the field of the protocol has no default")]
-fn symbol(places: &Places<'_>, location: &Location, name: String, kind: SymbolKind) -> DocumentSymbol {
+fn symbol(places: &PositionMap<'_>, location: &Location, name: String, kind: SymbolKind) -> DocumentSymbol {
     let range = places.range(location);
     let (detail, tags, children, deprecated) = (None, None, None, None);
     DocumentSymbol { name, detail, kind, tags, deprecated, range, selection_range: range, children }
 }
 
 /// What is inferred of computations that have no specification, behind their statements.
-pub fn hints(outcome: &AssistOutcome, places: &Places<'_>, first: Position, last: Position) -> Vec<InlayHint> {
+pub fn hints(outcome: &AssistOutcome, places: &PositionMap<'_>, first: Position, last: Position) -> Vec<InlayHint> {
     let (first, last) = (places.line_column(first).line, places.line_column(last).line);
     let is_shown = |computation: &&AssistedComputation| {
         let line = computation.location.end.line;

@@ -13,10 +13,10 @@ use gen_lsp_types::{LogMessageParams, MessageType};
 use lsp_server::{ErrorCode, Message, Notification, Response};
 
 use super::answers;
-use super::background::{Board, Look, Waiting};
+use super::background::{Board, Look, WaitingDocuments};
 use super::comparison::ProjectComparison;
-use super::documents::{Document, Documents, Known};
-use super::queue::{Job, Queue};
+use super::documents::{DocumentAnalysis, Documents, OpenDocument};
+use super::queue::{Job, JobQueue};
 use super::settings::{DataSettings, GuardSettings, LoadSettings, STACK_BYTES, ServerSettings};
 use crate::analysis::Session;
 use crate::analysis::inputs::InputOptions;
@@ -33,7 +33,7 @@ pub struct Worker<'w> {
     /// The open documents.
     pub documents: &'w Documents,
     /// What is to be done.
-    pub queue: &'w Queue,
+    pub queue: &'w JobQueue,
     /// Where messages go.
     pub sender: Sender<Message>,
     /// Where diagnostics go.
@@ -59,14 +59,14 @@ enum Next {
 
 /// What is kept over sessions.
 #[derive(Default)]
-struct State {
+struct WorkerState {
     /// The files of the project, and the modules of each.
     paths: Vec<PathBuf>,
     modules: Vec<Vec<ModuleSummary>>,
-    known: HashMap<PathBuf, Known>,
+    known: HashMap<PathBuf, DocumentAnalysis>,
 }
 
-impl State {
+impl WorkerState {
     /// Looks for the modules of a file again: whether they are others.
     fn reindex(&mut self, search: &ModuleSearch<'_>, path: &Path) -> bool {
         let Ok(at) = self.paths.binary_search_by(|known| known.as_path().cmp(path)) else { return false };
@@ -96,7 +96,7 @@ impl Worker<'_> {
             let options = SourceOptions { files: source.files.clone().with_overlay(overlay), ..source };
             let search = ModuleSearch::new(&options);
             let modules = self.driver.map(&paths, |path| search.look(path).modules);
-            let mut state = State { paths, modules, known: HashMap::new() };
+            let mut state = WorkerState { paths, modules, known: HashMap::new() };
             self.check_all();
             loop {
                 let project = Project::new(&state.paths, state.modules.concat(), options.clone());
@@ -115,9 +115,9 @@ impl Worker<'_> {
         project: &Project,
         assist: &AssistOptions,
         (shapes, inputs, data, guard): (&ShapeOptions, &InputOptions, &[DataSettings], Option<&GuardSettings>),
-        state: &mut State,
+        state: &mut WorkerState,
     ) -> Next {
-        let (waiting, paths) = (Waiting::default(), state.paths.clone());
+        let (waiting, paths) = (WaitingDocuments::default(), state.paths.clone());
         let comparison = self.guard_base.as_deref().zip(guard).map(|(base, settings)| ProjectComparison {
             base,
             roots: &self.roots,
@@ -156,7 +156,7 @@ impl Worker<'_> {
     }
 
     /// Does jobs as long as a session lasts.
-    fn serve(&self, session: &Session<'_, Assist>, state: &mut State, waiting: &Waiting) -> Next {
+    fn serve(&self, session: &Session<'_, Assist>, state: &mut WorkerState, waiting: &WaitingDocuments) -> Next {
         let search = ModuleSearch::new(session.project().options());
         // The document that was changed since the session began: what it tells others is not known any more.
         let mut edited: Option<PathBuf> = None;
@@ -198,9 +198,9 @@ impl Worker<'_> {
                     true => self.analyse(session, &path, &document),
                     false => AssistOutcome::default(),
                 };
-                self.board.tell(&path, &document, &outcome.findings);
+                self.board.publish(&path, &document, &outcome.findings);
                 waiting.add(path.clone());
-                state.known.insert(path.clone(), Known { document, outcome });
+                state.known.insert(path.clone(), DocumentAnalysis { document, outcome });
             }
             if let (Job::Answer(request, _), Some(known)) = (job, state.known.get(&path)) {
                 let id = request.id.clone();
@@ -216,7 +216,7 @@ impl Worker<'_> {
     }
 
     /// Files were changed by others: whether they define other modules now.
-    fn refresh(&self, files: &BTreeSet<PathBuf>, search: &ModuleSearch<'_>, state: &mut State) -> bool {
+    fn refresh(&self, files: &BTreeSet<PathBuf>, search: &ModuleSearch<'_>, state: &mut WorkerState) -> bool {
         let is_new: Vec<bool> = files.iter().map(|path| state.reindex(search, path)).collect();
         state.known.clear();
         self.check_all();
@@ -233,7 +233,7 @@ impl Worker<'_> {
     }
 
     /// Analyses a document. An internal error is logged, and nothing is known then.
-    fn analyse(&self, session: &Session<'_, Assist>, path: &Path, document: &Document) -> AssistOutcome {
+    fn analyse(&self, session: &Session<'_, Assist>, path: &Path, document: &OpenDocument) -> AssistOutcome {
         let analyse = || session.analyse(&session.project().view(path, document.text.as_bytes()));
         catch_unwind(AssertUnwindSafe(analyse)).unwrap_or_else(|_| {
             let text = format!("internal error in '{}': please report it with this file", path.display());

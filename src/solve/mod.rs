@@ -25,7 +25,7 @@ pub use solver::{Answer, Comparison, Solver, compare};
 
 /// Which procedure decides.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub enum Procedure {
+pub enum DecisionProcedure {
     /// [`Z3`].
     #[default]
     Z3,
@@ -35,13 +35,13 @@ pub enum Procedure {
     Both,
 }
 
-impl Procedure {
+impl DecisionProcedure {
     /// The procedure, with its default limit. What it has of Z3 belongs to the thread that uses it.
     pub fn solver(self) -> Box<dyn Solver> {
         match self {
-            Procedure::Z3 => Box::new(Z3::default()),
-            Procedure::Native => Box::new(Native::default()),
-            Procedure::Both => Box::new(Both::default()),
+            DecisionProcedure::Z3 => Box::new(Z3::default()),
+            DecisionProcedure::Native => Box::new(Native::default()),
+            DecisionProcedure::Both => Box::new(Both::default()),
         }
     }
 }

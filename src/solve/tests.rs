@@ -1,6 +1,6 @@
 //! Both procedures against brute force, and the contract with the linked Z3.
 
-use crate::region::{Component, Direction, IntegerSet, Interval, Place, Scheme, SubscriptScheme, Unf};
+use crate::region::{Component, DecodedIndex, Direction, IntegerSet, Interval, Scheme, SubscriptScheme, Unf};
 use crate::solve::solver::towards_zero;
 use crate::solve::*;
 use ::z3::ast::{Bool, Int};
@@ -136,10 +136,10 @@ fn union(rank: usize) -> impl Strategy<Value = Unf<IntegerSet>> {
 fn places(rank: usize) -> impl Strategy<Value = Unf<IntegerSet>> {
     let direction = prop_oneof![Just(Direction::Usual), Just(Direction::Along(2)), Just(Direction::Free)];
     let place = prop_oneof![
-        6 => (direction, -2i64..=2).prop_map(|(direction, offset)| Place::Offset(direction, offset)),
-        3 => (-1i64..=1).prop_map(Place::Fixed),
-        1 => Just(Place::named("wall")),
-        1 => Just(Place::SomeFixed),
+        6 => (direction, -2i64..=2).prop_map(|(direction, offset)| DecodedIndex::Offset(direction, offset)),
+        3 => (-1i64..=1).prop_map(DecodedIndex::Fixed),
+        1 => Just(DecodedIndex::named("wall")),
+        1 => Just(DecodedIndex::SomeFixed),
     ];
     let code = place.prop_map(|place| Component::Within(place.code().expect("it has an integer")));
     let component = prop_oneof![1 => Just(Component::Every), 8 => code];

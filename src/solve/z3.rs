@@ -71,7 +71,7 @@ impl Solver for Z3 {
                 match offsets.iter().map(value).collect::<Option<Vec<i64>>>() {
                     // A model is believed only after it is tried.
                     Some(point) if left.holds(&point) && !right.holds(&point) => {
-                        Answer::Witness(told(point, left, right))
+                        Answer::Witness(canonical_witness(point, left, right))
                     }
                     _ => Answer::Unknown("Z3 gave a model that is none".to_owned()),
                 }
@@ -124,7 +124,7 @@ fn in_set(set: &IntegerSet, offset: &Int) -> Bool {
 
 /// The witness that is told: the one that the native procedure finds, so that it does not depend on which solver found
 /// that there is one. Where that procedure gives up, it is the solver's own.
-fn told(found: Vec<i64>, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Vec<i64> {
+fn canonical_witness(found: Vec<i64>, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Vec<i64> {
     match Native::default().difference(left, right) {
         Answer::Witness(witness) => witness,
         Answer::Empty | Answer::Unknown(_) => towards_zero(found, left, right),

@@ -2,7 +2,7 @@
 
 /// What a byte is, outside constants.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Class {
+pub(super) enum ByteClass {
     /// Stands for itself.
     Plain,
     /// Stands for itself, or begins a Hollerith constant.
@@ -14,21 +14,21 @@ pub(super) enum Class {
     Semicolon,
 }
 
-const CLASSES: [Class; 256] = {
-    let mut classes = [Class::Plain; 256];
+const CLASSES: [ByteClass; 256] = {
+    let mut classes = [ByteClass::Plain; 256];
     let blanks = [b' ', b'\t', b'\r', 0x0b, 0x0c, 0, 0x1a];
     let mut at = 0;
     while at < blanks.len() {
-        classes[blanks[at] as usize] = Class::Blank;
+        classes[blanks[at] as usize] = ByteClass::Blank;
         at += 1;
     }
-    classes[b'h' as usize] = Class::LetterH;
-    classes[b'H' as usize] = Class::LetterH;
-    classes[b'\'' as usize] = Class::Quote;
-    classes[b'"' as usize] = Class::Quote;
-    classes[b'!' as usize] = Class::Bang;
-    classes[b'&' as usize] = Class::Ampersand;
-    classes[b';' as usize] = Class::Semicolon;
+    classes[b'h' as usize] = ByteClass::LetterH;
+    classes[b'H' as usize] = ByteClass::LetterH;
+    classes[b'\'' as usize] = ByteClass::Quote;
+    classes[b'"' as usize] = ByteClass::Quote;
+    classes[b'!' as usize] = ByteClass::Bang;
+    classes[b'&' as usize] = ByteClass::Ampersand;
+    classes[b';' as usize] = ByteClass::Semicolon;
     classes
 };
 
@@ -37,7 +37,7 @@ pub(super) const PLAIN: [u8; 256] = {
     let mut plain = [0; 256];
     let mut at = 0;
     while at < plain.len() {
-        if matches!(CLASSES[at], Class::Plain) {
+        if matches!(CLASSES[at], ByteClass::Plain) {
             plain[at] = (at as u8).to_ascii_lowercase();
         }
         at += 1;
@@ -46,13 +46,13 @@ pub(super) const PLAIN: [u8; 256] = {
 };
 
 /// What a byte is, outside constants.
-pub(super) fn class(byte: u8) -> Class {
+pub(super) fn class(byte: u8) -> ByteClass {
     CLASSES[byte as usize]
 }
 
 /// Whether a byte separates like a blank: blank, tab, form feed, a stray carriage return, NUL, the end mark of CP/M.
 pub(super) fn is_blank(byte: u8) -> bool {
-    class(byte) == Class::Blank
+    class(byte) == ByteClass::Blank
 }
 
 /// Index of the first byte that is no blank.

@@ -7,14 +7,14 @@
 //! Glossary: the *context* says what the next byte belongs to (code, a character constant, a Hollerith constant); an
 //! *origin* is the source offset that a cooked byte came from.
 
-use super::classes::{Class, PLAIN, class, first_nonblank, is_blank};
-use super::judge::{hollerith_length, include_name, is_record_sign, label_value};
+use super::classes::{ByteClass, PLAIN, class, first_nonblank, is_blank};
+use super::lookback::{hollerith_length, include_name, is_record_sign, label_value};
 use super::prescanned::{Comment, Directive, LogicalStatement, SourceForm, is_name_byte};
 use super::span::Span;
 
 /// Where the bytes of a text came from.
 #[derive(Clone, Copy)]
-pub(super) enum Origin<'a> {
+pub(super) enum TextOrigin<'a> {
     /// Byte `i` is the source byte at this offset plus `i`.
     Sequential(u32),
     /// All bytes come from the macro use at this offset.
@@ -23,29 +23,29 @@ pub(super) enum Origin<'a> {
     Mapped(&'a [u32]),
 }
 
-impl<'a> Origin<'a> {
+impl<'a> TextOrigin<'a> {
     /// The origin of the text from byte `at` on.
-    pub fn from(self, at: usize) -> Origin<'a> {
+    pub fn from(self, at: usize) -> TextOrigin<'a> {
         match self {
-            Origin::Sequential(base) => Origin::Sequential(base + at as u32),
-            Origin::Macro(offset) => Origin::Macro(offset),
-            Origin::Mapped(offsets) => Origin::Mapped(offsets.get(at..).unwrap_or_default()),
+            TextOrigin::Sequential(base) => TextOrigin::Sequential(base + at as u32),
+            TextOrigin::Macro(offset) => TextOrigin::Macro(offset),
+            TextOrigin::Mapped(offsets) => TextOrigin::Mapped(offsets.get(at..).unwrap_or_default()),
         }
     }
 
     /// The source offset of byte `at`.
-    pub fn of(self, at: usize) -> u32 {
+    pub fn source_offset(self, at: usize) -> u32 {
         match self {
-            Origin::Sequential(base) => base + at as u32,
-            Origin::Macro(offset) => offset,
-            Origin::Mapped(offsets) => offsets.get(at).or(offsets.last()).copied().unwrap_or_default(),
+            TextOrigin::Sequential(base) => base + at as u32,
+            TextOrigin::Macro(offset) => offset,
+            TextOrigin::Mapped(offsets) => offsets.get(at).or(offsets.last()).copied().unwrap_or_default(),
         }
     }
 }
 
 /// What the next byte of statement text belongs to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Context {
+pub(super) enum LexicalContext {
     /// Anything outside constants.
     Code,
     /// A character constant with this delimiter.
@@ -56,7 +56,7 @@ pub(super) enum Context {
 
 /// Why [`Cooker::cook`] came back.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Stop {
+pub(super) enum CookingEnd {
     /// The text is used up.
     End,
     /// A comment starts at this index.
@@ -79,7 +79,7 @@ pub(super) struct Cooker {
     pub includes: Vec<(Vec<u8>, Span)>,
     /// The openings of character constants that nothing closed.
     pub unterminated: Vec<Span>,
-    pub context: Context,
+    pub context: LexicalContext,
     /// Whether blanks were skipped behind the last cooked byte.
     pub pending_blank: bool,
     /// Whether fypp makes some of the text of the statement at hand, and of those that begin on the line at hand.
@@ -111,7 +111,7 @@ impl Cooker {
             directives: Vec::new(),
             includes: Vec::new(),
             unterminated: Vec::new(),
-            context: Context::Code,
+            context: LexicalContext::Code,
             pending_blank: false,
             hides: false,
             line_hides: false,
@@ -139,7 +139,8 @@ impl Cooker {
 
     /// Whether the statement at hand is an INCLUDE line, which nothing continues.
     pub fn is_include_line(&self) -> bool {
-        self.context == Context::Code && self.cooked.get(self.start..).is_some_and(|text| include_name(text).is_some())
+        self.context == LexicalContext::Code
+            && self.cooked.get(self.start..).is_some_and(|text| include_name(text).is_some())
     }
 
     /// Whether the last byte closes a character constant with this quote. One that goes on with the same quote in the
@@ -164,50 +165,50 @@ impl Cooker {
     }
 
     /// Appends statement text. Comes back at the first comment or continuation sign.
-    pub fn cook(&mut self, text: &[u8], origin: Origin) -> Stop {
+    pub fn cook(&mut self, text: &[u8], origin: TextOrigin) -> CookingEnd {
         let mut at = 0;
         while at < text.len() {
             match self.context {
-                Context::Quoted(quote) => match self.quoted(text, at, origin, quote) {
+                LexicalContext::Quoted(quote) => match self.quoted(text, at, origin, quote) {
                     Ok(next) => at = next,
-                    Err(ampersand) => return Stop::Ampersand(ampersand),
+                    Err(ampersand) => return CookingEnd::Ampersand(ampersand),
                 },
-                Context::Hollerith(missing) => {
+                LexicalContext::Hollerith(missing) => {
                     let count = (missing as usize).min(text.len() - at);
                     self.copy(&text[at..at + count], at, origin);
                     at += count;
                     let left = missing - count as u32;
-                    self.context = if left == 0 { Context::Code } else { Context::Hollerith(left) };
+                    self.context = if left == 0 { LexicalContext::Code } else { LexicalContext::Hollerith(left) };
                 }
-                Context::Code => match class(text[at]) {
-                    Class::Plain | Class::LetterH | Class::Blank => at = self.code(text, at, origin),
-                    Class::Quote => {
-                        self.quote(text[at], origin.of(at));
+                LexicalContext::Code => match class(text[at]) {
+                    ByteClass::Plain | ByteClass::LetterH | ByteClass::Blank => at = self.code(text, at, origin),
+                    ByteClass::Quote => {
+                        self.quote(text[at], origin.source_offset(at));
                         at += 1;
                     }
-                    Class::Bang => return Stop::Comment(at),
-                    Class::Semicolon => {
+                    ByteClass::Bang => return CookingEnd::Comment(at),
+                    ByteClass::Semicolon => {
                         self.finish();
                         at += 1;
                     }
-                    Class::Ampersand => {
+                    ByteClass::Ampersand => {
                         let next = first_nonblank(&text[at + 1..]).map(|skip| text[at + 1 + skip]);
                         if self.keep_blanks && matches!(next, None | Some(b'!')) {
-                            return Stop::Ampersand(at);
+                            return CookingEnd::Ampersand(at);
                         }
-                        self.push(b'&', origin.of(at));
+                        self.push(b'&', origin.source_offset(at));
                         at += 1;
                     }
                 },
             }
         }
-        Stop::End
+        CookingEnd::End
     }
 
     /// Appends the text that a macro use became. Its last byte gets the origin of the last byte of the use.
-    pub fn cook_macro(&mut self, text: &[u8], used: Span) -> Stop {
+    pub fn cook_macro(&mut self, text: &[u8], used: Span) -> CookingEnd {
         let before = self.cooked.len();
-        let stop = self.cook(text, Origin::Macro(used.start));
+        let stop = self.cook(text, TextOrigin::Macro(used.start));
         if self.cooked.len() > before
             && let Some(last) = self.origins.last_mut()
         {
@@ -221,24 +222,25 @@ impl Cooker {
     pub fn pad(&mut self, columns: u32, origin: u32) {
         let count = match self.context {
             _ if self.awaiting => 0,
-            Context::Code => 0,
-            Context::Quoted(_) => columns,
-            Context::Hollerith(missing) => columns.min(missing),
+            LexicalContext::Code => 0,
+            LexicalContext::Quoted(_) => columns,
+            LexicalContext::Hollerith(missing) => columns.min(missing),
         };
         let length = self.cooked.len() + count as usize;
         self.cooked.resize(length, b' ');
         self.origins.resize(length, origin);
-        if let Context::Hollerith(missing) = self.context {
-            self.context = if missing == count { Context::Code } else { Context::Hollerith(missing - count) };
+        if let LexicalContext::Hollerith(missing) = self.context {
+            self.context =
+                if missing == count { LexicalContext::Code } else { LexicalContext::Hollerith(missing - count) };
         }
     }
 
     /// Ends the statement at hand.
     pub fn finish(&mut self) {
-        let quoted = matches!(self.context, Context::Quoted(_));
+        let quoted = matches!(self.context, LexicalContext::Quoted(_));
         let from_macro = std::mem::take(&mut self.from_macro);
         let hides = std::mem::replace(&mut self.hides, self.line_hides);
-        self.context = Context::Code;
+        self.context = LexicalContext::Code;
         self.pending_blank = false;
         self.closed_at = usize::MAX;
         let label = self.label.take();
@@ -303,7 +305,7 @@ impl Cooker {
     }
 
     /// Copies code up to the next sign that means something here; gives back its index.
-    fn code(&mut self, text: &[u8], from: usize, origin: Origin) -> usize {
+    fn code(&mut self, text: &[u8], from: usize, origin: TextOrigin) -> usize {
         let mut at = from;
         if self.cooked.len() == self.start && self.label.is_none() {
             at += first_nonblank(&text[at..]).unwrap_or(text.len() - at);
@@ -314,20 +316,20 @@ impl Cooker {
         }
         loop {
             at = match origin {
-                Origin::Sequential(base) => self.words(text, at, |at| base + at as u32),
-                _ => self.words(text, at, |at| origin.of(at)),
+                TextOrigin::Sequential(base) => self.words(text, at, |at| base + at as u32),
+                _ => self.words(text, at, |at| origin.source_offset(at)),
             };
-            self.from_macro |= matches!(origin, Origin::Macro(_)) && at > from;
+            self.from_macro |= matches!(origin, TextOrigin::Macro(_)) && at > from;
             if !text.get(at).is_some_and(|byte| byte.eq_ignore_ascii_case(&b'h')) {
                 return at;
             }
             self.keep_blank_in_format(text, at, origin);
             let length = hollerith_length(&self.cooked[self.start..]);
             self.pending_blank = false;
-            self.push(b'h', origin.of(at));
+            self.push(b'h', origin.source_offset(at));
             at += 1;
             if let Some(length) = length {
-                self.context = Context::Hollerith(length);
+                self.context = LexicalContext::Hollerith(length);
                 return at;
             }
         }
@@ -365,12 +367,12 @@ impl Cooker {
             let mut lower = PLAIN[usize::from(byte)];
             if lower == 0 {
                 match class(byte) {
-                    Class::Blank => {
+                    ByteClass::Blank => {
                         pending_blank = true;
                         at += 1;
                         continue;
                     }
-                    Class::LetterH if !last.is_ascii_digit() || keep_blanks && pending_blank => lower = b'h',
+                    ByteClass::LetterH if !last.is_ascii_digit() || keep_blanks && pending_blank => lower = b'h',
                     _ => break,
                 }
             }
@@ -395,43 +397,43 @@ impl Cooker {
 
     /// Keeps the blank between a number and the count of a Hollerith edit descriptor, whose `h` is at `at`: `F8.3
     /// 4HABCD`.
-    fn keep_blank_in_format(&mut self, text: &[u8], at: usize, origin: Origin) {
+    fn keep_blank_in_format(&mut self, text: &[u8], at: usize, origin: TextOrigin) {
         let count = text[..at].iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
         let before = self.cooked.len() - count;
         let number = self.cooked[self.start..].get(..before.saturating_sub(self.start)).unwrap_or_default();
         let behind_blank = text[..at - count].last().is_some_and(|&byte| is_blank(byte));
         let in_format = !self.keep_blanks && number.starts_with(b"format(");
         if in_format && behind_blank && number.last().is_some_and(u8::is_ascii_digit) {
-            self.origins.insert(before, blank_between(self.origins[before - 1], origin.of(at - count)));
+            self.origins.insert(before, blank_between(self.origins[before - 1], origin.source_offset(at - count)));
             self.cooked.insert(before, b' ');
         }
     }
 
     /// Reads the digits with which a statement begins as its label.
-    fn take_label(&mut self, text: &[u8], from: usize, origin: Origin) -> usize {
+    fn take_label(&mut self, text: &[u8], from: usize, origin: TextOrigin) -> usize {
         let digits = text[from..].iter().take_while(|byte| byte.is_ascii_digit()).count();
-        let span = Span::new(origin.of(from), origin.of(from + digits - 1) + 1);
+        let span = Span::new(origin.source_offset(from), origin.source_offset(from + digits - 1) + 1);
         self.label = Some((label_value(&text[from..from + digits]), span));
         from + digits
     }
 
     /// Copies bytes as they are.
-    fn copy(&mut self, bytes: &[u8], from: usize, origin: Origin) {
+    fn copy(&mut self, bytes: &[u8], from: usize, origin: TextOrigin) {
         self.cooked.extend_from_slice(bytes);
         self.copy_origins(bytes.len(), from, origin);
     }
 
-    fn copy_origins(&mut self, count: usize, from: usize, origin: Origin) {
+    fn copy_origins(&mut self, count: usize, from: usize, origin: TextOrigin) {
         match origin {
-            Origin::Sequential(base) => {
+            TextOrigin::Sequential(base) => {
                 let first = base + from as u32;
                 self.origins.extend(first..first + count as u32);
             }
-            Origin::Macro(offset) => {
+            TextOrigin::Macro(offset) => {
                 self.origins.resize(self.origins.len() + count, offset);
                 self.from_macro = true;
             }
-            Origin::Mapped(_) => self.origins.extend((from..from + count).map(|at| origin.of(at))),
+            TextOrigin::Mapped(_) => self.origins.extend((from..from + count).map(|at| origin.source_offset(at))),
         }
     }
 
@@ -462,17 +464,17 @@ impl Cooker {
         }
         self.pending_blank = false;
         self.push(quote, origin);
-        self.context = Context::Quoted(quote);
+        self.context = LexicalContext::Quoted(quote);
     }
 
     /// Copies a character constant up to its closing quote, and gives back the index behind that or behind the text;
     /// `Err` is the place of the ampersand that continues it.
-    fn quoted(&mut self, text: &[u8], from: usize, origin: Origin, quote: u8) -> Result<usize, usize> {
+    fn quoted(&mut self, text: &[u8], from: usize, origin: TextOrigin, quote: u8) -> Result<usize, usize> {
         if let Some(length) = memchr::memchr(quote, &text[from..]) {
             let behind = from + length + 1;
             self.copy(&text[from..behind], from, origin);
             self.closed_at = self.cooked.len();
-            self.context = Context::Code;
+            self.context = LexicalContext::Code;
             return Ok(behind);
         }
         let continued = self.keep_blanks && text.last() == Some(&b'&');

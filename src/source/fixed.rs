@@ -3,8 +3,8 @@
 //! A statement is finished when the next initial line begins, because only then it is known that nothing continues it.
 
 use super::classes::{first_nonblank, is_blank};
-use super::cook::{Context, Origin, Stop};
-use super::judge::label_value;
+use super::cook::{CookingEnd, LexicalContext, TextOrigin};
+use super::lookback::label_value;
 use super::prescan::Prescanner;
 use super::span::Span;
 
@@ -134,7 +134,7 @@ impl Prescanner<'_> {
     pub(super) fn fixed_text(&mut self, line: &[u8], code: &[u8], text: usize, columns: usize, offset: u32) {
         let (code, is_spliced) = self.splice(code);
         let stop = self.feed(code.get(text..).unwrap_or_default(), offset + text as u32);
-        if let Stop::Comment(at) = stop {
+        if let CookingEnd::Comment(at) = stop {
             self.trailing_comment(line, text + at, offset);
         } else if is_spliced {
             self.spliced = Some(columns.saturating_sub(code.len()));
@@ -150,7 +150,7 @@ impl Prescanner<'_> {
 
     /// Ends the statement at hand. Blanks that an editor cut off behind a Hollerith constant come back.
     pub(super) fn finish_fixed_statement(&mut self) {
-        if let Context::Hollerith(_) = self.cooker.context {
+        if let LexicalContext::Hollerith(_) = self.cooker.context {
             let (columns, origin) = self.short_line;
             self.cooker.pad(columns, origin);
         }
@@ -178,7 +178,7 @@ impl Prescanner<'_> {
     }
 
     /// Statement text of a line whose bytes lie in the source one behind the other.
-    pub(super) fn cook_line(&mut self, text: &[u8], offset: u32) -> Stop {
-        self.cooker.cook(text, Origin::Sequential(offset))
+    pub(super) fn cook_line(&mut self, text: &[u8], offset: u32) -> CookingEnd {
+        self.cooker.cook(text, TextOrigin::Sequential(offset))
     }
 }

@@ -32,7 +32,7 @@ pub fn form_of_extension(path: &Path) -> Option<SourceForm> {
 /// Whether the content of a file allows to read it in this form although it is not the one that it was read in first,
 /// and whether there is a line that demands it.
 pub fn may_be_in(form: SourceForm, bytes: &[u8]) -> (bool, bool) {
-    let evidence = Evidence::gather(bytes, u32::MAX, usize::MAX);
+    let evidence = FormEvidence::gather(bytes, u32::MAX, usize::MAX);
     let (in_favour, against) = match form {
         SourceForm::Fixed => (evidence.fixed, evidence.free),
         SourceForm::Free => (evidence.free, evidence.fixed),
@@ -43,7 +43,7 @@ pub fn may_be_in(form: SourceForm, bytes: &[u8]) -> (bool, bool) {
 /// The form in which a file should be read first.
 pub fn guess_form(path: &Path, bytes: &[u8]) -> SourceForm {
     let suggested = form_of_extension(path);
-    let evidence = Evidence::gather(bytes, SAMPLE_LINES, SAMPLE_BYTES);
+    let evidence = FormEvidence::gather(bytes, SAMPLE_LINES, SAMPLE_BYTES);
     match suggested {
         Some(SourceForm::Fixed) if evidence.free > 2 * evidence.fixed => SourceForm::Free,
         Some(SourceForm::Free) if evidence.fixed > 2 * evidence.free => SourceForm::Fixed,
@@ -55,17 +55,17 @@ pub fn guess_form(path: &Path, bytes: &[u8]) -> SourceForm {
 
 /// Lines that speak for one form and against the other.
 #[derive(Default, Debug, PartialEq, Eq)]
-struct Evidence {
+struct FormEvidence {
     fixed: u32,
     free: u32,
 }
 
-impl Evidence {
+impl FormEvidence {
     /// What so many lines of code, and at most so many bytes, say.
-    fn gather(bytes: &[u8], lines: u32, size: usize) -> Evidence {
+    fn gather(bytes: &[u8], lines: u32, size: usize) -> FormEvidence {
         let line_end = line_end(bytes);
         let bytes = &bytes[..bytes.len().min(size)];
-        let mut evidence = Evidence::default();
+        let mut evidence = FormEvidence::default();
         let mut code_lines = 0;
         let mut position = 0;
         // Whether the last line that is no comment in free form ended in `&`: then anything may begin the next.

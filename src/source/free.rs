@@ -1,7 +1,7 @@
 //! Free form (clause 6.3.2): columns don't count, `&` at the end of a line continues it.
 
 use super::classes::{first_nonblank, trim_end};
-use super::cook::{Context, Stop};
+use super::cook::{CookingEnd, LexicalContext};
 use super::prescan::{Continuation, Prescanner};
 
 impl Prescanner<'_> {
@@ -58,18 +58,18 @@ impl Prescanner<'_> {
         let text = line.get(start..).unwrap_or_default();
         let (code, is_spliced) = self.splice(text);
         match self.feed(code, offset + start as u32) {
-            Stop::End if is_spliced => {
+            CookingEnd::End if is_spliced => {
                 self.spliced = Some(0);
                 return;
             }
-            Stop::Ampersand(at) => {
+            CookingEnd::Ampersand(at) => {
                 self.continuation = Continuation::Certain;
                 if let Some(skip) = text.get(at + 1..).and_then(first_nonblank) {
                     self.trailing_comment(whole, start + at + 1 + skip, offset);
                 }
             }
             stop => {
-                if let Stop::Comment(at) = stop {
+                if let CookingEnd::Comment(at) = stop {
                     self.trailing_comment(whole, start + at, offset);
                 }
                 if self.arguments_go_on(offset + whole.len() as u32 + 1) {
@@ -78,7 +78,7 @@ impl Prescanner<'_> {
                     return;
                 }
                 // The blanks at the end of a line count in a Hollerith constant.
-                if let Context::Hollerith(_) = self.cooker.context {
+                if let LexicalContext::Hollerith(_) = self.cooker.context {
                     self.cooker.pad((whole.len() - line.len()) as u32, offset + (whole.len() as u32).saturating_sub(1));
                 }
                 self.finish_statement();
@@ -88,6 +88,6 @@ impl Prescanner<'_> {
     }
 
     fn in_constant(&self) -> bool {
-        self.cooker.context != Context::Code
+        self.cooker.context != LexicalContext::Code
     }
 }

@@ -12,7 +12,7 @@ pub mod dump;
 mod fixed;
 pub mod form;
 mod free;
-mod judge;
+mod lookback;
 mod notes;
 mod preprocess;
 pub mod prescan;
@@ -22,7 +22,7 @@ pub mod span;
 mod tests;
 
 pub use dump::dump;
-pub use judge::hollerith_length;
+pub use lookback::hollerith_length;
 pub use preprocess::{HIDDEN_STATEMENT, is_preprocessed, paths_of_included};
 pub use prescan::{FormChoice, PrescanOptions, prescan};
 pub use prescanned::{

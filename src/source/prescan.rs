@@ -17,7 +17,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use super::comments::{is_conditional_line, is_directive};
-use super::cook::{Cooker, Stop};
+use super::cook::{Cooker, CookingEnd};
 use super::form::{form_of_extension, guess_form, may_be_in};
 use super::notes::Notes;
 use super::preprocess::Preprocessor;
@@ -109,7 +109,7 @@ pub(super) struct OpenedText {
 }
 
 /// How far a text has been read.
-pub(super) struct Frame {
+pub(super) struct ScanFrame {
     /// Index in [`Prescanner::texts`].
     pub text: usize,
     pub bytes: Rc<Vec<u8>>,
@@ -135,7 +135,7 @@ pub(super) struct Frame {
     pub no_c_comment_ends: bool,
 }
 
-impl Frame {
+impl ScanFrame {
     /// The next line without its end, and its offset.
     pub fn next_line<'b>(&mut self, bytes: &'b [u8]) -> (&'b [u8], u32) {
         let start = self.position;
@@ -178,7 +178,7 @@ pub(super) struct Prescanner<'o> {
     pub notes: Notes,
     pub preprocessor: Preprocessor,
     pub texts: Vec<OpenedText>,
-    pub frames: Vec<Frame>,
+    pub frames: Vec<ScanFrame>,
     /// Texts that were read already, by path, or why they are not included.
     pub known_texts: HashMap<PathBuf, Result<Rc<Vec<u8>>, IncludeObstacle>>,
     /// The files that `#include` lines asked for, with the place of the line.
@@ -235,7 +235,7 @@ impl<'o> Prescanner<'o> {
             SourceForm::Free => SourceForm::Fixed,
         };
         let form = if is_included && may_be_in(other, &bytes) == (true, true) { other } else { self.form };
-        self.frames.push(Frame {
+        self.frames.push(ScanFrame {
             form,
             text: self.texts.len(),
             has_c_comments: memchr::memmem::find(&bytes, b"/*").is_some(),
@@ -290,7 +290,7 @@ impl<'o> Prescanner<'o> {
     }
 
     /// Takes in the next line of a text.
-    fn line(&mut self, bytes: &[u8], frame: &mut Frame) {
+    fn line(&mut self, bytes: &[u8], frame: &mut ScanFrame) {
         let (line, offset) = frame.next_line(bytes);
         let Some(line) = self.behind_c_comment(line, frame) else { return };
         let spliced = self.spliced.take();
@@ -310,7 +310,7 @@ impl<'o> Prescanner<'o> {
     }
 
     /// What is due at the end of a text.
-    fn leave(&mut self, frame: &Frame) {
+    fn leave(&mut self, frame: &ScanFrame) {
         self.close_conditionals(frame);
         if frame.by_include_line || self.frames.is_empty() {
             self.flush_awaiting();
@@ -330,7 +330,7 @@ impl<'o> Prescanner<'o> {
     }
 
     /// Statement text of one line, up to a trailing comment or continuation sign.
-    pub(super) fn feed(&mut self, text: &[u8], offset: u32) -> Stop {
+    pub(super) fn feed(&mut self, text: &[u8], offset: u32) -> CookingEnd {
         if self.cooker.awaiting || self.preprocessor.uses_macro(text) {
             return self.feed_expanded(text, offset);
         }

@@ -12,10 +12,10 @@ use rustc_hash::FxBuildHasher;
 ///
 /// It compares and hashes as its content `T` does; `N` is the type of its negation.
 #[derive(Clone, Debug)]
-pub struct Shared<T, N>(Arc<Node<T, N>>);
+pub struct Shared<T, N>(Arc<SharedNode<T, N>>);
 
 #[derive(Debug)]
-struct Node<T, N> {
+struct SharedNode<T, N> {
     content: T,
     hash: u32,
     size: u32,
@@ -26,7 +26,7 @@ struct Node<T, N> {
 impl<T: Hash, N: Clone> Shared<T, N> {
     pub(super) fn new(content: T, size: usize, places: u64) -> Self {
         let (hash, size) = (FxBuildHasher.hash_one(&content) as u32, u32::try_from(size).unwrap_or(u32::MAX));
-        Shared(Arc::new(Node { content, hash, size, places, negation: OnceLock::new() }))
+        Shared(Arc::new(SharedNode { content, hash, size, places, negation: OnceLock::new() }))
     }
 
     /// How many comparisons and truth values it has.

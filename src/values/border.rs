@@ -3,7 +3,7 @@
 //! `mod(i - 2 + n, n) + 1` is *i - 1* except at the end of the ring, `min(i + 1, n)` is *i + 1* except at the edge.
 
 use super::evaluator::Evaluator;
-use super::index::{Index, IndexSum, Selection, computed};
+use super::index::{Index, IndexSelection, IndexSum, computed};
 use crate::intrinsics::{Evaluation, Intrinsic};
 use crate::names::SymbolId;
 use crate::syntax::{Argument, ArgumentList, Expression};
@@ -28,7 +28,7 @@ impl Evaluator<'_, '_> {
             }
             Evaluation::Choice => {
                 let cases = [argument("tsource")?, argument("fsource")?];
-                let selection = argument("mask").map_or(Selection::Data, |mask| self.selects(mask));
+                let selection = argument("mask").map_or(IndexSelection::Data, |mask| self.selects(mask));
                 self.one_of(cases.into_iter().map(|case| (case, selection)))
             }
             Evaluation::Integer => {

@@ -15,7 +15,7 @@ type Holder = (SymbolId, Option<i64>);
 #[derive(Debug, Default)]
 pub(super) struct BoundCopies {
     /// The bounds of an array, or of one of its dimensions; `None` if it holds other things as well.
-    held: FxHashMap<Holder, Option<(Bounded, Option<usize>)>>,
+    copies: FxHashMap<Holder, Option<(Bounded, Option<usize>)>>,
     /// How often each variable may get a value, and how often of these a lower bound.
     changes: FxHashMap<SymbolId, (usize, usize)>,
 }
@@ -33,14 +33,14 @@ impl BoundCopies {
                 && let Some(bounds) = Bounded::of_inquiries(context, value)
                 && let Some(holder) = holder(context, target)
             {
-                let known = found.held.entry(holder).or_insert_with(|| Some(bounds.clone()));
+                let known = found.copies.entry(holder).or_insert_with(|| Some(bounds.clone()));
                 if *known != Some(bounds) {
                     *known = None;
                 }
                 found.changes.entry(holder.0).or_default().1 += 1;
             }
         }
-        if !found.held.is_empty() {
+        if !found.copies.is_empty() {
             found.count_changes(tree, resolved);
         }
         found
@@ -60,19 +60,23 @@ impl BoundCopies {
     }
 
     /// The array and dimension whose lower bound an expression holds.
-    pub(super) fn of(&self, context: ExpressionContext<'_>, expression: &Expression) -> Option<(Bounded, usize)> {
+    pub(super) fn copied_bound(
+        &self,
+        context: ExpressionContext<'_>,
+        expression: &Expression,
+    ) -> Option<(Bounded, usize)> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         let (symbol, element) = holder(context, reference)?;
         let &(changes, copies) = self.changes.get(&symbol)?;
         if changes != copies {
             return None;
         }
-        if let Some(Some((array, dimension))) = self.held.get(&(symbol, element)) {
+        if let Some(Some((array, dimension))) = self.copies.get(&(symbol, element)) {
             return Some((array.clone(), (*dimension)?));
         }
         // The whole array of bounds.
         let at = usize::try_from(element?.checked_sub(1)?).ok()?;
-        match self.held.get(&(symbol, None)) {
+        match self.copies.get(&(symbol, None)) {
             Some(Some((array, None))) => Some((array.clone(), at)),
             _ => None,
         }

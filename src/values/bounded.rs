@@ -98,7 +98,7 @@ impl Bounded {
 
 /// The lower bound that an array gets in one place.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Bound {
+pub enum GivenBound {
     /// A constant.
     Known(i64),
     /// That of another array, in one of its dimensions.

@@ -8,7 +8,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::bound_copies::BoundCopies;
-use super::bounded::{Bound, Bounded, BoundedKey};
+use super::bounded::{Bounded, BoundedKey, GivenBound};
 use super::expression::ExpressionContext;
 use super::index::{Index, Inside};
 use crate::names::{PartClass, Resolved, ScopeKind, SymbolId};
@@ -48,11 +48,11 @@ impl LowerBound {
 #[derive(Debug, Default)]
 pub struct LowerBounds<'t> {
     /// For each array what ALLOCATE statements, and targets of pointers, give it.
-    allocated: FxHashMap<BoundedKey, Vec<Vec<Bound>>>,
+    allocated: FxHashMap<BoundedKey, Vec<Vec<GivenBound>>>,
     /// Arrays that get bounds otherwise, too: from a source, or a target of which they are not known.
     otherwise: FxHashSet<BoundedKey>,
     /// What assignments give to allocatable variables.
-    assigned: FxHashMap<BoundedKey, Vec<Vec<Bound>>>,
+    assigned: FxHashMap<BoundedKey, Vec<Vec<GivenBound>>>,
     /// The specification of each array that has expressions for bounds, with the statement.
     declared: FxHashMap<SymbolId, (StatementId, &'t ArraySpec)>,
 }
@@ -93,7 +93,7 @@ impl<'t> LowerBounds<'t> {
     }
 
     /// Notes the bounds that an array gets in one place, if they are known.
-    fn note(&mut self, context: ExpressionContext<'_>, array: &Reference, bounds: Option<Vec<Bound>>) {
+    fn note(&mut self, context: ExpressionContext<'_>, array: &Reference, bounds: Option<Vec<GivenBound>>) {
         let Some(key) = BoundedKey::new(context, array) else { return };
         match bounds {
             Some(bounds) => self.allocated.entry(key).or_default().push(bounds),
@@ -117,7 +117,7 @@ impl<'t> LowerBounds<'t> {
     }
 
     /// The lower bound of one dimension of an array that is declared without it.
-    pub fn of(&self, array: &Bounded, dimension: usize) -> LowerBound {
+    pub fn lower_bound(&self, array: &Bounded, dimension: usize) -> LowerBound {
         self.follow(array, dimension, COPIES)
     }
 
@@ -128,10 +128,10 @@ impl<'t> LowerBounds<'t> {
         let mut found: Option<LowerBound> = None;
         for bounds in given {
             let bound = match bounds.get(dimension) {
-                Some(Bound::Known(lower)) => LowerBound::Known(*lower),
-                Some(Bound::Written(name)) => LowerBound::Named { name: name.clone(), is_open: false },
+                Some(GivenBound::Known(lower)) => LowerBound::Known(*lower),
+                Some(GivenBound::Written(name)) => LowerBound::Named { name: name.clone(), is_open: false },
                 // What gets bounds several times may have had others when they were copied.
-                Some(Bound::Same(other, at))
+                Some(GivenBound::Same(other, at))
                     if depth > 0 && self.allocated.get(&other.key).is_none_or(|all| all.len() == 1) =>
                 {
                     match self.follow(other, *at, depth - 1) {
@@ -139,7 +139,7 @@ impl<'t> LowerBounds<'t> {
                         known => known,
                     }
                 }
-                Some(Bound::Same(..)) | None => return named(false),
+                Some(GivenBound::Same(..)) | None => return named(false),
             };
             if found.get_or_insert_with(|| bound.clone()) != &bound {
                 return named(false);
@@ -166,32 +166,32 @@ fn written_lower(dimension: &DimensionSpec) -> Option<&Expression> {
 }
 
 /// The lower bounds that are written behind a name that is allocated or gets a target; `None` if there is nothing.
-fn bounds_of(context: ExpressionContext<'_>, copies: &BoundCopies, array: &Reference) -> Option<Vec<Bound>> {
+fn bounds_of(context: ExpressionContext<'_>, copies: &BoundCopies, array: &Reference) -> Option<Vec<GivenBound>> {
     let bounds = array.parts.last()?.lists.first()?.items.iter().map(|item| match &item.value {
         ArgumentValue::Section(section) => match &section.lower {
-            None => Bound::Known(1),
+            None => GivenBound::Known(1),
             Some(lower) => written_bound(context, copies, lower),
         },
-        _ => Bound::Known(1),
+        _ => GivenBound::Known(1),
     });
     Some(bounds.collect())
 }
 
 /// A lower bound that is written in a statement that allocates.
-fn written_bound(context: ExpressionContext<'_>, copies: &BoundCopies, lower: &Expression) -> Bound {
+fn written_bound(context: ExpressionContext<'_>, copies: &BoundCopies, lower: &Expression) -> GivenBound {
     if let Some(lower) = context.constant(lower) {
-        return Bound::Known(lower);
+        return GivenBound::Known(lower);
     }
-    let copied = Bounded::of_inquiry(context, lower).or_else(|| copies.of(context, lower));
+    let copied = Bounded::of_inquiry(context, lower).or_else(|| copies.copied_bound(context, lower));
     match copied {
-        Some((array, dimension)) => Bound::Same(array, dimension),
+        Some((array, dimension)) => GivenBound::Same(array, dimension),
         // What one statement allocates by one expression begins at one place.
-        None => Bound::Written(format!("{}@{:?}", context.text(lower.span), context.statement)),
+        None => GivenBound::Written(format!("{}@{:?}", context.text(lower.span), context.statement)),
     }
 }
 
 /// The lower bounds of an array that is allocated like another one.
-fn bounds_of_source(context: ExpressionContext<'_>, options: &[(Identifier, Expression)]) -> Option<Vec<Bound>> {
+fn bounds_of_source(context: ExpressionContext<'_>, options: &[(Identifier, Expression)]) -> Option<Vec<GivenBound>> {
     let is_source = |name: Identifier| matches!(context.tree.names.text(name.name), "source" | "mold");
     let (_, source) = options.iter().find(|(name, _)| is_source(*name))?;
     bounds_of_value(context, source)
@@ -199,27 +199,27 @@ fn bounds_of_source(context: ExpressionContext<'_>, options: &[(Identifier, Expr
 
 /// The lower bounds of what gets the value of an array and had none: those of a whole array, else 1; `None` for a
 /// scalar, or if it is not known what it is.
-fn bounds_of_value(context: ExpressionContext<'_>, value: &Expression) -> Option<Vec<Bound>> {
+fn bounds_of_value(context: ExpressionContext<'_>, value: &Expression) -> Option<Vec<GivenBound>> {
     let rank = usize::from(context.resolved.rank(context.tree, context.statement, value)?);
     if rank == 0 {
         return None;
     }
     match Bounded::of_whole(context, value) {
         Some(array) => Some((0..rank).map(|dimension| bound_of_whole(context, value, &array, dimension)).collect()),
-        None => Some(vec![Bound::Known(1); rank]),
+        None => Some(vec![GivenBound::Known(1); rank]),
     }
 }
 
 /// A lower bound of a whole array.
-fn bound_of_whole(context: ExpressionContext<'_>, value: &Expression, array: &Bounded, dimension: usize) -> Bound {
-    let ExpressionKind::Reference(reference) = &value.kind else { return Bound::Known(1) };
+fn bound_of_whole(context: ExpressionContext<'_>, value: &Expression, array: &Bounded, dimension: usize) -> GivenBound {
+    let ExpressionKind::Reference(reference) = &value.kind else { return GivenBound::Known(1) };
     let shapes = context.resolved.shapes(context.tree, context.statement, reference);
     let declared = shapes.last().copied().flatten().and_then(|shape| shape.bounds.get(dimension)?.lower);
-    declared.map_or_else(|| Bound::Same(array.clone(), dimension), Bound::Known)
+    declared.map_or_else(|| GivenBound::Same(array.clone(), dimension), GivenBound::Known)
 }
 
 /// The lower bounds of a pointer that gets a target: those of a whole array, else 1; `None` if they are not known.
-fn bounds_of_target(context: ExpressionContext<'_>, target: &Expression) -> Option<Vec<Bound>> {
+fn bounds_of_target(context: ExpressionContext<'_>, target: &Expression) -> Option<Vec<GivenBound>> {
     let ExpressionKind::Reference(reference) = &target.kind else { return None };
     let classes = context.resolved.classify(context.tree, context.statement, reference);
     if !classes.iter().all(|class| matches!(class, PartClass::Array { .. } | PartClass::Scalar)) {
@@ -229,10 +229,10 @@ fn bounds_of_target(context: ExpressionContext<'_>, target: &Expression) -> Opti
     let shape = context.resolved.shapes(context.tree, context.statement, reference).last().copied().flatten();
     match reference.parts.last()?.lists.is_empty() {
         true if matches!(classes.last(), Some(PartClass::Array { .. })) => {
-            let known = |bounds: &crate::names::Bounds| bounds.lower.map(Bound::Known);
+            let known = |bounds: &crate::names::Bounds| bounds.lower.map(GivenBound::Known);
             shape?.bounds.iter().map(known).collect()
         }
-        _ => Some(vec![Bound::Known(1); rank]),
+        _ => Some(vec![GivenBound::Known(1); rank]),
     }
 }
 

@@ -5,7 +5,7 @@
 
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
-use super::index::{Atom, Index, Selection, combined};
+use super::index::{Index, IndexAtom, IndexSelection, combined};
 use super::jump::jumps;
 use crate::flow::{FlowPosition, LoopId};
 use crate::names::SymbolId;
@@ -15,11 +15,11 @@ use crate::syntax::{
 
 impl ValueContext<'_> {
     /// What decides whether control comes to one position on the way to another one.
-    pub fn selection(&self, position: FlowPosition, used: FlowPosition) -> Selection {
+    pub fn selection(&self, position: FlowPosition, used: FlowPosition) -> IndexSelection {
         let (id, used) = (self.flow.statements[position], self.flow.statements[used]);
         let mut selection = match &self.tree.statements[id].kind {
             StatementKind::If { condition, .. } => self.selects(id, condition),
-            _ => Selection::Always,
+            _ => IndexSelection::Always,
         };
         let mut around = self.tree.construct_of[id];
         while let Some(construct) = around {
@@ -32,48 +32,48 @@ impl ValueContext<'_> {
         }
         let jumps = self.memo.jumps.get_or_init(|| jumps(self.tree, self.flow));
         let over = jumps.iter().filter(|jump| jump.from < id && id < jump.to && jump.to <= used);
-        over.map(|jump| self.jumps_by(jump.from)).fold(selection, Selection::max)
+        over.map(|jump| self.jumps_by(jump.from)).fold(selection, IndexSelection::max)
     }
 
     /// What a conditional jump decides by.
-    fn jumps_by(&self, statement: StatementId) -> Selection {
+    fn jumps_by(&self, statement: StatementId) -> IndexSelection {
         let place = |value: &Expression| {
             let evaluator = self.flow.position(statement).map(|position| Evaluator::new(self, position));
             let tells = |evaluator: Evaluator<'_, '_>| {
-                evaluator.evaluate(value).iter().all(|value| evaluator.tells_place(value))
+                evaluator.evaluate(value).iter().all(|value| evaluator.selects_by_position(value))
             };
-            if evaluator.is_some_and(tells) { Selection::Border } else { Selection::Data }
+            if evaluator.is_some_and(tells) { IndexSelection::Border } else { IndexSelection::Data }
         };
         match &self.tree.statements[statement].kind {
             StatementKind::If { condition, .. } => self.selects(statement, condition),
             StatementKind::ArithmeticIf(value, _) => place(value),
             StatementKind::ComputedGoTo(_, value) => place(value),
-            _ => Selection::Always,
+            _ => IndexSelection::Always,
         }
     }
 
     /// What decides whether control comes to a statement of a construct: the conditions of its branch and of those
     /// before.
-    fn branch(&self, construct: ConstructId, statement: StatementId) -> Selection {
+    fn branch(&self, construct: ConstructId, statement: StatementId) -> IndexSelection {
         let headers = &self.tree.constructs[construct].headers;
         let before = headers.iter().filter(|&&header| header <= statement);
         let one = |&header: &StatementId| match &self.tree.statements[header].kind {
             StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _) => self.selects(header, condition),
             StatementKind::SelectCase(selector) => self.selects_case(header, selector, headers),
-            StatementKind::SelectType(_) | StatementKind::SelectRank(_) => Selection::Data,
-            _ => Selection::Always,
+            StatementKind::SelectType(_) | StatementKind::SelectRank(_) => IndexSelection::Data,
+            _ => IndexSelection::Always,
         };
         before.map(one).max().unwrap_or_default()
     }
 
     /// What a condition decides by.
-    fn selects(&self, statement: StatementId, condition: &Expression) -> Selection {
+    fn selects(&self, statement: StatementId, condition: &Expression) -> IndexSelection {
         let evaluator = self.flow.position(statement).map(|position| Evaluator::new(self, position));
-        evaluator.map_or(Selection::Data, |evaluator| evaluator.selects(condition))
+        evaluator.map_or(IndexSelection::Data, |evaluator| evaluator.selects(condition))
     }
 
     /// What a SELECT CASE decides by.
-    fn selects_case(&self, statement: StatementId, selector: &Expression, headers: &[StatementId]) -> Selection {
+    fn selects_case(&self, statement: StatementId, selector: &Expression, headers: &[StatementId]) -> IndexSelection {
         let is_constant =
             |case: StatementId, value: &Expression| self.statement_context(case).constant(value).is_some();
         let are_constant = headers.iter().all(|&case| {
@@ -83,18 +83,19 @@ impl ValueContext<'_> {
                 CaseRange::Range(lower, upper) => lower.iter().chain(upper).all(|bound| is_constant(case, bound)),
             })
         });
-        let Some(position) = self.flow.position(statement) else { return Selection::Data };
+        let Some(position) = self.flow.position(statement) else { return IndexSelection::Data };
         let evaluator = Evaluator::new(self, position);
-        let is_border = are_constant && evaluator.evaluate(selector).iter().all(|value| evaluator.tells_place(value));
-        if is_border { Selection::Border } else { Selection::Data }
+        let is_border =
+            are_constant && evaluator.evaluate(selector).iter().all(|value| evaluator.selects_by_position(value));
+        if is_border { IndexSelection::Border } else { IndexSelection::Data }
     }
 }
 
 impl Evaluator<'_, '_> {
     /// What a condition decides by: a border's compares an induction variable with something that does not change in
     /// the loop, in every part.
-    pub(super) fn selects(&self, condition: &Expression) -> Selection {
-        if self.is_of_border(condition) { Selection::Border } else { Selection::Data }
+    pub(super) fn selects(&self, condition: &Expression) -> IndexSelection {
+        if self.is_of_border(condition) { IndexSelection::Border } else { IndexSelection::Data }
     }
 
     fn is_of_border(&self, condition: &Expression) -> bool {
@@ -106,7 +107,7 @@ impl Evaluator<'_, '_> {
             ExpressionKind::Binary(operations) => match operations.rest.as_slice() {
                 [(Equal | NotEqual | Less | LessEqual | Greater | GreaterEqual, right)] => {
                     let difference = combined(&self.evaluate(&operations.first), &self.evaluate(right), -1);
-                    difference.is_some_and(|values| values.iter().all(|value| self.tells_place(value)))
+                    difference.is_some_and(|values| values.iter().all(|value| self.selects_by_position(value)))
                 }
                 rest if rest.iter().all(|(operator, _)| matches!(operator, And | Or)) => {
                     operations.operands().all(|operand| self.is_of_border(operand))
@@ -118,9 +119,9 @@ impl Evaluator<'_, '_> {
     }
 
     /// Whether a value depends on where a loop stands, and on nothing else that changes in this loop.
-    fn tells_place(&self, value: &Index) -> bool {
+    fn selects_by_position(&self, value: &Index) -> bool {
         let mut counted = self.values.flow.induction_variables(self.values.flow.loops.innermost(self.position));
-        let counted = counted.find(|(_, variable)| value.form.coefficient(&Atom::Variable(variable.symbol)) != 0);
+        let counted = counted.find(|(_, variable)| value.form.coefficient(&IndexAtom::Variable(variable.symbol)) != 0);
         if value.inside.indirect {
             return false;
         }

@@ -1,7 +1,7 @@
 //! How much earlier the value of a scalar was computed than it is used.
 
 use super::context::ValueContext;
-use crate::flow::{FlowPosition, LoopId, Reaching, Value};
+use crate::flow::{FlowPosition, LoopId, Reaching, SsaValue};
 
 /// How many iterations earlier a value was computed, per loop; `None`: in an iteration that has no fixed distance.
 /// Loops that aren't listed: in the same iteration.
@@ -54,7 +54,7 @@ impl<'t> ValueContext<'t> {
         let used = flow.effects.uses[index];
         let defined = flow.effects.definitions[reaching.definition].position;
         let is_direct =
-            flow.values.of_use[index].is_none_or(|value| matches!(flow.values.all[value], Value::Defined(_)));
+            flow.values.of_use[index].is_none_or(|value| matches!(flow.values.all[value], SsaValue::Defined(_)));
         let within = reaching.scope.filter(|_| !is_direct);
         flow.loops.chain(within).filter(move |&id| {
             let header = *flow.positions_of(id).start();

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::bounded::Bounded;
 use super::context::ValueContext;
 use super::expression::ExpressionContext;
-use super::index::{Index, IndexSum, Inside, Selection, VALUES, combined};
+use super::index::{Index, IndexSelection, IndexSum, Inside, VALUES, combined};
 use crate::flow::{FlowPosition, canonical};
 use crate::intrinsics::{self, Evaluation};
 use crate::names::{PartClass, SymbolId};
@@ -56,7 +56,7 @@ impl<'a, 't> Evaluator<'a, 't> {
             ExpressionKind::Binary(operations) => self.operations(expression, &operations.first, &operations.rest),
             ExpressionKind::Conditional(tests, last) if !self.context.paper => {
                 // Each test stands before the values behind it.
-                let mut selection = Selection::Always;
+                let mut selection = IndexSelection::Always;
                 let mut cases = Vec::with_capacity(tests.len() + 1);
                 for (test, value) in tests {
                     selection = selection.max(self.selects(test));
@@ -71,7 +71,10 @@ impl<'a, 't> Evaluator<'a, 't> {
     }
 
     /// The values of all of these: it is one of them, as something decides.
-    pub(super) fn one_of<'e>(&self, cases: impl Iterator<Item = (&'e Expression, Selection)>) -> Option<Vec<Index>> {
+    pub(super) fn one_of<'e>(
+        &self,
+        cases: impl Iterator<Item = (&'e Expression, IndexSelection)>,
+    ) -> Option<Vec<Index>> {
         let mut found = Vec::new();
         for (case, selection) in cases {
             for mut value in self.linear(case)? {
@@ -142,7 +145,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         } else if let Some((array, dimension)) = Bounded::of_inquiry(self.context, expression)
             && self.context.constant(expression).is_none()
         {
-            return Some(vec![self.values.bounds.of(&array, dimension).index()]);
+            return Some(vec![self.values.bounds.lower_bound(&array, dimension).index()]);
         }
         Some(self.folded(expression))
     }

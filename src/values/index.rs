@@ -14,25 +14,25 @@ pub(super) const VALUES: usize = 16;
 
 /// What a subscript is a sum of.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Atom {
+pub enum IndexAtom {
     /// A scalar variable.
     Variable(SymbolId),
     /// Anything else, by its text (lower case, no blanks).
     Opaque(String),
 }
 
-impl Atom {
+impl IndexAtom {
     /// The variable, if it is one.
     fn variable(&self) -> Option<SymbolId> {
         match self {
-            Atom::Variable(symbol) => Some(*symbol),
-            Atom::Opaque(_) => None,
+            IndexAtom::Variable(symbol) => Some(*symbol),
+            IndexAtom::Opaque(_) => None,
         }
     }
 }
 
 /// An index in normal form.
-pub type IndexSum = Affine<Atom>;
+pub type IndexSum = Affine<IndexAtom>;
 
 /// One value that an index may have, with everything that decides what it is relative to.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -70,14 +70,14 @@ pub struct Derivation {
     /// It is the value of a scalar that was moved by some named amount, as at the ends of a ring: `im = im + n`.
     pub wraps: bool,
     /// What decides whether it is this value or another one.
-    pub selection: Selection,
+    pub selection: IndexSelection,
     /// The block of statements in which a scalar got this value, where it may have got another one elsewhere.
     pub origin: Option<BlockId>,
 }
 
 /// What decides whether an index has a value.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
-pub enum Selection {
+pub enum IndexSelection {
     /// Nothing by itself: it is that value unless another one is given.
     #[default]
     Always,
@@ -108,17 +108,17 @@ impl Index {
 
     /// A scalar variable.
     pub fn variable(symbol: SymbolId) -> Self {
-        Index { form: Affine::atom(Atom::Variable(symbol)), ..Index::default() }
+        Index { form: Affine::atom(IndexAtom::Variable(symbol)), ..Index::default() }
     }
 
     /// One opaque atom, by its text.
     pub fn opaque(text: String, inside: Inside) -> Self {
-        Index { form: Affine::atom(Atom::Opaque(text)), inside, ..Index::default() }
+        Index { form: Affine::atom(IndexAtom::Opaque(text)), inside, ..Index::default() }
     }
 
     /// Every scalar variable in it, those inside opaque atoms too.
     pub fn variables(&self) -> impl Iterator<Item = SymbolId> + '_ {
-        self.form.atoms().filter_map(Atom::variable).chain(self.inside.variables.iter().copied())
+        self.form.atoms().filter_map(IndexAtom::variable).chain(self.inside.variables.iter().copied())
     }
 
     /// Whether it is a sum of variables alone.

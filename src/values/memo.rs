@@ -11,15 +11,15 @@ use crate::flow::{FlowPosition, LoopId, VariableId};
 use crate::names::SymbolId;
 
 /// A position and the scalar that is asked for there.
-type Question = (FlowPosition, SymbolId);
+type ScalarAtPosition = (FlowPosition, SymbolId);
 
 /// What was found out about the scalars of a unit.
 #[derive(Default)]
 pub struct ScalarMemo {
     /// The answers.
-    pub(super) known: RefCell<FxHashMap<Question, Option<Rc<[Index]>>>>,
+    pub(super) known: RefCell<FxHashMap<ScalarAtPosition, Option<Rc<[Index]>>>>,
     /// The questions that are being answered.
-    pub(super) under_way: RefCell<FxHashSet<Question>>,
+    pub(super) under_way: RefCell<FxHashSet<ScalarAtPosition>>,
     /// Whether there is a way without a definition, in a loop, from a position to another one.
     pub(super) ways: RefCell<FxHashMap<(LoopId, VariableId, FlowPosition, FlowPosition), bool>>,
     /// By what the variable of a loop is divided in it.

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
-use super::index::{Atom, Index, Inside, Selection, VALUES, computed};
+use super::index::{Index, IndexAtom, IndexSelection, Inside, VALUES, computed};
 use crate::flow::{DefinitionKind, FlowPosition, LoopId, Reaching, VariableId, canonical, selector_of};
 use crate::names::{Symbol, SymbolId, SymbolKind};
 use crate::syntax::visit::walk_subexpressions;
@@ -141,7 +141,7 @@ impl ValueContext<'_> {
             let distance = self.surest_distance(used, one);
             let is_same_execution = distance.is_empty() && self.is_inside_loop_of(position, defined);
             let is_one_of_several = reaching.len() > 1;
-            let selection = if is_one_of_several { self.selection(defined, position) } else { Selection::Always };
+            let selection = if is_one_of_several { self.selection(defined, position) } else { IndexSelection::Always };
             for mut value in self.assigned(position, symbol, one, &distance, extent)? {
                 if !is_same_execution {
                     // Where it was computed says nothing of what else was computed then.
@@ -241,7 +241,7 @@ impl ValueContext<'_> {
             if value.inside.variables.contains(&variable.symbol) {
                 return None;
             }
-            let coefficient = value.form.coefficient(&Atom::Variable(variable.symbol));
+            let coefficient = value.form.coefficient(&IndexAtom::Variable(variable.symbol));
             if coefficient != 0 {
                 let by = variable.advance(iterations?)?.checked_mul(coefficient)?;
                 let form = std::mem::take(&mut value.form);
@@ -332,7 +332,7 @@ fn without_wraps(mut values: Vec<Index>) -> Vec<Index> {
     let (Some(moved), Some(stayed)) = (nearest(true).min(), nearest(false).max()) else { return values };
     let goes_around = moved.abs_diff(stayed) >= SMALLEST_TURN.unsigned_abs();
     // Data decide about a step that is taken for its own sake.
-    let by_data = values.iter().any(|value| value.derivation.selection == Selection::Data);
+    let by_data = values.iter().any(|value| value.derivation.selection == IndexSelection::Data);
     if goes_around && !by_data && values.iter().all(|value| value.form.has_same_terms(&values[0].form)) {
         let kept = moved < stayed;
         values.retain(|value| value.derivation.wraps == kept);

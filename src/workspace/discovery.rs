@@ -171,7 +171,7 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
     let DiscoveredFiles { files, unreadable, passed_over } = &mut found;
     passed_over.sort();
     files.retain(|path| {
-        let may_be_read = exclusions.roots.enclose_real(&real.of(path));
+        let may_be_read = exclusions.roots.enclose_real(&real.real_path(path));
         if !may_be_read {
             unreadable.push((path.clone(), LINK_OUT_OF_BOUNDS.to_owned()));
         }
@@ -179,16 +179,16 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
     });
     files.extend(named.into_iter().cloned());
     files.sort();
-    files.retain(|path| seen.insert(real.of(path)));
+    files.retain(|path| seen.insert(real.real_path(path)));
     found
 }
 
 /// The files of the projects that the paths of a run belong to, but for those that were given.
 pub fn rest_of_projects(given: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
     let mut real = RealPaths::default();
-    let given: HashSet<PathBuf> = given.iter().map(|path| real.of(path)).collect();
+    let given: HashSet<PathBuf> = given.iter().map(|path| real.real_path(path)).collect();
     let mut files = find(exclusions.roots.projects(), exclusions).files;
-    files.retain(|path| !given.contains(&real.of(path)));
+    files.retain(|path| !given.contains(&real.real_path(path)));
     files
 }
 
@@ -200,7 +200,7 @@ struct RealPaths {
 
 impl RealPaths {
     /// The path without symbolic links; itself where there is no such file.
-    fn of(&mut self, path: &Path) -> PathBuf {
+    fn real_path(&mut self, path: &Path) -> PathBuf {
         let is_link = fs::symlink_metadata(path).map_or(true, |metadata| metadata.is_symlink());
         let resolved = |path: &Path| fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
         match (path.parent(), path.file_name()) {

@@ -92,7 +92,7 @@ impl Driver {
         paths: &[PathBuf],
         indexed: &[PathBuf],
         options: SourceOptions,
-        elsewhere: impl FnOnce() -> Vec<PathBuf>,
+        other_files: impl FnOnce() -> Vec<PathBuf>,
         mut looked: impl FnMut(),
     ) -> Project {
         let (mut modules, mut used, mut inclusions) = (Vec::new(), HashSet::new(), Vec::new());
@@ -109,7 +109,7 @@ impl Driver {
             },
         );
         if lacks_modules(&modules, used) {
-            let found = self.map(&elsewhere(), |path| search.look(path).modules);
+            let found = self.map(&other_files(), |path| search.look(path).modules);
             // External functions are those of the files given: elsewhere there may be several programs.
             let named = found.into_iter().flatten().filter(|module| !module.name.is_empty());
             modules.extend(named);

@@ -40,7 +40,7 @@ impl ExpansionCommand {
     }
 
     /// Expands the text of a file; else a sentence that says why not.
-    pub(super) fn expand(&self, path: &Path, text: &[u8]) -> Result<Expansion, String> {
+    pub(super) fn expand(&self, path: &Path, text: &[u8]) -> Result<ExpandedText, String> {
         let called = self.text();
         let failed = |why: String| format!("'{called}' does not expand this file, which is read as it stands: {why}");
         let output = self.output(path, text).map_err(|error| failed(super::discovery::reason(&error)))?;
@@ -52,7 +52,7 @@ impl ExpansionCommand {
         if text.len() + output.stdout.len() > LARGEST {
             return Err(failed("its output is too large".to_owned()));
         }
-        Expansion::new(text, output.stdout)
+        ExpandedText::new(text, output.stdout)
             .ok_or_else(|| failed("its output has no line markers (with fypp, option -n)".to_owned()))
     }
 
@@ -75,16 +75,16 @@ impl ExpansionCommand {
 
 /// An expanded text, and where its lines come from.
 #[derive(Debug)]
-pub(super) struct Expansion {
+pub(super) struct ExpandedText {
     /// The text.
     pub text: Vec<u8>,
     original: Vec<u8>,
-    lines: Vec<Line>,
+    lines: Vec<ExpandedLine>,
 }
 
 /// A line of the expanded text.
 #[derive(Clone, Copy, Debug)]
-struct Line {
+struct ExpandedLine {
     /// Offset in the expanded text.
     start: u32,
     /// The line of the file that it is, or comes from.
@@ -99,9 +99,9 @@ struct Line {
     is_only: bool,
 }
 
-impl Expansion {
+impl ExpandedText {
     /// Reads the markers; `None` if there are none and the text is another one.
-    fn new(original: &[u8], text: Vec<u8>) -> Option<Expansion> {
+    fn new(original: &[u8], text: Vec<u8>) -> Option<ExpandedText> {
         let originals = lines(original);
         let mut expanded = Vec::new();
         let mut uses: HashMap<u32, usize> = HashMap::new();
@@ -125,7 +125,14 @@ impl Expansion {
             let count = uses.entry(place).or_default();
             *count += usize::from(!is_marker);
             expanded.push((
-                Line { start: span.start, original: from, first, is_same, is_first: *count == 1, is_only: true },
+                ExpandedLine {
+                    start: span.start,
+                    original: from,
+                    first,
+                    is_same,
+                    is_first: *count == 1,
+                    is_only: true,
+                },
                 place,
             ));
             number += u32::from(in_root && !is_marker);
@@ -133,9 +140,10 @@ impl Expansion {
         if root.is_none() && text != original {
             return None;
         }
-        let with_uses = |(line, place): (Line, u32)| Line { is_only: uses.get(&place) == Some(&1), ..line };
+        let with_uses =
+            |(line, place): (ExpandedLine, u32)| ExpandedLine { is_only: uses.get(&place) == Some(&1), ..line };
         let lines = expanded.into_iter().map(with_uses).collect();
-        Some(Expansion { text, original: original.to_vec(), lines })
+        Some(ExpandedText { text, original: original.to_vec(), lines })
     }
 
     /// What was made of the expanded text, with its places in the file.
@@ -172,7 +180,7 @@ impl Expansion {
     }
 
     /// The line of an offset, unless that lies in an included text.
-    fn line(&self, offset: u32) -> Option<&Line> {
+    fn line(&self, offset: u32) -> Option<&ExpandedLine> {
         (offset as usize <= self.text.len()).then(|| &self.lines[self.index(offset)])
     }
 
@@ -198,7 +206,7 @@ impl Expansion {
         }
     }
 
-    fn exactly(&self, line: &Line, offset: u32) -> u32 {
+    fn exactly(&self, line: &ExpandedLine, offset: u32) -> u32 {
         (line.original.start + (offset - line.start)).min(line.original.end)
     }
 

@@ -90,7 +90,7 @@ impl FileForms {
     }
 
     /// What is different for a file.
-    pub fn of(&self, path: &Path) -> SpecialFile<'_> {
+    pub fn special_file(&self, path: &Path) -> SpecialFile<'_> {
         let mut file = SpecialFile::default();
         if self.special.is_empty() {
             return file;
@@ -128,7 +128,7 @@ mod tests {
         ];
         let forms = FileForms::new(here.clone(), special).expect("globs");
         let of = |path: &Path| {
-            let file = forms.of(path);
+            let file = forms.special_file(path);
             (file.form.unwrap_or(FormChoice::Auto), file.fixed_line_length.unwrap_or_default())
         };
         assert_eq!(of(Path::new("a.f90")), (FormChoice::Auto, FixedLineLength::Auto));

@@ -83,7 +83,7 @@ fn summarised(tree: &Tree, found: Vec<UnplacedFinding>) -> Vec<Finding> {
     for rule in rules::ALL {
         let of_rule: Vec<&UnplacedFinding> = found.iter().filter(|found| found.rule == *rule).collect();
         for UnplacedFinding { rule, span, message, cause } in of_rule.iter().take(MOST_OF_A_RULE) {
-            let location = Location::of(&tree.source.texts, *span);
+            let location = Location::from_span(&tree.source.texts, *span);
             findings.push(Finding { cause: cause.clone(), ..Finding::new(rule, location, message.clone()) });
         }
         if of_rule.len() > MOST_OF_A_RULE

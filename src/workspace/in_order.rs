@@ -28,7 +28,7 @@ pub fn in_order<T: Sync, R: Send, B: Send>(
     mut take: impl FnMut(R) -> ControlFlow<B>,
 ) -> Option<B> {
     let thread_count = threads.current_num_threads();
-    let queue = Queue::new(items.len(), ITEMS_PER_THREAD * thread_count);
+    let queue = ResultQueue::new(items.len(), ITEMS_PER_THREAD * thread_count);
     let serve = || {
         while let Some(number) = queue.begin() {
             queue.end(number, catch_unwind(AssertUnwindSafe(|| work(&items[number]))));
@@ -37,7 +37,7 @@ pub fn in_order<T: Sync, R: Send, B: Send>(
     threads.in_place_scope(|scope| {
         (0..thread_count).for_each(|_| scope.spawn(|_| serve()));
         // However this ends, the threads must not wait for room any more.
-        let _stop = Stop(&queue);
+        let _stop = StopGuard(&queue);
         for _ in items {
             match queue.next() {
                 Ok(result) => {
@@ -53,8 +53,8 @@ pub fn in_order<T: Sync, R: Send, B: Send>(
 }
 
 /// What passes between the threads that work and the one that takes.
-struct Queue<R> {
-    state: Mutex<State<R>>,
+struct ResultQueue<R> {
+    state: Mutex<OrderState<R>>,
     /// A result is there.
     ready: Condvar,
     /// A result was taken.
@@ -63,7 +63,7 @@ struct Queue<R> {
     most: usize,
 }
 
-struct State<R> {
+struct OrderState<R> {
     /// So many results were taken.
     taken: usize,
     /// The results from that of item `taken` on; `None` while it is under way.
@@ -73,20 +73,20 @@ struct State<R> {
     stopped: bool,
 }
 
-impl<R> State<R> {
+impl<R> OrderState<R> {
     /// So many items were begun.
     fn begun(&self) -> usize {
         self.taken + self.results.len()
     }
 }
 
-impl<R> Queue<R> {
+impl<R> ResultQueue<R> {
     fn new(items: usize, most: usize) -> Self {
-        let state = State { taken: 0, results: VecDeque::new(), waiting: 0, stopped: false };
-        Queue { state: Mutex::new(state), ready: Condvar::new(), room: Condvar::new(), items, most }
+        let state = OrderState { taken: 0, results: VecDeque::new(), waiting: 0, stopped: false };
+        ResultQueue { state: Mutex::new(state), ready: Condvar::new(), room: Condvar::new(), items, most }
     }
 
-    fn state(&self) -> MutexGuard<'_, State<R>> {
+    fn state(&self) -> MutexGuard<'_, OrderState<R>> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -139,9 +139,9 @@ impl<R> Queue<R> {
 }
 
 /// Stops the threads when it is dropped.
-struct Stop<'q, R>(&'q Queue<R>);
+struct StopGuard<'q, R>(&'q ResultQueue<R>);
 
-impl<R> Drop for Stop<'_, R> {
+impl<R> Drop for StopGuard<'_, R> {
     fn drop(&mut self) {
         self.0.state().stopped = true;
         self.0.room.notify_all();

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use super::project::Project;
 use super::view::FileView;
 use crate::names::{Specific, SymbolId, SymbolKind};
-use crate::procedures::{FileProcedures, Location};
+use crate::procedures::{FileProcedures, ProcedureLocation};
 use crate::syntax::{Name, StatementId, StatementKind, Tree, UnitId, UnitKind};
 
 /// The procedures of a file, and those of the other files of its project that it may call.
@@ -38,9 +38,9 @@ impl<'v> LinkedProcedures<'v> {
     }
 
     /// Where the procedure is that a symbol stands for.
-    pub fn location(&self, symbol: SymbolId) -> Option<Location<'_>> {
+    pub fn location(&self, symbol: SymbolId) -> Option<ProcedureLocation<'_>> {
         if let Some(unit) = self.own.inner(symbol) {
-            return Some(Location::Here(unit));
+            return Some(ProcedureLocation::Here(unit));
         }
         let of = self.own.resolved.symbol(symbol);
         // A name that may come from a module or an include file that is not there may be another procedure's.
@@ -48,7 +48,7 @@ impl<'v> LinkedProcedures<'v> {
             return None;
         }
         match self.own.location(symbol) {
-            Some(found @ Location::OtherFile { module: None, name, .. }) => {
+            Some(found @ ProcedureLocation::OtherFile { module: None, name, .. }) => {
                 // Where a declaration leaves open whether it is a function, it is not known which of the two is meant.
                 let is_open = matches!(of.kind, SymbolKind::ExternalProcedure);
                 (!is_open || self.project.external_subroutines().files(name).is_empty()).then_some(found)
@@ -63,7 +63,7 @@ impl<'v> LinkedProcedures<'v> {
     }
 
     /// Where the procedures are of which a symbol that is no generic name means one, `None` for one that is not known.
-    pub fn meant(&self, symbol: SymbolId) -> Vec<Option<Location<'_>>> {
+    pub fn meant(&self, symbol: SymbolId) -> Vec<Option<ProcedureLocation<'_>>> {
         let location = self.location(symbol);
         let candidates = if location.is_none() {
             self.two_subroutines(symbol).unwrap_or_else(|| self.candidates(symbol))
@@ -75,7 +75,7 @@ impl<'v> LinkedProcedures<'v> {
 
     /// The two external subroutines of other files of which a symbol means one, as a package has them that keeps a
     /// changed copy. (Of more, see [`Self::candidates`].)
-    fn two_subroutines(&self, symbol: SymbolId) -> Option<Vec<Location<'_>>> {
+    fn two_subroutines(&self, symbol: SymbolId) -> Option<Vec<ProcedureLocation<'_>>> {
         let of = self.own.resolved.symbol(symbol);
         let is_other = of.is_dummy
             || of.is_pointer
@@ -85,12 +85,13 @@ impl<'v> LinkedProcedures<'v> {
         let name =
             self.own.external_name(symbol).filter(|_| matches!(of.kind, SymbolKind::Subroutine { .. }) && !is_other)?;
         let files = self.project.external_subroutines().files(name);
-        (files.len() == 2).then(|| files.iter().map(|file| Location::OtherFile { file, module: None, name }).collect())
+        (files.len() == 2)
+            .then(|| files.iter().map(|file| ProcedureLocation::OtherFile { file, module: None, name }).collect())
     }
 
     /// Where the specific procedures are that a generic name of a statement may mean, `None` for one that is not known;
     /// and if the symbol is no generic name, or not all of them are known.
-    pub fn specifics(&self, statement: StatementId, symbol: SymbolId) -> Option<Vec<Option<Location<'_>>>> {
+    pub fn specifics(&self, statement: StatementId, symbol: SymbolId) -> Option<Vec<Option<ProcedureLocation<'_>>>> {
         let (tree, resolved) = (self.own.tree, self.own.resolved);
         let of = resolved.symbol(symbol);
         if !matches!(of.kind, SymbolKind::Generic { .. }) || of.is_doubtful {
@@ -107,19 +108,19 @@ impl<'v> LinkedProcedures<'v> {
     }
 
     /// The external subroutine of another file that has a name.
-    fn external_subroutine<'a>(&'a self, name: &'a str) -> Option<Location<'a>> {
+    fn external_subroutine<'a>(&'a self, name: &'a str) -> Option<ProcedureLocation<'a>> {
         if self.own.tree.names.get(name).is_some_and(|name| self.own.has_several(name)) {
             return None;
         }
         let file = self.project.file_of_external_subroutine(name)?;
         let own: &Path = &self.own.tree.source.texts.root().path;
-        (own != file).then_some(Location::OtherFile { file, module: None, name })
+        (own != file).then_some(ProcedureLocation::OtherFile { file, module: None, name })
     }
 
     /// The external functions one of which a symbol means, where [`Self::location`] does not say which: those of the
     /// name in all files. None if it may be still another one. Subroutines are not looked for: each test program that
     /// brings its own XERBLA would be one that a library needs.
-    pub fn candidates(&self, symbol: SymbolId) -> Vec<Location<'_>> {
+    pub fn candidates(&self, symbol: SymbolId) -> Vec<ProcedureLocation<'_>> {
         let of = self.own.resolved.symbol(symbol);
         let name = self.own.tree.names.text(of.name);
         let is_function = match of.kind {
@@ -133,7 +134,7 @@ impl<'v> LinkedProcedures<'v> {
             return Vec::new();
         }
         let files = self.own.resolved.files_of_external_function(name);
-        files.iter().map(|file| Location::OtherFile { file, module: None, name }).collect()
+        files.iter().map(|file| ProcedureLocation::OtherFile { file, module: None, name }).collect()
     }
 
     /// All files with an external procedure of a lower-case name.

@@ -46,8 +46,8 @@ impl<'o> ModuleSearch<'o> {
     /// The modules of a file and those that it uses; none of a file that can't be read.
     pub fn look(&self, path: &Path) -> FileModules {
         let Ok(bytes) = self.options.files.read(path) else { return FileModules::default() };
-        let openings = Openings::of(&bytes);
-        let modules = match self.may_tell_others(path, &bytes, &openings) {
+        let openings = Openings::from_text(&bytes);
+        let modules = match self.may_export(path, &bytes, &openings) {
             true => names::summarise(&parse_declarations(path, &bytes, self.options)),
             false => Vec::new(),
         };
@@ -77,7 +77,7 @@ impl<'o> ModuleSearch<'o> {
             let found = known().get(&path).cloned();
             let openings = found.unwrap_or_else(|| {
                 let bytes = self.options.files.read(&path).ok().filter(|_| self.options.roots.enclose(&path));
-                let openings = bytes.map(|bytes| Arc::new(Openings::of(&bytes)));
+                let openings = bytes.map(|bytes| Arc::new(Openings::from_text(&bytes)));
                 known().insert(path.clone(), openings.clone());
                 openings
             });
@@ -86,9 +86,9 @@ impl<'o> ModuleSearch<'o> {
     }
 
     /// Whether a file has a module, a submodule or an external function, perhaps.
-    fn may_tell_others(&self, path: &Path, bytes: &[u8], openings: &Openings) -> bool {
+    fn may_export(&self, path: &Path, bytes: &[u8], openings: &Openings) -> bool {
         // What a command makes of a file is known only then.
-        self.options.forms.of(path).expansion.is_some()
+        self.options.forms.special_file(path).expansion.is_some()
             || openings.module
             || openings.function
             || (openings.is_preprocessed && self.may_get_module(path, bytes, openings))
@@ -142,7 +142,7 @@ mod tests {
             ..SourceOptions::default()
         };
         let (path, text) = files[0];
-        ModuleSearch::new(&options).may_tell_others(Path::new(path), text.as_bytes(), &Openings::of(text.as_bytes()))
+        ModuleSearch::new(&options).may_export(Path::new(path), text.as_bytes(), &Openings::from_text(text.as_bytes()))
     }
 
     #[test]

@@ -32,7 +32,7 @@ pub struct Openings {
 
 impl Openings {
     /// Those of a text.
-    pub fn of(text: &[u8]) -> Openings {
+    pub fn from_text(text: &[u8]) -> Openings {
         let mut openings = Openings::default();
         let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
         let has_semicolons = memchr::memchr(b';', text).is_some();
@@ -162,10 +162,10 @@ mod tests {
             "\u{feff}pure elemental function f(x)",
             "x=1\r\tType(t) Function f(x)",
         ] {
-            assert!(Openings::of(text.as_bytes()).function, "{text}");
+            assert!(Openings::from_text(text.as_bytes()).function, "{text}");
         }
         for text in ["! a function", "c function", "      call function(x)", "end function", "      x = function"] {
-            assert!(!Openings::of(text.as_bytes()).function, "{text}");
+            assert!(!Openings::from_text(text.as_bytes()).function, "{text}");
         }
     }
 
@@ -181,10 +181,10 @@ mod tests {
             "submodule (tools) more",
             "SUBMODULE(tools:more) most",
         ] {
-            assert_eq!(Openings::of(text.as_bytes()).used, ["tools"], "{text}");
+            assert_eq!(Openings::from_text(text.as_bytes()).used, ["tools"], "{text}");
         }
         for text in ["! use tools", "c use tools", "users = tools", "use = 1", "call use(tools)"] {
-            assert!(Openings::of(text.as_bytes()).used.is_empty(), "{text}");
+            assert!(Openings::from_text(text.as_bytes()).used.is_empty(), "{text}");
         }
     }
 }

@@ -22,7 +22,7 @@ pub struct Order(Mutex<HashMap<PathBuf, Ring>>);
 
 /// The way from the file that was asked for to the one that is looked at.
 #[derive(Default)]
-struct Way {
+struct SearchPath {
     /// The numbers of open files: where they stand in the list of these.
     numbers: HashMap<PathBuf, usize>,
     /// Files whose ring is not closed, as they were come to.
@@ -53,7 +53,7 @@ impl Order {
         view: Option<&FileView<'_>>,
         alone: &dyn Fn(&FileView<'_>, Ring),
     ) {
-        self.visit(&Exploration { project, asks, alone }, file, view, &mut Way::default());
+        self.visit(&Exploration { project, asks, alone }, file, view, &mut SearchPath::default());
     }
 
     /// The least number of a file that is open and that this one needs; `None` if its ring is closed.
@@ -62,7 +62,7 @@ impl Order {
         exploration: &Exploration<'_>,
         file: &Path,
         view: Option<&FileView<'_>>,
-        way: &mut Way,
+        way: &mut SearchPath,
     ) -> Option<usize> {
         if let Some(&number) = way.numbers.get(file) {
             return Some(number);

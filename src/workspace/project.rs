@@ -43,7 +43,7 @@ struct DescribedFile {
 }
 
 /// One of several definitions of an external subroutine.
-struct Definition<'p> {
+struct ExternalDefinition<'p> {
     file: &'p Path,
     fingerprint: u64,
     /// Whether it stands beside a main program.
@@ -51,7 +51,7 @@ struct Definition<'p> {
 }
 
 /// Whether all definitions have the same statements.
-fn are_copies(definitions: &[Definition<'_>]) -> bool {
+fn are_copies(definitions: &[ExternalDefinition<'_>]) -> bool {
     definitions.windows(2).all(|pair| pair[0].fingerprint == pair[1].fingerprint)
 }
 
@@ -152,7 +152,11 @@ impl Project {
         }
         let definition = |file| {
             let described = self.described(file);
-            Some(Definition { file, fingerprint: *described.subroutines.get(name)?, is_private: described.has_program })
+            Some(ExternalDefinition {
+                file,
+                fingerprint: *described.subroutines.get(name)?,
+                is_private: described.has_program,
+            })
         };
         let mut definitions: Vec<_> = files.iter().map(PathBuf::as_path).filter_map(definition).collect();
         if !are_copies(&definitions) {

@@ -7,7 +7,7 @@
 
 use std::path::Path;
 
-use super::expansion::{Expansion, not_expanded};
+use super::expansion::{ExpandedText, not_expanded};
 use super::forms::{FixedLineLength, SpecialFile};
 use super::options::SourceOptions;
 use crate::source::form::{form_of_extension, may_be_in};
@@ -24,20 +24,20 @@ const EXTENDED_COLUMNS: u32 = 132;
 
 /// How the lines of a file are laid out.
 #[derive(Clone, Copy)]
-struct Layout {
+struct LineLayout {
     form: FormChoice,
     columns: Option<u32>,
 }
 
 /// Parses a file.
 pub fn parse(path: &Path, bytes: &[u8], options: &SourceOptions) -> Tree {
-    let reading = Reading::new(path, bytes, options);
+    let reading = PendingFile::new(path, bytes, options);
     reading.parse_from(reading.first_prescan())
 }
 
 /// Parses what a file declares, and leaves executable statements out where the layout is clear without them.
 pub fn parse_declarations(path: &Path, bytes: &[u8], options: &SourceOptions) -> Tree {
-    let reading = Reading::new(path, bytes, options);
+    let reading = PendingFile::new(path, bytes, options);
     let source = reading.first_prescan();
     let may_be_wide = source.form == SourceForm::Fixed && has_long_lines(reading.text());
     if may_be_wide && reading.length == FixedLineLength::Auto {
@@ -49,7 +49,7 @@ pub fn parse_declarations(path: &Path, bytes: &[u8], options: &SourceOptions) ->
 
 /// What the prescanner makes of a file in the layout in which it is tried first.
 pub(super) fn first_prescan(path: &Path, bytes: &[u8], options: &SourceOptions) -> Prescanned {
-    Reading::new(path, bytes, options).first_prescan()
+    PendingFile::new(path, bytes, options).first_prescan()
 }
 
 /// What the prescanner makes of another text of a file, in the layout in which the first one was read.
@@ -58,29 +58,29 @@ pub(super) fn prescan_like(first: &Prescanned, path: &Path, bytes: &[u8], option
         SourceForm::Fixed => FormChoice::Fixed,
         SourceForm::Free => FormChoice::Free,
     };
-    Reading::new(path, bytes, options).prescan(Layout { form, columns: first.columns })
+    PendingFile::new(path, bytes, options).prescan(LineLayout { form, columns: first.columns })
 }
 
 /// A file that is about to be read.
-struct Reading<'f> {
+struct PendingFile<'f> {
     path: &'f Path,
     bytes: &'f [u8],
     options: &'f SourceOptions,
     special: SpecialFile<'f>,
     /// The expanded text, if a command of the user's expands the file, or why it can't be.
-    expansion: Option<Result<Expansion, String>>,
+    expansion: Option<Result<ExpandedText, String>>,
     /// The form and the line length that were asked for.
     form: FormChoice,
     length: FixedLineLength,
 }
 
-impl<'f> Reading<'f> {
+impl<'f> PendingFile<'f> {
     fn new(path: &'f Path, bytes: &'f [u8], options: &'f SourceOptions) -> Self {
-        let special = options.forms.of(path);
+        let special = options.forms.special_file(path);
         let expansion = special.expansion.map(|command| command.expand(path, bytes));
         let form = special.form.unwrap_or(options.form);
         let length = special.fixed_line_length.unwrap_or(options.fixed_line_length);
-        Reading { path, bytes, options, special, expansion, form, length }
+        PendingFile { path, bytes, options, special, expansion, form, length }
     }
 
     /// The text that is read.
@@ -92,20 +92,20 @@ impl<'f> Reading<'f> {
     }
 
     /// The layout in which the file is tried first.
-    fn first_layout(&self) -> Layout {
+    fn first_layout(&self) -> LineLayout {
         let columns = match self.length {
             FixedLineLength::Auto => Some(STANDARD_COLUMNS),
             FixedLineLength::Columns(columns) => Some(columns),
             FixedLineLength::Unlimited => None,
         };
-        Layout { form: self.form, columns }
+        LineLayout { form: self.form, columns }
     }
 
     fn first_prescan(&self) -> Prescanned {
         self.prescan(self.first_layout())
     }
 
-    fn prescan(&self, layout: Layout) -> Prescanned {
+    fn prescan(&self, layout: LineLayout) -> Prescanned {
         let SourceOptions { include_directories, defines, files, roots, .. } = self.options;
         let owned = |texts: &[&str]| texts.iter().map(|&text| text.to_owned()).collect::<Vec<String>>();
         let mut defines = defines.clone();
@@ -153,7 +153,7 @@ impl<'f> Reading<'f> {
 }
 
 /// The tree with notes that say in which layout it was read, as far as that is not what its name suggests.
-fn with_note(mut tree: Tree, path: &Path, layout: Layout) -> Tree {
+fn with_note(mut tree: Tree, path: &Path, layout: LineLayout) -> Tree {
     let used = tree.source.form;
     let notes = &mut tree.source.notes;
     notes.retain(|(_, note)| !matches!(note, SourceNote::FormGuessed { .. }));
@@ -205,17 +205,17 @@ fn has_long_lines(bytes: &[u8]) -> bool {
 }
 
 /// The other layouts that are possible for a file.
-fn alternatives(bytes: &[u8], tree: &Tree, form: FormChoice, length: FixedLineLength) -> Vec<Layout> {
+fn alternatives(bytes: &[u8], tree: &Tree, form: FormChoice, length: FixedLineLength) -> Vec<LineLayout> {
     let is_fixed = tree.source.form == SourceForm::Fixed;
     let may_be_wide = length == FixedLineLength::Auto && has_long_lines(bytes);
-    let wide = Layout { form: FormChoice::Fixed, columns: Some(EXTENDED_COLUMNS) };
+    let wide = LineLayout { form: FormChoice::Fixed, columns: Some(EXTENDED_COLUMNS) };
     let mut layouts = Vec::new();
     if may_be_wide && (is_fixed || form == FormChoice::Auto) {
         layouts.push(wide);
     }
     if form == FormChoice::Auto {
         let other = if is_fixed { FormChoice::Free } else { FormChoice::Fixed };
-        layouts.push(Layout { form: other, columns: Some(STANDARD_COLUMNS) });
+        layouts.push(LineLayout { form: other, columns: Some(STANDARD_COLUMNS) });
     }
     layouts
 }

@@ -58,7 +58,7 @@ impl SourceRoots {
 
     /// The same and another directory.
     #[must_use]
-    pub fn with(mut self, directory: &Path) -> SourceRoots {
+    pub fn with_directory(mut self, directory: &Path) -> SourceRoots {
         self.0.iter_mut().for_each(|directories| Arc::make_mut(directories).real.push(real(directory)));
         self
     }

@@ -17,15 +17,15 @@ const FILES: u8 = 3;
 
 /// A table that several threads fill. Two of them may make the same entry at a time; the entries are equal then.
 #[derive(Debug)]
-struct Table<K, T>(Mutex<HashMap<K, Option<Arc<T>>>>);
+struct SharedTable<K, T>(Mutex<HashMap<K, Option<Arc<T>>>>);
 
-impl<K, T> Default for Table<K, T> {
+impl<K, T> Default for SharedTable<K, T> {
     fn default() -> Self {
-        Table(Mutex::default())
+        SharedTable(Mutex::default())
     }
 }
 
-impl<K: Eq + Hash, T> Table<K, T> {
+impl<K: Eq + Hash, T> SharedTable<K, T> {
     fn get(&self, key: &K) -> Option<Option<Arc<T>>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).get(key).cloned()
     }
@@ -37,11 +37,11 @@ impl<K: Eq + Hash, T> Table<K, T> {
 
 /// What is known of files, each looked at once; `None` of one that can't be read.
 #[derive(Debug)]
-pub struct PerFile<T>(Table<PathBuf, T>);
+pub struct PerFile<T>(SharedTable<PathBuf, T>);
 
 impl<T> Default for PerFile<T> {
     fn default() -> Self {
-        PerFile(Table::default())
+        PerFile(SharedTable::default())
     }
 }
 
@@ -60,10 +60,10 @@ impl<T> PerFile<T> {
 /// The summaries of files, which may be made of summaries of others: by file, and the number of further files that
 /// might be asked for it. So what is known of a file does not depend on who asks first, whatever files need each other.
 #[derive(Debug)]
-pub struct Summaries<S> {
-    limited: Table<(PathBuf, u8), Limited<S>>,
+pub struct FileSummaries<S> {
+    limited: SharedTable<(PathBuf, u8), Limited<S>>,
     /// Those made of all that there is to know of others, each made once: who needs it while it is made waits for it.
-    whole: Mutex<HashMap<PathBuf, Arc<OnceLock<Whole<S>>>>>,
+    whole: Mutex<HashMap<PathBuf, Arc<OnceLock<StampedSummary<S>>>>>,
     order: Order,
 }
 
@@ -77,11 +77,11 @@ struct Limited<S> {
 }
 
 /// A summary with the bytes that it was made of, as a number.
-type Whole<S> = Option<(u64, Arc<S>)>;
+type StampedSummary<S> = Option<(u64, Arc<S>)>;
 
-impl<S> Default for Summaries<S> {
+impl<S> Default for FileSummaries<S> {
     fn default() -> Self {
-        Summaries { limited: Table::default(), whole: Mutex::default(), order: Order::default() }
+        FileSummaries { limited: SharedTable::default(), whole: Mutex::default(), order: Order::default() }
     }
 }
 
@@ -95,7 +95,7 @@ pub type Summarise<'f, S> = dyn Fn(&FileView<'_>, &SummaryLookup<'_, S>) -> S + 
 /// it is not known whom they ask.
 pub struct SummaryLookup<'s, S> {
     project: &'s Project,
-    known: &'s Summaries<S>,
+    known: &'s FileSummaries<S>,
     summarise: &'s Summarise<'s, S>,
     asks: Option<Asks>,
     /// The ring of the file that asks, once it is looked at.
@@ -110,7 +110,7 @@ impl<'s, S> SummaryLookup<'s, S> {
     /// The summaries as a file sees them that is analysed.
     pub fn new(
         project: &'s Project,
-        known: &'s Summaries<S>,
+        known: &'s FileSummaries<S>,
         summarise: &'s Summarise<'s, S>,
         asks: Option<Asks>,
     ) -> Self {
@@ -158,7 +158,7 @@ impl<'s, S> SummaryLookup<'s, S> {
     }
 
     /// The summary that is made of all that there is to know of others.
-    fn whole(&self, file: &Path, ring: Ring, view: Option<&FileView<'_>>) -> Whole<S> {
+    fn whole(&self, file: &Path, ring: Ring, view: Option<&FileView<'_>>) -> StampedSummary<S> {
         let cell = {
             let mut whole = self.known.whole.lock().unwrap_or_else(PoisonError::into_inner);
             Arc::clone(whole.entry(file.to_path_buf()).or_default())

@@ -6,14 +6,14 @@ use std::path::{Path, PathBuf};
 use camfort_rs::analysis::analyse;
 use camfort_rs::analysis::stencil::infer::{Approximation, ComputationKind, InferredSpecification};
 use camfort_rs::analysis::stencil::{Infer, InferOptions};
-use camfort_rs::region::{Direction, Place};
+use camfort_rs::region::{DecodedIndex, Direction};
 use camfort_rs::workspace::{Project, SourceOptions};
 use tempfile::TempDir;
 
 use super::kernel::{Index, Kernel, Read};
 
 /// What a read is in each dimension as specifications speak of it; `None`: everything.
-type Told = Vec<Option<Place>>;
+type Told = Vec<Option<DecodedIndex>>;
 
 /// The reads of an array as specifications speak of them, by the definitions and not by how the program finds them.
 fn told(kernel: &Kernel, reads: &[Read]) -> Vec<Told> {
@@ -35,10 +35,10 @@ fn told(kernel: &Kernel, reads: &[Read]) -> Vec<Told> {
     let told = |(at, index): (usize, &Index)| match *index {
         Index::Range(_) => None,
         Index::Absolute(_) if all_fixed(at) => None,
-        Index::Absolute(value) => Some(Place::Fixed(value)),
+        Index::Absolute(value) => Some(DecodedIndex::Fixed(value)),
         Index::Relative(variable, offset) => {
             let origin = kernel.left.get(&variable).copied().unwrap_or(0);
-            Some(Place::Offset(direction(at, variable), offset - origin))
+            Some(DecodedIndex::Offset(direction(at, variable), offset - origin))
         }
     };
     reads.iter().map(|read| read.iter().enumerate().map(told).collect()).collect()
@@ -47,18 +47,20 @@ fn told(kernel: &Kernel, reads: &[Read]) -> Vec<Told> {
 /// In each dimension every place at which sets of these reads can differ: those that are read with their neighbours, in
 /// each direction.
 fn places(reads: &[Told], dimension: usize) -> Vec<i64> {
-    let read: BTreeSet<Place> = reads.iter().filter_map(|read| read[dimension]).collect();
-    let near = |place: &Place| match *place {
-        Place::Offset(_, offset) => [Direction::Usual, Direction::Free, Direction::Along(1), Direction::Along(2)]
-            .into_iter()
-            .flat_map(|direction| (-1..=1).map(move |by| Place::Offset(direction, offset + by)))
-            .collect::<Vec<Place>>(),
-        Place::Fixed(value) => (-1..=1).map(|by| Place::Fixed(value + by)).collect(),
+    let read: BTreeSet<DecodedIndex> = reads.iter().filter_map(|read| read[dimension]).collect();
+    let near = |place: &DecodedIndex| match *place {
+        DecodedIndex::Offset(_, offset) => {
+            [Direction::Usual, Direction::Free, Direction::Along(1), Direction::Along(2)]
+                .into_iter()
+                .flat_map(|direction| (-1..=1).map(move |by| DecodedIndex::Offset(direction, offset + by)))
+                .collect::<Vec<DecodedIndex>>()
+        }
+        DecodedIndex::Fixed(value) => (-1..=1).map(|by| DecodedIndex::Fixed(value + by)).collect(),
         other => vec![other],
     };
-    let origin = [Place::Offset(Direction::Usual, 0), Place::Fixed(1)];
-    let all: BTreeSet<Place> = read.iter().flat_map(near).chain(origin).collect();
-    all.into_iter().filter_map(Place::code).collect()
+    let origin = [DecodedIndex::Offset(Direction::Usual, 0), DecodedIndex::Fixed(1)];
+    let all: BTreeSet<DecodedIndex> = read.iter().flat_map(near).chain(origin).collect();
+    all.into_iter().filter_map(DecodedIndex::code).collect()
 }
 
 /// All points of a product.
@@ -102,7 +104,8 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
         let told = told(kernel, reads);
         let all = product((0..reads[0].len()).map(|dimension| places(&told, dimension)));
         let is_read = |point: &Vec<i64>| {
-            let is_at = |(place, at): (&Option<Place>, &i64)| place.is_none_or(|place| place.code() == Some(*at));
+            let is_at =
+                |(place, at): (&Option<DecodedIndex>, &i64)| place.is_none_or(|place| place.code() == Some(*at));
             told.iter().any(|read| read.iter().zip(point).all(is_at))
         };
         let specifications = found.remove(array).unwrap_or_default();

@@ -6,7 +6,7 @@ use std::path::Path;
 use camfort_rs::analysis::shapes::{self, ShapeOptions, Shapes};
 use camfort_rs::analysis::{RULES, Session, analyse};
 use camfort_rs::diagnostics::Levels;
-use camfort_rs::solve::Procedure;
+use camfort_rs::solve::DecisionProcedure;
 use camfort_rs::workspace::{Project, SourceOptions};
 
 use super::program::Counting;
@@ -80,9 +80,10 @@ pub fn verdicts(text: &str, name: &str) -> Verdicts {
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(&path, text.as_bytes());
     assert!(view.not_understood().is_empty(), "{:?}\n{text}", view.not_understood());
-    let options = ShapeOptions { solver: Procedure::Z3, possible: true, rules: RULES, levels: Levels::default() };
+    let options =
+        ShapeOptions { solver: DecisionProcedure::Z3, possible: true, rules: RULES, levels: Levels::default() };
     let session = Session::<Shapes>::new(&project, options.clone());
-    let dump = session.with(|_, context| shapes::dump(&view, &context.summaries, Procedure::Z3));
+    let dump = session.with(|_, context| shapes::dump(&view, &context.summaries, DecisionProcedure::Z3));
     let mut found = Verdicts { of: of_dump(&dump), ..Verdicts::default() };
     for (line, verdict) in &found.of {
         let lines = verdict.guilty().filter_map(|demand| demand.of_procedure()).collect();

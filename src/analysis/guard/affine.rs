@@ -15,16 +15,16 @@ use crate::syntax::{
 };
 
 /// A sum of texts.
-pub type Sum = Affine<String>;
+pub type TextualSum = Affine<String>;
 
 /// The sum that an expression is; one that does not fit into numbers is an atom.
-pub fn sum_of(expression: &Expression, names: &NameTable) -> Sum {
-    add(Sum::default(), expression, 1, names).unwrap_or_else(|| Sum::atom(text_of(expression, names)))
+pub fn sum_of(expression: &Expression, names: &NameTable) -> TextualSum {
+    add(TextualSum::default(), expression, 1, names).unwrap_or_else(|| TextualSum::atom(text_of(expression, names)))
 }
 
 /// Adds so many times an expression; `None` on overflow.
-fn add(sum: Sum, expression: &Expression, factor: i64, names: &NameTable) -> Option<Sum> {
-    let atom = |sum: Sum| sum.checked_add_multiple(&Sum::atom(text_of(expression, names)), factor);
+fn add(sum: TextualSum, expression: &Expression, factor: i64, names: &NameTable) -> Option<TextualSum> {
+    let atom = |sum: TextualSum| sum.checked_add_multiple(&TextualSum::atom(text_of(expression, names)), factor);
     match &expression.kind {
         ExpressionKind::Parenthesised(inner) => add(sum, inner, factor, names),
         ExpressionKind::Unary(UnaryOperator::Plus, inner) => add(sum, inner, factor, names),
@@ -65,17 +65,17 @@ fn integer(expression: &Expression) -> Option<i64> {
 }
 
 /// The sum and a number, the greatest or least there is where it would be beyond.
-pub fn shifted(sum: &Sum, by: i64) -> Sum {
+pub fn shifted(sum: &TextualSum, by: i64) -> TextualSum {
     sum.clone().with_constant(sum.constant_term().saturating_add(by))
 }
 
 /// Whether a sum is this variable, perhaps shifted.
-pub fn is_over(sum: &Sum, variable: &str) -> bool {
+pub fn is_over(sum: &TextualSum, variable: &str) -> bool {
     sum.single_term().is_some_and(|(atom, coefficient)| atom == variable && coefficient == 1)
 }
 
 /// A sum with names replaced by others, all at once.
-pub fn renamed_sum(sum: &Sum, names: &BTreeMap<String, String>) -> Sum {
+pub fn renamed_sum(sum: &TextualSum, names: &BTreeMap<String, String>) -> TextualSum {
     let replaced = sum.map_atoms(|atom| Ok::<_, Infallible>(renamed(atom, names)));
     replaced.ok().flatten().unwrap_or_else(|| sum.clone())
 }
@@ -101,7 +101,7 @@ pub fn renamed(text: &str, names: &BTreeMap<String, String>) -> String {
 }
 
 /// The text of a sum, with the constant last: `2*i+n-1`.
-pub struct SumText<'a>(pub &'a Sum);
+pub struct SumText<'a>(pub &'a TextualSum);
 
 impl Display for SumText<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
@@ -131,12 +131,12 @@ impl Display for SumText<'_> {
 }
 
 /// The sum whose text this is.
-pub fn parse_sum(text: &str) -> Sum {
-    signed_terms(text).and_then(sum_of_terms).unwrap_or_else(|| Sum::atom(text.to_owned()))
+pub fn parse_sum(text: &str) -> TextualSum {
+    signed_terms(text).and_then(sum_of_terms).unwrap_or_else(|| TextualSum::atom(text.to_owned()))
 }
 
-fn sum_of_terms(terms: Vec<&str>) -> Option<Sum> {
-    let mut sum = Sum::default();
+fn sum_of_terms(terms: Vec<&str>) -> Option<TextualSum> {
+    let mut sum = TextualSum::default();
     for term in terms {
         let sign = usize::from(term.starts_with(['+', '-']));
         let digits = term[sign..].bytes().take_while(u8::is_ascii_digit).count();
@@ -153,7 +153,7 @@ fn sum_of_terms(terms: Vec<&str>) -> Option<Sum> {
             },
             (None, _) => (&term[sign..], if term.starts_with('-') { -1 } else { 1 }),
         };
-        sum = sum.checked_add_multiple(&Sum::atom(atom.to_owned()), coefficient)?;
+        sum = sum.checked_add_multiple(&TextualSum::atom(atom.to_owned()), coefficient)?;
     }
     Some(sum)
 }
@@ -245,26 +245,26 @@ fn ends_operand(text: &str) -> bool {
 
 /// One subscript, one dimension of an allocation, or one dimension of a declaration.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Subscript {
+pub enum SymbolicSubscript {
     /// One index; in a declaration or allocation the upper bound.
-    Index(Sum),
+    Index(TextualSum),
     /// `lower:upper:stride`, with what of it is there.
-    Section(Option<Sum>, Option<Sum>, Option<Sum>),
+    Section(Option<TextualSum>, Option<TextualSum>, Option<TextualSum>),
     /// `*`, `lower:*`: the last dimension of an assumed-size array.
-    Star(Option<Sum>),
+    Star(Option<TextualSum>),
 }
 
-impl Subscript {
+impl SymbolicSubscript {
     /// A subscript of a reference.
-    pub fn of(argument: &Argument, names: &NameTable) -> Self {
+    pub fn from_argument(argument: &Argument, names: &NameTable) -> Self {
         let bound = |bound: &Option<Box<Expression>>| bound.as_deref().map(|bound| sum_of(bound, names));
         match &argument.value {
-            ArgumentValue::Expression(index) => Subscript::Index(sum_of(index, names)),
+            ArgumentValue::Expression(index) => SymbolicSubscript::Index(sum_of(index, names)),
             ArgumentValue::Section(Section { lower, upper, stride }) => {
-                Subscript::Section(bound(lower), bound(upper), bound(stride))
+                SymbolicSubscript::Section(bound(lower), bound(upper), bound(stride))
             }
             ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => {
-                Subscript::Section(None, None, None)
+                SymbolicSubscript::Section(None, None, None)
             }
         }
     }
@@ -273,27 +273,27 @@ impl Subscript {
     pub fn of_dimension(dimension: &DimensionSpec, names: &NameTable) -> Self {
         let affine = |bound: &Expression| sum_of(bound, names);
         match dimension {
-            DimensionSpec::Explicit(None, upper) => Subscript::Index(affine(upper)),
+            DimensionSpec::Explicit(None, upper) => SymbolicSubscript::Index(affine(upper)),
             DimensionSpec::Explicit(Some(lower), upper) => {
-                Subscript::Section(Some(affine(lower)), Some(affine(upper)), None)
+                SymbolicSubscript::Section(Some(affine(lower)), Some(affine(upper)), None)
             }
-            DimensionSpec::Colon(lower) => Subscript::Section(lower.as_ref().map(affine), None, None),
-            DimensionSpec::Star(lower) => Subscript::Star(lower.as_ref().map(affine)),
+            DimensionSpec::Colon(lower) => SymbolicSubscript::Section(lower.as_ref().map(affine), None, None),
+            DimensionSpec::Star(lower) => SymbolicSubscript::Star(lower.as_ref().map(affine)),
         }
     }
 
     /// As the dimension of a declaration or allocation: its lower bound, 1 where none is given.
-    pub fn lower(&self) -> Sum {
+    pub fn lower(&self) -> TextualSum {
         match self {
-            Subscript::Section(Some(lower), ..) | Subscript::Star(Some(lower)) => lower.clone(),
-            _ => Sum::constant(1),
+            SymbolicSubscript::Section(Some(lower), ..) | SymbolicSubscript::Star(Some(lower)) => lower.clone(),
+            _ => TextualSum::constant(1),
         }
     }
 
     /// As the dimension of a declaration or allocation: its upper bound, if it has one.
-    pub fn upper(&self) -> Option<&Sum> {
+    pub fn upper(&self) -> Option<&TextualSum> {
         match self {
-            Subscript::Index(upper) | Subscript::Section(_, Some(upper), _) => Some(upper),
+            SymbolicSubscript::Index(upper) | SymbolicSubscript::Section(_, Some(upper), _) => Some(upper),
             _ => None,
         }
     }
@@ -303,37 +303,38 @@ impl Subscript {
         let parts = split(text, ':');
         let bound = |at: usize| parts.get(at).filter(|text| !text.is_empty()).map(|text| parse_sum(text));
         match parts.as_slice() {
-            ["*"] => Subscript::Star(None),
-            [_, "*"] => Subscript::Star(bound(0)),
-            [index] => Subscript::Index(parse_sum(index)),
-            _ => Subscript::Section(bound(0), bound(1), bound(2)),
+            ["*"] => SymbolicSubscript::Star(None),
+            [_, "*"] => SymbolicSubscript::Star(bound(0)),
+            [index] => SymbolicSubscript::Index(parse_sum(index)),
+            _ => SymbolicSubscript::Section(bound(0), bound(1), bound(2)),
         }
     }
 
     /// The same with each of its parts changed.
     #[must_use]
-    pub fn map(&self, change: &dyn Fn(&Sum) -> Sum) -> Self {
+    pub fn map(&self, change: &dyn Fn(&TextualSum) -> TextualSum) -> Self {
         match self {
-            Subscript::Index(index) => Subscript::Index(change(index)),
-            Subscript::Section(lower, upper, stride) => {
-                Subscript::Section(lower.as_ref().map(change), upper.as_ref().map(change), stride.clone())
+            SymbolicSubscript::Index(index) => SymbolicSubscript::Index(change(index)),
+            SymbolicSubscript::Section(lower, upper, stride) => {
+                SymbolicSubscript::Section(lower.as_ref().map(change), upper.as_ref().map(change), stride.clone())
             }
-            Subscript::Star(lower) => Subscript::Star(lower.as_ref().map(change)),
+            SymbolicSubscript::Star(lower) => SymbolicSubscript::Star(lower.as_ref().map(change)),
         }
     }
 }
 
-impl Display for Subscript {
+impl Display for SymbolicSubscript {
     fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
-        let bound = |bound: &Option<Sum>| bound.as_ref().map(|bound| SumText(bound).to_string()).unwrap_or_default();
+        let bound =
+            |bound: &Option<TextualSum>| bound.as_ref().map(|bound| SumText(bound).to_string()).unwrap_or_default();
         match self {
-            Subscript::Index(index) => SumText(index).fmt(f),
-            Subscript::Section(lower, upper, None) => write!(f, "{}:{}", bound(lower), bound(upper)),
-            Subscript::Section(lower, upper, stride) => {
+            SymbolicSubscript::Index(index) => SumText(index).fmt(f),
+            SymbolicSubscript::Section(lower, upper, None) => write!(f, "{}:{}", bound(lower), bound(upper)),
+            SymbolicSubscript::Section(lower, upper, stride) => {
                 write!(f, "{}:{}:{}", bound(lower), bound(upper), bound(stride))
             }
-            Subscript::Star(None) => f.write_str("*"),
-            Subscript::Star(lower) => write!(f, "{}:*", bound(lower)),
+            SymbolicSubscript::Star(None) => f.write_str("*"),
+            SymbolicSubscript::Star(lower) => write!(f, "{}:*", bound(lower)),
         }
     }
 }
@@ -359,7 +360,7 @@ mod tests {
     use crate::syntax::{StatementKind, nesting};
 
     /// The sum of an expression in Fortran, and its text.
-    fn sum(text: &str) -> (Sum, String) {
+    fn sum(text: &str) -> (TextualSum, String) {
         let source = prescan("a.f90", format!("x = {text}\nend\n").into_bytes(), &PrescanOptions::default());
         let tree = nesting::parse(source);
         let mut kinds = tree.statements.iter().map(|statement| &statement.kind);
@@ -393,7 +394,7 @@ mod tests {
             assert_eq!(text, expected, "{written}");
             assert_eq!(parse_sum(&text), sum, "{written}");
         }
-        assert_eq!(parse_sum("0"), Sum::constant(0));
+        assert_eq!(parse_sum("0"), TextualSum::constant(0));
     }
 
     #[test]

@@ -58,19 +58,19 @@ pub(super) struct Aligned<'s> {
     /// For each new unit its old one, and which old statement each of its statements is.
     pub statements: Vec<Option<(&'s UnitSnapshot, StatementPairs)>>,
     /// What old arrays are called now.
-    pub names: NewNames,
+    pub names: Renamings,
 }
 
 /// What has another name now.
 #[derive(Clone, Debug, Default)]
-pub(super) struct NewNames {
+pub(super) struct Renamings {
     /// By the old names of units.
     units: HashMap<String, String>,
     /// By the old names of arrays.
     arrays: HashMap<String, String>,
 }
 
-impl NewNames {
+impl Renamings {
     /// Whether nothing has another name.
     fn is_empty(&self) -> bool {
         self.units.is_empty() && self.arrays.is_empty()
@@ -98,7 +98,7 @@ impl<'s> Aligned<'s> {
             old,
             new,
             statements: new.units.iter().map(|_| None).collect(),
-            names: NewNames::default(),
+            names: Renamings::default(),
             units,
         };
         for &(was, now) in &aligned.units {

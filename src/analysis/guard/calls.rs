@@ -2,34 +2,34 @@
 
 use std::collections::HashMap;
 
-use super::affine::Subscript;
+use super::affine::SymbolicSubscript;
 use super::aligned::Aligned;
-use super::changes::Changes;
+use super::changes::ChangedArrays;
 use super::disambiguate::{INTERFACE_BODY, nearest, plain_name};
 use super::report::UseClass;
 use super::snapshot::{ArrayDeclaration, ArrayUse, Snapshot, UnitSnapshot, UseKind, list, own_name};
-use super::verdict::Verdict;
+use super::verdict::UseVerdict;
 use crate::intrinsics::{self, ResultShape};
 
 /// The procedures of both programs by name.
-pub(super) struct Calls<'a, 's> {
-    changes: &'a Changes<'s>,
+pub(super) struct ProceduresByName<'a, 's> {
+    changes: &'a ChangedArrays<'s>,
     old: HashMap<&'s str, Vec<&'s UnitSnapshot>>,
     new: HashMap<&'s str, Vec<&'s UnitSnapshot>>,
 }
 
-impl<'a, 's> Calls<'a, 's> {
-    pub fn new(aligned: &Aligned<'s>, changes: &'a Changes<'s>) -> Self {
-        Calls { changes, old: by_name(aligned.old), new: by_name(aligned.new) }
+impl<'a, 's> ProceduresByName<'a, 's> {
+    pub fn new(aligned: &Aligned<'s>, changes: &'a ChangedArrays<'s>) -> Self {
+        ProceduresByName { changes, old: by_name(aligned.old), new: by_name(aligned.new) }
     }
 
     /// Whether a procedure is intrinsic and neither number nor order of the dimensions of an array matters to it.
     pub fn is_indifferent(&self, procedure: &str) -> bool {
         intrinsics::procedure(procedure).is_some_and(|row| match row.shape {
             ResultShape::Reduction => true,
-            ResultShape::Scalar => row.class == intrinsics::Class::Inquiry,
+            ResultShape::Scalar => row.class == intrinsics::IntrinsicClass::Inquiry,
             ResultShape::Elemental => {
-                matches!(row.class, intrinsics::Class::PureSubroutine | intrinsics::Class::Subroutine)
+                matches!(row.class, intrinsics::IntrinsicClass::PureSubroutine | intrinsics::IntrinsicClass::Subroutine)
             }
             _ => false,
         })
@@ -87,7 +87,7 @@ impl<'a, 's> Calls<'a, 's> {
         before: Option<&UnitSnapshot>,
         old: &ArrayUse,
         new: &ArrayUse,
-    ) -> Option<Verdict> {
+    ) -> Option<UseVerdict> {
         let (UseKind::Argument(old_procedure, old_position), UseKind::Argument(procedure, position)) =
             (&old.role, &new.role)
         else {
@@ -103,9 +103,10 @@ impl<'a, 's> Calls<'a, 's> {
             return None;
         }
         let shown = |declaration: &ArrayDeclaration| list(Some(&declaration.bounds));
-        if actual_now != now.bounds.len() && now.bounds.iter().any(|bound| matches!(bound, Subscript::Star(_))) {
+        if actual_now != now.bounds.len() && now.bounds.iter().any(|bound| matches!(bound, SymbolicSubscript::Star(_)))
+        {
             let why = format!("'{}' goes to {} as a row of elements now", new.text(), procedure.to_uppercase());
-            return Some(Verdict::new(UseClass::NotCompared, why));
+            return Some(UseVerdict::new(UseClass::NotCompared, why));
         }
         if actual_now != now.bounds.len() {
             let why = format!(
@@ -116,7 +117,7 @@ impl<'a, 's> Calls<'a, 's> {
                 procedure.to_uppercase(),
                 now.bounds.len()
             );
-            return Some(Verdict::new(UseClass::Argument, why));
+            return Some(UseVerdict::new(UseClass::Argument, why));
         }
         if new.subscripts.is_some() || old.subscripts.is_some() {
             return None;
@@ -131,9 +132,9 @@ impl<'a, 's> Calls<'a, 's> {
                 shown(now),
                 procedure.to_uppercase()
             );
-            return Some(Verdict::new(UseClass::Argument, why));
+            return Some(UseVerdict::new(UseClass::Argument, why));
         }
-        Some(Verdict::follows())
+        Some(UseVerdict::follows())
     }
 }
 
@@ -183,5 +184,5 @@ fn dummy<'s>(
 /// The rank of a reference to an array of this rank; `None` if that can't be said.
 fn effective_rank(used: &ArrayUse, rank: usize) -> Option<usize> {
     let Some(subscripts) = &used.subscripts else { return Some(rank) };
-    Some(subscripts.iter().filter(|subscript| matches!(subscript, Subscript::Section(..))).count())
+    Some(subscripts.iter().filter(|subscript| matches!(subscript, SymbolicSubscript::Section(..))).count())
 }

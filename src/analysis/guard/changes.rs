@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::affine::Subscript;
-use super::aligned::{Aligned, NewNames, UseSite};
+use super::affine::SymbolicSubscript;
+use super::aligned::{Aligned, Renamings, UseSite};
 use super::layout::{self, Layout};
 use super::report::{ArrayReport, ComparedUse, UseClass};
 use super::snapshot::{ArrayDeclaration, Snapshot, UnitSnapshot, UseKind, list, own_name};
@@ -14,7 +14,7 @@ use super::verdict::{LoopChange, Pair};
 #[derive(Default)]
 struct ProgramDeclarations<'s> {
     all: Vec<&'s ArrayDeclaration>,
-    allocated: BTreeSet<&'s [Subscript]>,
+    allocated: BTreeSet<&'s [SymbolicSubscript]>,
 }
 
 /// What is declared of an array before and now.
@@ -25,23 +25,23 @@ struct DeclarationPair<'s> {
 }
 
 /// The arrays that changed.
-pub(super) struct Changes<'s> {
+pub(super) struct ChangedArrays<'s> {
     declared: BTreeMap<String, DeclarationPair<'s>>,
     layouts: BTreeMap<String, Layout>,
     /// The bounds before and now.
-    pub bounds: BTreeMap<String, (Vec<Subscript>, Vec<Subscript>)>,
+    pub bounds: BTreeMap<String, (Vec<SymbolicSubscript>, Vec<SymbolicSubscript>)>,
     /// What old arrays are called now.
-    pub names: NewNames,
+    pub names: Renamings,
 }
 
-impl<'s> Changes<'s> {
+impl<'s> ChangedArrays<'s> {
     pub fn new(aligned: &Aligned<'s>) -> Self {
         let mut declared: BTreeMap<String, DeclarationPair<'s>> = BTreeMap::new();
         let old_name = |array: &str| aligned.names.current(array);
         add_declarations(&mut declared, aligned.old, &old_name, |declared| &mut declared.before);
         add_declarations(&mut declared, aligned.new, &str::to_owned, |declared| &mut declared.now);
         let moved = aligned.moved();
-        let mut bounds: BTreeMap<String, (Vec<Subscript>, Vec<Subscript>)> = BTreeMap::new();
+        let mut bounds: BTreeMap<String, (Vec<SymbolicSubscript>, Vec<SymbolicSubscript>)> = BTreeMap::new();
         for (array, declared) in &declared {
             let (Some(before), Some(now)) = (declared.bounds_before(), declared.bounds_now()) else { continue };
             if before != now || moved.contains(array.as_str()) {
@@ -49,12 +49,12 @@ impl<'s> Changes<'s> {
             }
         }
         let uses = aligned.uses(&|array| bounds.contains_key(array));
-        let layout = |(array, (before, now)): (&String, &(Vec<Subscript>, Vec<Subscript>))| {
+        let layout = |(array, (before, now)): (&String, &(Vec<SymbolicSubscript>, Vec<SymbolicSubscript>))| {
             let uses = uses.get(array.as_str()).map(Vec::as_slice).unwrap_or_default();
             (array.clone(), layout::deduce(before, now, &|layout| votes(layout, uses)))
         };
         let layouts = bounds.iter().map(layout).collect();
-        Changes { declared, layouts, bounds, names: aligned.names.clone() }
+        ChangedArrays { declared, layouts, bounds, names: aligned.names.clone() }
     }
 
     /// The arrays whose layout changed and is known.
@@ -110,13 +110,13 @@ impl<'s> DeclarationPair<'s> {
         self.now.all.iter().find(is_new).or(self.now.all.first()).copied()
     }
 
-    fn bounds_before(&self) -> Option<&'s [Subscript]> {
+    fn bounds_before(&self) -> Option<&'s [SymbolicSubscript]> {
         let declared = self.before.all.first()?.bounds.as_ref();
         Some(self.before.allocations_of(declared).next().unwrap_or(declared))
     }
 
     /// Of the bounds of today those that are new, if there are some.
-    fn bounds_now(&self) -> Option<&'s [Subscript]> {
+    fn bounds_now(&self) -> Option<&'s [SymbolicSubscript]> {
         let declared = self.changed_now()?.bounds.as_ref();
         let new = self.now.allocations_of(declared).find(|bounds| !self.before.allocated.contains(bounds));
         Some(new.or_else(|| self.now.allocations_of(declared).next()).unwrap_or(declared))
@@ -159,18 +159,18 @@ fn add_declarations<'s>(
 
 impl<'s> ProgramDeclarations<'s> {
     /// The bounds of allocations that fit a declaration which leaves its bounds to them.
-    fn allocations_of(&self, declared: &[Subscript]) -> impl Iterator<Item = &'s [Subscript]> {
+    fn allocations_of(&self, declared: &[SymbolicSubscript]) -> impl Iterator<Item = &'s [SymbolicSubscript]> {
         let (rank, is_deferred) = (declared.len(), is_deferred(declared));
         self.allocated.iter().copied().filter(move |bounds| is_deferred && bounds.len() == rank)
     }
 }
 
 /// Whether bounds are left to an allocation.
-fn is_deferred(bounds: &[Subscript]) -> bool {
-    bounds.iter().all(|bound| matches!(bound, Subscript::Section(None, None, None)))
+fn is_deferred(bounds: &[SymbolicSubscript]) -> bool {
+    bounds.iter().all(|bound| matches!(bound, SymbolicSubscript::Section(None, None, None)))
 }
 
-fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[Subscript])> {
+fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSubscript])> {
     let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
     uses.filter(|used| used.role == UseKind::Allocate)
         .filter_map(|used| Some((&*used.array, used.subscripts.as_deref()?)))

@@ -9,11 +9,11 @@ use std::sync::Arc;
 
 use thin_vec::ThinVec;
 
-use super::affine::{Subscript, sum_of};
-use super::record::Recorder;
+use super::affine::{SymbolicSubscript, sum_of};
+use super::record::FileRecorder;
 use super::snapshot::{ArrayUse, LoopBounds, UseKind, exact};
 use crate::flow::{canonical, names_in_text, selector_of};
-use crate::intrinsics::{self, Class, Intrinsic, ResultShape};
+use crate::intrinsics::{self, Intrinsic, IntrinsicClass, ResultShape};
 use crate::names::{PartClass, Resolved, SymbolId, SymbolType};
 use crate::source::Span;
 use crate::syntax::declarative;
@@ -23,8 +23,8 @@ use crate::syntax::visit::{
 use crate::syntax::*;
 
 /// The arrays that a statement uses, as they come.
-pub(super) struct Collector<'r, 't> {
-    pub recorder: &'r Recorder<'t>,
+pub(super) struct UseCollector<'r, 't> {
+    pub recorder: &'r FileRecorder<'t>,
     /// The statement.
     pub id: StatementId,
     pub uses: Vec<ArrayUse>,
@@ -37,7 +37,7 @@ pub(super) struct Collector<'r, 't> {
     argument: UseKind,
 }
 
-impl<'t> StatementVisitor<'t> for Collector<'_, 't> {
+impl<'t> StatementVisitor<'t> for UseCollector<'_, 't> {
     fn names(&self) -> &'t NameTable {
         &self.recorder.tree.names
     }
@@ -56,7 +56,7 @@ impl<'t> StatementVisitor<'t> for Collector<'_, 't> {
     }
 }
 
-impl<'t> Visitor<'t> for Collector<'_, 't> {
+impl<'t> Visitor<'t> for UseCollector<'_, 't> {
     fn name(&mut self, name: Identifier, access: Access) {
         // A namelist is what transfers its arrays.
         if access == Access::Listed {
@@ -109,10 +109,10 @@ enum Lists {
     AreBounds,
 }
 
-impl<'r, 't> Collector<'r, 't> {
-    pub fn new(recorder: &'r Recorder<'t>, id: StatementId) -> Self {
+impl<'r, 't> UseCollector<'r, 't> {
+    pub fn new(recorder: &'r FileRecorder<'t>, id: StatementId) -> Self {
         let (uses, loops, masked) = (Vec::new(), Vec::new(), Vec::new());
-        Collector { recorder, id, uses, loops, masked, reading: UseKind::Read, argument: UseKind::Read }
+        UseCollector { recorder, id, uses, loops, masked, reading: UseKind::Read, argument: UseKind::Read }
     }
 
     pub fn statement(&mut self, kind: &'t StatementKind) {
@@ -190,7 +190,7 @@ impl<'r, 't> Collector<'r, 't> {
 
     /// An array that is named as a whole.
     fn mentioned(&mut self, name: Name, role: UseKind, span: Span) {
-        let Recorder { tree, resolved, .. } = *self.recorder;
+        let FileRecorder { tree, resolved, .. } = *self.recorder;
         let Some(symbol) = resolved.symbol_at(self.id, name) else { return };
         if resolved.symbol(symbol).shape.is_some() {
             self.uses.push(ArrayUse {
@@ -222,7 +222,11 @@ impl<'r, 't> Collector<'r, 't> {
         let affine = |expression: &Expression| Some(sum_of(expression, names));
         self.loops.push(LoopBounds {
             variable: self.recorder.texts.get(names.text(variable.name)),
-            bounds: self.recorder.bounds.get(Subscript::Section(affine(lower), affine(upper), step.and_then(affine))),
+            bounds: self.recorder.bounds.get(SymbolicSubscript::Section(
+                affine(lower),
+                affine(upper),
+                step.and_then(affine),
+            )),
         });
         for bound in [Some(lower), Some(upper), step].into_iter().flatten() {
             self.masked.push(bound.span);
@@ -239,7 +243,7 @@ impl<'r, 't> Collector<'r, 't> {
 
     /// A reference part by part: each array on the way is used. The role is that of the last part.
     fn used(&mut self, reference: &'t Reference, role: &UseKind, lists: Lists) {
-        let Recorder { tree, resolved, .. } = *self.recorder;
+        let FileRecorder { tree, resolved, .. } = *self.recorder;
         let classes = resolved.classify(tree, self.id, reference);
         let mut path = String::new();
         let mut type_: Option<SymbolType> = None;
@@ -288,7 +292,7 @@ impl<'r, 't> Collector<'r, 't> {
 
     /// The component that a name of ASSOCIATE stands for, if it is one as a whole: `t => grid%t`.
     fn associated(&self, symbol: SymbolId) -> Option<String> {
-        let Recorder { tree, resolved, .. } = *self.recorder;
+        let FileRecorder { tree, resolved, .. } = *self.recorder;
         let (statement, selector) = selector_of(tree, resolved, symbol)?;
         let ExpressionKind::Reference(reference) = &selector.kind else { return None };
         let (last, before) = reference.parts.split_last()?;
@@ -312,7 +316,8 @@ impl<'r, 't> Collector<'r, 't> {
             array: self.recorder.texts.get(array),
             name: self.recorder.texts.get(path),
             subscripts: first.map(|list| {
-                let all: Vec<Subscript> = list.items.iter().map(|item| Subscript::of(item, names)).collect();
+                let all: Vec<SymbolicSubscript> =
+                    list.items.iter().map(|item| SymbolicSubscript::from_argument(item, names)).collect();
                 self.recorder.subscripts.get(all)
             }),
             place: self.recorder.place(span),
@@ -323,7 +328,7 @@ impl<'r, 't> Collector<'r, 't> {
         }
     }
 
-    fn reshape(&mut self, target: &'t Reference, shape: Vec<Subscript>) {
+    fn reshape(&mut self, target: &'t Reference, shape: Vec<SymbolicSubscript>) {
         let before = self.uses.len();
         self.used(target, &UseKind::Reshape, Lists::AreSubscripts);
         self.uses.truncate(before + 1);
@@ -392,7 +397,7 @@ impl<'r, 't> Collector<'r, 't> {
 fn takes_wholes(function: &Intrinsic) -> bool {
     match function.shape {
         ResultShape::Elemental | ResultShape::Sequence | ResultShape::Unknown => false,
-        ResultShape::Scalar => function.class == Class::Inquiry,
+        ResultShape::Scalar => function.class == IntrinsicClass::Inquiry,
         ResultShape::Reduction
         | ResultShape::Location
         | ResultShape::Bounds
@@ -423,7 +428,7 @@ fn asked_dimension<'l>(
 }
 
 /// The shape in `target = reshape(source, [shape])`, if it is written out and the target is a whole array.
-fn reshaped(value: &Expression, target: &Reference, names: &NameTable) -> Option<Vec<Subscript>> {
+fn reshaped(value: &Expression, target: &Reference, names: &NameTable) -> Option<Vec<SymbolicSubscript>> {
     let ExpressionKind::Reference(Reference { parts }) = &value.kind else { return None };
     let [part] = parts.as_slice() else { return None };
     let is_whole = target.parts.last().is_some_and(|part| part.lists.is_empty());
@@ -434,7 +439,7 @@ fn reshaped(value: &Expression, target: &Reference, names: &NameTable) -> Option
     let shape = function.argument("shape", part.lists.first()?, names)?;
     let ExpressionKind::ArrayConstructor { values, .. } = &shape.kind else { return None };
     let is_plain = |value: &Expression| !matches!(value.kind, ExpressionKind::ImpliedDo(_));
-    let extents = values.iter().map(|value| Subscript::Index(sum_of(value, names)));
+    let extents = values.iter().map(|value| SymbolicSubscript::Index(sum_of(value, names)));
     values.iter().all(is_plain).then(|| extents.collect())
 }
 

@@ -10,10 +10,10 @@ use std::path::PathBuf;
 use crate::analysis::stencil::attach::{CommentLines, DeclaredRegion, RegionScopes, RegionSource, whole_span};
 use crate::analysis::stencil::check::{self, CheckInput};
 use crate::analysis::stencil::computations::{ArrayAccess, Computation, Offsets, on_paper, unit_path};
-use crate::analysis::stencil::infer::{Reason, comes_from_elsewhere};
+use crate::analysis::stencil::infer::{Reason, is_included_or_expanded};
 use crate::analysis::stencil::spec::{self, HIGHEST_RANK, Region, RegionDeclaration, Specification, SpecificationText};
 use crate::diagnostics::Location;
-use crate::region::{Direction, Interval, Place, Unf};
+use crate::region::{DecodedIndex, Direction, Interval, Unf};
 use crate::solve::Solver;
 use crate::source::Span;
 use crate::syntax::{StatementId, UnitId, UnitKind};
@@ -26,7 +26,7 @@ pub struct FileComments {
     /// The specifications that stand above a statement.
     pub comments: Vec<SpecificationComment>,
     /// The region variables that it declares.
-    pub regions: Vec<RegionVariable>,
+    pub regions: Vec<RecordedRegion>,
 }
 
 /// A specification.
@@ -37,7 +37,7 @@ pub struct SpecificationComment {
     /// Where.
     pub place: CommentPlace,
     /// The region variables that it names.
-    pub names: BTreeSet<RegionId>,
+    pub names: BTreeSet<RegionVariableId>,
     /// What its region means in the highest rank, if it has a meaning.
     pub meaning: Option<Unf<Interval>>,
     /// What it says of each of its arrays.
@@ -46,15 +46,15 @@ pub struct SpecificationComment {
 
 /// The declaration of a region variable.
 #[derive(Clone, Debug)]
-pub struct RegionVariable {
+pub struct RecordedRegion {
     /// Which one.
-    pub id: RegionId,
+    pub id: RegionVariableId,
     /// What it says.
     pub declaration: RegionDeclaration,
     /// Where.
     pub place: CommentPlace,
     /// The region variables that it names.
-    pub names: BTreeSet<RegionId>,
+    pub names: BTreeSet<RegionVariableId>,
 }
 
 /// Where a comment stands.
@@ -71,7 +71,7 @@ pub struct CommentPlace {
 /// A region variable of the program: the unit that declares it, with its file unless it is a module, and its name in
 /// lower case.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct RegionId {
+pub struct RegionVariableId {
     /// The unit.
     pub unit: String,
     /// The file, of a unit that exports nothing.
@@ -91,7 +91,7 @@ pub struct CommentClaim {
 
 /// Which dimension of the left side the reads of an array follow in a dimension.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Followed {
+pub enum FollowedDimension {
     /// The one that is followed where nothing is said, or none.
     Usual,
     /// This one, from 1.
@@ -112,7 +112,7 @@ pub struct ReadArray {
     /// The offsets of each read, from whichever variable they count.
     pub offsets: Vec<Offsets>,
     /// For each dimension which dimension of the left side every read follows there.
-    pub followed: Vec<Followed>,
+    pub followed: Vec<FollowedDimension>,
     /// Whether none is repeated.
     pub read_once: bool,
 }
@@ -123,13 +123,13 @@ impl FileComments {
         let scopes = input.scopes;
         let attached = input.specifications.attached.iter().enumerate();
         let place = |text: &SpecificationText, is_editable: bool| CommentPlace {
-            location: Location::of(&scopes.tree.source.texts, whole_span(text)),
-            lines: CommentLines::of(scopes.tree, text),
+            location: Location::from_span(&scopes.tree.source.texts, whole_span(text)),
+            lines: CommentLines::from_text(scopes.tree, text),
             is_editable: is_editable && scopes.tree.source.texts.in_root(whole_span(text)),
         };
         let comments = attached.map(|(number, attached)| SpecificationComment {
             specification: attached.specification.clone(),
-            place: place(&attached.text, !comes_from_elsewhere(scopes.tree, attached.statement)),
+            place: place(&attached.text, !is_included_or_expanded(scopes.tree, attached.statement)),
             names: names(scopes, &attached.specification.region, attached.unit, attached.order),
             meaning: scopes
                 .denote(&attached.specification.region, HIGHEST_RANK, &[], attached.unit, attached.order)
@@ -138,7 +138,7 @@ impl FileComments {
             claims: check::claims(input, number, attached, solver).iter().map(|claim| of_claim(input, claim)).collect(),
         });
         let comments = comments.collect();
-        let regions = scopes.regions.all().iter().map(|(declared, _)| RegionVariable {
+        let regions = scopes.regions.all().iter().map(|(declared, _)| RecordedRegion {
             id: id(scopes, declared),
             declaration: declared.declaration.clone(),
             place: place(&declared.text, true),
@@ -173,44 +173,44 @@ fn read_array(
     reads: impl Iterator<Item = (StatementId, Span, Offsets)>,
 ) -> ReadArray {
     let texts = &input.scopes.tree.source.texts;
-    let place = |(statement, span, offsets)| ((input.place_of(statement), Location::of(texts, span)), offsets);
+    let place = |(statement, span, offsets)| ((input.place_of(statement), Location::from_span(texts, span)), offsets);
     let (reads, offsets) = reads.map(place).unzip();
     let root = input.place_of(computation.statement);
     let followed = Vec::new();
     ReadArray { name: spelling.to_ascii_lowercase(), root, reads, offsets, followed, read_once: true }
 }
 
-fn followed(access: &ArrayAccess) -> Vec<Followed> {
+fn followed(access: &ArrayAccess) -> Vec<FollowedDimension> {
     let in_dimension = |dimension: usize| {
-        let mut found: Option<Followed> = None;
+        let mut found: Option<FollowedDimension> = None;
         for read in &access.reads {
-            let this = match read.offsets[dimension].map(Place::of) {
-                Some(Place::Offset(Direction::Along(of), _)) => Followed::Along(of),
-                Some(Place::Offset(Direction::Usual | Direction::Free, _)) => Followed::Usual,
-                Some(Place::Fixed(_) | Place::Named(_) | Place::SomeFixed) | None => continue,
+            let this = match read.offsets[dimension].map(DecodedIndex::decode) {
+                Some(DecodedIndex::Offset(Direction::Along(of), _)) => FollowedDimension::Along(of),
+                Some(DecodedIndex::Offset(Direction::Usual | Direction::Free, _)) => FollowedDimension::Usual,
+                Some(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed) | None => continue,
             };
             if *found.get_or_insert(this) != this {
-                return Followed::Several;
+                return FollowedDimension::Several;
             }
         }
-        found.unwrap_or(Followed::Usual)
+        found.unwrap_or(FollowedDimension::Usual)
     };
     (0..access.usual.len()).map(in_dimension).collect()
 }
 
 /// Which region variables a region names at a place.
-fn names(scopes: &RegionScopes<'_>, region: &Region, unit: Option<UnitId>, order: usize) -> BTreeSet<RegionId> {
+fn names(scopes: &RegionScopes<'_>, region: &Region, unit: Option<UnitId>, order: usize) -> BTreeSet<RegionVariableId> {
     let of = |(name, source): (String, RegionSource<'_>)| match source {
         RegionSource::Here(declared) => id(scopes, declared),
-        RegionSource::Module(module) => RegionId { unit: module.to_owned(), file: None, name },
+        RegionSource::Module(module) => RegionVariableId { unit: module.to_owned(), file: None, name },
     };
     scopes.sources(region, unit, order).into_iter().map(of).collect()
 }
 
-fn id(scopes: &RegionScopes<'_>, declared: &DeclaredRegion) -> RegionId {
+fn id(scopes: &RegionScopes<'_>, declared: &DeclaredRegion) -> RegionVariableId {
     let tree = scopes.tree;
     let is_module = declared.unit.is_some_and(|unit| tree.units[unit].kind == UnitKind::Module);
-    RegionId {
+    RegionVariableId {
         unit: declared.unit.map(|unit| unit_path(tree, unit)).unwrap_or_default(),
         file: (!is_module).then(|| tree.source.texts.root().path.clone()),
         name: declared.declaration.name.key(),

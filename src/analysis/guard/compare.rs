@@ -4,8 +4,8 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use super::aligned::{Aligned, StatementPairs};
-use super::calls::Calls;
-use super::changes::Changes;
+use super::calls::ProceduresByName;
+use super::changes::ChangedArrays;
 use super::disambiguate;
 use super::matching;
 use super::report::{ArrayReport, ComparedUse};
@@ -34,13 +34,13 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     disambiguate::common_blocks(old, new, &units);
     let (old, new) = (&*old, &*new);
     let mut aligned = Aligned::new(old, new, units);
-    let mut changes = Changes::new(&aligned);
+    let mut changes = ChangedArrays::new(&aligned);
     let layouts = changes.changed_layouts();
     if !layouts.is_empty() {
         aligned.align(Some(&layouts));
-        changes = Changes::new(&aligned);
+        changes = ChangedArrays::new(&aligned);
     }
-    let calls = Calls::new(&aligned, &changes);
+    let calls = ProceduresByName::new(&aligned, &changes);
     let mut arrays: BTreeMap<String, ArrayReport> = changes.reported();
     let mut suspicions = Vec::new();
     for (unit, pairs) in new.units.iter().zip(&aligned.statements) {
@@ -81,7 +81,7 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     }
 }
 
-fn count_gone(aligned: &Aligned<'_>, changes: &Changes<'_>, arrays: &mut BTreeMap<String, ArrayReport>) {
+fn count_gone(aligned: &Aligned<'_>, changes: &ChangedArrays<'_>, arrays: &mut BTreeMap<String, ArrayReport>) {
     let new_of: HashMap<usize, usize> = aligned.units.iter().copied().collect();
     for (old, unit) in aligned.old.units.iter().enumerate() {
         let pairs = new_of.get(&old).and_then(|&new| aligned.statements[new].as_ref());

@@ -46,7 +46,7 @@ pub fn units(old: &mut Snapshot, new: &mut Snapshot) {
     if in_several.is_empty() {
         return;
     }
-    let new_name = |side: Side, unit: &UnitSnapshot, name: &str| -> Option<String> {
+    let new_name = |side: ProgramVersion, unit: &UnitSnapshot, name: &str| -> Option<String> {
         let top = top_name(name);
         if !in_several.contains(top) {
             return None;
@@ -56,7 +56,7 @@ pub fn units(old: &mut Snapshot, new: &mut Snapshot) {
         Some(format!("{top} ({owner}){}", &name[top.len()..]))
     };
     rename_arrays(old, new, &new_name);
-    for (side, snapshot) in [(Side::Old, old), (Side::New, new)] {
+    for (side, snapshot) in [(ProgramVersion::Old, old), (ProgramVersion::New, new)] {
         for unit in &mut snapshot.units {
             if let Some(name) = new_name(side, unit, &unit.name) {
                 unit.name = name;
@@ -76,21 +76,21 @@ fn owners(snapshot: &Snapshot) -> BTreeMap<String, BTreeSet<String>> {
 
 /// One of the two programs.
 #[derive(Clone, Copy)]
-enum Side {
+enum ProgramVersion {
     Old,
     New,
 }
 
 /// The other name of an array in a unit of one of the programs, if it gets one.
-type NewName<'n> = &'n dyn Fn(Side, &UnitSnapshot, &str) -> Option<String>;
+type NewName<'n> = &'n dyn Fn(ProgramVersion, &UnitSnapshot, &str) -> Option<String>;
 
 /// Gives arrays other names in all that units say of them. Statements that both programs share stay shared where both
 /// give the same names.
 fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: NewName<'_>) {
-    let names = |side: Side, snapshot: &Snapshot| -> Vec<NewNames> {
+    let names = |side: ProgramVersion, snapshot: &Snapshot| -> Vec<ArrayRenamings> {
         snapshot.units.iter().map(|unit| names_in(unit, side, new_name)).collect()
     };
-    let (old_names, new_names) = (names(Side::Old, old), names(Side::New, new));
+    let (old_names, new_names) = (names(ProgramVersion::Old, old), names(ProgramVersion::New, new));
     let by_statements: HashMap<*const Vec<StatementSnapshot>, usize> =
         new.units.iter().enumerate().map(|(at, unit)| (Arc::as_ptr(&unit.statements), at)).collect();
     let mut shared: Vec<(usize, usize)> = Vec::new();
@@ -102,7 +102,9 @@ fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: NewName<'_>) 
             shared.push((at, now));
         }
     }
-    for (side, snapshot, names) in [(Side::Old, &mut *old, old_names), (Side::New, &mut *new, new_names)] {
+    for (side, snapshot, names) in
+        [(ProgramVersion::Old, &mut *old, old_names), (ProgramVersion::New, &mut *new, new_names)]
+    {
         for (unit, names) in snapshot.units.iter_mut().zip(&names) {
             rename_arrays_in(unit, names, &|unit, array| new_name(side, unit, array));
         }
@@ -113,12 +115,12 @@ fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: NewName<'_>) 
 }
 
 /// The other names of arrays, by their names.
-type NewNames = HashMap<Arc<str>, Arc<str>>;
+type ArrayRenamings = HashMap<Arc<str>, Arc<str>>;
 
 /// The other names of the arrays that a unit uses.
-fn names_in(unit: &UnitSnapshot, side: Side, new_name: NewName<'_>) -> NewNames {
+fn names_in(unit: &UnitSnapshot, side: ProgramVersion, new_name: NewName<'_>) -> ArrayRenamings {
     let mut met: HashSet<&str> = HashSet::new();
-    let mut names = NewNames::new();
+    let mut names = ArrayRenamings::new();
     for used in unit.statements.iter().flat_map(|statement| &statement.uses) {
         if met.insert(&used.array)
             && let Some(name) = new_name(side, unit, &used.array)
@@ -132,7 +134,7 @@ fn names_in(unit: &UnitSnapshot, side: Side, new_name: NewName<'_>) -> NewNames 
 /// Gives the arrays that a unit declares other names, and those that it uses the ones that are given.
 fn rename_arrays_in(
     unit: &mut UnitSnapshot,
-    names: &NewNames,
+    names: &ArrayRenamings,
     declared: &dyn Fn(&UnitSnapshot, &str) -> Option<String>,
 ) {
     let declared: Vec<Option<String>> = unit.arrays.iter().map(|array| declared(unit, &array.array)).collect();
@@ -190,11 +192,11 @@ pub fn common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(usize, us
     if groups.is_empty() {
         return;
     }
-    let new_name = |side: Side, unit: &UnitSnapshot, array: &str| -> Option<String> {
+    let new_name = |side: ProgramVersion, unit: &UnitSnapshot, array: &str| -> Option<String> {
         groups.get(array)?;
         let group_of = match side {
-            Side::Old => &of_old,
-            Side::New => &of_new,
+            ProgramVersion::Old => &of_old,
+            ProgramVersion::New => &of_new,
         };
         // An internal procedure uses what its host declares.
         let mut at = Some(unit.name.as_str());

@@ -85,7 +85,7 @@ impl Comments<'_> {
     fn described(&self, session: &Session<'_, Check>, paths: &[PathBuf]) -> Vec<FileComments> {
         let one = |path: &PathBuf| {
             let view = session.project().read(path).ok()?;
-            let comments = session.with(|check, context| {
+            let comments = session.ask(|check, context| {
                 check.with_subject(&view, context, |input, solver| FileComments::new(input, solver))
             });
             Some(comments)
@@ -175,7 +175,7 @@ impl Comments<'_> {
     }
 }
 
-const ELSEWHERE: &str =
+const NOT_EDITABLE: &str =
     "It is not edited: it stands in an included file, or above code that comes from one or from a macro";
 
 /// The findings on what changes with a region variable. If a part of it can't be edited, nothing is.
@@ -189,35 +189,35 @@ fn of_renewal(renewal: &Renewal) -> Vec<Finding> {
             ),
             None => OLD.to_owned(),
         };
-        let mut told = Finding::new(&SPECIFICATION_OUT_OF_DATE, text.place.location.clone(), message);
+        let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, text.place.location.clone(), message);
         match (&text.place.lines, is_edited) {
             (Some(lines), true) => {
                 let changes = vec![lines.instead(std::slice::from_ref(&text.text))];
-                told.fix =
+                stale.fix =
                     SPECIFICATION_OUT_OF_DATE.fix.map(|description| Fix { description, changes, safe_changes: None });
             }
             _ if is_editable(text) => {
-                told.remark("It is not edited, as something else that must change with it can't be");
+                stale.remark("It is not edited, as something else that must change with it can't be");
             }
-            _ => told.remark(ELSEWHERE),
+            _ => stale.remark(NOT_EDITABLE),
         }
-        told.notes.push(Note::Inferred(text.text.clone()));
-        told
+        stale.notes.push(Note::Inferred(text.text.clone()));
+        stale
     };
     renewal.texts.iter().map(of_text).collect()
 }
 
 /// The findings on region variables of which nothing would be left.
 fn vanishing(renewal: &Renewal) -> Vec<Finding> {
-    let told = |(place, name): &(CommentPlace, String)| {
+    let stale = |(place, name): &(CommentPlace, String)| {
         let message = format!(
             "Without the dimension that is gone nothing is left of region variable '{name}' that could be written"
         );
-        let mut told = Finding::new(&SPECIFICATION_OUT_OF_DATE, place.location.clone(), message);
-        told.remark("It stays as it is; the specifications that name it get the inferred region");
-        told
+        let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, place.location.clone(), message);
+        stale.remark("It stays as it is; the specifications that name it get the inferred region");
+        stale
     };
-    renewal.vanishing.iter().map(told).collect()
+    renewal.vanishing.iter().map(stale).collect()
 }
 
 const OLD: &str = "The uses follow the change of their array, and the specification is still the old one";
@@ -242,7 +242,7 @@ fn expanded(
     }
     let Ok(view) = session.project().read(&file.path) else { return Vec::new() };
     let is_old = |root: &Location, name: &str| old.contains(&(root.path.as_path(), root.start, name));
-    let result = session.with(|check, context| check.check(&view, context, Some(&is_old)));
+    let result = session.ask(|check, context| check.check(&view, context, Some(&is_old)));
     result.findings.iter().filter(|finding| is_about_code(finding)).map(out_of_date).collect()
 }
 
@@ -266,17 +266,17 @@ fn inferred(finding: &Finding) -> Vec<&str> {
 }
 
 fn out_of_date(finding: &Finding) -> Finding {
-    let mut told = Finding::new(&SPECIFICATION_OUT_OF_DATE, finding.location.clone(), OLD);
-    told.marks = finding.marks.iter().filter(|mark| !mark.is_primary).cloned().collect();
+    let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, finding.location.clone(), OLD);
+    stale.marks = finding.marks.iter().filter(|mark| !mark.is_primary).cloned().collect();
     let inferred = inferred(finding);
-    told.fix.clone_from(&finding.fix);
+    stale.fix.clone_from(&finding.fix);
     if inferred.is_empty() {
-        told.remark("It is not edited, as no specification can say what is read now");
-    } else if told.fix.is_none() {
-        told.remark(ELSEWHERE);
+        stale.remark("It is not edited, as no specification can say what is read now");
+    } else if stale.fix.is_none() {
+        stale.remark(NOT_EDITABLE);
     }
-    told.notes.extend(inferred.into_iter().map(|text| Note::Inferred(text.to_owned())));
-    told
+    stale.notes.extend(inferred.into_iter().map(|text| Note::Inferred(text.to_owned())));
+    stale
 }
 
 /// The changes of the files that findings ask for, by file.

@@ -5,7 +5,7 @@
 //! most of them follow. A lower bound that moves together with its upper bound (`1:n` to `0:n-1`) shifts all indices;
 //! one that moves alone adds elements and leaves every index as it is.
 
-use super::affine::{Subscript, Sum};
+use super::affine::{SymbolicSubscript, TextualSum};
 
 /// Ranks up to which every order of dimensions is tried; of higher ones those that keep the order, and exchanges of
 /// two.
@@ -119,11 +119,11 @@ fn direction(shift: i64) -> &'static str {
 }
 
 /// The likeliest layout for these bounds; `votes` counts the uses that follow one.
-pub fn deduce(old: &[Subscript], new: &[Subscript], votes: &dyn Fn(&Layout) -> usize) -> Layout {
+pub fn deduce(old: &[SymbolicSubscript], new: &[SymbolicSubscript], votes: &dyn Fn(&Layout) -> usize) -> Layout {
     let mut ways = candidates(old.len(), new.len());
     ways.push(by_extents(old, new));
     let candidates = ways.into_iter().map(|from| {
-        let of = |number: &dyn Fn(&Subscript, &Subscript) -> i64| -> Vec<i64> {
+        let of = |number: &dyn Fn(&SymbolicSubscript, &SymbolicSubscript) -> i64| -> Vec<i64> {
             from.iter().enumerate().map(|(at, from)| from.map_or(0, |from| number(&old[from], &new[at]))).collect()
         };
         Layout { shift: of(&shift), grown: of(&grown), from, old_rank: old.len(), is_known: true }
@@ -182,7 +182,7 @@ fn candidates(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
 }
 
 /// Each dimension is the first old one of its extent; those that are left over are the same in order.
-fn by_extents(old: &[Subscript], new: &[Subscript]) -> Vec<Option<usize>> {
+fn by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> Vec<Option<usize>> {
     let mut left: Vec<usize> = (0..old.len()).collect();
     let mut from: Vec<Option<usize>> = new
         .iter()
@@ -227,7 +227,7 @@ fn extend(
 }
 
 /// By how much the indices of a dimension are greater than before.
-pub fn shift(old: &Subscript, new: &Subscript) -> i64 {
+pub fn shift(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
     let Some(lower) = new.lower().distance_from(&old.lower()) else { return 0 };
     match (old.upper(), new.upper()) {
         (Some(before), Some(now)) if now.distance_from(before) != Some(lower) => 0,
@@ -237,7 +237,7 @@ pub fn shift(old: &Subscript, new: &Subscript) -> i64 {
 }
 
 /// How many elements more a dimension has at its lower end while its upper bound stays.
-fn grown(old: &Subscript, new: &Subscript) -> i64 {
+fn grown(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
     match (old.upper(), new.upper(), new.lower().distance_from(&old.lower())) {
         (Some(before), Some(now), Some(lower)) if before == now => lower.saturating_neg(),
         _ => 0,
@@ -245,7 +245,7 @@ fn grown(old: &Subscript, new: &Subscript) -> i64 {
 }
 
 /// Whether two dimensions have the same extent, as far as it is written.
-fn has_same_extent(old: &Subscript, new: &Subscript) -> bool {
+fn has_same_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) -> bool {
     match (old.upper(), new.upper()) {
         (Some(before), Some(now)) => {
             let before = extent(&old.lower(), before);
@@ -256,6 +256,6 @@ fn has_same_extent(old: &Subscript, new: &Subscript) -> bool {
 }
 
 /// The number of elements but one; `None` on overflow.
-fn extent(lower: &Sum, upper: &Sum) -> Option<Sum> {
+fn extent(lower: &TextualSum, upper: &TextualSum) -> Option<TextualSum> {
     upper.clone().checked_add_multiple(lower, -1)
 }

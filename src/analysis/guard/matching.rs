@@ -140,7 +140,7 @@ struct StatementMatching<'s> {
 /// What statements are aligned by: their tokens, in the gaps between these their texts but for subscripts, in the gaps
 /// between those what they do.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Level {
+enum AlignmentLevel {
     Token,
     Text,
     Head,
@@ -156,7 +156,7 @@ pub fn statements(
     let tokens = (old_tokens, new_tokens);
     let (pairs, old_left, new_left) = (Vec::new(), Vec::new(), Vec::new());
     let mut matching = StatementMatching { old, new, tokens, names, pairs, old_left, new_left };
-    matching.align(Level::Token, 0..old.len(), 0..new.len());
+    matching.align(AlignmentLevel::Token, 0..old.len(), 0..new.len());
     matching.pair_left(|statement, _| statement.hash);
     matching.pair_left(|statement, names| {
         let arrays: Vec<&str> = statement.uses.iter().map(|used| own_name(&used.array)).collect();
@@ -169,20 +169,20 @@ pub fn statements(
 
 impl<'s> StatementMatching<'s> {
     /// Pairs the statements of a gap that are equal at a level or at one below it.
-    fn align(&mut self, level: Level, olds: Range<usize>, news: Range<usize>) {
+    fn align(&mut self, level: AlignmentLevel, olds: Range<usize>, news: Range<usize>) {
         let no_names = BTreeMap::new();
         let keys =
             |all: &[StatementSnapshot], tokens: &[u64], range: &Range<usize>, names: &BTreeMap<String, String>| {
                 let key = |at: usize| match level {
-                    Level::Token => tokens[at],
-                    Level::Text => all[at].hash,
-                    Level::Head => fnv1a(renamed(&all[at].head, names).as_bytes()) as u64,
+                    AlignmentLevel::Token => tokens[at],
+                    AlignmentLevel::Text => all[at].hash,
+                    AlignmentLevel::Head => fnv1a(renamed(&all[at].head, names).as_bytes()) as u64,
                 };
                 range.clone().map(key).collect::<Vec<u64>>()
             };
         let old = keys(self.old, self.tokens.0, &olds, self.names);
         let new = keys(self.new, self.tokens.1, &news, &no_names);
-        let algorithm = if level == Level::Head { Algorithm::Myers } else { Algorithm::Patience };
+        let algorithm = if level == AlignmentLevel::Head { Algorithm::Myers } else { Algorithm::Patience };
         for op in capture_diff_slices(algorithm, &old, &new) {
             let in_olds = olds.start + op.old_range().start..olds.start + op.old_range().end;
             let in_news = news.start + op.new_range().start..news.start + op.new_range().end;
@@ -191,7 +191,7 @@ impl<'s> StatementMatching<'s> {
                     for (old, new) in in_olds.zip(in_news) {
                         // A loop is told by its variable, that is by its text.
                         let is_loop = !(self.old[old].loops.is_empty() && self.new[new].loops.is_empty());
-                        if level == Level::Head && is_loop {
+                        if level == AlignmentLevel::Head && is_loop {
                             self.old_left.push(old);
                             self.new_left.push(new);
                         } else {
@@ -199,9 +199,9 @@ impl<'s> StatementMatching<'s> {
                         }
                     }
                 }
-                (_, Level::Token) => self.align(Level::Text, in_olds, in_news),
-                (_, Level::Text) => self.align(Level::Head, in_olds, in_news),
-                (_, Level::Head) => {
+                (_, AlignmentLevel::Token) => self.align(AlignmentLevel::Text, in_olds, in_news),
+                (_, AlignmentLevel::Text) => self.align(AlignmentLevel::Head, in_olds, in_news),
+                (_, AlignmentLevel::Head) => {
                     self.old_left.extend(in_olds);
                     self.new_left.extend(in_news);
                 }

@@ -7,10 +7,10 @@ use std::sync::Arc;
 use oxc_index::IndexVec;
 use thin_vec::ThinVec;
 
-use super::affine::Subscript;
-use super::collect::Collector;
+use super::affine::SymbolicSubscript;
+use super::collect::UseCollector;
 use super::disambiguate::plain_name;
-use super::snapshot::{ArrayDeclaration, Provenance, Shared, StatementSnapshot, UnitSnapshot, exact};
+use super::snapshot::{ArrayDeclaration, Pool, Provenance, StatementSnapshot, UnitSnapshot, exact};
 use crate::analysis::stencil::computations::unit_path;
 use crate::analysis::stencil::infer::Inference;
 use crate::diagnostics::fingerprint::fnv1a;
@@ -20,9 +20,9 @@ use crate::syntax::*;
 
 /// The units of a file. `file` is what the file is called in the comparison; `inference` what is inferred for it.
 pub fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, file: &str) -> Vec<UnitSnapshot> {
-    let (texts, subscripts, bounds) = (Shared::default(), Shared::default(), Shared::default());
+    let (texts, subscripts, bounds) = (Pool::default(), Pool::default(), Pool::default());
     let recorder =
-        Recorder { tree, resolved, blocks: common_blocks(tree), paths: paths(tree), texts, subscripts, bounds };
+        FileRecorder { tree, resolved, blocks: common_blocks(tree), paths: paths(tree), texts, subscripts, bounds };
     let of_unit = |(id, unit): (UnitId, &crate::syntax::Unit)| UnitSnapshot {
         name: unit_path(tree, id),
         kind: kind_name(unit.kind).to_owned(),
@@ -108,20 +108,20 @@ fn common_blocks(tree: &Tree) -> HashMap<(UnitId, Name), String> {
 }
 
 /// What is needed to record the statements of a file.
-pub(super) struct Recorder<'t> {
+pub(super) struct FileRecorder<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     blocks: HashMap<(UnitId, Name), String>,
     paths: Vec<(u32, Arc<PathBuf>)>,
     /// The texts of all uses.
-    pub texts: Shared<str>,
+    pub texts: Pool<str>,
     /// Their subscripts, and the bounds of arrays.
-    pub subscripts: Shared<[Subscript]>,
+    pub subscripts: Pool<[SymbolicSubscript]>,
     /// The bounds of loops.
-    pub bounds: Shared<Subscript>,
+    pub bounds: Pool<SymbolicSubscript>,
 }
 
-impl Recorder<'_> {
+impl FileRecorder<'_> {
     /// The place of a span.
     pub fn place(&self, span: Span) -> Provenance {
         let (_, start, end) = self.tree.source.texts.locate(span);
@@ -216,8 +216,8 @@ impl Recorder<'_> {
     fn declaration(&self, id: StatementId, entity: &Entity, shape: &ArraySpec) -> Option<ArrayDeclaration> {
         let names = &self.tree.names;
         let name = entity.name.name;
-        let bounds: Vec<Subscript> =
-            shape.dimensions.iter().map(|dimension| Subscript::of_dimension(dimension, names)).collect();
+        let bounds: Vec<SymbolicSubscript> =
+            shape.dimensions.iter().map(|dimension| SymbolicSubscript::of_dimension(dimension, names)).collect();
         let bounds = self.subscripts.get(bounds);
         let place = self.place(entity.span);
         let scope = self.resolved.scope_of(id);
@@ -263,9 +263,9 @@ impl Recorder<'_> {
 
     fn statement(&self, id: StatementId) -> Option<StatementSnapshot> {
         let statement = &self.tree.statements[id];
-        let mut collector = Collector::new(self, id);
+        let mut collector = UseCollector::new(self, id);
         collector.statement(&statement.kind);
-        let Collector { uses, loops, masked, .. } = collector;
+        let UseCollector { uses, loops, masked, .. } = collector;
         if uses.is_empty() && loops.is_empty() {
             return None;
         }

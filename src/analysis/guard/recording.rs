@@ -95,7 +95,7 @@ pub struct Sides {
 }
 
 /// How a program is recorded.
-pub struct Recorder<'r> {
+pub struct ProgramRecorder<'r> {
     /// The threads.
     pub driver: &'r Driver,
     /// What is asked.
@@ -104,7 +104,7 @@ pub struct Recorder<'r> {
     pub progress: &'r mut dyn FnMut(usize),
 }
 
-impl Recorder<'_> {
+impl ProgramRecorder<'_> {
     /// Records all files of a program: each is looked at twice.
     pub fn program(&mut self, program: &Program) -> (Recorded, Project) {
         self.files(program, &program.paths(), &program.files, &|_, _| {})

@@ -15,7 +15,7 @@ use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
-use super::affine::{Subscript, split};
+use super::affine::{SymbolicSubscript, split};
 use crate::diagnostics::Location;
 use crate::source::LineColumn;
 
@@ -81,7 +81,7 @@ pub struct ArrayDeclaration {
     pub kind: Arc<str>,
     /// Its bounds as written, a dimension each.
     #[serde(flatten, with = "bounds")]
-    pub bounds: Arc<[Subscript]>,
+    pub bounds: Arc<[SymbolicSubscript]>,
     /// Where.
     #[serde(skip)]
     pub place: Provenance,
@@ -122,7 +122,7 @@ pub struct LoopBounds {
     /// Its variable.
     pub variable: Arc<str>,
     /// Its bounds, as `lower:upper:step`.
-    pub bounds: Arc<Subscript>,
+    pub bounds: Arc<SymbolicSubscript>,
 }
 
 impl From<LoopBounds> for String {
@@ -136,7 +136,7 @@ impl TryFrom<String> for LoopBounds {
 
     fn try_from(text: String) -> Result<Self, String> {
         let (variable, bounds) = text.split_once('=').ok_or_else(|| format!("'{text}' is no loop"))?;
-        Ok(LoopBounds { variable: variable.into(), bounds: Subscript::parse(bounds).into() })
+        Ok(LoopBounds { variable: variable.into(), bounds: SymbolicSubscript::parse(bounds).into() })
     }
 }
 
@@ -151,7 +151,7 @@ pub struct ArrayUse {
     /// Its name as written, with the components that lead to it: `d%y`.
     pub name: Arc<str>,
     /// The subscripts; `None` if it is used as a whole.
-    pub subscripts: Option<Arc<[Subscript]>>,
+    pub subscripts: Option<Arc<[SymbolicSubscript]>>,
     /// The reference.
     pub place: Provenance,
     /// Each of its subscripts.
@@ -159,15 +159,15 @@ pub struct ArrayUse {
 }
 
 /// Values of which each is kept once.
-pub(super) struct Shared<T: ?Sized>(RefCell<FxHashSet<Arc<T>>>);
+pub(super) struct Pool<T: ?Sized>(RefCell<FxHashSet<Arc<T>>>);
 
-impl<T: ?Sized> Default for Shared<T> {
+impl<T: ?Sized> Default for Pool<T> {
     fn default() -> Self {
-        Shared(RefCell::default())
+        Pool(RefCell::default())
     }
 }
 
-impl<T: ?Sized + Hash + Eq> Shared<T> {
+impl<T: ?Sized + Hash + Eq> Pool<T> {
     /// The one that is equal to a value.
     pub fn get<V: Borrow<T> + Into<Arc<T>>>(&self, value: V) -> Arc<T> {
         let mut known = self.0.borrow_mut();
@@ -261,16 +261,16 @@ pub fn top_name(name: &str) -> &str {
 }
 
 /// Subscripts in brackets, or nothing.
-pub fn list(subscripts: Option<&[Subscript]>) -> String {
+pub fn list(subscripts: Option<&[SymbolicSubscript]>) -> String {
     let Some(subscripts) = subscripts else { return String::new() };
-    let texts: Vec<String> = subscripts.iter().map(Subscript::to_string).collect();
+    let texts: Vec<String> = subscripts.iter().map(SymbolicSubscript::to_string).collect();
     format!("({})", texts.join(","))
 }
 
 /// Subscripts that [`list`] wrote.
-pub fn parse_list(text: &str) -> Option<Vec<Subscript>> {
+pub fn parse_list(text: &str) -> Option<Vec<SymbolicSubscript>> {
     let inner = text.strip_prefix('(')?.strip_suffix(')')?;
-    Some(split(inner, ',').into_iter().filter(|text| !text.is_empty()).map(Subscript::parse).collect())
+    Some(split(inner, ',').into_iter().filter(|text| !text.is_empty()).map(SymbolicSubscript::parse).collect())
 }
 
 impl ArrayUse {
@@ -329,7 +329,7 @@ mod bounds {
 
     use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error};
 
-    use super::{Subscript, list, parse_list};
+    use super::{SymbolicSubscript, list, parse_list};
 
     #[derive(Serialize, Deserialize)]
     struct LockedBounds {
@@ -337,11 +337,11 @@ mod bounds {
         bounds: String,
     }
 
-    pub fn serialize<S: Serializer>(bounds: &[Subscript], serializer: S) -> Result<S::Ok, S::Error> {
+    pub fn serialize<S: Serializer>(bounds: &[SymbolicSubscript], serializer: S) -> Result<S::Ok, S::Error> {
         LockedBounds { rank: bounds.len(), bounds: list(Some(bounds)) }.serialize(serializer)
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Arc<[Subscript]>, D::Error> {
+    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Arc<[SymbolicSubscript]>, D::Error> {
         let text = LockedBounds::deserialize(deserializer)?.bounds;
         let bounds = parse_list(&text).map(Arc::from);
         bounds.ok_or_else(|| D::Error::custom(format!("'{text}' is no list of bounds")))

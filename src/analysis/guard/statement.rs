@@ -5,15 +5,15 @@ use std::collections::{BTreeMap, HashMap};
 
 use thin_vec::ThinVec;
 
-use super::affine::{Subscript, Sum, is_over};
-use super::calls::Calls;
-use super::changes::Changes;
+use super::affine::{SymbolicSubscript, TextualSum, is_over};
+use super::calls::ProceduresByName;
+use super::changes::ChangedArrays;
 use super::layout::Layout;
 use super::matching;
 use super::region::{self, Specified};
 use super::report::{ArrayReport, ComparedUse, UseClass};
 use super::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
-use super::verdict::{self, LoopChange, Pair, Verdict};
+use super::verdict::{self, LoopChange, Pair, UseVerdict};
 use crate::intrinsics::{self, ResultShape};
 
 /// The loops of a unit.
@@ -48,8 +48,8 @@ impl<'s> UnitLoops<'s> {
 
 /// A statement that uses an array whose layout changed.
 pub(super) struct ComparedStatement<'a, 's> {
-    pub changes: &'a Changes<'s>,
-    pub calls: &'a Calls<'a, 's>,
+    pub changes: &'a ChangedArrays<'s>,
+    pub calls: &'a ProceduresByName<'a, 's>,
     pub unit: &'s UnitSnapshot,
     /// Its number in the unit.
     pub at: usize,
@@ -60,7 +60,7 @@ pub(super) struct ComparedStatement<'a, 's> {
 }
 
 /// What the uses of a statement have in common.
-struct Around<'a> {
+struct UseContext<'a> {
     /// The loops around the old statement.
     old: &'a [&'a LoopBounds],
     /// The loops around the new one.
@@ -82,7 +82,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let mut verdicts = self.verdicts();
         let suspicions = self.by_regions(&mut verdicts);
         for (used, outcome) in self.statement().uses.iter().zip(verdicts) {
-            let Verdict { class, why, subscripts, .. } = outcome;
+            let UseVerdict { class, why, subscripts, .. } = outcome;
             let is_changed = self.changes.is_changed(&used.array);
             if !is_changed && class >= UseClass::NotCompared {
                 continue;
@@ -108,7 +108,7 @@ impl<'s> ComparedStatement<'_, 's> {
         }
     }
 
-    fn verdicts(&self) -> Vec<Verdict> {
+    fn verdicts(&self) -> Vec<UseVerdict> {
         let statement = self.statement();
         let Some((old_unit, old_at)) = self.before else {
             return statement.uses.iter().map(|used| self.verdict_on_new(used)).collect();
@@ -122,17 +122,17 @@ impl<'s> ComparedStatement<'_, 's> {
             .collect();
         let is_in_subscript = |used: &&ArrayUse| used.role == UseKind::Index && self.changes.is_changed(&used.array);
         let in_subscripts: Vec<&str> = statement.uses.iter().filter(is_in_subscript).map(|used| &*used.name).collect();
-        let around = Around { old: &old_loops, new: &new_loops, change: &loops, in_subscripts: &in_subscripts };
+        let around = UseContext { old: &old_loops, new: &new_loops, change: &loops, in_subscripts: &in_subscripts };
         let of_use = |(at, used): (usize, &'s ArrayUse)| match pairs.get(&at) {
             None => self.verdict_on_new(used),
             Some(&before) => self.verdict(&old.uses[before], used, &around),
         };
-        let mut verdicts: Vec<Verdict> = statement.uses.iter().enumerate().map(of_use).collect();
+        let mut verdicts: Vec<UseVerdict> = statement.uses.iter().enumerate().map(of_use).collect();
         self.conformity(old, &pairs, &mut verdicts);
         verdicts
     }
 
-    fn verdict(&self, old: &'s ArrayUse, new: &'s ArrayUse, around: &Around<'_>) -> Verdict {
+    fn verdict(&self, old: &'s ArrayUse, new: &'s ArrayUse, around: &UseContext<'_>) -> UseVerdict {
         if let (UseKind::Argument(..), Some(reported)) =
             (&new.role, self.calls.verdict(self.unit, self.before.map(|(unit, _)| unit), old, new))
         {
@@ -165,22 +165,22 @@ impl<'s> ComparedStatement<'_, 's> {
     }
 
     /// A use that had no counterpart.
-    fn verdict_on_new(&self, used: &ArrayUse) -> Verdict {
+    fn verdict_on_new(&self, used: &ArrayUse) -> UseVerdict {
         let layout = self.changes.layout(&used.array, 0);
         match &used.subscripts {
             Some(subscripts) if self.changes.is_changed(&used.array) && subscripts.len() != layout.rank() => {
-                Verdict::new(UseClass::StillOld, verdict::wrong_number(used, subscripts.len(), &layout))
+                UseVerdict::new(UseClass::StillOld, verdict::wrong_number(used, subscripts.len(), &layout))
             }
-            _ => Verdict::new(UseClass::NotCompared, format!("'{}' is new here", used.text())),
+            _ => UseVerdict::new(UseClass::NotCompared, format!("'{}' is new here", used.text())),
         }
     }
 
     /// An array that was and is used as a whole.
-    fn whole(&self, new: &ArrayUse) -> Verdict {
+    fn whole(&self, new: &ArrayUse) -> UseVerdict {
         let layout = self.changes.layout(&new.array, 0);
         let is_grown = layout.grown.iter().any(|&grown| grown != 0);
         if !self.changes.is_changed(&new.array) || !(layout.moves_dimensions() || is_grown) {
-            return Verdict::follows();
+            return UseVerdict::follows();
         }
         let name = &new.name;
         let why = match &new.role {
@@ -192,25 +192,25 @@ impl<'s> ComparedStatement<'_, 's> {
             }
             UseKind::Argument(..) => return self.handed_on(new),
             UseKind::NotUnderstood => format!("This statement names '{name}' and was not understood"),
-            _ => return Verdict::follows(),
+            _ => return UseVerdict::follows(),
         };
-        Verdict::new(UseClass::NotCompared, why)
+        UseVerdict::new(UseClass::NotCompared, why)
     }
 
     /// An argument whose dummy argument is not known, or gets a row of elements.
-    fn handed_on(&self, new: &ArrayUse) -> Verdict {
-        let UseKind::Argument(procedure, _) = &new.role else { return Verdict::follows() };
+    fn handed_on(&self, new: &ArrayUse) -> UseVerdict {
+        let UseKind::Argument(procedure, _) = &new.role else { return UseVerdict::follows() };
         if self.calls.is_indifferent(procedure) || !self.changes.layout(&new.array, 0).moves_dimensions() {
-            return Verdict::follows();
+            return UseVerdict::follows();
         }
         let name = procedure.trim_start_matches('%').to_uppercase();
         let why = format!("'{}' is given to {name}, and what becomes of its dimensions there is not known", new.text());
-        Verdict::new(UseClass::NotCompared, why)
+        UseVerdict::new(UseClass::NotCompared, why)
     }
 
     /// Whether what is combined element by element still conforms, dimension by dimension: `a = b` doesn't if the
     /// dimensions of one of them changed places.
-    fn conformity(&self, old: &'s StatementSnapshot, pairs: &HashMap<usize, usize>, verdicts: &mut [Verdict]) {
+    fn conformity(&self, old: &'s StatementSnapshot, pairs: &HashMap<usize, usize>, verdicts: &mut [UseVerdict]) {
         let uses = &self.statement().uses;
         let is_elementwise = |used: &ArrayUse| match used.role {
             UseKind::Read | UseKind::Write => true,
@@ -240,7 +240,7 @@ impl<'s> ComparedStatement<'_, 's> {
                     uses[*first].text(),
                     uses[*at].text()
                 );
-                verdicts[changed] = Verdict::new(UseClass::StillOld, why);
+                verdicts[changed] = UseVerdict::new(UseClass::StillOld, why);
             }
         }
     }
@@ -255,14 +255,14 @@ impl<'s> ComparedStatement<'_, 's> {
         let runs = |used: &ArrayUse, rank: usize| -> Vec<usize> {
             let is_section = |at: &usize| match &used.subscripts {
                 None => true,
-                Some(all) => matches!(all.get(*at), Some(Subscript::Section(..))),
+                Some(all) => matches!(all.get(*at), Some(SymbolicSubscript::Section(..))),
             };
             (0..rank).filter(is_section).collect()
         };
         let before = runs(old, layout.old_rank);
         let is_whole = |at: usize| match &new.subscripts {
             None => true,
-            Some(all) => matches!(all.get(at), Some(Subscript::Section(None, None, None))),
+            Some(all) => matches!(all.get(at), Some(SymbolicSubscript::Section(None, None, None))),
         };
         let grown = |at: usize| layout.grown.get(at).copied().filter(|_| is_whole(at)).unwrap_or(0);
         let grown = runs(new, rank).into_iter().map(grown).collect();
@@ -275,7 +275,7 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Where subscripts are written in another way, the specifications decide; where they are not, the specifications
     /// may still differ.
-    fn by_regions(&self, verdicts: &mut [Verdict]) -> Vec<Suspicion> {
+    fn by_regions(&self, verdicts: &mut [UseVerdict]) -> Vec<Suspicion> {
         let mut suspicions = Vec::new();
         let Some((old_unit, old_at)) = self.before else { return suspicions };
         let (old, new) = (&old_unit.statements[old_at], self.statement());
@@ -294,7 +294,7 @@ impl<'s> ComparedStatement<'_, 's> {
                         // An absolute index leaves no trace in a specification.
                         let is_relative = |(at, _): &(usize, String)| now.is_constrained(*at);
                         if verdicts[at].may_be_rewritten && verdicts[at].subscripts.iter().all(is_relative) {
-                            verdicts[at] = Verdict::follows();
+                            verdicts[at] = UseVerdict::follows();
                         }
                     }
                 }
@@ -338,7 +338,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let mut odd = Vec::new();
         for dimension in layout.added() {
             let index = |used: &'s ArrayUse| match used.subscripts.as_ref()?.get(dimension)? {
-                Subscript::Index(index) if index.as_constant().is_none() => Some(index),
+                SymbolicSubscript::Index(index) if index.as_constant().is_none() => Some(index),
                 _ => None,
             };
             let mut counts: BTreeMap<_, usize> = BTreeMap::new();
@@ -371,15 +371,16 @@ impl<'s> ComparedStatement<'_, 's> {
         let before = region::specified(&old.specifications, old_name, layout.old_rank)?;
         let now = region::specified(&new.specifications, &used.name, rank)?;
         let left = new.uses.iter().find(|used| used.role == UseKind::Write);
-        let shift_of_left = |index: &Sum| {
+        let shift_of_left = |index: &TextualSum| {
             let left = left?;
             let subscripts = left.subscripts.as_ref()?;
             let layout = self.changes.layout(&left.array, subscripts.len());
-            let is_same = |left: &Subscript| matches!(left, Subscript::Index(left) if left.has_same_terms(index));
+            let is_same =
+                |left: &SymbolicSubscript| matches!(left, SymbolicSubscript::Index(left) if left.has_same_terms(index));
             subscripts.iter().position(is_same).and_then(|at| layout.shift.get(at).copied())
         };
         let shift = used.subscripts.as_ref()?.iter().enumerate().map(|(at, index)| match index {
-            Subscript::Index(index) => layout.shift[at] - shift_of_left(index).unwrap_or(0),
+            SymbolicSubscript::Index(index) => layout.shift[at] - shift_of_left(index).unwrap_or(0),
             _ => layout.shift[at],
         });
         let shift = shift.collect();
@@ -422,9 +423,9 @@ impl Suspicion {
 }
 
 /// Whether an index is a loop's variable, perhaps shifted, or a number: then what is written says what is read.
-fn is_plain(index: &Subscript, loops: &[&LoopBounds]) -> bool {
+fn is_plain(index: &SymbolicSubscript, loops: &[&LoopBounds]) -> bool {
     match index {
-        Subscript::Index(index) => {
+        SymbolicSubscript::Index(index) => {
             index.as_constant().is_some() || loops.iter().any(|one| is_over(index, &one.variable))
         }
         _ => true,

@@ -9,7 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::comments::{
-    CommentPlace, FileComments, Followed, ReadArray, RegionId, RegionVariable, SpecificationComment,
+    CommentPlace, FileComments, FollowedDimension, ReadArray, RecordedRegion, RegionVariableId, SpecificationComment,
 };
 use super::layout::Layout;
 use super::out_of_date::{ReadChange, UseOutcomes};
@@ -59,9 +59,9 @@ pub fn renewals(files: &[FileComments], judgement: &UseOutcomes<'_>) -> Vec<Rene
 struct Network<'f> {
     /// File, comment in it, the comment.
     comments: Vec<(usize, usize, &'f SpecificationComment)>,
-    regions: BTreeMap<&'f RegionId, Vec<&'f RegionVariable>>,
+    regions: BTreeMap<&'f RegionVariableId, Vec<&'f RecordedRegion>>,
     /// The comments and the region variables that name a region variable.
-    naming: BTreeMap<&'f RegionId, (Vec<usize>, Vec<&'f RegionId>)>,
+    naming: BTreeMap<&'f RegionVariableId, (Vec<usize>, Vec<&'f RegionVariableId>)>,
     /// The comments on an array of a computation.
     on: BTreeMap<(usize, (LineColumn, &'f str)), Vec<usize>>,
 }
@@ -70,7 +70,7 @@ struct Network<'f> {
 #[derive(Default)]
 struct Connected<'f> {
     comments: BTreeSet<usize>,
-    regions: BTreeSet<&'f RegionId>,
+    regions: BTreeSet<&'f RegionVariableId>,
 }
 
 impl<'f> Network<'f> {
@@ -176,9 +176,9 @@ fn key(file: usize, read: &ReadArray) -> (usize, (LineColumn, &str)) {
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Renumbering {
     /// For each old dimension that of today, from 0, with what is followed there; `None` if it is gone.
-    now: Vec<Option<(usize, Followed)>>,
+    now: Vec<Option<(usize, FollowedDimension)>>,
     /// The new dimensions in which every read stands where the left side does, from 0, with what is followed there.
-    pointed: Vec<(usize, Followed)>,
+    pointed: Vec<(usize, FollowedDimension)>,
 }
 
 /// A region names a dimension that its array never had.
@@ -188,10 +188,10 @@ impl Renumbering {
     /// By a change of layout, for an array that is read so; `None` if no constant says what is read in a new dimension,
     /// or if the reads follow several dimensions of the left side in one.
     fn new(layout: &Layout, read: &ReadArray) -> Option<Self> {
-        if read.followed.contains(&Followed::Several) {
+        if read.followed.contains(&FollowedDimension::Several) {
             return None;
         }
-        let followed = |now: usize| read.followed.get(now).copied().unwrap_or(Followed::Usual);
+        let followed = |now: usize| read.followed.get(now).copied().unwrap_or(FollowedDimension::Usual);
         let mut pointed = Vec::new();
         for dimension in layout.added() {
             let mut of_reads = read.offsets.iter().map(|offsets| offsets.get(dimension).copied().flatten());
@@ -258,10 +258,10 @@ impl Renumbering {
 }
 
 /// A constant that says what is followed in its dimension, unless its offsets are free.
-fn following(constant: RegionConstant, followed: Followed) -> RegionConstant {
+fn following(constant: RegionConstant, followed: FollowedDimension) -> RegionConstant {
     let direction = match followed {
-        Followed::Along(dimension) => Direction::Along(dimension),
-        Followed::Usual | Followed::Several => Direction::Usual,
+        FollowedDimension::Along(dimension) => Direction::Along(dimension),
+        FollowedDimension::Usual | FollowedDimension::Several => Direction::Usual,
     };
     match constant.interval().direction() {
         Some(Direction::Usual | Direction::Along(_)) => constant.along(direction).unwrap_or(constant),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::affine::{Subscript, Sum, is_over, renamed_sum, shifted};
+use super::affine::{SymbolicSubscript, TextualSum, is_over, renamed_sum, shifted};
 use super::layout::Layout;
 use super::report::UseClass;
 use super::snapshot::{ArrayUse, LoopBounds, UseKind};
@@ -10,7 +10,7 @@ use crate::diagnostics::counts::counted;
 
 /// What became of a use.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Verdict {
+pub struct UseVerdict {
     /// In one word.
     pub class: UseClass,
     /// How, in a sentence; empty if it follows.
@@ -21,15 +21,15 @@ pub struct Verdict {
     pub may_be_rewritten: bool,
 }
 
-impl Verdict {
+impl UseVerdict {
     /// One that blames no subscript.
     pub fn new(class: UseClass, why: String) -> Self {
-        Verdict { class, why, subscripts: Vec::new(), may_be_rewritten: false }
+        UseVerdict { class, why, subscripts: Vec::new(), may_be_rewritten: false }
     }
 
     /// It is what the old one becomes by the change.
     pub fn follows() -> Self {
-        Verdict::new(UseClass::Follows, String::new())
+        UseVerdict::new(UseClass::Follows, String::new())
     }
 }
 
@@ -65,8 +65,8 @@ impl LoopChange {
             self.names.insert(was.variable.to_string(), now.variable.to_string());
         }
         if let (
-            Subscript::Section(Some(from), Some(to), step),
-            Subscript::Section(Some(from_now), Some(to_now), step_now),
+            SymbolicSubscript::Section(Some(from), Some(to), step),
+            SymbolicSubscript::Section(Some(from_now), Some(to_now), step_now),
         ) = (&*was.bounds, &*now.bounds)
             && step == step_now
             && let (Some(lower), Some(upper)) = (from_now.distance_from(from), to_now.distance_from(to))
@@ -78,7 +78,7 @@ impl LoopChange {
     }
 
     /// What an old index is today, in an array whose indices are greater by `shift`.
-    fn expected(&self, old: &Sum, shift: i64) -> Sum {
+    fn expected(&self, old: &TextualSum, shift: i64) -> TextualSum {
         let now = renamed_sum(old, &self.names);
         let of_loop = self.shift.iter().find(|(variable, _)| is_over(&now, variable)).map_or(0, |(_, shift)| *shift);
         shifted(&now, shift.saturating_sub(of_loop))
@@ -95,7 +95,7 @@ pub struct Pair<'s> {
     /// How the array changed.
     pub layout: &'s Layout,
     /// The bounds of its declaration (or of every allocation), before and now, where they are known.
-    pub bounds: (&'s [Subscript], &'s [Subscript]),
+    pub bounds: (&'s [SymbolicSubscript], &'s [SymbolicSubscript]),
     /// How the loops around it changed.
     pub loops: &'s LoopChange,
     /// The names of arrays with another layout that stand in subscripts here: those uses are judged by themselves.
@@ -105,40 +105,40 @@ pub struct Pair<'s> {
 impl Pair<'_> {
     /// The verdict on a use that has subscripts, or had; whole arrays are for others to judge, who know the rest of the
     /// statement.
-    pub fn verdict(self) -> Verdict {
+    pub fn verdict(self) -> UseVerdict {
         let (layout, new) = (self.layout, self.new);
         if let (UseKind::Inquiry(_, old), UseKind::Inquiry(_, now)) = (&self.old.role, &new.role) {
             return self.asked(*old, *now);
         }
         let Some(now) = &new.subscripts else {
             let why = format!("'{}' is used as a whole now, and was not before", new.name);
-            return Verdict::new(UseClass::NotCompared, why);
+            return UseVerdict::new(UseClass::NotCompared, why);
         };
         if now.len() != layout.rank() {
             let why = wrong_number(new, now.len(), layout);
             let is_old = now.len() == layout.old_rank;
-            return Verdict::new(if is_old { UseClass::StillOld } else { UseClass::DiffersOtherwise }, why);
+            return UseVerdict::new(if is_old { UseClass::StillOld } else { UseClass::DiffersOtherwise }, why);
         }
         if !layout.is_known {
             let why = format!("Which dimension of '{}' is which now can't be told", new.name);
-            return Verdict::new(UseClass::NotCompared, why);
+            return UseVerdict::new(UseClass::NotCompared, why);
         }
-        let whole = vec![Subscript::Section(None, None, None); layout.old_rank];
+        let whole = vec![SymbolicSubscript::Section(None, None, None); layout.old_rank];
         let old = self.old.subscripts.as_deref().unwrap_or(&whole);
         if old.len() != layout.old_rank {
             let why = format!("'{}' had {} before", new.name, counted(old.len(), "subscript"));
-            return Verdict::new(UseClass::NotCompared, why);
+            return UseVerdict::new(UseClass::NotCompared, why);
         }
         let is_bounds = matches!(self.old.role, UseKind::Allocate | UseKind::Reshape);
         if is_bounds && **now == *self.bounds.1 {
-            return Verdict::follows();
+            return UseVerdict::follows();
         }
         let expected = self.expected(old, is_bounds);
         self.compare(old, now, &expected)
     }
 
     /// What the old subscripts become; `None` for a dimension that is new.
-    pub fn expected(self, old: &[Subscript], is_bounds: bool) -> Vec<Option<Subscript>> {
+    pub fn expected(self, old: &[SymbolicSubscript], is_bounds: bool) -> Vec<Option<SymbolicSubscript>> {
         let of = |(new, from): (usize, &Option<usize>)| {
             let shift = self.layout.shift[new];
             from.map(|from| match is_bounds {
@@ -150,26 +150,32 @@ impl Pair<'_> {
     }
 
     /// Whether two subscripts are the same, but for what arrays with another layout are asked for in them.
-    fn is_same(self, one: &Subscript, other: &Subscript) -> bool {
+    fn is_same(self, one: &SymbolicSubscript, other: &SymbolicSubscript) -> bool {
         one == other || {
             let names = self.in_subscripts;
-            let text = |index: &Subscript| without_lists(&index.to_string(), names);
+            let text = |index: &SymbolicSubscript| without_lists(&index.to_string(), names);
             !names.is_empty() && text(one) == text(other)
         }
     }
 
-    fn compare(self, old: &[Subscript], now: &[Subscript], expected: &[Option<Subscript>]) -> Verdict {
-        let is_same = |one: &Subscript, other: &Subscript| self.is_same(one, other);
-        let same =
-            |(now, expected): (&Subscript, &Option<Subscript>)| expected.as_ref().is_none_or(|one| is_same(one, now));
+    fn compare(
+        self,
+        old: &[SymbolicSubscript],
+        now: &[SymbolicSubscript],
+        expected: &[Option<SymbolicSubscript>],
+    ) -> UseVerdict {
+        let is_same = |one: &SymbolicSubscript, other: &SymbolicSubscript| self.is_same(one, other);
+        let same = |(now, expected): (&SymbolicSubscript, &Option<SymbolicSubscript>)| {
+            expected.as_ref().is_none_or(|one| is_same(one, now))
+        };
         let differing: Vec<usize> = (0..now.len()).filter(|&at| !same((&now[at], &expected[at]))).collect();
         if differing.is_empty() {
-            return Verdict::follows();
+            return UseVerdict::follows();
         }
         let shown: Vec<String> =
-            expected.iter().map(|one| one.as_ref().map_or("…".to_owned(), Subscript::to_string)).collect();
+            expected.iter().map(|one| one.as_ref().map_or("…".to_owned(), SymbolicSubscript::to_string)).collect();
         let expected_text = format!("{}({})", self.new.name, shown.join(","));
-        let renamed = |index: &Subscript| index.map(&|index| renamed_sum(index, &self.loops.names));
+        let renamed = |index: &SymbolicSubscript| index.map(&|index| renamed_sum(index, &self.loops.names));
         // Every old subscript still stands where it stood.
         let common = old.len().min(now.len());
         let stayed = |at: usize| is_same(&renamed(&old[at]), &now[at]) || is_same(&old[at], &now[at]);
@@ -189,15 +195,15 @@ impl Pair<'_> {
                 (UseClass::DiffersOtherwise, why)
             }
         };
-        Verdict { subscripts, ..Verdict::new(class, why) }
+        UseVerdict { subscripts, ..UseVerdict::new(class, why) }
     }
 
     /// `size(a, 2)` and the like: which dimension is asked about.
-    fn asked(self, old: u32, now: u32) -> Verdict {
+    fn asked(self, old: u32, now: u32) -> UseVerdict {
         let name = &self.new.name;
         let expected = self.layout.now(old as usize - 1).map(|at| at as u32 + 1);
         let (class, why) = match expected {
-            Some(expected) if expected == now => return Verdict::follows(),
+            Some(expected) if expected == now => return UseVerdict::follows(),
             Some(expected) if old == now => (
                 UseClass::StillOld,
                 format!("Dimension {old} of '{name}', which is named here, is dimension {expected} now"),
@@ -207,7 +213,7 @@ impl Pair<'_> {
             }
             _ => (UseClass::DiffersOtherwise, format!("Dimension {now} of '{name}' is named, and was dimension {old}")),
         };
-        Verdict::new(class, why)
+        UseVerdict::new(class, why)
     }
 }
 
@@ -232,14 +238,14 @@ fn without_lists(text: &str, names: &[&str]) -> String {
 }
 
 /// The bounds of an allocation, higher by a number.
-fn moved_bounds(old: &Subscript, shift: i64) -> Subscript {
+fn moved_bounds(old: &SymbolicSubscript, shift: i64) -> SymbolicSubscript {
     match (shift, old) {
         (0, _) => old.clone(),
-        (_, Subscript::Index(upper)) => {
-            let lower = shifted(&Sum::constant(1), shift);
-            match lower == Sum::constant(1) {
-                true => Subscript::Index(shifted(upper, shift)),
-                false => Subscript::Section(Some(lower), Some(shifted(upper, shift)), None),
+        (_, SymbolicSubscript::Index(upper)) => {
+            let lower = shifted(&TextualSum::constant(1), shift);
+            match lower == TextualSum::constant(1) {
+                true => SymbolicSubscript::Index(shifted(upper, shift)),
+                false => SymbolicSubscript::Section(Some(lower), Some(shifted(upper, shift)), None),
             }
         }
         (_, other) => other.map(&|bound| shifted(bound, shift)),

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
 
-use super::code::{FileCode, Procedure};
+use super::code::{FileCode, ProcedureCode};
 use super::conditions::Flow;
 use super::lower::lower_file;
 use super::plan::Plan;
@@ -94,7 +94,7 @@ impl Sources for ProjectCode<'_> {
     /// rather than those in other folders.
     fn of_external(&self, name: &str) -> Vec<Arc<FileCode>> {
         let find = || {
-            let is_named = |it: &Procedure| it.name == name || it.entries.iter().any(|entry| entry == name);
+            let is_named = |it: &ProcedureCode| it.name == name || it.entries.iter().any(|entry| entry == name);
             let paths = self.context.project.external_subroutines().files(name).iter();
             let mut found: Vec<_> = paths.filter_map(|path| self.of_path(&path.to_string_lossy())).collect();
             found.retain(|code| code.procedures.iter().any(|it| it.is_external && !it.is_main && is_named(it)));

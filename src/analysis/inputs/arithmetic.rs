@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use super::expression::Operator;
+use super::expression::DataOperator;
 use super::value::Value;
 
 /// A value of any rank; elements in array element order.
@@ -67,7 +67,7 @@ fn text_order(left: &[u8], right: &[u8]) -> Ordering {
 }
 
 /// An operation on two values; nothing where the result is not known exactly.
-pub fn operation(operator: Operator, left: &Value, right: &Value) -> Option<Value> {
+pub fn operation(operator: DataOperator, left: &Value, right: &Value) -> Option<Value> {
     if let (Value::Integer(left), Value::Integer(right)) = (left, right)
         && let Some(value) = integer_operation(operator, *left, *right)
     {
@@ -85,8 +85,8 @@ pub fn operation(operator: Operator, left: &Value, right: &Value) -> Option<Valu
         (Value::Character(left), Value::Character(right)) => Some(text_order(left, right)),
         (Value::Logical(left), Value::Logical(right)) => {
             return match operator {
-                Operator::Equivalent | Operator::Equal => Some(Value::Logical(left == right)),
-                Operator::NotEquivalent | Operator::NotEqual => Some(Value::Logical(left != right)),
+                DataOperator::Equivalent | DataOperator::Equal => Some(Value::Logical(left == right)),
+                DataOperator::NotEquivalent | DataOperator::NotEqual => Some(Value::Logical(left != right)),
                 _ => None,
             };
         }
@@ -97,12 +97,12 @@ pub fn operation(operator: Operator, left: &Value, right: &Value) -> Option<Valu
         }
     };
     let truth = match operator {
-        Operator::Equal => order == Some(Ordering::Equal),
-        Operator::NotEqual => order != Some(Ordering::Equal),
-        Operator::Less => order == Some(Ordering::Less),
-        Operator::LessEqual => matches!(order, Some(Ordering::Less | Ordering::Equal)),
-        Operator::Greater => order == Some(Ordering::Greater),
-        Operator::GreaterEqual => matches!(order, Some(Ordering::Greater | Ordering::Equal)),
+        DataOperator::Equal => order == Some(Ordering::Equal),
+        DataOperator::NotEqual => order != Some(Ordering::Equal),
+        DataOperator::Less => order == Some(Ordering::Less),
+        DataOperator::LessEqual => matches!(order, Some(Ordering::Less | Ordering::Equal)),
+        DataOperator::Greater => order == Some(Ordering::Greater),
+        DataOperator::GreaterEqual => matches!(order, Some(Ordering::Greater | Ordering::Equal)),
         _ => return None,
     };
     Some(Value::Logical(truth))
@@ -110,41 +110,41 @@ pub fn operation(operator: Operator, left: &Value, right: &Value) -> Option<Valu
 
 /// Arithmetic on integers; the outer option: whether it is arithmetic. A result that default integers don't hold is not
 /// known, as the kind of the operands is not.
-fn integer_operation(operator: Operator, left: i128, right: i128) -> Option<Option<Value>> {
+fn integer_operation(operator: DataOperator, left: i128, right: i128) -> Option<Option<Value>> {
     let value = match operator {
-        Operator::Add => left.checked_add(right),
-        Operator::Subtract => left.checked_sub(right),
-        Operator::Multiply => left.checked_mul(right),
-        Operator::Divide => left.checked_div(right),
-        Operator::Power => u32::try_from(right).ok().and_then(|right| left.checked_pow(right)),
+        DataOperator::Add => left.checked_add(right),
+        DataOperator::Subtract => left.checked_sub(right),
+        DataOperator::Multiply => left.checked_mul(right),
+        DataOperator::Divide => left.checked_div(right),
+        DataOperator::Power => u32::try_from(right).ok().and_then(|right| left.checked_pow(right)),
         _ => return None,
     };
-    let is_held = |value: &i128| i32::try_from(*value).is_ok();
-    Some(value.filter(is_held).map(Value::Integer))
+    let is_representable = |value: &i128| i32::try_from(*value).is_ok();
+    Some(value.filter(is_representable).map(Value::Integer))
 }
 
 /// Arithmetic on reals; nothing for comparisons. Powers are not exact.
-fn real_operation(operator: Operator, left: f64, right: f64, kind: u8) -> Option<Value> {
+fn real_operation(operator: DataOperator, left: f64, right: f64, kind: u8) -> Option<Value> {
     let value = match operator {
-        Operator::Add => left + right,
-        Operator::Subtract => left - right,
-        Operator::Multiply => left * right,
-        Operator::Divide => left / right,
+        DataOperator::Add => left + right,
+        DataOperator::Subtract => left - right,
+        DataOperator::Multiply => left * right,
+        DataOperator::Divide => left / right,
         _ => return None,
     };
     // Operands of kind 4 have at most 24 digits: rounding twice gives what rounding once does.
     Some(rounded(value, kind))
 }
 
-fn complex_operation(operator: Operator, left: &Value, right: &Value) -> Option<Value> {
+fn complex_operation(operator: DataOperator, left: &Value, right: &Value) -> Option<Value> {
     let parts = |value: &Value| match *value {
         Value::Complex(re, im, _) => Some((re, im)),
         _ => Some((as_real(value, real_kind(left, right))?, 0.0)),
     };
     let is_equal = parts(left)? == parts(right)?;
     match operator {
-        Operator::Equal => Some(Value::Logical(is_equal)),
-        Operator::NotEqual => Some(Value::Logical(!is_equal)),
+        DataOperator::Equal => Some(Value::Logical(is_equal)),
+        DataOperator::NotEqual => Some(Value::Logical(!is_equal)),
         _ => None,
     }
 }

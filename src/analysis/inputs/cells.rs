@@ -1,7 +1,7 @@
 //! What is known of the values of variables while a data file is read.
 
-use super::data::Place;
-use super::expression::{Variable, VariableId};
+use super::data::DataPosition;
+use super::expression::{DataVariable, DataVariableId};
 use super::value::Value;
 
 /// The most elements of an array that are kept.
@@ -9,13 +9,13 @@ const MOST_ELEMENTS: usize = 1 << 24;
 
 /// Where a value was read.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Origin {
+pub struct ReadOrigin {
     /// The how manieth value read it is.
     pub order: u64,
     /// Of which of the data files.
     pub file: u32,
     /// Where it stands there.
-    pub place: Place,
+    pub place: DataPosition,
 }
 
 /// What is known of a scalar or an element.
@@ -24,7 +24,7 @@ pub struct Cell {
     /// Its value, if it is known.
     pub value: Option<Value>,
     /// Where it was read, if it was.
-    pub origin: Option<Origin>,
+    pub origin: Option<ReadOrigin>,
     /// Whether it broke a condition: then it is not known what should stand there.
     pub is_broken: bool,
 }
@@ -39,31 +39,31 @@ enum Storage {
 
 /// What is known of all variables.
 #[derive(Clone, Debug)]
-pub struct Cells {
+pub struct Store {
     storage: Vec<Storage>,
     /// The bounds of the dimensions of each.
     bounds: Vec<Vec<[Option<i64>; 2]>>,
 }
 
-impl Cells {
+impl Store {
     /// Nothing is known of the variables.
-    pub fn new(variables: &[Variable]) -> Self {
-        let storage = |variable: &Variable| {
+    pub fn new(variables: &[DataVariable]) -> Self {
+        let storage = |variable: &DataVariable| {
             if variable.bounds.is_empty() { Storage::Scalar(Cell::default()) } else { Storage::Array(Vec::new()) }
         };
-        Cells {
+        Store {
             storage: variables.iter().map(storage).collect(),
             bounds: variables.iter().map(|variable| variable.bounds.clone()).collect(),
         }
     }
 
     /// The bounds of the dimensions of a variable.
-    pub fn bounds(&self, variable: VariableId) -> &[[Option<i64>; 2]] {
+    pub fn bounds(&self, variable: DataVariableId) -> &[[Option<i64>; 2]] {
         self.bounds.get(variable.index()).map_or(&[], Vec::as_slice)
     }
 
     /// Gives an array its bounds; nothing is known of its elements then.
-    pub fn allocate(&mut self, variable: VariableId, bounds: Vec<[Option<i64>; 2]>) {
+    pub fn allocate(&mut self, variable: DataVariableId, bounds: Vec<[Option<i64>; 2]>) {
         self.forget(variable);
         if let Some(there) = self.bounds.get_mut(variable.index()).filter(|there| there.len() == bounds.len()) {
             *there = bounds;
@@ -71,7 +71,7 @@ impl Cells {
     }
 
     /// The scalar or element that was read at a place.
-    pub fn find(&mut self, variable: VariableId, origin: Origin) -> Option<&mut Cell> {
+    pub fn find(&mut self, variable: DataVariableId, origin: ReadOrigin) -> Option<&mut Cell> {
         let cells = match self.storage.get_mut(variable.index())? {
             Storage::Scalar(cell) => std::slice::from_mut(cell),
             Storage::Array(cells) => cells.as_mut_slice(),
@@ -80,7 +80,7 @@ impl Cells {
     }
 
     /// An element, by its number in array element order. What was never defined is not known.
-    pub fn element(&self, variable: VariableId, number: usize) -> Option<&Cell> {
+    pub fn element(&self, variable: DataVariableId, number: usize) -> Option<&Cell> {
         match self.storage.get(variable.index())? {
             Storage::Array(cells) => cells.get(number),
             Storage::Scalar(cell) => (number == 0).then_some(cell),
@@ -88,7 +88,7 @@ impl Cells {
     }
 
     /// A scalar or an element to be changed; `None` for one that is too far behind.
-    pub fn cell_mut(&mut self, variable: VariableId, number: usize) -> Option<&mut Cell> {
+    pub fn cell_mut(&mut self, variable: DataVariableId, number: usize) -> Option<&mut Cell> {
         match self.storage.get_mut(variable.index())? {
             Storage::Scalar(cell) => Some(cell),
             Storage::Array(cells) => {
@@ -104,7 +104,7 @@ impl Cells {
     }
 
     /// Forgets what is known of a variable.
-    pub fn forget(&mut self, variable: VariableId) {
+    pub fn forget(&mut self, variable: DataVariableId) {
         match self.storage.get_mut(variable.index()) {
             Some(Storage::Scalar(cell)) => *cell = Cell::default(),
             Some(Storage::Array(cells)) => cells.clear(),

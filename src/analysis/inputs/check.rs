@@ -10,11 +10,11 @@ use std::rc::Rc;
 use rustc_hash::FxHashMap;
 
 use super::arithmetic::Data;
-use super::cells::{Cell, Cells};
+use super::cells::{Cell, Store};
 use super::data::{Cursor, FormatSteps, FormattedReader, ListReader};
-use super::evaluate::{Evaluator, trip_count};
-use super::expression::Expression;
-use super::facts::{Catches, DataPath, Fact, FactKind};
+use super::evaluate::{DataEvaluator, trip_count};
+use super::expression::DataExpression;
+use super::facts::{Catches, DataFault, DataPath, FactKind};
 use super::functions::integer_of_kind;
 use super::plan::*;
 use super::reads::variable_of;
@@ -38,7 +38,7 @@ pub(super) enum Go {
 }
 
 /// A data file that is being read.
-pub(super) struct Reading<'d> {
+pub(super) struct OpenDataFile<'d> {
     data: &'d DataPath,
     pub(super) cursor: Cursor<'static>,
     pub(super) list: ListReader,
@@ -63,7 +63,7 @@ pub(super) struct Reading<'d> {
     pub(super) blank_zero: bool,
 }
 
-impl Reading<'_> {
+impl OpenDataFile<'_> {
     /// Notes how far it may have been read, before it goes back.
     fn note_furthest(&mut self) {
         let may_be_at_end = self.is_lost || self.cursor.peek().is_none();
@@ -82,9 +82,9 @@ impl Reading<'_> {
 
 /// What came of holding data against a plan.
 #[derive(Debug, Default)]
-pub struct Checked {
+pub struct CheckedData {
     /// What is wrong.
-    pub facts: Vec<Fact>,
+    pub facts: Vec<DataFault>,
     /// Files that can't be read, and why.
     pub unreadable: Vec<(PathBuf, String)>,
     /// Files of which the program may read more than was checked, with the first line that was not.
@@ -101,9 +101,9 @@ const MOST_IDLE_ROUNDS: usize = 1000;
 pub(super) const MOST_FACTS: usize = 1000;
 
 /// Holds data files against a plan.
-pub fn check(plan: &Plan, data: &[DataPath]) -> Checked {
-    let mut checked = Checked::default();
-    let mut files: Vec<Option<(usize, Reading<'_>)>> = plan.files.iter().map(|_| None).collect();
+pub fn check(plan: &Plan, data: &[DataPath]) -> CheckedData {
+    let mut checked = CheckedData::default();
+    let mut files: Vec<Option<(usize, OpenDataFile<'_>)>> = plan.files.iter().map(|_| None).collect();
     for (index, of) in data.iter().enumerate() {
         let Some(file) = plan.files.get(of.file) else { continue };
         match open(of) {
@@ -111,7 +111,7 @@ pub fn check(plan: &Plan, data: &[DataPath]) -> Checked {
                 if goes_back(&plan.steps) {
                     cursor.keep_lines();
                 }
-                let reading = Reading {
+                let reading = OpenDataFile {
                     data: of,
                     cursor,
                     list: ListReader::new(file.decimal_comma),
@@ -132,7 +132,7 @@ pub fn check(plan: &Plan, data: &[DataPath]) -> Checked {
             Err(error) => checked.unreadable.push((of.path.clone(), error.to_string())),
         }
     }
-    let cells = Cells::new(&plan.variables);
+    let cells = Store::new(&plan.variables);
     let mut checker = Checker {
         plan,
         files,
@@ -175,24 +175,24 @@ fn open(data: &DataPath) -> std::io::Result<Cursor<'static>> {
 
 pub(super) struct Checker<'p, 'd> {
     pub(super) plan: &'p Plan,
-    pub(super) files: Vec<Option<(usize, Reading<'d>)>>,
-    pub(super) cells: Cells,
+    pub(super) files: Vec<Option<(usize, OpenDataFile<'d>)>>,
+    pub(super) cells: Store,
     pub(super) order: u64,
-    facts: Vec<Fact>,
+    facts: Vec<DataFault>,
     pub(super) formats: FxHashMap<&'p str, Rc<FormatSteps>>,
     /// The format of the READ that is followed.
     pub(super) format: Option<Rc<FormatSteps>>,
     /// How many repetitions are around the step that is followed.
     repetitions: usize,
     /// The conditions that were taken to hold, though that is not known.
-    guessed: Vec<&'p Expression>,
+    guessed: Vec<&'p DataExpression>,
     /// Whether the program may not have come this way.
     is_guessing: bool,
 }
 
 impl<'p> Checker<'p, '_> {
-    pub(super) fn evaluator(&self, counts_broken: bool) -> Evaluator<'_> {
-        Evaluator { variables: &self.plan.variables, cells: &self.cells, counts_broken, bound: None }
+    pub(super) fn evaluator(&self, counts_broken: bool) -> DataEvaluator<'_> {
+        DataEvaluator { variables: &self.plan.variables, cells: &self.cells, counts_broken, bound: None }
     }
 
     /// Follows the outermost steps: where one is given up the next is tried without what that one read. Gives whether
@@ -238,7 +238,7 @@ impl<'p> Checker<'p, '_> {
             }
             Step::Allocate(variable, bounds) => {
                 let evaluator = self.evaluator(false);
-                let value = |it: &Expression| evaluator.integer(it).and_then(|it| i64::try_from(it).ok());
+                let value = |it: &DataExpression| evaluator.integer(it).and_then(|it| i64::try_from(it).ok());
                 let bounds = bounds.iter().map(|[lower, upper]| [value(lower), value(upper)]).collect();
                 self.cells.allocate(*variable, bounds);
                 Go::On
@@ -453,7 +453,7 @@ impl<'p> Checker<'p, '_> {
     }
 
     pub(super) fn forget_items(&mut self, read: &'p ReadStep) {
-        fn each(item: &PlanItem, cells: &mut Cells) {
+        fn each(item: &PlanItem, cells: &mut Store) {
             match item {
                 PlanItem::Value(place, _) => variable_of(place).iter().for_each(|it| cells.forget(*it)),
                 PlanItem::Loop(variable, .., items) => {
@@ -464,17 +464,17 @@ impl<'p> Checker<'p, '_> {
             }
         }
         read.items.iter().for_each(|item| each(item, &mut self.cells));
-        if let Form::Namelist(_, variables) = &read.form {
+        if let PlannedForm::Namelist(_, variables) = &read.form {
             variables.iter().for_each(|it| self.cells.forget(it.variable));
         }
     }
 
-    fn set(&mut self, place: &Expression, value: &Expression) {
+    fn set(&mut self, place: &DataExpression, value: &DataExpression) {
         let data = self.evaluator(false).data(value);
         let Some(variable) = variable_of(place) else { return };
         let of = &self.plan.variables[variable.index()];
         let numbers = match place {
-            Expression::Variable(_) if of.bounds.is_empty() => Some(vec![0]),
+            DataExpression::Variable(_) if of.bounds.is_empty() => Some(vec![0]),
             _ => self.evaluator(false).element_numbers(place),
         };
         let Some(numbers) = numbers.filter(|_| !of.is_opaque) else {
@@ -511,7 +511,7 @@ impl<'p> Checker<'p, '_> {
                 } else {
                     let read = PlanSite { source: 0, line: 0 };
                     let (found, kind) = (String::new(), FactKind::LeftOver);
-                    self.facts.push(Fact {
+                    self.facts.push(DataFault {
                         data,
                         place: start,
                         found,
@@ -527,9 +527,9 @@ impl<'p> Checker<'p, '_> {
         }
     }
 
-    pub(super) fn add(&mut self, fact: Fact) {
+    pub(super) fn add(&mut self, fact: DataFault) {
         if self.facts.len() < MOST_FACTS {
-            self.facts.push(Fact { is_approximate: fact.is_approximate || self.is_guessing, ..fact });
+            self.facts.push(DataFault { is_approximate: fact.is_approximate || self.is_guessing, ..fact });
         }
     }
 }

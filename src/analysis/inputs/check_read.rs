@@ -3,28 +3,28 @@
 
 use std::rc::Rc;
 
-use super::cells::{Cell, Origin};
+use super::cells::{Cell, ReadOrigin};
 use super::check::{Checker, GROUP_BITS, Go, MOST_FACTS};
 use super::data::{
-    Element, Fails, Fault, FaultKind, Field, Format, FormatSteps, GroupEnd, GroupRead, NamelistEvent, NamelistVariable,
-    Place, Scanned, read_group,
+    DataPosition, Fails, Fault, FaultKind, Field, FormatSpecification, FormatSteps, GroupEnd, GroupRead,
+    NamelistElement, NamelistEvent, NamelistVariable, Scanned, read_group,
 };
 use super::evaluate::trip_count;
-use super::expression::{Expression, VariableId};
+use super::expression::{DataExpression, DataVariableId};
 use super::expression_text::text;
-use super::facts::{Catches, Fact, FactKind};
+use super::facts::{Catches, DataFault, FactKind};
 use super::plan::*;
 use super::reads::variable_of;
 use super::value::{DataType, Value};
 
 /// What is read into: a variable, the number of the element if it is known, the type.
-type Target = (Option<VariableId>, Option<usize>, DataType);
+type ReadTarget = (Option<DataVariableId>, Option<usize>, DataType);
 
 impl<'p> Checker<'p, '_> {
     /// Follows a READ.
     pub(super) fn read(&mut self, read: &'p ReadStep) -> Go {
         self.order += 1;
-        if let Form::Other(_) = &read.form {
+        if let PlannedForm::Other(_) = &read.form {
             self.lose(read.file);
             self.forget_items(read);
             // Whether its end was met is not known.
@@ -36,12 +36,14 @@ impl<'p> Checker<'p, '_> {
         }
         (file.is_used, file.was_read, file.is_behind_record) = (true, true, false);
         let ended = match &read.form {
-            Form::Namelist(group, variables) => self.namelist(read, group, variables),
-            Form::List | Form::Format(_) | Form::Other(_) => self.items(read),
+            PlannedForm::Namelist(group, variables) => self.namelist(read, group, variables),
+            PlannedForm::List | PlannedForm::Format(_) | PlannedForm::Other(_) => self.items(read),
         };
         match ended {
             Ended::Read => {
-                if let (Form::List | Form::Format(_), Some((_, file))) = (&read.form, &mut self.files[read.file]) {
+                if let (PlannedForm::List | PlannedForm::Format(_), Some((_, file))) =
+                    (&read.form, &mut self.files[read.file])
+                {
                     file.is_behind_record = true;
                 }
                 self.needs(read);
@@ -66,11 +68,11 @@ impl<'p> Checker<'p, '_> {
                 return self.steps(steps);
             }
             Some(Caught::Fails(failure)) => Some(failure.clone()),
-            None => Some(Failure { at: read.at, message: String::new() }),
+            None => Some(FailurePoint { at: read.at, message: String::new() }),
         };
         file.is_lost = true;
         let kind = FactKind::EndsEarly(wanted);
-        self.add(Fact {
+        self.add(DataFault {
             data,
             place,
             found: String::new(),
@@ -86,7 +88,7 @@ impl<'p> Checker<'p, '_> {
     /// What a READ is for, in words.
     fn wanted(&self, read: &ReadStep) -> String {
         match (&read.form, read.items.first()) {
-            (Form::Namelist(group, _), _) => format!("the namelist group '{group}'"),
+            (PlannedForm::Namelist(group, _), _) => format!("the namelist group '{group}'"),
             (_, Some(PlanItem::Value(place, _))) => format!("'{}'", text(place, &self.plan.variables, true)),
             (_, Some(PlanItem::Loop(.., items))) => match items.first() {
                 Some(PlanItem::Value(place, _)) => format!("'{}'", text(place, &self.plan.variables, true)),
@@ -98,9 +100,9 @@ impl<'p> Checker<'p, '_> {
 
     /// Reads the items of a READ.
     fn items(&mut self, read: &'p ReadStep) -> Ended {
-        if let Form::Format(format) = &read.form {
+        if let PlannedForm::Format(format) = &read.form {
             if !self.formats.contains_key(format.as_str()) {
-                let Some(parsed) = Format::parse(format) else { return Ended::Unknown };
+                let Some(parsed) = FormatSpecification::parse(format) else { return Ended::Unknown };
                 self.formats.insert(format, Rc::new(FormatSteps::new(&parsed)));
             }
             self.format = self.formats.get(format.as_str()).cloned();
@@ -108,8 +110,8 @@ impl<'p> Checker<'p, '_> {
         let Some((_, file)) = &mut self.files[read.file] else { return Ended::Unknown };
         let comma = read.decimal_comma.unwrap_or(file.decimal_comma);
         match &read.form {
-            Form::Format(_) => file.formatted.restart(comma, file.blank_zero),
-            Form::List | Form::Namelist(..) | Form::Other(_) => file.list.restart(comma),
+            PlannedForm::Format(_) => file.formatted.restart(comma, file.blank_zero),
+            PlannedForm::List | PlannedForm::Namelist(..) | PlannedForm::Other(_) => file.list.restart(comma),
         }
         for item in &read.items {
             match self.item(read, item) {
@@ -119,11 +121,11 @@ impl<'p> Checker<'p, '_> {
         }
         let Some((_, file)) = &mut self.files[read.file] else { return Ended::Unknown };
         let is_there = match &read.form {
-            Form::Format(_) => match &self.format {
+            PlannedForm::Format(_) => match &self.format {
                 Some(steps) => file.formatted.finish(&mut file.cursor, steps),
                 None => false,
             },
-            Form::List | Form::Namelist(..) | Form::Other(_) => file.list.finish(&mut file.cursor),
+            PlannedForm::List | PlannedForm::Namelist(..) | PlannedForm::Other(_) => file.list.finish(&mut file.cursor),
         };
         if is_there { Ended::Read } else { Ended::End }
     }
@@ -136,14 +138,14 @@ impl<'p> Checker<'p, '_> {
                 let is_opaque = declared.is_none_or(|it| it.is_opaque);
                 let is_scalar = declared.is_some_and(|it| it.bounds.is_empty());
                 match place {
-                    Expression::Variable(_) if is_scalar => {
+                    DataExpression::Variable(_) if is_scalar => {
                         return self.value(read, (variable.filter(|_| !is_opaque), Some(0), *of), place);
                     }
-                    Expression::Element(array, subscripts) => {
+                    DataExpression::Element(array, subscripts) => {
                         let number = self.evaluator(false).element_of(*array, subscripts);
                         return self.value(read, (variable.filter(|_| !is_opaque), number, *of), place);
                     }
-                    Expression::Substring(..) => {
+                    DataExpression::Substring(..) => {
                         variable.iter().for_each(|it| self.cells.forget(*it));
                         return self.value(read, (None, None, *of), place);
                     }
@@ -187,22 +189,24 @@ impl<'p> Checker<'p, '_> {
     }
 
     /// Reads one value.
-    fn value(&mut self, read: &'p ReadStep, target: Target, place: &Expression) -> Ended {
+    fn value(&mut self, read: &'p ReadStep, target: ReadTarget, place: &DataExpression) -> Ended {
         let (variable, number, of) = target;
         // The parts of a complex number are items of their own for a format.
         let (part, count) = match (&read.form, of) {
-            (Form::Format(_), DataType::Complex(kind)) => (DataType::Real(kind), 2),
+            (PlannedForm::Format(_), DataType::Complex(kind)) => (DataType::Real(kind), 2),
             _ => (of, 1),
         };
         for _ in 0..count {
             let Some((data, file)) = &mut self.files[read.file] else { return Ended::Unknown };
             let data = *data;
             let scanned = match &read.form {
-                Form::Format(_) => match &self.format {
+                PlannedForm::Format(_) => match &self.format {
                     Some(steps) => file.formatted.item(&mut file.cursor, steps, part),
                     None => return Ended::Unknown,
                 },
-                Form::List | Form::Namelist(..) | Form::Other(_) => file.list.item(&mut file.cursor, part),
+                PlannedForm::List | PlannedForm::Namelist(..) | PlannedForm::Other(_) => {
+                    file.list.item(&mut file.cursor, part)
+                }
             };
             match scanned {
                 Scanned::End => return Ended::End,
@@ -223,7 +227,7 @@ impl<'p> Checker<'p, '_> {
         &mut self,
         read: &ReadStep,
         data: usize,
-        variable: Option<VariableId>,
+        variable: Option<DataVariableId>,
         number: Option<usize>,
         scanned: Scanned,
         of: DataType,
@@ -234,7 +238,7 @@ impl<'p> Checker<'p, '_> {
             let name = variable.map_or(String::new(), |it| self.plan.variables[it.index()].name.clone());
             let kind = FactKind::Overflows(name, Some(of), false);
             let found = value.as_ref().map_or(String::new(), ToString::to_string);
-            self.add(Fact {
+            self.add(DataFault {
                 data,
                 place,
                 found,
@@ -245,7 +249,7 @@ impl<'p> Checker<'p, '_> {
                 is_approximate: false,
             });
         }
-        let origin = Origin { order: self.order, file: data as u32, place };
+        let origin = ReadOrigin { order: self.order, file: data as u32, place };
         match (variable, number) {
             (Some(variable), Some(number)) => {
                 if let Some(cell) = self.cells.cell_mut(variable, number) {
@@ -258,11 +262,18 @@ impl<'p> Checker<'p, '_> {
     }
 
     /// Tells a bad value; true when the program catches it and goes on.
-    fn bad(&mut self, read: &'p ReadStep, data: usize, fault: Fault, target: Target, place: &Expression) -> bool {
+    fn bad(
+        &mut self,
+        read: &'p ReadStep,
+        data: usize,
+        fault: Fault,
+        target: ReadTarget,
+        place: &DataExpression,
+    ) -> bool {
         let (variable, number, of) = target;
         let name = text(place, &self.plan.variables, true);
         let failure = match &read.error {
-            None => Some(Failure { at: read.at, message: String::new() }),
+            None => Some(FailurePoint { at: read.at, message: String::new() }),
             Some(Caught::Fails(failure)) => Some(failure.clone()),
             Some(Caught::Steps(_) | Caught::Perhaps(_)) => None,
         };
@@ -275,7 +286,7 @@ impl<'p> Checker<'p, '_> {
             }
         };
         self.order += 1;
-        self.add(Fact {
+        self.add(DataFault {
             data,
             place: fault.place,
             found: fault.text,
@@ -296,8 +307,8 @@ impl<'p> Checker<'p, '_> {
         }
         let Some((_, file)) = &mut self.files[read.file] else { return is_caught };
         match (&read.form, is_caught) {
-            (Form::Format(_), true) => file.formatted.abandon(&mut file.cursor),
-            (Form::Format(_), false) => {}
+            (PlannedForm::Format(_), true) => file.formatted.abandon(&mut file.cursor),
+            (PlannedForm::Format(_), false) => {}
             (_, true) => file.list.abandon(&mut file.cursor),
             (_, false) => file.list.recover(&mut file.cursor),
         }
@@ -317,13 +328,13 @@ impl<'p> Checker<'p, '_> {
         let handler = if fails == Some(Fails::End) { &read.end } else { &read.error };
         let is_caught = matches!(handler, Some(Caught::Steps(_) | Caught::Perhaps(_)));
         let failure = match handler {
-            None => Some(Failure { at: read.at, message: String::new() }),
+            None => Some(FailurePoint { at: read.at, message: String::new() }),
             Some(Caught::Fails(failure)) => Some(failure.clone()),
             Some(Caught::Steps(_) | Caught::Perhaps(_)) => None,
         };
         let base = self.order;
         for event in events {
-            let fact = |place, found, kind| Fact {
+            let fact = |place, found, kind| DataFault {
                 data,
                 place,
                 found,
@@ -334,7 +345,7 @@ impl<'p> Checker<'p, '_> {
                 is_approximate: false,
             };
             let fact = match event {
-                NamelistEvent::Value(Element { variable: index, number, .. }, Scanned::Bad(fault)) => {
+                NamelistEvent::Value(NamelistElement { variable: index, number, .. }, Scanned::Bad(fault)) => {
                     let of = described[index].data_type;
                     let name = described[index].name.clone();
                     let kind = match fault.kind {
@@ -347,7 +358,7 @@ impl<'p> Checker<'p, '_> {
                     }
                     fact(fault.place, fault.text, kind)
                 }
-                NamelistEvent::Value(Element { variable: index, number, substring }, mut scanned) => {
+                NamelistEvent::Value(NamelistElement { variable: index, number, substring }, mut scanned) => {
                     let variable = variables[index].variable;
                     let is_opaque = self.plan.variables[variable.index()].is_opaque;
                     let variable = Some(variable).filter(|_| !is_opaque);
@@ -407,7 +418,7 @@ impl<'p> Checker<'p, '_> {
                 let failure = Some(need.failure.clone());
                 let (data, place) = (origin.file as usize, origin.place);
                 let is_approximate = need.is_approximate;
-                self.add(Fact {
+                self.add(DataFault {
                     data,
                     place,
                     found,
@@ -422,7 +433,7 @@ impl<'p> Checker<'p, '_> {
     }
 
     /// The text of the value of a condition that was read at a place; unless `is_kept` it counts as broken.
-    fn broken(&mut self, condition: &Expression, origin: Origin, is_kept: bool) -> String {
+    fn broken(&mut self, condition: &DataExpression, origin: ReadOrigin, is_kept: bool) -> String {
         let mut variables = Vec::new();
         condition.variables(&mut |variable| variables.push(variable));
         for variable in variables {
@@ -449,7 +460,7 @@ enum Ended {
 }
 
 fn unknown_field() -> Field {
-    Field { value: None, place: Place { line: 1, column: 1 }, loss: None }
+    Field { value: None, place: DataPosition { line: 1, column: 1 }, loss: None }
 }
 
 /// A text in which some characters, from the first to the last, are replaced, if both are known.

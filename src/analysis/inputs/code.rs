@@ -6,12 +6,12 @@ use std::sync::Arc;
 use rustc_hash::FxHashMap;
 use smallvec::{SmallVec, smallvec};
 
-use super::expression::{Expression, Variable, VariableId};
+use super::expression::{DataExpression, DataVariable, DataVariableId};
 use super::value::DataType;
 
 /// A line of a source file.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
-pub struct Site {
+pub struct CodeLine {
     /// The file, by its index among those of the procedure, or of the program.
     pub file: u32,
     /// The line.
@@ -19,7 +19,7 @@ pub struct Site {
 }
 
 /// A node of the graph of a procedure, by its index.
-pub type NodeId = usize;
+pub type CodeNodeId = usize;
 
 /// Who knows a variable.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -38,7 +38,7 @@ pub enum Owner {
 #[derive(Clone, PartialEq, Debug)]
 pub struct CodeVariable {
     /// What it is.
-    pub variable: Variable,
+    pub variable: DataVariable,
     /// Who knows it.
     pub owner: Owner,
     /// Its name there: that of a dummy argument is left out, only the components follow.
@@ -46,7 +46,7 @@ pub struct CodeVariable {
     /// Whether a call of an unknown procedure may change it: it is no local variable.
     pub is_shared: bool,
     /// The value that it has when the program begins, if that is known.
-    pub initial: Option<Expression>,
+    pub initial: Option<DataExpression>,
     /// The file of its module, if it has it by USE.
     pub module_file: Option<Box<str>>,
 }
@@ -57,7 +57,7 @@ pub struct FileCode {
     /// The file.
     pub path: String,
     /// They, in source order.
-    pub procedures: Vec<Procedure>,
+    pub procedures: Vec<ProcedureCode>,
     /// The procedures of modules of this file that submodules define, by module and name.
     pub separate: Vec<(String, String)>,
     /// Its modules by name.
@@ -68,7 +68,7 @@ pub struct FileCode {
 #[derive(Clone, Debug, Default)]
 pub struct Module {
     /// The values that its variables have when the program begins, by name.
-    pub initial: FxHashMap<String, Expression>,
+    pub initial: FxHashMap<String, DataExpression>,
     /// Its namelist groups by name, as far as all their variables are known.
     pub groups: FxHashMap<String, Vec<GroupVariable>>,
     /// The variables of these.
@@ -88,7 +88,7 @@ pub struct UsedGroup {
 
 /// A procedure, or a main program.
 #[derive(Clone, Debug)]
-pub struct Procedure {
+pub struct ProcedureCode {
     /// Its name in lower case; that of a main program may be empty.
     pub name: String,
     /// The module that it belongs to.
@@ -110,20 +110,20 @@ pub struct Procedure {
     /// How many dummy arguments it has.
     pub dummies: usize,
     /// The result of a function, if that is a scalar of an intrinsic type.
-    pub result: Option<VariableId>,
+    pub result: Option<DataVariableId>,
     /// The names of its ENTRY statements.
     pub entries: Vec<String>,
     /// The graph.
-    pub nodes: Vec<Node>,
+    pub nodes: Vec<CodeNode>,
     /// Where it begins.
-    pub entry: NodeId,
+    pub entry: CodeNodeId,
 }
 
 /// A statement, and what follows it.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Node {
+pub struct CodeNode {
     /// Where it stands.
-    pub site: Site,
+    pub site: CodeLine,
     /// What it does.
     pub kind: NodeKind,
 }
@@ -132,27 +132,27 @@ pub struct Node {
 #[derive(Clone, PartialEq, Debug)]
 pub enum NodeKind {
     /// Nothing.
-    Pass(NodeId),
+    Pass(CodeNodeId),
     /// Gives a value to a variable, an element, a section or a whole array.
-    Assign(Expression, Expression, NodeId),
+    Assign(DataExpression, DataExpression, CodeNodeId),
     /// Gives an array its bounds.
-    Allocate(VariableId, Vec<[Expression; 2]>, NodeId),
+    Allocate(DataVariableId, Vec<[DataExpression; 2]>, CodeNodeId),
     /// May change variables.
-    Forget(Vec<VariableId>, NodeId),
+    Forget(Vec<DataVariableId>, CodeNodeId),
     /// Goes one way or the other.
-    Branch(Expression, NodeId, NodeId),
+    Branch(DataExpression, CodeNodeId, CodeNodeId),
     /// Begins a DO loop.
     Do(DoLoop),
     /// Ends a round of the loop that begins there.
-    Again(NodeId),
+    Again(CodeNodeId),
     /// Reads.
-    Read(Box<Read>),
+    Read(Box<ReadStatement>),
     /// Connects a unit to a file.
     Open(Box<Open>),
     /// Goes back in a file, or leaves it: what is known of how far it was read is lost, or it begins anew.
-    Position(Expression, Positioning, NodeId),
+    Position(DataExpression, Positioning, CodeNodeId),
     /// Calls a procedure.
-    Call(Box<Call>),
+    Call(Box<Invocation>),
     /// Ends the program with a failure, and what it says.
     Fail(String),
     /// Ends the program.
@@ -167,17 +167,17 @@ pub enum NodeKind {
 #[derive(Clone, PartialEq, Debug)]
 pub struct DoLoop {
     /// The variable.
-    pub variable: VariableId,
+    pub variable: DataVariableId,
     /// Its first value.
-    pub lower: Expression,
+    pub lower: DataExpression,
     /// The last that it may have.
-    pub upper: Expression,
+    pub upper: DataExpression,
     /// What is added to it; `None` if that is no constant.
     pub step: Option<i64>,
     /// Where a round begins.
-    pub body: NodeId,
+    pub body: CodeNodeId,
     /// What follows the loop.
-    pub after: NodeId,
+    pub after: CodeNodeId,
 }
 
 /// What REWIND, BACKSPACE and CLOSE do.
@@ -188,28 +188,28 @@ pub enum Positioning {
     /// It goes back by one record.
     Back,
     /// It is not known where it is.
-    Elsewhere,
+    Unknown,
     /// The unit is not connected any more.
     Close,
 }
 
 /// A READ statement from a file.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Read {
+pub struct ReadStatement {
     /// The unit: an integer, or `None` for standard input.
-    pub unit: Option<Expression>,
+    pub unit: Option<DataExpression>,
     /// How it reads.
     pub form: ReadForm,
     /// What it reads.
-    pub items: Vec<Item>,
+    pub items: Vec<InputItem>,
     /// Whether `,` is the decimal sign, if the statement says so.
     pub decimal_comma: Option<bool>,
     /// What follows.
-    pub next: NodeId,
+    pub next: CodeNodeId,
     /// What follows at the end of the file, if the program catches that.
-    pub end: Option<NodeId>,
+    pub end: Option<CodeNodeId>,
     /// What follows a value that can't be read, if the program catches that.
-    pub error: Option<NodeId>,
+    pub error: Option<CodeNodeId>,
 }
 
 /// How a READ reads.
@@ -236,40 +236,40 @@ pub struct GroupVariable {
     /// Its name and components.
     pub name: String,
     /// The variable.
-    pub variable: VariableId,
+    pub variable: DataVariableId,
     /// How many of its first dimensions belong to each part of the name: for `s(2)%v(3)` 1 and 1.
     pub dimensions: Vec<usize>,
 }
 
 /// What a READ gives a value to.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Item {
+pub enum InputItem {
     /// A variable, an element, a section.
-    Reference(Expression, DataType),
+    Reference(DataExpression, DataType),
     /// An implied DO.
     Loop {
         /// The variable.
-        variable: VariableId,
+        variable: DataVariableId,
         /// Its first value.
-        lower: Expression,
+        lower: DataExpression,
         /// The last that it may have.
-        upper: Expression,
+        upper: DataExpression,
         /// What is added to it.
-        step: Expression,
+        step: DataExpression,
         /// The items of a round.
-        items: Vec<Item>,
+        items: Vec<InputItem>,
     },
     /// Something of which it is not known what it takes from the file, as it is written.
     Unknown(String),
 }
 
-impl Item {
+impl InputItem {
     /// Whether it is not known what it takes from the file.
     pub fn has_unknown(&self) -> bool {
         match self {
-            Item::Reference(..) => false,
-            Item::Loop { items, .. } => items.iter().any(Item::has_unknown),
-            Item::Unknown(_) => true,
+            InputItem::Reference(..) => false,
+            InputItem::Loop { items, .. } => items.iter().any(InputItem::has_unknown),
+            InputItem::Unknown(_) => true,
         }
     }
 }
@@ -278,11 +278,11 @@ impl Item {
 #[derive(Clone, PartialEq, Debug)]
 pub struct Open {
     /// The unit.
-    pub unit: Option<Expression>,
+    pub unit: Option<DataExpression>,
     /// The variable that NEWUNIT gives a unit to.
-    pub new_unit: Option<VariableId>,
+    pub new_unit: Option<DataVariableId>,
     /// The file, if one is named.
-    pub file: Option<Expression>,
+    pub file: Option<DataExpression>,
     /// How that is written.
     pub file_text: Option<String>,
     /// STATUS='SCRATCH'.
@@ -294,7 +294,7 @@ pub struct Open {
     /// Whether it is a text that is read from its beginning.
     pub is_text: bool,
     /// What follows.
-    pub next: NodeId,
+    pub next: CodeNodeId,
 }
 
 /// How a statement has to do with a procedure.
@@ -313,7 +313,7 @@ pub enum CallKind {
 
 /// A call of a procedure, or another reference to it.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Call {
+pub struct Invocation {
     /// The file of the procedure; empty for an external one whose file is not known yet.
     pub file: String,
     /// Its module.
@@ -323,21 +323,21 @@ pub struct Call {
     /// Its name as the call writes it, unless that is an intrinsic procedure's.
     pub written: String,
     /// What is passed, by position.
-    pub arguments: Vec<Argument>,
+    pub arguments: Vec<ActualArgument>,
     /// Whether it is, by position, and all others.
     pub presence: (Vec<Presence>, Presence),
     /// What it may change if it is not followed.
-    pub changes: Vec<VariableId>,
+    pub changes: Vec<DataVariableId>,
     /// Those of them of which it is given a part, or that are not given as an argument by themselves.
-    pub parts: Vec<VariableId>,
+    pub parts: Vec<DataVariableId>,
     /// The variable that is assigned the result of a function.
-    pub result: Option<VariableId>,
+    pub result: Option<DataVariableId>,
     /// The text that it is given, if one is.
     pub message: String,
     /// Whether it is followed.
     pub kind: CallKind,
     /// What follows.
-    pub next: NodeId,
+    pub next: CodeNodeId,
 }
 
 /// Whether an argument is present.
@@ -355,17 +355,17 @@ pub enum Presence {
 
 /// An actual argument.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Argument {
+pub enum ActualArgument {
     /// A variable, with all its components: the owner and the path of its name.
     Variable(Owner, String),
     /// A value, or an element that may be changed.
-    Value(Expression),
+    Value(DataExpression),
     /// Nothing, or something not represented.
     None,
 }
 
 /// The nodes that may follow a node.
-pub fn successors(kind: &NodeKind) -> SmallVec<[NodeId; 3]> {
+pub fn successors(kind: &NodeKind) -> SmallVec<[CodeNodeId; 3]> {
     match kind {
         NodeKind::Pass(next)
         | NodeKind::Assign(_, _, next)
@@ -383,7 +383,7 @@ pub fn successors(kind: &NodeKind) -> SmallVec<[NodeId; 3]> {
 }
 
 /// The nodes of a graph that can be reached from one, each behind those that it is reached from where there is no loop.
-pub fn in_order(nodes: &[Node], entry: NodeId) -> Vec<NodeId> {
+pub fn in_order(nodes: &[CodeNode], entry: CodeNodeId) -> Vec<CodeNodeId> {
     let mut is_met = vec![false; nodes.len()];
     let mut order = Vec::new();
     let mut pending = vec![(entry, false)];

@@ -14,11 +14,11 @@ use std::rc::Rc;
 use fixedbitset::FixedBitSet;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::cells::Cells;
-use super::code::{DoLoop, NodeId, NodeKind, Read, Site, successors};
-use super::evaluate::Evaluator;
-use super::expression::{Expression, Operator, VariableId};
-use super::program::Program;
+use super::cells::Store;
+use super::code::{CodeLine, CodeNodeId, DoLoop, NodeKind, ReadStatement, successors};
+use super::evaluate::DataEvaluator;
+use super::expression::{DataExpression, DataOperator, DataVariableId};
+use super::program::InlinedProgram;
 use super::reads;
 use super::simplify::simplified;
 use super::types;
@@ -30,11 +30,11 @@ const LARGEST: usize = 200;
 
 /// A condition behind a READ, and what fails when it does not hold.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Need {
+pub struct DataCondition {
     /// The condition.
-    pub condition: Expression,
+    pub condition: DataExpression,
     /// What fails.
-    pub site: Site,
+    pub site: CodeLine,
     /// What that says.
     pub message: String,
     /// Whether what is not known was left out: it may hold all the same.
@@ -42,14 +42,14 @@ pub struct Need {
 }
 
 /// The conditions behind each READ.
-pub type Needs = FxHashMap<NodeId, Vec<Need>>;
+pub type Needs = FxHashMap<CodeNodeId, Vec<DataCondition>>;
 
 /// A program with what its conditions depend on.
 pub struct Flow<'p> {
     /// The program.
-    pub program: &'p Program,
+    pub program: &'p InlinedProgram,
     /// The nodes that can be reached, each behind those that it is reached from where there is no loop.
-    pub order: Vec<NodeId>,
+    pub order: Vec<CodeNodeId>,
     /// Where each of these stands in that order.
     pub position: Vec<usize>,
     /// The nodes from which all ways lead to a failure, without a READ.
@@ -57,9 +57,9 @@ pub struct Flow<'p> {
     /// The nodes from which nothing is read any more.
     pub is_end: Vec<bool>,
     /// The nodes in front of each.
-    pub predecessors: Vec<Vec<NodeId>>,
+    pub predecessors: Vec<Vec<CodeNodeId>>,
     /// The DO loops by their heads.
-    loops: FxHashMap<NodeId, Rounds>,
+    loops: FxHashMap<CodeNodeId, Rounds>,
 }
 
 /// The rounds of a DO loop.
@@ -67,14 +67,14 @@ struct Rounds {
     /// Whether the nodes that lead to the next one read, or move a file.
     reads: bool,
     /// The variables that they may change.
-    changed: FxHashSet<VariableId>,
+    changed: FxHashSet<DataVariableId>,
     /// Whether the loop may be left from them, but for a failure.
     may_be_left: bool,
 }
 
 impl<'p> Flow<'p> {
     /// The flow of a program.
-    pub fn new(program: &'p Program) -> Self {
+    pub fn new(program: &'p InlinedProgram) -> Self {
         let order = program.order();
         let mut predecessors = vec![Vec::new(); program.nodes.len()];
         for &node in &order {
@@ -83,7 +83,7 @@ impl<'p> Flow<'p> {
             }
         }
         let mut is_dead = vec![false; program.nodes.len()];
-        let mut pending: Vec<NodeId> =
+        let mut pending: Vec<CodeNodeId> =
             order.iter().copied().filter(|&it| matches!(program.nodes[it].kind, NodeKind::Fail(_))).collect();
         while let Some(node) = pending.pop() {
             if std::mem::replace(&mut is_dead[node], true) {
@@ -102,15 +102,15 @@ impl<'p> Flow<'p> {
         let is_end = vec![false; program.nodes.len()];
         let mut flow = Flow { program, order, position, is_dead, is_end, predecessors, loops: FxHashMap::default() };
         flow.find_ends();
-        let is_loop = |node: &&NodeId| matches!(program.nodes[**node].kind, NodeKind::Do(_));
+        let is_loop = |node: &&CodeNodeId| matches!(program.nodes[**node].kind, NodeKind::Do(_));
         flow.loops = flow.order.iter().filter(is_loop).map(|&head| (head, flow.rounds(head))).collect();
         flow
     }
 
     fn find_ends(&mut self) {
         let nodes = &self.program.nodes;
-        let reads = |node: &&NodeId| matches!(nodes[**node].kind, NodeKind::Read(_) | NodeKind::Lost);
-        let targets: Vec<NodeId> = self.order.iter().filter(reads).copied().collect();
+        let reads = |node: &&CodeNodeId| matches!(nodes[**node].kind, NodeKind::Read(_) | NodeKind::Lost);
+        let targets: Vec<CodeNodeId> = self.order.iter().filter(reads).copied().collect();
         let before = self.reaching(&targets, None);
         for &node in &self.order {
             self.is_end[node] = !before.contains(&node);
@@ -118,7 +118,7 @@ impl<'p> Flow<'p> {
     }
 
     /// The nodes from which some can be reached, without passing one.
-    pub fn reaching(&self, targets: &[NodeId], without: Option<NodeId>) -> FxHashSet<NodeId> {
+    pub fn reaching(&self, targets: &[CodeNodeId], without: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
         let mut found = FxHashSet::default();
         let mut pending = targets.to_vec();
         while let Some(node) = pending.pop() {
@@ -130,21 +130,22 @@ impl<'p> Flow<'p> {
     }
 
     /// The nodes whose conditions are made of that of one: those in front of it, and the ends of their rounds.
-    fn depending(&self, node: NodeId) -> impl Iterator<Item = NodeId> {
+    fn depending(&self, node: CodeNodeId) -> impl Iterator<Item = CodeNodeId> {
         self.predecessors[node].iter().flat_map(|&before| self.ends_of_rounds(before).chain([before]))
     }
 
     /// The nodes that lead back to the head of a DO loop.
-    fn ends_of_rounds(&self, head: NodeId) -> impl Iterator<Item = NodeId> {
-        let is_again = move |node: &NodeId| matches!(self.program.nodes[*node].kind, NodeKind::Again(to) if to == head);
+    fn ends_of_rounds(&self, head: CodeNodeId) -> impl Iterator<Item = CodeNodeId> {
+        let is_again =
+            move |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::Again(to) if to == head);
         self.predecessors[head].iter().copied().filter(is_again)
     }
 
     /// The rounds of a DO loop.
-    fn rounds(&self, head: NodeId) -> Rounds {
-        let again: Vec<NodeId> = self.ends_of_rounds(head).collect();
+    fn rounds(&self, head: CodeNodeId) -> Rounds {
+        let again: Vec<CodeNodeId> = self.ends_of_rounds(head).collect();
         let nodes = self.reaching(&again, Some(head));
-        let leaves = |node: &NodeId| {
+        let leaves = |node: &CodeNodeId| {
             let next = successors(&self.program.nodes[*node].kind);
             next.iter().any(|next| *next != head && !nodes.contains(next) && !self.is_dead[*next])
         };
@@ -153,17 +154,17 @@ impl<'p> Flow<'p> {
     }
 
     /// Whether the rounds of a DO loop read, or move a file.
-    pub fn reads_in_rounds(&self, head: NodeId) -> bool {
+    pub fn reads_in_rounds(&self, head: CodeNodeId) -> bool {
         self.loops.get(&head).is_some_and(|rounds| rounds.reads)
     }
 
     /// The variables that nodes may change.
-    pub fn changed(&self, nodes: &FxHashSet<NodeId>) -> FxHashSet<VariableId> {
+    pub fn changed(&self, nodes: &FxHashSet<CodeNodeId>) -> FxHashSet<DataVariableId> {
         nodes.iter().flat_map(|&node| reads::changed(&self.program.nodes[node].kind)).collect()
     }
 
     /// Whether one of the nodes reads, or moves a file.
-    pub fn has_reads(&self, nodes: &FxHashSet<NodeId>) -> bool {
+    pub fn has_reads(&self, nodes: &FxHashSet<CodeNodeId>) -> bool {
         nodes.iter().any(|&node| {
             matches!(
                 self.program.nodes[node].kind,
@@ -173,9 +174,9 @@ impl<'p> Flow<'p> {
     }
 
     /// The failing places, each with its nodes; one that says several things is several.
-    fn failures(&self) -> Vec<(Site, Vec<NodeId>)> {
-        let mut found: Vec<(Site, Vec<NodeId>)> = Vec::new();
-        let mut known: FxHashMap<(Site, &str), usize> = FxHashMap::default();
+    fn failures(&self) -> Vec<(CodeLine, Vec<CodeNodeId>)> {
+        let mut found: Vec<(CodeLine, Vec<CodeNodeId>)> = Vec::new();
+        let mut known: FxHashMap<(CodeLine, &str), usize> = FxHashMap::default();
         for &node in &self.order {
             let NodeKind::Fail(message) = &self.program.nodes[node].kind else { continue };
             let site = self.program.nodes[node].site;
@@ -191,8 +192,8 @@ impl<'p> Flow<'p> {
     /// The nodes that can be reached from a READ, READs included.
     fn behind_reads(&self) -> FixedBitSet {
         let mut found = FixedBitSet::with_capacity(self.program.nodes.len());
-        let is_read = |node: &NodeId| matches!(self.program.nodes[*node].kind, NodeKind::Read(_));
-        let mut pending: Vec<NodeId> = self.order.iter().copied().filter(is_read).collect();
+        let is_read = |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::Read(_));
+        let mut pending: Vec<CodeNodeId> = self.order.iter().copied().filter(is_read).collect();
         while let Some(node) = pending.pop() {
             if !found.put(node) {
                 pending.extend(successors(&self.program.nodes[node].kind));
@@ -213,7 +214,7 @@ impl<'p> Flow<'p> {
                 NodeKind::Fail(message) => message.clone(),
                 _ => String::new(),
             };
-            for (read, conditions) in Backward::conditions(self, &nodes, &behind_reads, approximate) {
+            for (read, conditions) in FailurePropagation::conditions(self, &nodes, &behind_reads, approximate) {
                 let of_read = needs.entry(read).or_default();
                 for condition in conditions {
                     let is_approximate = !can_be(&condition, false);
@@ -221,7 +222,7 @@ impl<'p> Flow<'p> {
                     let condition = condition.filter(|it| !is_approximate || approximate && can_be(it, false));
                     let condition = condition.map(|it| simplified(&it, &self.program.variables));
                     let Some(condition) = condition.filter(|it| !always_holds(it)) else { continue };
-                    let need = Need { condition, site, message: message.clone(), is_approximate };
+                    let need = DataCondition { condition, site, message: message.clone(), is_approximate };
                     if !of_read.contains(&need) {
                         of_read.push(need);
                     }
@@ -237,28 +238,29 @@ impl<'p> Flow<'p> {
 }
 
 /// The conditions for one failing place.
-struct Backward<'f, 'p> {
+struct FailurePropagation<'f, 'p> {
     flow: &'f Flow<'p>,
-    targets: &'f [NodeId],
+    targets: &'f [CodeNodeId],
     /// The conditions in front of nodes; of most there is none.
-    conditions: FxHashMap<NodeId, Rc<Expression>>,
+    conditions: FxHashMap<CodeNodeId, Rc<DataExpression>>,
     /// What stays behind READs.
-    kept: BTreeMap<NodeId, Vec<Expression>>,
+    kept: BTreeMap<CodeNodeId, Vec<DataExpression>>,
     /// The condition of what is not looked at.
-    nothing: Rc<Expression>,
+    nothing: Rc<DataExpression>,
 }
 
-impl<'f, 'p> Backward<'f, 'p> {
+impl<'f, 'p> FailurePropagation<'f, 'p> {
     /// What stays behind READs. Only nodes in front of one whose condition has changed are looked at, the last first,
     /// so the work ends where the condition does.
     fn conditions(
         flow: &'f Flow<'p>,
-        targets: &'f [NodeId],
+        targets: &'f [CodeNodeId],
         behind_reads: &FixedBitSet,
         approximate: bool,
-    ) -> BTreeMap<NodeId, Vec<Expression>> {
-        let nothing = Rc::new(Expression::logical(true));
-        let mut backward = Backward { flow, targets, conditions: FxHashMap::default(), kept: BTreeMap::new(), nothing };
+    ) -> BTreeMap<CodeNodeId, Vec<DataExpression>> {
+        let nothing = Rc::new(DataExpression::logical(true));
+        let mut backward =
+            FailurePropagation { flow, targets, conditions: FxHashMap::default(), kept: BTreeMap::new(), nothing };
         let mut next_pass: BTreeSet<usize> = targets.iter().map(|&node| flow.position[node]).collect();
         for _ in 0..PASSES {
             let mut pending = std::mem::take(&mut next_pass);
@@ -279,32 +281,32 @@ impl<'f, 'p> Backward<'f, 'p> {
     }
 
     /// Finds the condition in front of a node; whether it is another one than before.
-    fn update(&mut self, node: NodeId, approximate: bool) -> bool {
+    fn update(&mut self, node: CodeNodeId, approximate: bool) -> bool {
         let mut condition = self.before(node);
         let is_new = Rc::strong_count(&condition) == 1;
         if is_new && (condition.size() > LARGEST || !approximate && !can_be(&condition, false)) {
             condition = Rc::clone(&self.nothing);
         }
-        let has_changed = condition != self.at(node);
+        let has_changed = condition != self.condition_before(node);
         self.conditions.insert(node, condition);
         has_changed
     }
 
     /// The condition in front of a node, as far as it is known.
-    fn at(&self, node: NodeId) -> Rc<Expression> {
+    fn condition_before(&self, node: CodeNodeId) -> Rc<DataExpression> {
         Rc::clone(self.conditions.get(&node).unwrap_or(&self.nothing))
     }
 
     /// The condition in front of a node, with nothing known of some variables.
-    fn without(&self, node: NodeId, is_one: &impl Fn(VariableId) -> bool) -> Rc<Expression> {
-        let condition = self.at(node);
+    fn without(&self, node: CodeNodeId, is_one: &impl Fn(DataVariableId) -> bool) -> Rc<DataExpression> {
+        let condition = self.condition_before(node);
         if condition.mentions(is_one) { Rc::new(condition.without(is_one)) } else { condition }
     }
 
-    fn before(&mut self, node: NodeId) -> Rc<Expression> {
+    fn before(&mut self, node: CodeNodeId) -> Rc<DataExpression> {
         let program = self.flow.program;
         match &program.nodes[node].kind {
-            NodeKind::Pass(next) | NodeKind::Position(_, _, next) => self.at(*next),
+            NodeKind::Pass(next) | NodeKind::Position(_, _, next) => self.condition_before(*next),
             NodeKind::Again(head) => Rc::new(self.next_round(*head)),
             NodeKind::Assign(place, value, next) => self.assigned(place, value, *next),
             NodeKind::Allocate(variable, _, next) => self.without(*next, &|it| it == *variable),
@@ -313,15 +315,15 @@ impl<'f, 'p> Backward<'f, 'p> {
             NodeKind::Branch(condition, then, otherwise) => self.branch(condition, *then, *otherwise),
             NodeKind::Do(of) => Rc::new(self.loop_of(node, of)),
             NodeKind::Read(read) => Rc::new(self.read(node, read)),
-            NodeKind::Fail(_) if self.targets.contains(&node) => Rc::new(Expression::logical(false)),
+            NodeKind::Fail(_) if self.targets.contains(&node) => Rc::new(DataExpression::logical(false)),
             NodeKind::Fail(_) | NodeKind::Stop | NodeKind::Return | NodeKind::Lost | NodeKind::Call(_) => {
                 Rc::clone(&self.nothing)
             }
         }
     }
 
-    fn assigned(&self, place: &Expression, value: &Expression, next: NodeId) -> Rc<Expression> {
-        let after = self.at(next);
+    fn assigned(&self, place: &DataExpression, value: &DataExpression, next: CodeNodeId) -> Rc<DataExpression> {
+        let after = self.condition_before(next);
         let variables = &self.flow.program.variables;
         let Some(variable) = reads::variable_of(place) else { return after };
         if !after.mentions(&|it| it == variable) {
@@ -329,31 +331,33 @@ impl<'f, 'p> Backward<'f, 'p> {
         }
         let of = &variables[variable.index()];
         let value = match value {
-            _ if of.is_opaque => Expression::Unknown,
+            _ if of.is_opaque => DataExpression::Unknown,
             value => types::converted(value, of.data_type, variables),
         };
         Rc::new(match place {
-            Expression::Variable(_) if of.bounds.is_empty() => after.with(variable, &value),
-            Expression::Element(_, indices) => after.replaced(&|part| match part {
-                Expression::Element(it, others) if *it == variable => {
-                    let is_constant = |it: &Expression| matches!(it, Expression::Constant(_));
+            DataExpression::Variable(_) if of.bounds.is_empty() => after.with_value(variable, &value),
+            DataExpression::Element(_, indices) => after.replaced(&|part| match part {
+                DataExpression::Element(it, others) if *it == variable => {
+                    let is_constant = |it: &DataExpression| matches!(it, DataExpression::Constant(_));
                     if others == indices {
                         Some(value.clone())
                     } else if others.iter().chain(indices).all(is_constant) {
                         Some(part.clone())
                     } else {
-                        Some(Expression::Unknown)
+                        Some(DataExpression::Unknown)
                     }
                 }
-                Expression::Variable(it) | Expression::Section(it, _) if *it == variable => Some(Expression::Unknown),
+                DataExpression::Variable(it) | DataExpression::Section(it, _) if *it == variable => {
+                    Some(DataExpression::Unknown)
+                }
                 _ => None,
             }),
             _ => after.without(&|it| it == variable),
         })
     }
 
-    fn branch(&self, condition: &Expression, then: NodeId, otherwise: NodeId) -> Rc<Expression> {
-        let (first, second) = (self.at(then), self.at(otherwise));
+    fn branch(&self, condition: &DataExpression, then: CodeNodeId, otherwise: CodeNodeId) -> Rc<DataExpression> {
+        let (first, second) = (self.condition_before(then), self.condition_before(otherwise));
         if Rc::ptr_eq(&first, &second) || first == second {
             return first;
         }
@@ -364,7 +368,7 @@ impl<'f, 'p> Backward<'f, 'p> {
                 .iter()
                 .map(|it| if second.contains(it) { it.clone() } else { guarded(|| condition.clone().not(), it) });
             let of_second = second.iter().filter(|it| !first.contains(it)).map(|it| guarded(|| condition.clone(), it));
-            return Rc::new(of_first.chain(of_second).fold(Expression::logical(true), Expression::and));
+            return Rc::new(of_first.chain(of_second).fold(DataExpression::logical(true), DataExpression::and));
         }
         // What is behind a failure of another place is never reached, and needs no guard on the way past it.
         let first = match self.flow.is_dead[otherwise] {
@@ -380,29 +384,29 @@ impl<'f, 'p> Backward<'f, 'p> {
     }
 
     /// In front of a loop.
-    fn loop_of(&self, head: NodeId, of: &DoLoop) -> Expression {
-        let is_own = |it: VariableId| it == of.variable;
+    fn loop_of(&self, head: CodeNodeId, of: &DoLoop) -> DataExpression {
+        let is_own = |it: DataVariableId| it == of.variable;
         if of.lower.mentions(&is_own) || of.upper.mentions(&is_own) {
-            return Expression::logical(true);
+            return DataExpression::logical(true);
         }
-        let Some(rounds) = self.flow.loops.get(&head) else { return Expression::logical(true) };
-        let Some(step) = of.step else { return Expression::logical(true) };
-        let compare = if step > 0 { Operator::LessEqual } else { Operator::GreaterEqual };
-        let runs = || Expression::binary(compare, of.lower.clone(), of.upper.clone());
-        let (body, after) = (self.at(of.body), self.at(of.after));
+        let Some(rounds) = self.flow.loops.get(&head) else { return DataExpression::logical(true) };
+        let Some(step) = of.step else { return DataExpression::logical(true) };
+        let compare = if step > 0 { DataOperator::LessEqual } else { DataOperator::GreaterEqual };
+        let runs = || DataExpression::binary(compare, of.lower.clone(), of.upper.clone());
+        let (body, after) = (self.condition_before(of.body), self.condition_before(of.after));
         if rounds.reads {
-            let first = body.with(of.variable, &of.lower);
-            return guarded(|| runs().not(), &first).and(guarded(runs, &after.with(of.variable, &of.lower)));
+            let first = body.with_value(of.variable, &of.lower);
+            return guarded(|| runs().not(), &first).and(guarded(runs, &after.with_value(of.variable, &of.lower)));
         }
-        let is_changed = |it: VariableId| rounds.changed.contains(&it);
+        let is_changed = |it: DataVariableId| rounds.changed.contains(&it);
         let after = if rounds.may_be_left {
-            Expression::logical(true)
+            DataExpression::logical(true)
         } else {
             after.without(&|it| is_changed(it) || it == of.variable)
         };
         let body = body.without(&|it| is_changed(it) && it != of.variable);
         let body = if rounds.may_be_left || is_changed(of.variable) || !body.mentions(&is_own) {
-            guarded(|| runs().not(), &body.with(of.variable, &of.lower))
+            guarded(|| runs().not(), &body.with_value(of.variable, &of.lower))
         } else {
             every(of, step, body)
         };
@@ -410,28 +414,37 @@ impl<'f, 'p> Backward<'f, 'p> {
     }
 
     /// At the end of a round of a loop that reads.
-    fn next_round(&self, head: NodeId) -> Expression {
-        let NodeKind::Do(of) = &self.flow.program.nodes[head].kind else { return Expression::logical(true) };
+    fn next_round(&self, head: CodeNodeId) -> DataExpression {
+        let NodeKind::Do(of) = &self.flow.program.nodes[head].kind else { return DataExpression::logical(true) };
         let rounds = self.flow.loops.get(&head).filter(|rounds| rounds.reads);
-        let (Some(Rounds { changed, .. }), Some(step)) = (rounds, of.step) else { return Expression::logical(true) };
+        let (Some(Rounds { changed, .. }), Some(step)) = (rounds, of.step) else {
+            return DataExpression::logical(true);
+        };
         let is_fixed = !of.upper.mentions(&|it| changed.contains(&it) || it == of.variable);
         if !is_fixed || changed.contains(&of.variable) {
-            return Expression::logical(true);
+            return DataExpression::logical(true);
         }
-        let next = Expression::binary(Operator::Add, Expression::Variable(of.variable), Expression::integer(step));
-        let compare = if step > 0 { Operator::LessEqual } else { Operator::GreaterEqual };
-        let runs = || Expression::binary(compare, next.clone(), of.upper.clone());
-        let (body, after) = (self.at(of.body).with(of.variable, &next), self.at(of.after).with(of.variable, &next));
+        let next = DataExpression::binary(
+            DataOperator::Add,
+            DataExpression::Variable(of.variable),
+            DataExpression::integer(step),
+        );
+        let compare = if step > 0 { DataOperator::LessEqual } else { DataOperator::GreaterEqual };
+        let runs = || DataExpression::binary(compare, next.clone(), of.upper.clone());
+        let (body, after) = (
+            self.condition_before(of.body).with_value(of.variable, &next),
+            self.condition_before(of.after).with_value(of.variable, &next),
+        );
         guarded(|| runs().not(), &body).and(guarded(runs, &after))
     }
 
     /// In front of a READ: what it gives no value to, if it can't go on without having read.
-    fn read(&mut self, node: NodeId, read: &Read) -> Expression {
+    fn read(&mut self, node: CodeNodeId, read: &ReadStatement) -> DataExpression {
         self.kept.remove(&node);
         let defined = reads::defined(read);
         let is_caught = read.end.is_some() || read.error.is_some();
-        let mut passed = Expression::logical(true);
-        for condition in self.at(read.next).as_ref().clone().conjuncts() {
+        let mut passed = DataExpression::logical(true);
+        for condition in self.condition_before(read.next).as_ref().clone().conjuncts() {
             if !is_caught && !condition.mentions(&|it| defined.contains(&it)) {
                 passed = passed.and(condition);
             } else {
@@ -443,14 +456,14 @@ impl<'f, 'p> Backward<'f, 'p> {
 }
 
 /// Whether a condition holds whatever its variables are, as where it tests a default value.
-fn always_holds(condition: &Expression) -> bool {
-    Evaluator { variables: &[], cells: &Cells::new(&[]), counts_broken: true, bound: None }
+fn always_holds(condition: &DataExpression) -> bool {
+    DataEvaluator { variables: &[], cells: &Store::new(&[]), counts_broken: true, bound: None }
         .truth(&condition.without(&|_| true))
         == Some(true)
 }
 
 /// How many variables a condition mentions.
-fn variable_count(condition: &Expression) -> usize {
+fn variable_count(condition: &DataExpression) -> usize {
     let mut found = FxHashSet::default();
     condition.variables(&mut |variable| {
         found.insert(variable);
@@ -459,7 +472,7 @@ fn variable_count(condition: &Expression) -> usize {
 }
 
 /// A condition unless a guard holds, conjunct by conjunct.
-fn guarded(guard: impl FnOnce() -> Expression, condition: &Expression) -> Expression {
+fn guarded(guard: impl FnOnce() -> DataExpression, condition: &DataExpression) -> DataExpression {
     if condition.is_logical(true) {
         return condition.clone();
     }
@@ -468,14 +481,14 @@ fn guarded(guard: impl FnOnce() -> Expression, condition: &Expression) -> Expres
         return guard;
     }
     let parts = condition.clone().conjuncts().into_iter();
-    parts.fold(Expression::logical(true), |all, part| all.and(guard.clone().or(part)))
+    parts.fold(DataExpression::logical(true), |all, part| all.and(guard.clone().or(part)))
 }
 
 /// A condition for every value of the variable of a loop, conjunct by conjunct.
-fn every(of: &DoLoop, step: i64, condition: Expression) -> Expression {
+fn every(of: &DoLoop, step: i64, condition: DataExpression) -> DataExpression {
     let parts = condition.conjuncts().into_iter();
-    parts.fold(Expression::logical(true), |all, condition| {
-        all.and(Expression::All {
+    parts.fold(DataExpression::logical(true), |all, condition| {
+        all.and(DataExpression::All {
             variable: of.variable,
             lower: Box::new(of.lower.clone()),
             upper: Box::new(of.upper.clone()),
@@ -486,11 +499,11 @@ fn every(of: &DoLoop, step: i64, condition: Expression) -> Expression {
 }
 
 /// A condition without the alternatives and conjuncts of which nothing is known; `None` if nothing is left.
-fn known_part(condition: &Expression) -> Option<Expression> {
+fn known_part(condition: &DataExpression) -> Option<DataExpression> {
     match condition {
-        Expression::Or(parts) => parts.iter().filter_map(known_part).reduce(Expression::or),
-        Expression::And(parts) => parts.iter().filter_map(known_part).reduce(Expression::and),
-        Expression::All { variable, lower, upper, step, condition } => Some(Expression::All {
+        DataExpression::Or(parts) => parts.iter().filter_map(known_part).reduce(DataExpression::or),
+        DataExpression::And(parts) => parts.iter().filter_map(known_part).reduce(DataExpression::and),
+        DataExpression::All { variable, lower, upper, step, condition } => Some(DataExpression::All {
             variable: *variable,
             lower: lower.clone(),
             upper: upper.clone(),
@@ -502,15 +515,15 @@ fn known_part(condition: &Expression) -> Option<Expression> {
 }
 
 /// Whether a condition can be known to be true, or false, for some values.
-fn can_be(condition: &Expression, truth: bool) -> bool {
+fn can_be(condition: &DataExpression, truth: bool) -> bool {
     match condition {
-        Expression::Constant(super::value::Value::Logical(value)) => *value == truth,
-        Expression::And(parts) if truth => parts.iter().all(|part| can_be(part, truth)),
-        Expression::And(parts) => parts.iter().any(|part| can_be(part, truth)),
-        Expression::Or(parts) if truth => parts.iter().any(|part| can_be(part, truth)),
-        Expression::Or(parts) => parts.iter().all(|part| can_be(part, truth)),
-        Expression::Not(of) => can_be(of, !truth),
-        Expression::All { condition, .. } => can_be(condition, truth),
+        DataExpression::Constant(super::value::Value::Logical(value)) => *value == truth,
+        DataExpression::And(parts) if truth => parts.iter().all(|part| can_be(part, truth)),
+        DataExpression::And(parts) => parts.iter().any(|part| can_be(part, truth)),
+        DataExpression::Or(parts) if truth => parts.iter().any(|part| can_be(part, truth)),
+        DataExpression::Or(parts) => parts.iter().all(|part| can_be(part, truth)),
+        DataExpression::Not(of) => can_be(of, !truth),
+        DataExpression::All { condition, .. } => can_be(condition, truth),
         other => !other.has_unknown(),
     }
 }

@@ -5,47 +5,47 @@ use std::rc::Rc;
 
 use rustc_hash::FxHashMap;
 
-use super::code::{NodeId, NodeKind};
-use super::expression::{Expression, VariableId};
-use super::program::Program;
+use super::code::{CodeNodeId, NodeKind};
+use super::expression::{DataExpression, DataVariableId};
+use super::program::InlinedProgram;
 
 /// A unit.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Unit {
+pub enum IoUnit {
     /// One with a number.
     Number(i128),
     /// The one that a node gave to a variable: by NEWUNIT, or a number that is not known.
-    Given(NodeId, VariableId),
+    Given(CodeNodeId, DataVariableId),
 }
 
-impl Unit {
+impl IoUnit {
     /// Unit 5; `*` is the same until an OPEN connects it to another file, and then, too.
-    pub const STANDARD_INPUT: Unit = Unit::Number(5);
+    pub const STANDARD_INPUT: IoUnit = IoUnit::Number(5);
 }
 
 /// What a unit is connected by.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Source {
+pub enum ConnectionSource {
     /// No OPEN so far.
     Never,
     /// This OPEN.
-    Open(NodeId),
+    Open(CodeNodeId),
     /// Nothing since a CLOSE.
     Closed,
 }
 
 /// The names of files of a program's OPEN statements.
 #[derive(Debug, Default)]
-pub struct Names {
-    of: Vec<Expression>,
-    by_node: FxHashMap<NodeId, usize>,
-    by_variable: FxHashMap<VariableId, Vec<usize>>,
+pub struct FileNames {
+    of: Vec<DataExpression>,
+    by_node: FxHashMap<CodeNodeId, usize>,
+    by_variable: FxHashMap<DataVariableId, Vec<usize>>,
 }
 
-impl Names {
+impl FileNames {
     /// Those of a program.
-    pub fn new(program: &Program) -> Self {
-        let mut names = Names::default();
+    pub fn new(program: &InlinedProgram) -> Self {
+        let mut names = FileNames::default();
         for (node, of) in program.nodes.iter().enumerate() {
             let NodeKind::Open(open) = &of.kind else { continue };
             let Some(file) = open.file.as_ref().filter(|file| !file.has_unknown()) else { continue };
@@ -63,7 +63,7 @@ impl Names {
 /// The OPENs of a name so far, with the value that it has.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 struct Opened {
-    nodes: BTreeSet<NodeId>,
+    nodes: BTreeSet<CodeNodeId>,
     /// Whether the name may have changed since an earlier one.
     has_changed: bool,
 }
@@ -71,31 +71,31 @@ struct Opened {
 /// What all units are connected by.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Connections {
-    units: Rc<BTreeMap<Unit, Rc<BTreeSet<Source>>>>,
+    units: Rc<BTreeMap<IoUnit, Rc<BTreeSet<ConnectionSource>>>>,
     opened: Rc<BTreeMap<usize, Opened>>,
 }
 
 impl Connections {
     /// What a unit may be connected by.
-    pub fn sources(&self, unit: Unit) -> Rc<BTreeSet<Source>> {
-        self.units.get(&unit).cloned().unwrap_or_else(|| Rc::new([Source::Never].into()))
+    pub fn sources(&self, unit: IoUnit) -> Rc<BTreeSet<ConnectionSource>> {
+        self.units.get(&unit).cloned().unwrap_or_else(|| Rc::new([ConnectionSource::Never].into()))
     }
 
     /// Connects a unit.
-    pub fn connect(&mut self, unit: Unit, source: Source) {
+    pub fn connect(&mut self, unit: IoUnit, source: ConnectionSource) {
         Rc::make_mut(&mut self.units).insert(unit, Rc::new([source].into()));
     }
 
     /// Nothing has connected a unit.
-    pub fn forget(&mut self, unit: Unit) {
+    pub fn forget(&mut self, unit: IoUnit) {
         if self.units.contains_key(&unit) {
             Rc::make_mut(&mut self.units).remove(&unit);
         }
     }
 
     /// Connects a unit by an OPEN; `is_constant`: its FILE= is.
-    pub fn open(&mut self, unit: Unit, node: NodeId, is_constant: bool, names: &Names) {
-        self.connect(unit, Source::Open(node));
+    pub fn open(&mut self, unit: IoUnit, node: CodeNodeId, is_constant: bool, names: &FileNames) {
+        self.connect(unit, ConnectionSource::Open(node));
         let Some(&name) = names.by_node.get(&node).filter(|_| !is_constant) else { return };
         let opened = Rc::make_mut(&mut self.opened).entry(name).or_default();
         if opened.has_changed {
@@ -105,7 +105,7 @@ impl Connections {
     }
 
     /// A variable may have changed.
-    pub fn change(&mut self, variable: VariableId, names: &Names) {
+    pub fn change(&mut self, variable: DataVariableId, names: &FileNames) {
         for name in names.by_variable.get(&variable).into_iter().flatten() {
             if self.opened.get(name).is_some_and(|opened| !opened.has_changed) {
                 Rc::make_mut(&mut self.opened).entry(*name).or_default().has_changed = true;
@@ -114,7 +114,7 @@ impl Connections {
     }
 
     /// The earlier OPENs of the name of an OPEN, if it has not changed since.
-    pub fn earlier(&self, node: NodeId, names: &Names) -> Option<BTreeSet<NodeId>> {
+    pub fn earlier(&self, node: CodeNodeId, names: &FileNames) -> Option<BTreeSet<CodeNodeId>> {
         match self.opened.get(names.by_node.get(&node)?) {
             None => Some(BTreeSet::new()),
             Some(opened) => (!opened.has_changed).then(|| opened.nodes.clone()),

@@ -8,60 +8,60 @@ use std::rc::Rc;
 
 use rustc_hash::FxHashMap;
 
-use super::connections::{Connections, Names, Source, Unit};
+use super::connections::{ConnectionSource, Connections, FileNames, IoUnit};
 
-use super::cells::Cells;
-use super::code::{NodeId, NodeKind, Open, Positioning, successors};
+use super::cells::Store;
+use super::code::{CodeNodeId, NodeKind, Open, Positioning, successors};
 use super::conditions::Flow;
-use super::evaluate::Evaluator;
-use super::expression::{Expression, Variable, VariableId};
-use super::program::Program;
+use super::evaluate::DataEvaluator;
+use super::expression::{DataExpression, DataVariable, DataVariableId};
+use super::program::InlinedProgram;
 use super::reads;
 use super::renaming::renamed_by;
 use super::value::Value;
 
 /// The values of scalars that are the same on every way.
-pub type Known = FxHashMap<VariableId, Value>;
+pub type ConstantValues = FxHashMap<DataVariableId, Value>;
 
 /// How often a node is looked at.
 const MOST_VISITS: usize = 60;
 
 /// What is known in front of a node.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct State {
+pub struct ConstantState {
     /// The values of scalars.
-    pub values: Rc<Known>,
+    pub values: Rc<ConstantValues>,
     /// The variables that hold what a node gave to one of them.
-    symbols: Rc<FxHashMap<VariableId, (NodeId, VariableId)>>,
+    symbols: Rc<FxHashMap<DataVariableId, (CodeNodeId, DataVariableId)>>,
     /// What the units are connected to.
     pub connections: Connections,
 }
 
-impl State {
+impl ConstantState {
     /// The unit that an expression means, if that is known; none is standard input.
-    pub fn unit(&self, program: &Program, unit: Option<&Expression>) -> Option<Unit> {
-        let Some(unit) = unit else { return Some(Unit::STANDARD_INPUT) };
-        if let Expression::Variable(variable) = unit
+    pub fn unit(&self, program: &InlinedProgram, unit: Option<&DataExpression>) -> Option<IoUnit> {
+        let Some(unit) = unit else { return Some(IoUnit::STANDARD_INPUT) };
+        if let DataExpression::Variable(variable) = unit
             && let Some(&(node, of)) = self.symbols.get(variable)
         {
-            return Some(Unit::Given(node, of));
+            return Some(IoUnit::Given(node, of));
         }
         match value(program, unit, &self.values) {
-            Some(Value::Integer(unit)) => Some(Unit::Number(unit)),
+            Some(Value::Integer(unit)) => Some(IoUnit::Number(unit)),
             _ => None,
         }
     }
 
     /// What is known on both of two ways.
-    fn merge(&self, other: &State) -> State {
-        State {
+    fn merge(&self, other: &ConstantState) -> ConstantState {
+        ConstantState {
             values: common(&self.values, &other.values),
             symbols: common(&self.symbols, &other.symbols),
             connections: self.connections.merge(&other.connections),
         }
     }
 
-    fn forget(&mut self, variable: VariableId, names: &Names) {
+    fn forget(&mut self, variable: DataVariableId, names: &FileNames) {
         if self.values.contains_key(&variable) {
             Rc::make_mut(&mut self.values).remove(&variable);
         }
@@ -72,24 +72,24 @@ impl State {
     }
 
     /// A variable gets a value at a node that is not known: it is one of its own.
-    fn give(&mut self, node: NodeId, variable: VariableId, flow: &Followed<'_>) {
+    fn give(&mut self, node: CodeNodeId, variable: DataVariableId, flow: &ConstantFlow<'_>) {
         self.forget(variable, flow.names);
         if !flow.units[variable.index()] || !flow.is_followed(variable) {
             return;
         }
         // What the node gave before is another value.
         Rc::make_mut(&mut self.symbols).retain(|_, symbol| *symbol != (node, variable));
-        self.connections.forget(Unit::Given(node, variable));
+        self.connections.forget(IoUnit::Given(node, variable));
         Rc::make_mut(&mut self.symbols).insert(variable, (node, variable));
     }
 }
 
 /// What two tables have in common.
 fn common<V: Clone + PartialEq>(
-    one: &Rc<FxHashMap<VariableId, V>>,
-    other: &Rc<FxHashMap<VariableId, V>>,
-) -> Rc<FxHashMap<VariableId, V>> {
-    let is_common = |(key, value): &(&VariableId, &V)| other.get(key) == Some(value);
+    one: &Rc<FxHashMap<DataVariableId, V>>,
+    other: &Rc<FxHashMap<DataVariableId, V>>,
+) -> Rc<FxHashMap<DataVariableId, V>> {
+    let is_common = |(key, value): &(&DataVariableId, &V)| other.get(key) == Some(value);
     if Rc::ptr_eq(one, other) || one.iter().all(|entry| is_common(&entry)) {
         return Rc::clone(one);
     }
@@ -97,24 +97,24 @@ fn common<V: Clone + PartialEq>(
 }
 
 /// What flows through a program.
-struct Followed<'p> {
-    program: &'p Program,
-    names: &'p Names,
+struct ConstantFlow<'p> {
+    program: &'p InlinedProgram,
+    names: &'p FileNames,
     /// The variables that are followed.
     interesting: Vec<bool>,
     /// Those of them that units depend on.
     units: Vec<bool>,
 }
 
-impl Followed<'_> {
-    fn is_followed(&self, variable: VariableId) -> bool {
+impl ConstantFlow<'_> {
+    fn is_followed(&self, variable: DataVariableId) -> bool {
         self.interesting[variable.index()] && !self.program.variables[variable.index()].is_opaque
     }
 
     /// What is known behind a node.
-    fn behind(&self, node: NodeId, mut state: State) -> State {
+    fn behind(&self, node: CodeNodeId, mut state: ConstantState) -> ConstantState {
         match &self.program.nodes[node].kind {
-            NodeKind::Assign(Expression::Variable(target), of, _) => self.assign(node, *target, of, &mut state),
+            NodeKind::Assign(DataExpression::Variable(target), of, _) => self.assign(node, *target, of, &mut state),
             NodeKind::Assign(place, ..) => {
                 reads::variable_of(place).iter().for_each(|it| state.forget(*it, self.names));
             }
@@ -126,7 +126,7 @@ impl Followed<'_> {
             NodeKind::Open(open) => self.open(node, open, &mut state),
             NodeKind::Position(unit, Positioning::Close, _) => {
                 if let Some(unit) = state.unit(self.program, Some(unit)) {
-                    state.connections.connect(unit, Source::Closed);
+                    state.connections.connect(unit, ConnectionSource::Closed);
                 }
             }
             _ => {}
@@ -134,12 +134,12 @@ impl Followed<'_> {
         state
     }
 
-    fn assign(&self, node: NodeId, target: VariableId, of: &Expression, state: &mut State) {
+    fn assign(&self, node: CodeNodeId, target: DataVariableId, of: &DataExpression, state: &mut ConstantState) {
         if !self.is_followed(target) {
             return state.forget(target, self.names);
         }
         let symbol = match of {
-            Expression::Variable(from) => state.symbols.get(from).copied(),
+            DataExpression::Variable(from) => state.symbols.get(from).copied(),
             _ => None,
         };
         match (symbol, value(self.program, of, &state.values)) {
@@ -155,16 +155,16 @@ impl Followed<'_> {
         }
     }
 
-    fn open(&self, node: NodeId, open: &Open, state: &mut State) {
+    fn open(&self, node: CodeNodeId, open: &Open, state: &mut ConstantState) {
         let unit = match open.new_unit {
             Some(variable) => {
                 state.give(node, variable, self);
-                Some(Unit::Given(node, variable))
+                Some(IoUnit::Given(node, variable))
             }
             None => open.unit.as_ref().and_then(|unit| state.unit(self.program, Some(unit))),
         };
         let Some(unit) = unit else { return };
-        let is_connected = state.connections.sources(unit).iter().all(|it| matches!(it, Source::Open(_)));
+        let is_connected = state.connections.sources(unit).iter().all(|it| matches!(it, ConnectionSource::Open(_)));
         if open.file.is_some() || !is_connected {
             let is_constant = value_of_name(self.program, open, state).is_some();
             state.connections.open(unit, node, is_constant, self.names);
@@ -173,7 +173,7 @@ impl Followed<'_> {
 }
 
 /// The constant that FILE= is.
-pub fn value_of_name(program: &Program, open: &Open, state: &State) -> Option<String> {
+pub fn value_of_name(program: &InlinedProgram, open: &Open, state: &ConstantState) -> Option<String> {
     match value(program, open.file.as_ref()?, &state.values)? {
         Value::Character(text) => Some(String::from_utf8_lossy(&text).into_owned()),
         _ => None,
@@ -181,10 +181,10 @@ pub fn value_of_name(program: &Program, open: &Open, state: &State) -> Option<St
 }
 
 /// What is known in front of each node.
-pub fn states(graph: &Flow<'_>, names: &Names) -> Vec<Option<State>> {
+pub fn states(graph: &Flow<'_>, names: &FileNames) -> Vec<Option<ConstantState>> {
     let Flow { program, order, position: place, .. } = graph;
-    let flow = Followed { program, names, interesting: interesting(graph, true), units: interesting(graph, false) };
-    let mut before: Vec<Option<State>> = vec![None; program.nodes.len()];
+    let flow = ConstantFlow { program, names, interesting: interesting(graph, true), units: interesting(graph, false) };
+    let mut before: Vec<Option<ConstantState>> = vec![None; program.nodes.len()];
     let mut behind = before.clone();
     let mut pending = BTreeSet::from([place[program.entry]]);
     // Pass by pass: going back at once would look at all that follows a loop for each of its rounds.
@@ -220,7 +220,7 @@ pub fn states(graph: &Flow<'_>, names: &Names) -> Vec<Option<State>> {
 fn interesting(graph: &Flow<'_>, with_values: bool) -> Vec<bool> {
     let program = graph.program;
     let mut found = vec![false; program.variables.len()];
-    let mark = |expression: &Expression, found: &mut Vec<bool>| {
+    let mark = |expression: &DataExpression, found: &mut Vec<bool>| {
         expression.variables(&mut |variable| found[variable.index()] = true);
     };
     for &node in &graph.order {
@@ -242,7 +242,7 @@ fn interesting(graph: &Flow<'_>, with_values: bool) -> Vec<bool> {
     for _ in 0..8 {
         let before = found.clone();
         for node in &program.nodes {
-            if let NodeKind::Assign(Expression::Variable(target), value, _) = &node.kind
+            if let NodeKind::Assign(DataExpression::Variable(target), value, _) = &node.kind
                 && found[target.index()]
             {
                 mark(value, &mut found);
@@ -257,30 +257,30 @@ fn interesting(graph: &Flow<'_>, with_values: bool) -> Vec<bool> {
 
 /// Evaluates an expression with the values that are known. It gets variables of its own: a program has thousands.
 pub fn evaluated<R>(
-    program: &Program,
-    expression: &Expression,
-    known: &Known,
-    ask: impl Fn(&Evaluator<'_>, &Expression) -> R,
+    program: &InlinedProgram,
+    expression: &DataExpression,
+    known: &ConstantValues,
+    ask: impl Fn(&DataEvaluator<'_>, &DataExpression) -> R,
 ) -> R {
     let mut own = Vec::new();
     expression.variables(&mut |variable| own.push(variable));
-    let number = |variable| VariableId(own.iter().position(|it| *it == variable).unwrap_or_default() as u32);
-    let variables: Vec<Variable> = own.iter().map(|variable| program.variables[variable.index()].clone()).collect();
-    let mut cells = Cells::new(&variables);
+    let number = |variable| DataVariableId(own.iter().position(|it| *it == variable).unwrap_or_default() as u32);
+    let variables: Vec<DataVariable> = own.iter().map(|variable| program.variables[variable.index()].clone()).collect();
+    let mut cells = Store::new(&variables);
     for &variable in &own {
         if let Some(cell) = cells.cell_mut(number(variable), 0) {
             cell.value = known.get(&variable).cloned();
         }
     }
     ask(
-        &Evaluator { variables: &variables, cells: &cells, counts_broken: true, bound: None },
+        &DataEvaluator { variables: &variables, cells: &cells, counts_broken: true, bound: None },
         &renamed_by(expression, &number),
     )
 }
 
 /// The value of an expression, if it is constant.
-pub fn value(program: &Program, expression: &Expression, known: &Known) -> Option<Value> {
-    if let Expression::Constant(value) = expression {
+pub fn value(program: &InlinedProgram, expression: &DataExpression, known: &ConstantValues) -> Option<Value> {
+    if let DataExpression::Constant(value) = expression {
         return Some(value.clone());
     }
     let mut is_known = true;

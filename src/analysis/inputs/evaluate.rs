@@ -7,8 +7,8 @@
 use smallvec::SmallVec;
 
 use super::arithmetic::{Data, both, each, operation};
-use super::cells::{Cells, Origin, element_number};
-use super::expression::{Expression, Subscript, Variable, VariableId};
+use super::cells::{ReadOrigin, Store, element_number};
+use super::expression::{DataExpression, DataSubscript, DataVariable, DataVariableId};
 use super::functions;
 use super::types::type_of;
 use super::value::{DataType, Value};
@@ -18,32 +18,32 @@ const MOST_ELEMENTS: i128 = 1 << 22;
 
 /// Evaluates expressions.
 #[derive(Clone, Copy, Debug)]
-pub struct Evaluator<'c> {
+pub struct DataEvaluator<'c> {
     /// The variables.
-    pub variables: &'c [Variable],
+    pub variables: &'c [DataVariable],
     /// What is known of them.
-    pub cells: &'c Cells,
+    pub cells: &'c Store,
     /// Whether a value that broke a condition counts; else it is unknown.
     pub counts_broken: bool,
     /// The variables of the quantifiers around.
-    pub bound: Option<&'c Bound<'c>>,
+    pub bound: Option<&'c BoundVariable<'c>>,
 }
 
 /// The value of the variable of a quantifier.
 #[derive(Clone, Copy, Debug)]
-pub struct Bound<'b> {
-    variable: VariableId,
+pub struct BoundVariable<'b> {
+    variable: DataVariableId,
     value: i64,
-    outer: Option<&'b Bound<'b>>,
+    outer: Option<&'b BoundVariable<'b>>,
 }
 
-impl<'c> Evaluator<'c> {
+impl<'c> DataEvaluator<'c> {
     /// The same where a variable has a value.
-    fn with<'b>(&self, bound: &'b Bound<'b>) -> Evaluator<'b>
+    fn with_bound<'b>(&self, bound: &'b BoundVariable<'b>) -> DataEvaluator<'b>
     where
         'c: 'b,
     {
-        Evaluator {
+        DataEvaluator {
             variables: self.variables,
             cells: self.cells,
             counts_broken: self.counts_broken,
@@ -52,7 +52,7 @@ impl<'c> Evaluator<'c> {
     }
 
     /// The value of a variable that a quantifier gives it.
-    fn bound_value(&self, variable: VariableId) -> Option<i64> {
+    fn bound_value(&self, variable: DataVariableId) -> Option<i64> {
         let mut bound = self.bound;
         while let Some(one) = bound {
             if one.variable == variable {
@@ -64,16 +64,16 @@ impl<'c> Evaluator<'c> {
     }
 
     /// The truth of a condition, if it is known.
-    pub fn truth(&self, condition: &Expression) -> Option<bool> {
+    pub fn truth(&self, condition: &DataExpression) -> Option<bool> {
         match condition {
-            Expression::And(parts) => self.connected(parts, false),
-            Expression::Or(parts) => self.connected(parts, true),
-            Expression::Not(of) => self.truth(of).map(|value| !value),
-            Expression::All { variable, lower, upper, step, condition } => {
+            DataExpression::And(parts) => self.connected(parts, false),
+            DataExpression::Or(parts) => self.connected(parts, true),
+            DataExpression::Not(of) => self.truth(of).map(|value| !value),
+            DataExpression::All { variable, lower, upper, step, condition } => {
                 let mut all = Some(true);
                 for value in self.range(lower, upper, *step)? {
-                    let bound = Bound { variable: *variable, value, outer: self.bound };
-                    match self.with(&bound).truth(condition) {
+                    let bound = BoundVariable { variable: *variable, value, outer: self.bound };
+                    match self.with_bound(&bound).truth(condition) {
                         Some(false) => return Some(false),
                         None => all = None,
                         Some(true) => {}
@@ -89,7 +89,12 @@ impl<'c> Evaluator<'c> {
     }
 
     /// The values of the variable of a quantifier.
-    fn range(&self, lower: &Expression, upper: &Expression, step: i64) -> Option<impl Iterator<Item = i64> + use<>> {
+    fn range(
+        &self,
+        lower: &DataExpression,
+        upper: &DataExpression,
+        step: i64,
+    ) -> Option<impl Iterator<Item = i64> + use<>> {
         let (lower, upper) = (self.integer(lower)?, self.integer(upper)?);
         let count = trip_count(lower, upper, step.into())?;
         let (lower, step) = (i64::try_from(lower).ok()?, step);
@@ -98,7 +103,7 @@ impl<'c> Evaluator<'c> {
     }
 
     /// A conjunction (`decides` false) or a disjunction (true).
-    fn connected(&self, parts: &[Expression], decides: bool) -> Option<bool> {
+    fn connected(&self, parts: &[DataExpression], decides: bool) -> Option<bool> {
         let mut result = Some(!decides);
         for part in parts {
             match self.truth(part) {
@@ -111,7 +116,7 @@ impl<'c> Evaluator<'c> {
     }
 
     /// The value of a scalar expression, if it is known.
-    pub fn scalar(&self, expression: &Expression) -> Option<Value> {
+    pub fn scalar(&self, expression: &DataExpression) -> Option<Value> {
         match self.data(expression) {
             Data::Scalar(value) => value,
             Data::Array(_) => None,
@@ -119,46 +124,46 @@ impl<'c> Evaluator<'c> {
     }
 
     /// The value of an integer expression, if it is known.
-    pub fn integer(&self, expression: &Expression) -> Option<i128> {
+    pub fn integer(&self, expression: &DataExpression) -> Option<i128> {
         match self.scalar(expression)? {
             Value::Integer(value) => Some(value),
             _ => None,
         }
     }
 
-    fn variable(&self, variable: VariableId) -> Option<&Variable> {
+    fn variable(&self, variable: DataVariableId) -> Option<&DataVariable> {
         self.variables.get(variable.index())
     }
 
     /// An element, by its number.
-    fn element(&self, variable: VariableId, number: usize) -> Option<Value> {
+    fn element(&self, variable: DataVariableId, number: usize) -> Option<Value> {
         let cell = self.cells.element(variable, number)?;
         if cell.is_broken && !self.counts_broken { None } else { cell.value.clone() }
     }
 
     /// The number of the element with these subscripts, if they are known.
-    pub fn element_of(&self, variable: VariableId, subscripts: &[Expression]) -> Option<usize> {
+    pub fn element_of(&self, variable: DataVariableId, subscripts: &[DataExpression]) -> Option<usize> {
         let subscripts: Option<SmallVec<[i128; 4]>> = subscripts.iter().map(|it| self.integer(it)).collect();
         element_number(self.cells.bounds(variable), &subscripts?)
     }
 
     /// The numbers of the elements that a reference means, if they are known.
-    pub fn element_numbers(&self, reference: &Expression) -> Option<Vec<usize>> {
+    pub fn element_numbers(&self, reference: &DataExpression) -> Option<Vec<usize>> {
         match reference {
-            Expression::Variable(variable) => {
+            DataExpression::Variable(variable) => {
                 let bounds = self.cells.bounds(*variable);
                 let count = bounds.iter().try_fold(1usize, |count, bounds| {
                     count.checked_mul(usize::try_from((bounds[1]? - bounds[0]? + 1).max(0)).ok()?)
                 });
                 Some((0..count.filter(|&count| count as i128 <= MOST_ELEMENTS)?).collect())
             }
-            Expression::Element(variable, subscripts) => Some(vec![self.element_of(*variable, subscripts)?]),
-            Expression::Section(variable, subscripts) => self.section(self.cells.bounds(*variable), subscripts),
+            DataExpression::Element(variable, subscripts) => Some(vec![self.element_of(*variable, subscripts)?]),
+            DataExpression::Section(variable, subscripts) => self.section(self.cells.bounds(*variable), subscripts),
             _ => None,
         }
     }
 
-    fn section(&self, of: &[[Option<i64>; 2]], subscripts: &[Subscript]) -> Option<Vec<usize>> {
+    fn section(&self, of: &[[Option<i64>; 2]], subscripts: &[DataSubscript]) -> Option<Vec<usize>> {
         let mut indices: Vec<Vec<i128>> = vec![Vec::new()];
         if of.len() != subscripts.len() {
             return None;
@@ -166,9 +171,9 @@ impl<'c> Evaluator<'c> {
         let mut ranges = Vec::new();
         for (subscript, bounds) in subscripts.iter().zip(of) {
             ranges.push(match subscript {
-                Subscript::Index(index) => vec![self.integer(index)?],
-                Subscript::Range(lower, upper, step) => {
-                    let bound = |given: &Option<Expression>, declared: Option<i64>| match given {
+                DataSubscript::Index(index) => vec![self.integer(index)?],
+                DataSubscript::Range(lower, upper, step) => {
+                    let bound = |given: &Option<DataExpression>, declared: Option<i64>| match given {
                         Some(given) => self.integer(given),
                         None => declared.map(i128::from),
                     };
@@ -196,31 +201,32 @@ impl<'c> Evaluator<'c> {
     }
 
     /// The value of an expression.
-    pub fn data(&self, expression: &Expression) -> Data {
+    pub fn data(&self, expression: &DataExpression) -> Data {
         match expression {
-            Expression::Constant(value) => Data::Scalar(Some(value.clone())),
-            Expression::Variable(variable) if self.variable(*variable).is_some_and(|it| it.bounds.is_empty()) => {
+            DataExpression::Constant(value) => Data::Scalar(Some(value.clone())),
+            DataExpression::Variable(variable) if self.variable(*variable).is_some_and(|it| it.bounds.is_empty()) => {
                 let bound = self.bound_value(*variable).map(|value| Value::Integer(value.into()));
                 Data::Scalar(bound.or_else(|| self.element(*variable, 0)))
             }
-            Expression::Variable(variable) | Expression::Section(variable, _) => match self.element_numbers(expression)
-            {
-                Some(numbers) => Data::Array(numbers.into_iter().map(|it| self.element(*variable, it)).collect()),
-                None => Data::Scalar(None),
-            },
-            Expression::Element(variable, subscripts) => {
+            DataExpression::Variable(variable) | DataExpression::Section(variable, _) => {
+                match self.element_numbers(expression) {
+                    Some(numbers) => Data::Array(numbers.into_iter().map(|it| self.element(*variable, it)).collect()),
+                    None => Data::Scalar(None),
+                }
+            }
+            DataExpression::Element(variable, subscripts) => {
                 let number = self.element_of(*variable, subscripts);
                 Data::Scalar(number.and_then(|number| self.element(*variable, number)))
             }
-            Expression::Substring(of, from, to) => Data::Scalar(self.substring(of, from, to.as_deref())),
-            Expression::And(_) | Expression::Or(_) | Expression::All { .. } => {
+            DataExpression::Substring(of, from, to) => Data::Scalar(self.substring(of, from, to.as_deref())),
+            DataExpression::And(_) | DataExpression::Or(_) | DataExpression::All { .. } => {
                 Data::Scalar(self.truth(expression).map(Value::Logical))
             }
-            Expression::Not(of) => each(self.data(of), &|value| match value {
+            DataExpression::Not(of) => each(self.data(of), &|value| match value {
                 Value::Logical(value) => Some(Value::Logical(!value)),
                 _ => None,
             }),
-            Expression::Negate(of) => each(self.data(of), &|value| {
+            DataExpression::Negate(of) => each(self.data(of), &|value| {
                 Some(match value {
                     Value::Integer(value) => Value::Integer(-value),
                     Value::Real(value, kind) => Value::Real(-value, *kind),
@@ -228,24 +234,24 @@ impl<'c> Evaluator<'c> {
                     Value::Logical(_) | Value::Character(_) => return None,
                 })
             }),
-            Expression::Binary(operator, left, right) => {
+            DataExpression::Binary(operator, left, right) => {
                 let kind = match type_of(expression, self.variables) {
                     Some(DataType::Integer(kind @ (1 | 2))) => kind,
                     _ => 16,
                 };
                 // What short integers do beyond their range is left to the compiler.
-                let is_held = |value: &Value| match value {
+                let is_representable = |value: &Value| match value {
                     Value::Integer(value) => DataType::integer_of_kind(*value, kind) == *value,
                     _ => true,
                 };
                 both(self.data(left), self.data(right), &|left, right| {
-                    operation(*operator, left, right).filter(is_held)
+                    operation(*operator, left, right).filter(is_representable)
                 })
             }
-            Expression::Call(name, arguments) => {
+            DataExpression::Call(name, arguments) => {
                 functions::call(name, arguments.iter().map(|argument| self.data(argument)).collect())
             }
-            Expression::Array(parts) => {
+            DataExpression::Array(parts) => {
                 let mut elements = Vec::new();
                 for part in parts {
                     match self.data(part) {
@@ -255,11 +261,11 @@ impl<'c> Evaluator<'c> {
                 }
                 Data::Array(elements)
             }
-            Expression::Unknown => Data::Scalar(None),
+            DataExpression::Unknown => Data::Scalar(None),
         }
     }
 
-    fn substring(&self, of: &Expression, from: &Expression, to: Option<&Expression>) -> Option<Value> {
+    fn substring(&self, of: &DataExpression, from: &DataExpression, to: Option<&DataExpression>) -> Option<Value> {
         let Value::Character(text) = self.scalar(of)? else { return None };
         let from = usize::try_from(self.integer(from)?).ok()?.checked_sub(1)?;
         let to = match to {
@@ -271,35 +277,35 @@ impl<'c> Evaluator<'c> {
     }
 
     /// The value read last among those that make a condition false.
-    pub fn witness(&self, condition: &Expression) -> Option<Origin> {
+    pub fn witness(&self, condition: &DataExpression) -> Option<ReadOrigin> {
         match condition {
             // One part that is false is enough.
-            Expression::And(parts) => {
+            DataExpression::And(parts) => {
                 let broken = parts.iter().filter(|part| self.truth(part) == Some(false));
                 broken.filter_map(|part| self.witness(part)).min()
             }
-            Expression::All { variable, lower, upper, step, condition } => {
+            DataExpression::All { variable, lower, upper, step, condition } => {
                 let broken = self.range(lower, upper, *step)?.find(|&value| {
-                    let bound = Bound { variable: *variable, value, outer: self.bound };
-                    self.with(&bound).truth(condition) == Some(false)
+                    let bound = BoundVariable { variable: *variable, value, outer: self.bound };
+                    self.with_bound(&bound).truth(condition) == Some(false)
                 });
-                let bound = Bound { variable: *variable, value: broken?, outer: self.bound };
-                self.with(&bound).witness(condition)
+                let bound = BoundVariable { variable: *variable, value: broken?, outer: self.bound };
+                self.with_bound(&bound).witness(condition)
             }
-            Expression::Call(name, arguments) if name == "all" => self.element_witness(arguments.first()?),
+            DataExpression::Call(name, arguments) if name == "all" => self.element_witness(arguments.first()?),
             _ => self.last_origin(condition),
         }
     }
 
     /// The value read last among those of the first element that is false.
-    fn element_witness(&self, mask: &Expression) -> Option<Origin> {
+    fn element_witness(&self, mask: &DataExpression) -> Option<ReadOrigin> {
         let Data::Array(elements) = self.data(mask) else { return self.last_origin(mask) };
         let broken = elements.iter().position(|it| *it == Some(Value::Logical(false)))?;
         let single = mask.replaced(&|part| match part {
-            Expression::Variable(variable) | Expression::Section(variable, _) => {
+            DataExpression::Variable(variable) | DataExpression::Section(variable, _) => {
                 let numbers = self.element_numbers(part).filter(|numbers| numbers.len() == elements.len())?;
                 let subscripts = self.subscripts(*variable, *numbers.get(broken)?)?;
-                Some(Expression::Element(*variable, subscripts))
+                Some(DataExpression::Element(*variable, subscripts))
             }
             _ => None,
         });
@@ -307,26 +313,28 @@ impl<'c> Evaluator<'c> {
     }
 
     /// The subscripts of an element.
-    fn subscripts(&self, variable: VariableId, number: usize) -> Option<Vec<Expression>> {
+    fn subscripts(&self, variable: DataVariableId, number: usize) -> Option<Vec<DataExpression>> {
         let mut left = i64::try_from(number).ok()?;
         let mut subscripts = Vec::new();
         for bounds in self.cells.bounds(variable) {
             let lower = bounds[0]?;
             match bounds[1] {
                 Some(upper) if upper >= lower => {
-                    subscripts.push(Expression::integer(lower + left % (upper - lower + 1)));
+                    subscripts.push(DataExpression::integer(lower + left % (upper - lower + 1)));
                     left /= upper - lower + 1;
                 }
-                _ => subscripts.push(Expression::integer(lower + left)),
+                _ => subscripts.push(DataExpression::integer(lower + left)),
             }
         }
         (!subscripts.is_empty()).then_some(subscripts)
     }
 
     /// The value read last among those that an expression mentions.
-    fn last_origin(&self, expression: &Expression) -> Option<Origin> {
+    fn last_origin(&self, expression: &DataExpression) -> Option<ReadOrigin> {
         let own = match expression {
-            Expression::Variable(variable) | Expression::Element(variable, _) | Expression::Section(variable, _) => {
+            DataExpression::Variable(variable)
+            | DataExpression::Element(variable, _)
+            | DataExpression::Section(variable, _) => {
                 let numbers = match self.variable(*variable) {
                     _ if self.bound_value(*variable).is_some() => Vec::new(),
                     Some(it) if it.bounds.is_empty() => vec![0],

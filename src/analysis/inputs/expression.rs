@@ -1,8 +1,8 @@
 //! Expressions over the variables that a program reads: what conditions, counts and assignments are made of.
 //!
 //! A variable is a scalar or an array of an intrinsic type; a component of a structure is a variable of its own
-//! (`grid%nx`), and one of an array of structures is an array. What the language can't say is [`Expression::Unknown`],
-//! which may be anything: a condition is broken only if it is false whatever that is.
+//! (`grid%nx`), and one of an array of structures is an array. What the language can't say is
+//! [`DataExpression::Unknown`], which may be anything: a condition is broken only if it is false whatever that is.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,9 +12,9 @@ use super::value::{DataType, Value};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(transparent)]
-pub struct VariableId(pub u32);
+pub struct DataVariableId(pub u32);
 
-impl VariableId {
+impl DataVariableId {
     /// Its index.
     pub fn index(self) -> usize {
         self.0 as usize
@@ -24,7 +24,7 @@ impl VariableId {
 /// What is known of a variable.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct Variable {
+pub struct DataVariable {
     /// Its name, with components (`grid%nx`), in lower case.
     pub name: String,
     /// Its type; absent for one that is not represented.
@@ -42,44 +42,44 @@ pub struct Variable {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
-pub enum Expression {
+pub enum DataExpression {
     /// A constant.
     Constant(Value),
     /// A scalar or a whole array.
-    Variable(VariableId),
+    Variable(DataVariableId),
     /// An element of an array.
-    Element(VariableId, Vec<Expression>),
+    Element(DataVariableId, Vec<DataExpression>),
     /// A section of an array.
-    Section(VariableId, Vec<Subscript>),
+    Section(DataVariableId, Vec<DataSubscript>),
     /// Characters of a text, from one to another position.
-    Substring(Box<Expression>, Box<Expression>, Option<Box<Expression>>),
+    Substring(Box<DataExpression>, Box<DataExpression>, Option<Box<DataExpression>>),
     /// `.not.`
-    Not(Box<Expression>),
+    Not(Box<DataExpression>),
     /// `-`
-    Negate(Box<Expression>),
+    Negate(Box<DataExpression>),
     /// An operation on two values, element by element for arrays.
-    Binary(Operator, Box<Expression>, Box<Expression>),
+    Binary(DataOperator, Box<DataExpression>, Box<DataExpression>),
     /// A conjunction.
-    And(Vec<Expression>),
+    And(Vec<DataExpression>),
     /// A disjunction.
-    Or(Vec<Expression>),
+    Or(Vec<DataExpression>),
     /// An intrinsic function, by its lower-case name.
-    Call(String, Vec<Expression>),
+    Call(String, Vec<DataExpression>),
     /// An array constructor.
-    Array(Vec<Expression>),
+    Array(Vec<DataExpression>),
     /// The condition for every value of a variable, from `lower` to `upper` by `step`.
     #[serde(rename_all = "camelCase")]
     All {
         /// The variable.
-        variable: VariableId,
+        variable: DataVariableId,
         /// Its first value.
-        lower: Box<Expression>,
+        lower: Box<DataExpression>,
         /// The last that it may have.
-        upper: Box<Expression>,
+        upper: Box<DataExpression>,
         /// What is added to it.
         step: i64,
         /// What must be true.
-        condition: Box<Expression>,
+        condition: Box<DataExpression>,
     },
     /// A value of which nothing is known.
     Unknown,
@@ -89,18 +89,18 @@ pub enum Expression {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
-pub enum Subscript {
+pub enum DataSubscript {
     /// One index.
-    Index(Expression),
+    Index(DataExpression),
     /// From one index to another; the bound of the array where one is left out.
-    Range(Option<Expression>, Option<Expression>, Option<Expression>),
+    Range(Option<DataExpression>, Option<DataExpression>, Option<DataExpression>),
 }
 
 /// The operators on two values that are no connectives.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[allow(missing_docs, reason = "each is named after its operator")]
-pub enum Operator {
+pub enum DataOperator {
     #[serde(rename = "+")]
     Add,
     #[serde(rename = "-")]
@@ -129,19 +129,23 @@ pub enum Operator {
     NotEquivalent,
 }
 
-impl Operator {
+impl DataOperator {
     /// The comparison that is true where this one is false, unless an operand is a NaN.
-    pub fn opposite(self) -> Option<Operator> {
+    pub fn opposite(self) -> Option<DataOperator> {
         Some(match self {
-            Operator::Equal => Operator::NotEqual,
-            Operator::NotEqual => Operator::Equal,
-            Operator::Less => Operator::GreaterEqual,
-            Operator::LessEqual => Operator::Greater,
-            Operator::Greater => Operator::LessEqual,
-            Operator::GreaterEqual => Operator::Less,
-            Operator::Equivalent => Operator::NotEquivalent,
-            Operator::NotEquivalent => Operator::Equivalent,
-            Operator::Add | Operator::Subtract | Operator::Multiply | Operator::Divide | Operator::Power => {
+            DataOperator::Equal => DataOperator::NotEqual,
+            DataOperator::NotEqual => DataOperator::Equal,
+            DataOperator::Less => DataOperator::GreaterEqual,
+            DataOperator::LessEqual => DataOperator::Greater,
+            DataOperator::Greater => DataOperator::LessEqual,
+            DataOperator::GreaterEqual => DataOperator::Less,
+            DataOperator::Equivalent => DataOperator::NotEquivalent,
+            DataOperator::NotEquivalent => DataOperator::Equivalent,
+            DataOperator::Add
+            | DataOperator::Subtract
+            | DataOperator::Multiply
+            | DataOperator::Divide
+            | DataOperator::Power => {
                 return None;
             }
         })
@@ -150,72 +154,72 @@ impl Operator {
     /// How it is written.
     pub fn text(self) -> &'static str {
         match self {
-            Operator::Add => "+",
-            Operator::Subtract => "-",
-            Operator::Multiply => "*",
-            Operator::Divide => "/",
-            Operator::Power => "**",
-            Operator::Equal => "==",
-            Operator::NotEqual => "/=",
-            Operator::Less => "<",
-            Operator::LessEqual => "<=",
-            Operator::Greater => ">",
-            Operator::GreaterEqual => ">=",
-            Operator::Equivalent => ".eqv.",
-            Operator::NotEquivalent => ".neqv.",
+            DataOperator::Add => "+",
+            DataOperator::Subtract => "-",
+            DataOperator::Multiply => "*",
+            DataOperator::Divide => "/",
+            DataOperator::Power => "**",
+            DataOperator::Equal => "==",
+            DataOperator::NotEqual => "/=",
+            DataOperator::Less => "<",
+            DataOperator::LessEqual => "<=",
+            DataOperator::Greater => ">",
+            DataOperator::GreaterEqual => ">=",
+            DataOperator::Equivalent => ".eqv.",
+            DataOperator::NotEquivalent => ".neqv.",
         }
     }
 }
 
-impl Expression {
+impl DataExpression {
     /// The integer constant.
     pub fn integer(value: i64) -> Self {
-        Expression::Constant(Value::Integer(value.into()))
+        DataExpression::Constant(Value::Integer(value.into()))
     }
 
     /// The logical constant.
     pub fn logical(value: bool) -> Self {
-        Expression::Constant(Value::Logical(value))
+        DataExpression::Constant(Value::Logical(value))
     }
 
     /// Whether it is the logical constant.
     pub fn is_logical(&self, value: bool) -> bool {
-        *self == Expression::Constant(Value::Logical(value))
+        *self == DataExpression::Constant(Value::Logical(value))
     }
 
     /// Two values and an operator; of two small integers what comes of them.
-    pub fn binary(operator: Operator, left: Expression, right: Expression) -> Self {
-        if let (Expression::Constant(Value::Integer(one)), Expression::Constant(Value::Integer(other))) =
+    pub fn binary(operator: DataOperator, left: DataExpression, right: DataExpression) -> Self {
+        if let (DataExpression::Constant(Value::Integer(one)), DataExpression::Constant(Value::Integer(other))) =
             (&left, &right)
             && let Some(value) = of_integers(operator, *one, *other)
         {
-            return Expression::Constant(value);
+            return DataExpression::Constant(value);
         }
-        Expression::Binary(operator, Box::new(left), Box::new(right))
+        DataExpression::Binary(operator, Box::new(left), Box::new(right))
     }
 
     /// The conjunction of two conditions.
-    pub fn and(self, other: Expression) -> Self {
+    pub fn and(self, other: DataExpression) -> Self {
         Self::joined(self, other, true)
     }
 
     /// The disjunction of two conditions.
-    pub fn or(self, other: Expression) -> Self {
+    pub fn or(self, other: DataExpression) -> Self {
         Self::joined(self, other, false)
     }
 
     /// A conjunction, else a disjunction, with what is neutral or repeated left out.
-    fn joined(one: Expression, other: Expression, is_and: bool) -> Self {
+    fn joined(one: DataExpression, other: DataExpression, is_and: bool) -> Self {
         // What was joined before need not be compared with itself.
         let (mut parts, others) = match (one, other) {
-            (Expression::And(parts), other) if is_and => (parts, vec![other]),
-            (Expression::Or(parts), other) if !is_and => (parts, vec![other]),
+            (DataExpression::And(parts), other) if is_and => (parts, vec![other]),
+            (DataExpression::Or(parts), other) if !is_and => (parts, vec![other]),
             (one, other) => (Vec::new(), vec![one, other]),
         };
         let joined = parts.len();
         let others = others.into_iter().flat_map(|part| match part {
-            Expression::And(parts) if is_and => parts,
-            Expression::Or(parts) if !is_and => parts,
+            DataExpression::And(parts) if is_and => parts,
+            DataExpression::Or(parts) if !is_and => parts,
             part => vec![part],
         });
         for part in others {
@@ -227,15 +231,15 @@ impl Expression {
             }
         }
         // One of two opposites holds, unless what they compare is unknown.
-        let has_opposite = |new: &Expression| parts.iter().any(|other| new.negates(other) || other.negates(new));
+        let has_opposite = |new: &DataExpression| parts.iter().any(|other| new.negates(other) || other.negates(new));
         if parts[joined..].iter().any(|new| has_opposite(new) && !new.has_unknown()) {
-            return Expression::logical(!is_and);
+            return DataExpression::logical(!is_and);
         }
         match parts.len() {
-            0 => Expression::logical(is_and),
+            0 => DataExpression::logical(is_and),
             1 => parts.remove(0),
-            _ if is_and => Expression::And(parts),
-            _ => Expression::Or(parts),
+            _ if is_and => DataExpression::And(parts),
+            _ => DataExpression::Or(parts),
         }
     }
 
@@ -243,71 +247,78 @@ impl Expression {
     #[allow(clippy::should_implement_trait, reason = "it is a condition's negation, not the operator `!`")]
     pub fn not(self) -> Self {
         match self {
-            Expression::Constant(Value::Logical(value)) => Expression::logical(!value),
-            Expression::Not(of) => *of,
-            Expression::And(parts) => {
-                parts.into_iter().fold(Expression::logical(false), |all, part| all.or(part.not()))
+            DataExpression::Constant(Value::Logical(value)) => DataExpression::logical(!value),
+            DataExpression::Not(of) => *of,
+            DataExpression::And(parts) => {
+                parts.into_iter().fold(DataExpression::logical(false), |all, part| all.or(part.not()))
             }
-            Expression::Or(parts) => parts.into_iter().fold(Expression::logical(true), |all, part| all.and(part.not())),
-            Expression::Binary(operator @ (Operator::Equal | Operator::NotEqual), left, right) => {
+            DataExpression::Or(parts) => {
+                parts.into_iter().fold(DataExpression::logical(true), |all, part| all.and(part.not()))
+            }
+            DataExpression::Binary(operator @ (DataOperator::Equal | DataOperator::NotEqual), left, right) => {
                 // These two are opposites for NaN, too.
-                Expression::Binary(operator.opposite().unwrap_or(operator), left, right)
+                DataExpression::Binary(operator.opposite().unwrap_or(operator), left, right)
             }
-            Expression::Unknown => Expression::Unknown,
-            other => Expression::Not(Box::new(other)),
+            DataExpression::Unknown => DataExpression::Unknown,
+            other => DataExpression::Not(Box::new(other)),
         }
     }
 
     /// Whether another condition is its negation.
-    fn negates(&self, other: &Expression) -> bool {
+    fn negates(&self, other: &DataExpression) -> bool {
         match (self, other) {
-            (Expression::Constant(_), Expression::Constant(_)) => self.clone().not() == *other,
-            (Expression::And(parts), Expression::Or(others)) | (Expression::Or(parts), Expression::And(others)) => {
+            (DataExpression::Constant(_), DataExpression::Constant(_)) => self.clone().not() == *other,
+            (DataExpression::And(parts), DataExpression::Or(others))
+            | (DataExpression::Or(parts), DataExpression::And(others)) => {
                 parts.len() == others.len() && parts.iter().zip(others).all(|(part, other)| part.negates(other))
             }
-            (Expression::Not(of), _) => **of == *other,
-            (Expression::Binary(one @ (Operator::Equal | Operator::NotEqual), left, right), _) => match other {
-                Expression::Binary(opposite, first, second) => {
-                    one.opposite() == Some(*opposite) && left == first && right == second
+            (DataExpression::Not(of), _) => **of == *other,
+            (DataExpression::Binary(one @ (DataOperator::Equal | DataOperator::NotEqual), left, right), _) => {
+                match other {
+                    DataExpression::Binary(opposite, first, second) => {
+                        one.opposite() == Some(*opposite) && left == first && right == second
+                    }
+                    _ => false,
                 }
-                _ => false,
-            },
-            (Expression::Unknown, _) => *other == Expression::Unknown,
-            (_, Expression::Not(of)) => *self == **of,
+            }
+            (DataExpression::Unknown, _) => *other == DataExpression::Unknown,
+            (_, DataExpression::Not(of)) => *self == **of,
             _ => false,
         }
     }
 
     /// The conditions that it is the conjunction of.
-    pub fn conjuncts(self) -> Vec<Expression> {
+    pub fn conjuncts(self) -> Vec<DataExpression> {
         match self {
-            Expression::And(parts) => parts,
+            DataExpression::And(parts) => parts,
             part if part.is_logical(true) => Vec::new(),
             part => vec![part],
         }
     }
 
     /// Visits the expressions that it is made of, in order.
-    pub fn each_part<'e>(&'e self, visit: &mut dyn FnMut(&'e Expression)) {
+    pub fn each_part<'e>(&'e self, visit: &mut dyn FnMut(&'e DataExpression)) {
         match self {
-            Expression::Constant(_) | Expression::Variable(_) | Expression::Unknown => {}
-            Expression::Element(_, parts)
-            | Expression::And(parts)
-            | Expression::Or(parts)
-            | Expression::Call(_, parts)
-            | Expression::Array(parts) => parts.iter().for_each(visit),
-            Expression::Section(_, subscripts) => subscripts.iter().for_each(|subscript| subscript.each_part(visit)),
-            Expression::Substring(of, from, to) => {
+            DataExpression::Constant(_) | DataExpression::Variable(_) | DataExpression::Unknown => {}
+            DataExpression::Element(_, parts)
+            | DataExpression::And(parts)
+            | DataExpression::Or(parts)
+            | DataExpression::Call(_, parts)
+            | DataExpression::Array(parts) => parts.iter().for_each(visit),
+            DataExpression::Section(_, subscripts) => {
+                subscripts.iter().for_each(|subscript| subscript.each_part(visit))
+            }
+            DataExpression::Substring(of, from, to) => {
                 visit(of);
                 visit(from);
                 to.as_deref().into_iter().for_each(visit);
             }
-            Expression::Not(of) | Expression::Negate(of) => visit(of),
-            Expression::Binary(_, left, right) => {
+            DataExpression::Not(of) | DataExpression::Negate(of) => visit(of),
+            DataExpression::Binary(_, left, right) => {
                 visit(left);
                 visit(right);
             }
-            Expression::All { lower, upper, condition, .. } => {
+            DataExpression::All { lower, upper, condition, .. } => {
                 visit(lower);
                 visit(upper);
                 visit(condition);
@@ -316,18 +327,18 @@ impl Expression {
     }
 
     /// The variable that it names itself.
-    fn own_variable(&self) -> Option<VariableId> {
+    fn own_variable(&self) -> Option<DataVariableId> {
         match self {
-            Expression::Variable(variable)
-            | Expression::Element(variable, _)
-            | Expression::Section(variable, _)
-            | Expression::All { variable, .. } => Some(*variable),
+            DataExpression::Variable(variable)
+            | DataExpression::Element(variable, _)
+            | DataExpression::Section(variable, _)
+            | DataExpression::All { variable, .. } => Some(*variable),
             _ => None,
         }
     }
 
     /// Calls `each` with every variable, in order.
-    pub fn variables(&self, each: &mut dyn FnMut(VariableId)) {
+    pub fn variables(&self, each: &mut dyn FnMut(DataVariableId)) {
         if let Some(variable) = self.own_variable() {
             each(variable);
         }
@@ -335,7 +346,7 @@ impl Expression {
     }
 
     /// Whether something holds of a node of it.
-    fn any_node(&self, test: &dyn Fn(&Expression) -> bool) -> bool {
+    fn any_node(&self, test: &dyn Fn(&DataExpression) -> bool) -> bool {
         let mut found = test(self);
         if !found {
             self.each_part(&mut |part| found = found || part.any_node(test));
@@ -344,13 +355,13 @@ impl Expression {
     }
 
     /// Whether it mentions one of the variables.
-    pub fn mentions(&self, is_one: &dyn Fn(VariableId) -> bool) -> bool {
+    pub fn mentions(&self, is_one: &dyn Fn(DataVariableId) -> bool) -> bool {
         self.any_node(&|node| node.own_variable().is_some_and(is_one))
     }
 
     /// Whether a part of it is unknown.
     pub fn has_unknown(&self) -> bool {
-        self.any_node(&|node| matches!(node, Expression::Unknown))
+        self.any_node(&|node| matches!(node, DataExpression::Unknown))
     }
 
     /// How many nodes it has.
@@ -362,33 +373,35 @@ impl Expression {
 
     /// The same expression with other things in the place of variables: `replace` gives what a node becomes, and `None`
     /// where its parts are to be looked at.
-    pub fn replaced(&self, replace: &impl Fn(&Expression) -> Option<Expression>) -> Expression {
+    pub fn replaced(&self, replace: &impl Fn(&DataExpression) -> Option<DataExpression>) -> DataExpression {
         if let Some(other) = replace(self) {
             return other;
         }
-        let each = |part: &Expression| part.replaced(replace);
-        let boxed = |part: &Expression| Box::new(part.replaced(replace));
+        let each = |part: &DataExpression| part.replaced(replace);
+        let boxed = |part: &DataExpression| Box::new(part.replaced(replace));
         match self {
-            Expression::Constant(_) | Expression::Variable(_) | Expression::Unknown => self.clone(),
-            Expression::Element(variable, parts) => Expression::Element(*variable, parts.iter().map(each).collect()),
-            Expression::Section(variable, subscripts) => {
-                Expression::Section(*variable, subscripts.iter().map(|it| it.replaced(replace)).collect())
+            DataExpression::Constant(_) | DataExpression::Variable(_) | DataExpression::Unknown => self.clone(),
+            DataExpression::Element(variable, parts) => {
+                DataExpression::Element(*variable, parts.iter().map(each).collect())
             }
-            Expression::Substring(of, from, to) => {
-                Expression::Substring(boxed(of), boxed(from), to.as_deref().map(boxed))
+            DataExpression::Section(variable, subscripts) => {
+                DataExpression::Section(*variable, subscripts.iter().map(|it| it.replaced(replace)).collect())
             }
-            Expression::Not(of) => each(of).not(),
-            Expression::Negate(of) => Expression::Negate(boxed(of)),
-            Expression::Binary(operator, left, right) => Expression::binary(*operator, each(left), each(right)),
-            Expression::And(parts) => {
-                parts.iter().fold(Expression::logical(true), |all, part| all.and(part.replaced(replace)))
+            DataExpression::Substring(of, from, to) => {
+                DataExpression::Substring(boxed(of), boxed(from), to.as_deref().map(boxed))
             }
-            Expression::Or(parts) => {
-                parts.iter().fold(Expression::logical(false), |all, part| all.or(part.replaced(replace)))
+            DataExpression::Not(of) => each(of).not(),
+            DataExpression::Negate(of) => DataExpression::Negate(boxed(of)),
+            DataExpression::Binary(operator, left, right) => DataExpression::binary(*operator, each(left), each(right)),
+            DataExpression::And(parts) => {
+                parts.iter().fold(DataExpression::logical(true), |all, part| all.and(part.replaced(replace)))
             }
-            Expression::Call(name, parts) => Expression::Call(name.clone(), parts.iter().map(each).collect()),
-            Expression::Array(parts) => Expression::Array(parts.iter().map(each).collect()),
-            Expression::All { variable, lower, upper, step, condition } => Expression::All {
+            DataExpression::Or(parts) => {
+                parts.iter().fold(DataExpression::logical(false), |all, part| all.or(part.replaced(replace)))
+            }
+            DataExpression::Call(name, parts) => DataExpression::Call(name.clone(), parts.iter().map(each).collect()),
+            DataExpression::Array(parts) => DataExpression::Array(parts.iter().map(each).collect()),
+            DataExpression::All { variable, lower, upper, step, condition } => DataExpression::All {
                 variable: *variable,
                 lower: boxed(lower),
                 upper: boxed(upper),
@@ -399,20 +412,22 @@ impl Expression {
     }
 
     /// The same with an expression in the place of a scalar variable.
-    pub fn with(&self, variable: VariableId, value: &Expression) -> Expression {
+    pub fn with_value(&self, variable: DataVariableId, value: &DataExpression) -> DataExpression {
         self.replaced(&|part| match part {
-            Expression::Variable(it) if *it == variable => Some(value.clone()),
+            DataExpression::Variable(it) if *it == variable => Some(value.clone()),
             // Inside, the variable is another one.
-            Expression::All { variable: bound, .. } if *bound == variable => Some(part.clone()),
+            DataExpression::All { variable: bound, .. } if *bound == variable => Some(part.clone()),
             _ => None,
         })
     }
 
     /// The same with nothing known of some variables.
-    pub fn without(&self, is_one: &impl Fn(VariableId) -> bool) -> Expression {
+    pub fn without(&self, is_one: &impl Fn(DataVariableId) -> bool) -> DataExpression {
         self.replaced(&|part| match part {
-            Expression::Variable(it) | Expression::Element(it, _) | Expression::Section(it, _) if is_one(*it) => {
-                Some(Expression::Unknown)
+            DataExpression::Variable(it) | DataExpression::Element(it, _) | DataExpression::Section(it, _)
+                if is_one(*it) =>
+            {
+                Some(DataExpression::Unknown)
             }
             _ => None,
         })
@@ -420,37 +435,39 @@ impl Expression {
 }
 
 /// A sum, difference or comparison of integers, if default integers hold it.
-fn of_integers(operator: Operator, one: i128, other: i128) -> Option<Value> {
+fn of_integers(operator: DataOperator, one: i128, other: i128) -> Option<Value> {
     let number = |value: i128| i32::try_from(value).ok().map(|value| Value::Integer(value.into()));
     match operator {
-        Operator::Add => number(one.checked_add(other)?),
-        Operator::Subtract => number(one.checked_sub(other)?),
-        Operator::Equal => Some(Value::Logical(one == other)),
-        Operator::NotEqual => Some(Value::Logical(one != other)),
-        Operator::Less => Some(Value::Logical(one < other)),
-        Operator::LessEqual => Some(Value::Logical(one <= other)),
-        Operator::Greater => Some(Value::Logical(one > other)),
-        Operator::GreaterEqual => Some(Value::Logical(one >= other)),
-        Operator::Multiply | Operator::Divide | Operator::Power | Operator::Equivalent | Operator::NotEquivalent => {
-            None
-        }
+        DataOperator::Add => number(one.checked_add(other)?),
+        DataOperator::Subtract => number(one.checked_sub(other)?),
+        DataOperator::Equal => Some(Value::Logical(one == other)),
+        DataOperator::NotEqual => Some(Value::Logical(one != other)),
+        DataOperator::Less => Some(Value::Logical(one < other)),
+        DataOperator::LessEqual => Some(Value::Logical(one <= other)),
+        DataOperator::Greater => Some(Value::Logical(one > other)),
+        DataOperator::GreaterEqual => Some(Value::Logical(one >= other)),
+        DataOperator::Multiply
+        | DataOperator::Divide
+        | DataOperator::Power
+        | DataOperator::Equivalent
+        | DataOperator::NotEquivalent => None,
     }
 }
 
-impl Subscript {
+impl DataSubscript {
     /// Visits the expressions in it.
-    fn each_part<'e>(&'e self, visit: &mut dyn FnMut(&'e Expression)) {
+    fn each_part<'e>(&'e self, visit: &mut dyn FnMut(&'e DataExpression)) {
         match self {
-            Subscript::Index(index) => visit(index),
-            Subscript::Range(lower, upper, step) => [lower, upper, step].into_iter().flatten().for_each(visit),
+            DataSubscript::Index(index) => visit(index),
+            DataSubscript::Range(lower, upper, step) => [lower, upper, step].into_iter().flatten().for_each(visit),
         }
     }
 
-    fn replaced(&self, replace: &impl Fn(&Expression) -> Option<Expression>) -> Subscript {
-        let each = |part: &Option<Expression>| part.as_ref().map(|part| part.replaced(replace));
+    fn replaced(&self, replace: &impl Fn(&DataExpression) -> Option<DataExpression>) -> DataSubscript {
+        let each = |part: &Option<DataExpression>| part.as_ref().map(|part| part.replaced(replace));
         match self {
-            Subscript::Index(index) => Subscript::Index(index.replaced(replace)),
-            Subscript::Range(lower, upper, step) => Subscript::Range(each(lower), each(upper), each(step)),
+            DataSubscript::Index(index) => DataSubscript::Index(index.replaced(replace)),
+            DataSubscript::Range(lower, upper, step) => DataSubscript::Range(each(lower), each(upper), each(step)),
         }
     }
 }

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use super::data::Place;
-use super::plan::{Caught, Failure, PlanSite, Step};
+use super::data::DataPosition;
+use super::plan::{Caught, FailurePoint, PlanSite, Step};
 use super::value::DataType;
 
 /// A data file to be held against a plan.
@@ -20,11 +20,11 @@ pub struct DataPath {
 
 /// What is wrong with a data file.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Fact {
+pub struct DataFault {
     /// The index of the data file.
     pub data: usize,
     /// Where.
-    pub place: Place,
+    pub place: DataPosition,
     /// What stands there.
     pub found: String,
     /// What it is.
@@ -32,7 +32,7 @@ pub struct Fact {
     /// The READ.
     pub read: PlanSite,
     /// What fails.
-    pub failure: Option<Failure>,
+    pub failure: Option<FailurePoint>,
     /// What the program does about it.
     pub catches: Catches,
     /// Whether it depends on something that is not known.

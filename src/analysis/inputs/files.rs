@@ -7,28 +7,28 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rustc_hash::FxHashMap;
 
-use super::code::{NodeId, NodeKind, Open, Positioning};
+use super::code::{CodeNodeId, NodeKind, Open, Positioning};
 use super::conditions::Flow;
-use super::connections::{Names, Source, Unit};
-use super::constants::{self, State};
+use super::connections::{ConnectionSource, FileNames, IoUnit};
+use super::constants::{self, ConstantState};
 use super::plan::{PlanFile, Step};
-use super::program::Program;
+use super::program::InlinedProgram;
 
 /// The files of a plan, and which READ reads which.
 #[derive(Default)]
-pub struct Files {
+pub struct DataFiles {
     /// The files.
     pub files: Vec<PlanFile>,
     /// Which of them are texts that are read from their beginning.
     is_text: Vec<bool>,
-    of_read: FxHashMap<NodeId, usize>,
-    steps: FxHashMap<NodeId, Vec<Step>>,
+    of_read: FxHashMap<CodeNodeId, usize>,
+    steps: FxHashMap<CodeNodeId, Vec<Step>>,
 }
 
-impl Files {
+impl DataFiles {
     /// Those of a program.
-    pub fn new(flow: &Flow<'_>, states: &[Option<State>], names: &Names) -> Self {
-        let mut search = Search {
+    pub fn new(flow: &Flow<'_>, states: &[Option<ConstantState>], names: &FileNames) -> Self {
+        let mut search = FileSearch {
             flow,
             states,
             names,
@@ -43,7 +43,7 @@ impl Files {
     }
 
     /// The file that a READ reads, if it is known.
-    pub fn of_read(&self, node: NodeId) -> Option<usize> {
+    pub fn of_read(&self, node: CodeNodeId) -> Option<usize> {
         self.of_read.get(&node).copied()
     }
 
@@ -53,7 +53,7 @@ impl Files {
     }
 
     /// What an OPEN, or a statement that positions, does to files that are read.
-    pub fn steps(&self, node: NodeId) -> &[Step] {
+    pub fn steps(&self, node: CodeNodeId) -> &[Step] {
         self.steps.get(&node).map_or(&[], Vec::as_slice)
     }
 }
@@ -61,26 +61,26 @@ impl Files {
 /// What a READ may be of: an OPEN, or the file that a unit has without one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Connection {
-    Open(NodeId),
-    Default(Unit),
+    Open(CodeNodeId),
+    Default(IoUnit),
 }
 
 /// The search for the files of a program.
-struct Search<'s, 'p> {
+struct FileSearch<'s, 'p> {
     flow: &'s Flow<'p>,
-    states: &'s [Option<State>],
-    names: &'s Names,
+    states: &'s [Option<ConstantState>],
+    names: &'s FileNames,
     connections: Vec<Connection>,
     /// For each connection another one of the same file, or itself.
     joined: Vec<usize>,
     /// The same where only OPENs with the same name are of one file.
     same_name: Vec<usize>,
     /// READs with a connection that they are of.
-    reads: Vec<(NodeId, usize)>,
+    reads: Vec<(CodeNodeId, usize)>,
 }
 
-impl Search<'_, '_> {
-    fn program(&self) -> &Program {
+impl FileSearch<'_, '_> {
+    fn program(&self) -> &InlinedProgram {
         self.flow.program
     }
 
@@ -111,9 +111,9 @@ impl Search<'_, '_> {
         self.joined[second] = first;
     }
 
-    fn unit_of_open(&self, node: NodeId, open: &Open) -> Option<Unit> {
+    fn unit_of_open(&self, node: CodeNodeId, open: &Open) -> Option<IoUnit> {
         match open.new_unit {
-            Some(variable) => Some(Unit::Given(node, variable)),
+            Some(variable) => Some(IoUnit::Given(node, variable)),
             None => self.states[node].as_ref()?.unit(self.program(), Some(open.unit.as_ref()?)),
         }
     }
@@ -126,12 +126,13 @@ impl Search<'_, '_> {
             let Some(state) = &self.states[node] else { continue };
             let Some(unit) = state.unit(program, read.unit.as_ref()) else { continue };
             let sources = state.connections.sources(unit);
-            let opens = sources.iter().filter_map(|it| if let Source::Open(open) = it { Some(*open) } else { None });
+            let opens =
+                sources.iter().filter_map(|it| if let ConnectionSource::Open(open) = it { Some(*open) } else { None });
             let opens: Vec<usize> = opens.map(|open| self.index(Connection::Open(open))).collect();
             let of = match (opens.first(), unit) {
                 // Standard input, or a file that is opened in its place (`prog -in file`): it is the program's input
                 // either way, unless standard input is read besides.
-                (Some(&first), Unit::STANDARD_INPUT) if opens.len() < sources.len() => {
+                (Some(&first), IoUnit::STANDARD_INPUT) if opens.len() < sources.len() => {
                     let default = self.find(Connection::Default(unit));
                     if default.is_some_and(|default| self.root(default) != self.root(first)) {
                         continue;
@@ -139,16 +140,16 @@ impl Search<'_, '_> {
                     self.index(Connection::Default(unit))
                 }
                 (Some(&first), _) => first,
-                (None, Unit::Number(_)) => self.index(Connection::Default(unit)),
-                (None, Unit::Given(..)) => continue,
+                (None, IoUnit::Number(_)) => self.index(Connection::Default(unit)),
+                (None, IoUnit::Given(..)) => continue,
             };
             opens.iter().for_each(|&other| self.join(of, other));
             self.reads.push((node, of));
         }
     }
 
-    fn opens(&self) -> Vec<(NodeId, &Open)> {
-        let open = |&node: &NodeId| match &self.flow.program.nodes[node].kind {
+    fn opens(&self) -> Vec<(CodeNodeId, &Open)> {
+        let open = |&node: &CodeNodeId| match &self.flow.program.nodes[node].kind {
             NodeKind::Open(open) => Some((node, open.as_ref())),
             _ => None,
         };
@@ -163,8 +164,8 @@ impl Search<'_, '_> {
             let NodeKind::Open(open) = &program.nodes[node].kind else { continue };
             let Some(state) = &self.states[node] else { continue };
             let unit = match self.unit_of_open(node, open) {
-                Some(Unit::Number(number)) => Some(number),
-                Some(Unit::Given(..)) => None,
+                Some(IoUnit::Number(number)) => Some(number),
+                Some(IoUnit::Given(..)) => None,
                 None => continue,
             };
             let index = self.index(Connection::Open(node));
@@ -189,15 +190,15 @@ impl Search<'_, '_> {
     }
 
     /// The files that are read.
-    fn files(mut self) -> Files {
-        let mut files = Files::default();
+    fn files(mut self) -> DataFiles {
+        let mut files = DataFiles::default();
         let mut of_root: BTreeMap<usize, usize> = BTreeMap::new();
         for (node, of) in std::mem::take(&mut self.reads) {
             let file = *of_root.entry(self.root(of)).or_insert_with(|| {
                 let unit = match self.connections[of] {
-                    Connection::Default(Unit::STANDARD_INPUT) => "*".to_owned(),
-                    Connection::Default(Unit::Number(unit)) => unit.to_string(),
-                    Connection::Default(Unit::Given(..)) | Connection::Open(_) => String::new(),
+                    Connection::Default(IoUnit::STANDARD_INPUT) => "*".to_owned(),
+                    Connection::Default(IoUnit::Number(unit)) => unit.to_string(),
+                    Connection::Default(IoUnit::Given(..)) | Connection::Open(_) => String::new(),
                 };
                 files.files.push(PlanFile { unit, ..PlanFile::default() });
                 files.is_text.push(true);
@@ -206,7 +207,7 @@ impl Search<'_, '_> {
             files.of_read.insert(node, file);
         }
         let opens = self.opens();
-        let file_of = |node: NodeId| {
+        let file_of = |node: CodeNodeId| {
             let index = self.find(Connection::Open(node))?;
             of_root.get(&self.root(index)).copied()
         };
@@ -214,7 +215,7 @@ impl Search<'_, '_> {
         for &(node, open) in &opens {
             let Some((file, index)) = file_of(node).zip(self.find(Connection::Open(node))) else { continue };
             let of = &mut files.files[file];
-            if let Some(Unit::Number(unit)) = self.unit_of_open(node, open)
+            if let Some(IoUnit::Number(unit)) = self.unit_of_open(node, open)
                 && of.unit != "*"
             {
                 of.unit = unit.to_string();
@@ -245,18 +246,18 @@ impl Search<'_, '_> {
     /// What an OPEN does to its file; `is_one`: all OPENs of it have the same name.
     fn opened(
         &self,
-        node: NodeId,
+        node: CodeNodeId,
         open: &Open,
         is_one: bool,
-        is_same: &dyn Fn(NodeId) -> bool,
+        is_same: &dyn Fn(CodeNodeId) -> bool,
     ) -> Option<fn(usize) -> Step> {
         let state = self.states[node].as_ref()?;
         let unit = self.unit_of_open(node, open)?;
         let before = state.connections.sources(unit);
-        let is_still = |it: &Source| matches!(it, Source::Open(other) if is_same(*other));
+        let is_still = |it: &ConnectionSource| matches!(it, ConnectionSource::Open(other) if is_same(*other));
         let is_constant = open.file.is_none() || constants::value_of_name(self.program(), open, state).is_some();
         let is_known = is_constant || state.connections.earlier(node, self.names).is_some();
-        if open.file.is_none() && before.iter().all(|it| matches!(it, Source::Open(_))) {
+        if open.file.is_none() && before.iter().all(|it| matches!(it, ConnectionSource::Open(_))) {
             return None;
         }
         if !is_one || !is_known {
@@ -264,14 +265,19 @@ impl Search<'_, '_> {
         }
         if before.iter().any(is_still) {
             // The same file again: it stays where it is, if it is still connected.
-            let is_sure = before.iter().all(|it| is_still(it) || *it == Source::Never);
+            let is_sure = before.iter().all(|it| is_still(it) || *it == ConnectionSource::Never);
             return if is_sure { None } else { Some(Step::Move) };
         }
         Some(Step::Rewind)
     }
 
     /// What REWIND, BACKSPACE, ENDFILE and WRITE do to files.
-    fn position(&self, files: &mut Files, of_root: &BTreeMap<usize, usize>, file_of: &dyn Fn(NodeId) -> Option<usize>) {
+    fn position(
+        &self,
+        files: &mut DataFiles,
+        of_root: &BTreeMap<usize, usize>,
+        file_of: &dyn Fn(CodeNodeId) -> Option<usize>,
+    ) {
         for &node in &self.flow.order {
             let NodeKind::Position(unit, positioning, _) = &self.program().nodes[node].kind else { continue };
             let Some(state) = &self.states[node] else { continue };
@@ -283,8 +289,8 @@ impl Search<'_, '_> {
             };
             let sources = state.connections.sources(unit);
             let found = sources.iter().filter_map(|&source| match source {
-                Source::Open(open) => file_of(open),
-                Source::Never | Source::Closed => {
+                ConnectionSource::Open(open) => file_of(open),
+                ConnectionSource::Never | ConnectionSource::Closed => {
                     let index = self.find(Connection::Default(unit))?;
                     of_root.get(&self.root(index)).copied()
                 }
@@ -294,7 +300,7 @@ impl Search<'_, '_> {
                 Positioning::Close => continue,
                 Positioning::Rewind if found.len() == 1 => Step::Rewind,
                 Positioning::Back if found.len() == 1 => Step::Back,
-                Positioning::Rewind | Positioning::Back | Positioning::Elsewhere => Step::Move,
+                Positioning::Rewind | Positioning::Back | Positioning::Unknown => Step::Move,
             };
             files.steps.insert(node, found.into_iter().map(step).collect());
         }

@@ -1,18 +1,18 @@
 //! What is wrong with data, as findings.
 
-use super::facts::{Catches, DataPath, Fact, FactKind};
-use super::plan::{Failure, Plan, PlanSite};
+use super::facts::{Catches, DataFault, DataPath, FactKind};
+use super::plan::{FailurePoint, Plan, PlanSite};
 use super::rules;
 use super::value::DataType;
 use crate::diagnostics::{Finding, Location, Severity};
 use crate::source::LineColumn;
 
 /// The findings for what is wrong with data files.
-pub fn findings(plan: &Plan, data: &[DataPath], facts: &[Fact]) -> Vec<Finding> {
+pub fn findings(plan: &Plan, data: &[DataPath], facts: &[DataFault]) -> Vec<Finding> {
     facts.iter().filter_map(|fact| Some(finding(plan, data.get(fact.data)?, fact))).collect()
 }
 
-fn finding(plan: &Plan, data: &DataPath, fact: &Fact) -> Finding {
+fn finding(plan: &Plan, data: &DataPath, fact: &DataFault) -> Finding {
     let found = &fact.found;
     let (rule, message) = match &fact.kind {
         FactKind::NotAValue(name, Some(of)) => {
@@ -97,7 +97,7 @@ pub fn place(plan: &Plan, site: PlanSite) -> String {
     format!("{source}:{}", site.line)
 }
 
-fn fails(plan: &Plan, failure: &Failure, read: PlanSite) -> String {
+fn fails(plan: &Plan, failure: &FailurePoint, read: PlanSite) -> String {
     if failure.at == read {
         return format!("The READ at {} fails", place(plan, read));
     }

@@ -1,7 +1,7 @@
 //! The intrinsic functions that conditions on data use, where their results are exact.
 
 use super::arithmetic::{Data, as_real, both, each, operation, rounded};
-use super::expression::Operator;
+use super::expression::DataOperator;
 use super::value::{DataType, Value};
 
 /// The value of a function, by its lower-case name.
@@ -61,8 +61,8 @@ fn reduced(name: &str, of: &Data) -> Option<Value> {
     for element in elements {
         let element = element.as_ref()?;
         result = match name {
-            "sum" => operation(Operator::Add, &result, element)?,
-            "product" => operation(Operator::Multiply, &result, element)?,
+            "sum" => operation(DataOperator::Add, &result, element)?,
+            "product" => operation(DataOperator::Multiply, &result, element)?,
             _ => extreme(&result, element, name == "maxval")?,
         };
     }
@@ -75,7 +75,7 @@ fn extreme(one: &Value, other: &Value, is_max: bool) -> Option<Value> {
     if is_nan(one) || is_nan(other) {
         return None;
     }
-    let Value::Logical(is_less) = operation(Operator::Less, one, other)? else { return None };
+    let Value::Logical(is_less) = operation(DataOperator::Less, one, other)? else { return None };
     Some(if is_less == is_max { other.clone() } else { one.clone() })
 }
 

@@ -1,4 +1,4 @@
-//! From the statements of a unit to the graph of a [`Procedure`].
+//! From the statements of a unit to the graph of a [`ProcedureCode`].
 //!
 //! The graph is built from behind: what follows a statement is there before it, and where a label or the beginning of a
 //! loop is needed earlier, an empty node stands for it.
@@ -8,15 +8,17 @@ use std::sync::Arc;
 use rustc_hash::FxHashMap;
 
 use super::blocks::CommonBlocks;
-use super::code::{CodeVariable, FileCode, Node, NodeId, NodeKind, Owner, Positioning, Procedure, Site, successors};
-use super::expression::{Expression, Operator};
+use super::code::{
+    CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, NodeKind, Owner, Positioning, ProcedureCode, successors,
+};
+use super::expression::{DataExpression, DataOperator};
 use super::lower_expression::{Lowering, character};
 use super::value::Value;
 use crate::analysis::obligations::module_name;
 use crate::analysis::preconditions::{FailureOptions, InitialValues};
 use crate::flow::{Effects, FlowPosition, is_statement_function};
 use crate::names::{Resolved, SymbolId};
-use crate::procedures::{FileProcedures, Known};
+use crate::procedures::{FileProcedures, KnownProcedures};
 use crate::syntax::{
     ArgumentValue, Construct, DummyArgument, Expression as Syntax, ExpressionKind, Identifier, Intent, IoOperation,
     LiteralKind, Name, Prefix, Reference, Statement, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind,
@@ -31,7 +33,7 @@ pub fn lower_file(view: &FileView<'_>, failures: &FailureOptions) -> FileCode {
     let path = view.path().display().to_string();
     let paths = tree.source.texts.all().iter().map(|text| text.path.display().to_string()).collect::<Vec<_>>();
     let paths: Arc<[String]> = paths.into();
-    let known = Known { changes_nothing: &|_| false, arguments: &|_| None };
+    let known = KnownProcedures { changes_nothing: &|_| false, arguments: &|_| None };
     let entries = entries(tree);
     let mut operations = None;
     let mut code = FileCode { path: path.clone(), separate: separate(tree), ..FileCode::default() };
@@ -83,8 +85,8 @@ fn separate(tree: &Tree) -> Vec<(String, String)> {
 pub(super) struct Enclosing {
     pub(super) name: Option<Name>,
     pub(super) is_loop: bool,
-    pub(super) again: NodeId,
-    pub(super) after: NodeId,
+    pub(super) again: CodeNodeId,
+    pub(super) after: CodeNodeId,
 }
 
 /// What the units of a file share: initial values, COMMON blocks, ENTRYs.
@@ -95,26 +97,26 @@ pub struct Lower<'t> {
     /// Its expressions and variables.
     pub lowering: Lowering<'t>,
     /// The graph so far.
-    pub nodes: Vec<Node>,
+    pub nodes: Vec<CodeNode>,
     pub(super) procedures: &'t FileProcedures<'t>,
     pub(super) failures: &'t FailureOptions,
     effects: Effects,
     pub(super) own: &'t [StatementId],
     pub(super) path: String,
     pub(super) project: &'t Project,
-    labels: FxHashMap<u32, NodeId>,
+    labels: FxHashMap<u32, CodeNodeId>,
     pub(super) enclosing: Vec<Enclosing>,
     /// What nodes forget, by symbols: their variables may be met later.
-    pub(super) forgotten: Vec<(NodeId, Vec<SymbolId>)>,
+    pub(super) forgotten: Vec<(CodeNodeId, Vec<SymbolId>)>,
     /// What calls are given as a whole.
-    pub(super) wholes: FxHashMap<NodeId, Vec<SymbolId>>,
+    pub(super) wholes: FxHashMap<CodeNodeId, Vec<SymbolId>>,
     /// The procedures of the file that define operations and assignments.
     pub(super) operations: Vec<[String; 3]>,
     /// The ENTRYs of the file.
     pub(super) entries: &'t FxHashMap<Name, UnitId>,
     /// The nodes of STOPs with a text.
-    text_stops: Vec<NodeId>,
-    entry: NodeId,
+    text_stops: Vec<CodeNodeId>,
+    entry: CodeNodeId,
     pub(super) depth: usize,
 }
 
@@ -184,20 +186,20 @@ impl<'t> Lower<'t> {
     }
 
     /// Adds a node.
-    pub fn add(&mut self, site: Site, kind: NodeKind) -> NodeId {
-        self.nodes.push(Node { site, kind });
+    pub fn add(&mut self, site: CodeLine, kind: NodeKind) -> CodeNodeId {
+        self.nodes.push(CodeNode { site, kind });
         self.nodes.len() - 1
     }
 
     /// Where a statement stands.
-    pub fn site(&self, id: StatementId) -> Site {
+    pub fn site(&self, id: StatementId) -> CodeLine {
         let (texts, span) = (&self.tree().source.texts, self.tree().statements[id].span);
         let file = u32::try_from(texts.index_at(span.start)).unwrap_or(0);
-        Site { file, line: texts.locate(span).1.line }
+        CodeLine { file, line: texts.locate(span).1.line }
     }
 
     fn body(&mut self) {
-        let end = self.own.last().map_or(Site::default(), |&last| self.site(last));
+        let end = self.own.last().map_or(CodeLine::default(), |&last| self.site(last));
         let is_main = self.lowering.dummies.is_empty() && self.is_main();
         let finish = self.add(end, if is_main { NodeKind::Stop } else { NodeKind::Return });
         let first = self.sequence(0, self.own.len(), finish);
@@ -282,7 +284,7 @@ impl<'t> Lower<'t> {
         }
     }
 
-    fn procedure(mut self, unit: UnitId, path: &str, paths: Arc<[String]>) -> Procedure {
+    fn procedure(mut self, unit: UnitId, path: &str, paths: Arc<[String]>) -> ProcedureCode {
         // What a pointer may change is not known to callers either.
         let targets = self.lowering.dummies.keys().copied().filter(|&dummy| self.resolved().symbol(dummy).is_target);
         targets.collect::<Vec<_>>().into_iter().for_each(|dummy| self.lowering.represent(dummy));
@@ -304,7 +306,7 @@ impl<'t> Lower<'t> {
             let is_scalar = |it: &CodeVariable| it.variable.bounds.is_empty() && it.variable.data_type.is_some();
             self.lowering.variables_of(symbol).into_iter().find(|it| is_scalar(&self.lowering.variables[it.index()]))
         });
-        Procedure {
+        ProcedureCode {
             result,
             name: subprogram.map_or(String::new(), |subprogram| self.text(subprogram.name.name).to_owned()),
             module,
@@ -323,24 +325,24 @@ impl<'t> Lower<'t> {
     }
 
     /// The node that stands for a label.
-    pub fn label(&mut self, label: u32) -> NodeId {
+    pub fn label(&mut self, label: u32) -> CodeNodeId {
         if let Some(&node) = self.labels.get(&label) {
             return node;
         }
-        let node = self.add(Site::default(), NodeKind::Lost);
+        let node = self.add(CodeLine::default(), NodeKind::Lost);
         self.labels.insert(label, node);
         node
     }
 
-    pub(super) fn define_label(&mut self, id: StatementId, node: NodeId) -> NodeId {
+    pub(super) fn define_label(&mut self, id: StatementId, node: CodeNodeId) -> CodeNodeId {
         let Some(label) = self.tree().statements[id].label else { return node };
         let stands = self.label(label);
-        self.nodes[stands] = Node { site: self.site(id), kind: NodeKind::Pass(node) };
+        self.nodes[stands] = CodeNode { site: self.site(id), kind: NodeKind::Pass(node) };
         stands
     }
 
     /// Own statements from one index up to another, and what follows them.
-    pub(super) fn sequence(&mut self, from: usize, to: usize, next: NodeId) -> NodeId {
+    pub(super) fn sequence(&mut self, from: usize, to: usize, next: CodeNodeId) -> CodeNodeId {
         let mut elements = Vec::new();
         let mut at = from;
         while at < to {
@@ -384,7 +386,7 @@ impl<'t> Lower<'t> {
     }
 
     /// Forgets symbols.
-    pub fn forget_symbols(&mut self, site: Site, symbols: Vec<SymbolId>, next: NodeId) -> NodeId {
+    pub fn forget_symbols(&mut self, site: CodeLine, symbols: Vec<SymbolId>, next: CodeNodeId) -> CodeNodeId {
         if symbols.is_empty() {
             return next;
         }
@@ -393,30 +395,42 @@ impl<'t> Lower<'t> {
         node
     }
 
-    pub(super) fn forget_range(&mut self, at: usize, end: usize, next: NodeId) -> NodeId {
+    pub(super) fn forget_range(&mut self, at: usize, end: usize, next: CodeNodeId) -> CodeNodeId {
         let symbols = self.changed(FlowPosition::new(at), FlowPosition::new(end));
         self.forget_symbols(self.site(self.own[at]), symbols, next)
     }
 
     /// Forgets what a statement may change, but for a symbol.
-    pub fn forget(&mut self, id: StatementId, position: FlowPosition, but: Option<SymbolId>, next: NodeId) -> NodeId {
+    pub fn forget(
+        &mut self,
+        id: StatementId,
+        position: FlowPosition,
+        but: Option<SymbolId>,
+        next: CodeNodeId,
+    ) -> CodeNodeId {
         let mut symbols = self.changed(position, position + 1);
         symbols.retain(|&symbol| Some(symbol) != but);
         self.forget_symbols(self.site(id), symbols, next)
     }
 
     /// Gives a whole array that has no declared bounds some that are not known.
-    pub(super) fn reallocate(&mut self, id: StatementId, array: &Reference, next: NodeId) -> NodeId {
-        let Expression::Variable(variable) = self.lowering.reference(id, array) else { return next };
+    pub(super) fn reallocate(&mut self, id: StatementId, array: &Reference, next: CodeNodeId) -> CodeNodeId {
+        let DataExpression::Variable(variable) = self.lowering.reference(id, array) else { return next };
         let bounds = &self.lowering.variables[variable.index()].variable.bounds;
         if bounds.first() != Some(&[None, None]) {
             return next;
         }
-        let unknown = vec![[Expression::Unknown, Expression::Unknown]; bounds.len()];
+        let unknown = vec![[DataExpression::Unknown, DataExpression::Unknown]; bounds.len()];
         self.add(self.site(id), NodeKind::Allocate(variable, unknown, next))
     }
 
-    fn statement(&mut self, id: StatementId, at: FlowPosition, statement: &'t Statement, next: NodeId) -> NodeId {
+    fn statement(
+        &mut self,
+        id: StatementId,
+        at: FlowPosition,
+        statement: &'t Statement,
+        next: CodeNodeId,
+    ) -> CodeNodeId {
         let site = self.site(id);
         match &statement.kind {
             StatementKind::If { condition, action } => {
@@ -429,8 +443,8 @@ impl<'t> Lower<'t> {
                 let selector = self.lowering.expression(id, selector);
                 let mut otherwise = next;
                 for (index, &label) in labels.iter().enumerate().rev() {
-                    let number = Expression::integer(index as i64 + 1);
-                    let condition = Expression::binary(Operator::Equal, selector.clone(), number);
+                    let number = DataExpression::integer(index as i64 + 1);
+                    let condition = DataExpression::binary(DataOperator::Equal, selector.clone(), number);
                     let target = self.label(label);
                     otherwise = self.add(site, NodeKind::Branch(condition, target, otherwise));
                 }
@@ -439,9 +453,10 @@ impl<'t> Lower<'t> {
             StatementKind::ArithmeticIf(value, labels) => {
                 let value = self.lowering.expression(id, value);
                 let [negative, zero, positive] = labels.map(|label| self.label(label));
-                let compare = |operator, value| Expression::binary(operator, value, Expression::integer(0));
-                let rest = self.add(site, NodeKind::Branch(compare(Operator::Equal, value.clone()), zero, positive));
-                self.add(site, NodeKind::Branch(compare(Operator::Less, value), negative, rest))
+                let compare = |operator, value| DataExpression::binary(operator, value, DataExpression::integer(0));
+                let rest =
+                    self.add(site, NodeKind::Branch(compare(DataOperator::Equal, value.clone()), zero, positive));
+                self.add(site, NodeKind::Branch(compare(DataOperator::Less, value), negative, rest))
             }
             StatementKind::AssignedGoTo(..) | StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => {
                 self.add(site, NodeKind::Lost)
@@ -460,8 +475,10 @@ impl<'t> Lower<'t> {
                 }
                 let symbol = self.resolved().symbol_at(id, target.parts[0].name.name);
                 let place = self.lowering.reference(id, target);
-                let is_plain =
-                    matches!(place, Expression::Variable(_) | Expression::Element(..) | Expression::Section(..));
+                let is_plain = matches!(
+                    place,
+                    DataExpression::Variable(_) | DataExpression::Element(..) | DataExpression::Section(..)
+                );
                 let is_structure = self.lowering.structure(id, target).is_some();
                 if !is_plain || is_structure {
                     return self.forget(id, at, None, next);
@@ -487,26 +504,26 @@ impl<'t> Lower<'t> {
     }
 
     /// What follows an ALLOCATE: it is taken to succeed.
-    fn succeeds(&mut self, id: StatementId, options: &[(Identifier, Syntax)], next: NodeId) -> NodeId {
+    fn succeeds(&mut self, id: StatementId, options: &[(Identifier, Syntax)], next: CodeNodeId) -> CodeNodeId {
         let status = options.iter().find(|(name, _)| self.text(name.name) == "stat");
         let Some((_, Syntax { kind: ExpressionKind::Reference(status), .. })) = status else { return next };
         match self.lowering.reference(id, status) {
-            status @ Expression::Variable(_) => {
-                self.add(self.site(id), NodeKind::Assign(status, Expression::integer(0), next))
+            status @ DataExpression::Variable(_) => {
+                self.add(self.site(id), NodeKind::Assign(status, DataExpression::integer(0), next))
             }
             _ => next,
         }
     }
 
-    fn allocate(&mut self, id: StatementId, object: &Reference, next: NodeId) -> NodeId {
+    fn allocate(&mut self, id: StatementId, object: &Reference, next: CodeNodeId) -> CodeNodeId {
         let [part] = object.parts.as_slice() else { return next };
         let [list] = part.lists.as_slice() else { return next };
         let whole = Reference::of_name(part.name);
-        let Expression::Variable(variable) = self.lowering.reference(id, &whole) else { return next };
+        let DataExpression::Variable(variable) = self.lowering.reference(id, &whole) else { return next };
         let mut bounds = Vec::new();
         for argument in &list.items {
             bounds.push(match &argument.value {
-                ArgumentValue::Expression(upper) => [Expression::integer(1), self.lowering.expression(id, upper)],
+                ArgumentValue::Expression(upper) => [DataExpression::integer(1), self.lowering.expression(id, upper)],
                 ArgumentValue::Section(section) => {
                     let (Some(lower), Some(upper)) = (&section.lower, &section.upper) else { return next };
                     [self.lowering.expression(id, lower), self.lowering.expression(id, upper)]
@@ -517,7 +534,7 @@ impl<'t> Lower<'t> {
         self.add(self.site(id), NodeKind::Allocate(variable, bounds, next))
     }
 
-    pub(super) fn stop(&mut self, id: StatementId, is_error: bool, code: Option<&Syntax>) -> NodeId {
+    pub(super) fn stop(&mut self, id: StatementId, is_error: bool, code: Option<&Syntax>) -> CodeNodeId {
         let site = self.site(id);
         let text = code.and_then(|code| self.literal_text(code));
         if let (Some(text), false) = (&text, is_error) {
@@ -529,12 +546,12 @@ impl<'t> Lower<'t> {
         match value {
             _ if is_error => self.add(site, NodeKind::Fail(text.unwrap_or_default())),
             None => self.add(site, NodeKind::Stop),
-            Some(Expression::Constant(Value::Integer(0))) => self.add(site, NodeKind::Stop),
-            Some(Expression::Constant(Value::Integer(code))) => self.add(site, NodeKind::Fail(code.to_string())),
+            Some(DataExpression::Constant(Value::Integer(0))) => self.add(site, NodeKind::Stop),
+            Some(DataExpression::Constant(Value::Integer(code))) => self.add(site, NodeKind::Fail(code.to_string())),
             Some(code) => {
                 let fails = self.add(site, NodeKind::Fail(String::new()));
                 let ends = self.add(site, NodeKind::Stop);
-                let condition = Expression::binary(Operator::NotEqual, code, Expression::integer(0));
+                let condition = DataExpression::binary(DataOperator::NotEqual, code, DataExpression::integer(0));
                 self.add(site, NodeKind::Branch(condition, fails, ends))
             }
         }
@@ -555,7 +572,7 @@ impl<'t> Lower<'t> {
             IoOperation::Rewind => Some(Positioning::Rewind),
             IoOperation::Close => Some(Positioning::Close),
             IoOperation::Backspace => Some(Positioning::Back),
-            IoOperation::EndFile | IoOperation::Write => Some(Positioning::Elsewhere),
+            IoOperation::EndFile | IoOperation::Write => Some(Positioning::Unknown),
             _ => None,
         }
     }

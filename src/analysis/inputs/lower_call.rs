@@ -1,7 +1,7 @@
 //! CALL: which procedure it means, what it passes, what it may change.
 
-use super::code::{Argument, Call, CallKind, NodeId, NodeKind, Presence};
-use super::expression::{Expression, Operator};
+use super::code::{ActualArgument, CallKind, CodeNodeId, Invocation, NodeKind, Presence};
+use super::expression::{DataExpression, DataOperator};
 use super::lower::Lower;
 use super::lower_expression::character;
 use super::reads::variable_of;
@@ -10,7 +10,7 @@ use crate::analysis::obligations::argument_reference;
 use crate::analysis::preconditions::FatalArgument;
 use crate::flow::FlowPosition;
 use crate::names::{PartClass, SymbolId, SymbolKind};
-use crate::procedures::Location;
+use crate::procedures::ProcedureLocation;
 use crate::source::Span;
 use crate::syntax::{
     Argument as SyntaxArgument, ArgumentValue, ExpressionKind, Identifier, Reference, StatementId, StatementKind,
@@ -33,7 +33,13 @@ impl<'t> Lower<'t> {
         is_followed.then_some((target, function))
     }
 
-    pub(super) fn call(&mut self, id: StatementId, at: FlowPosition, procedure: &Reference, next: NodeId) -> NodeId {
+    pub(super) fn call(
+        &mut self,
+        id: StatementId,
+        at: FlowPosition,
+        procedure: &Reference,
+        next: CodeNodeId,
+    ) -> CodeNodeId {
         let site = self.site(id);
         let [part] = procedure.parts.as_slice() else { return self.forget(id, at, None, next) };
         let name = self.text(part.name.name);
@@ -58,7 +64,7 @@ impl<'t> Lower<'t> {
             None => None,
         };
         // The process that has read what it broadcasts keeps that.
-        let is_library = !matches!(&location, Some(Location::Here(_)));
+        let is_library = !matches!(&location, Some(ProcedureLocation::Here(_)));
         if name == "mpi_bcast" && is_library {
             return self.broadcast(id, items, next);
         }
@@ -101,7 +107,7 @@ impl<'t> Lower<'t> {
         let is_indirect = of.is_dummy || of.is_pointer;
         let [file, module, name] = match (&location, entry) {
             (Some(location), _) => self.place(location),
-            (None, Some(unit)) => self.place(&Location::Here(unit)),
+            (None, Some(unit)) => self.place(&ProcedureLocation::Here(unit)),
             (None, None) if self.is_external(symbol) => [String::new(), String::new(), name.to_owned()],
             (None, None) => Default::default(),
         };
@@ -115,7 +121,7 @@ impl<'t> Lower<'t> {
         };
         let result =
             self.assigned_function(id).and_then(|(target, _)| variable_of(&self.lowering.reference(id, target)));
-        let call = Call {
+        let call = Invocation {
             result,
             file,
             module: Some(module).filter(|module| !module.is_empty()),
@@ -147,8 +153,8 @@ impl<'t> Lower<'t> {
         at: FlowPosition,
         symbol: SymbolId,
         specifics: &[String],
-        next: NodeId,
-    ) -> NodeId {
+        next: CodeNodeId,
+    ) -> CodeNodeId {
         let places = self.specifics(id, symbol, specifics);
         let is_all = !places.is_empty() && places.len() == specifics.len();
         let (mut node, places) = match is_all {
@@ -165,7 +171,7 @@ impl<'t> Lower<'t> {
     }
 
     /// MPI_BCAST: it is taken to succeed.
-    fn broadcast(&mut self, id: StatementId, items: &[SyntaxArgument], next: NodeId) -> NodeId {
+    fn broadcast(&mut self, id: StatementId, items: &[SyntaxArgument], next: CodeNodeId) -> CodeNodeId {
         let is_status = |(position, item): &(usize, &SyntaxArgument)| match item.keyword {
             Some(keyword) => self.text(keyword.name) == "ierror",
             None => *position == 5,
@@ -174,12 +180,12 @@ impl<'t> Lower<'t> {
     }
 
     /// Gives an argument the value 0, if it is there.
-    fn set_to_zero(&mut self, id: StatementId, argument: Option<&SyntaxArgument>, next: NodeId) -> NodeId {
+    fn set_to_zero(&mut self, id: StatementId, argument: Option<&SyntaxArgument>, next: CodeNodeId) -> CodeNodeId {
         let status = argument.and_then(SyntaxArgument::expression);
         let Some(ExpressionKind::Reference(status)) = status.map(|status| &status.kind) else { return next };
         match self.lowering.reference(id, status) {
-            place @ (Expression::Variable(_) | Expression::Element(..)) => {
-                self.add(self.site(id), NodeKind::Assign(place, Expression::integer(0), next))
+            place @ (DataExpression::Variable(_) | DataExpression::Element(..)) => {
+                self.add(self.site(id), NodeKind::Assign(place, DataExpression::integer(0), next))
             }
             _ => {
                 let symbol = self.resolved().symbol_at(id, status.parts[0].name.name);
@@ -194,7 +200,7 @@ impl<'t> Lower<'t> {
         id: StatementId,
         procedure: SymbolId,
         items: &[SyntaxArgument],
-    ) -> (Vec<Argument>, (Vec<Presence>, Presence)) {
+    ) -> (Vec<ActualArgument>, (Vec<Presence>, Presence)) {
         let dummies = self.dummy_names(procedure);
         let (mut arguments, mut presence, mut others) = (Vec::new(), Vec::new(), Presence::Absent);
         for (position, item) in items.iter().enumerate() {
@@ -204,7 +210,7 @@ impl<'t> Lower<'t> {
                 continue;
             };
             if arguments.len() <= index {
-                arguments.resize(index + 1, Argument::None);
+                arguments.resize(index + 1, ActualArgument::None);
                 presence.resize(index + 1, Presence::Absent);
             }
             let interface = self.resolved().symbol(procedure).kind.interface();
@@ -212,8 +218,8 @@ impl<'t> Lower<'t> {
             {
                 // What has VALUE is a copy: nothing is given back.
                 Some((dummy, value)) if dummy.properties.value => match self.lowering.expression(id, value) {
-                    Expression::Element(..) => Argument::Value(Expression::Unknown),
-                    value => Argument::Value(value),
+                    DataExpression::Element(..) => ActualArgument::Value(DataExpression::Unknown),
+                    value => ActualArgument::Value(value),
                 },
                 _ => self.argument(id, item),
             };
@@ -257,7 +263,7 @@ impl<'t> Lower<'t> {
         procedure: SymbolId,
         items: &[SyntaxArgument],
         only_if: &FatalArgument,
-    ) -> Option<Expression> {
+    ) -> Option<DataExpression> {
         let position = self.dummy_names(procedure).iter().position(|name| *name == only_if.argument);
         let is_meant = |(at, item): &(usize, &SyntaxArgument)| match item.keyword {
             Some(keyword) => self.text(keyword.name) == only_if.argument,
@@ -266,14 +272,14 @@ impl<'t> Lower<'t> {
         let given = items.iter().enumerate().find(is_meant)?.1.expression()?;
         let given = self.lowering.expression(id, given);
         let value = match (only_if.value.parse::<i64>(), character(&only_if.value)) {
-            (Ok(value), _) => Expression::integer(value),
-            (_, Some(text)) => Expression::Constant(Value::text(&text)),
+            (Ok(value), _) => DataExpression::integer(value),
+            (_, Some(text)) => DataExpression::Constant(Value::text(&text)),
             _ => {
                 let name = self.tree().names.get(&only_if.value)?;
                 self.lowering.reference(id, &Reference::of_name(Identifier { name, span: Span::default() }))
             }
         };
-        Some(Expression::binary(Operator::Equal, given, value))
+        Some(DataExpression::binary(DataOperator::Equal, given, value))
     }
 
     /// Whether a symbol stands for an external procedure of that name.
@@ -289,8 +295,8 @@ impl<'t> Lower<'t> {
         interface.into_iter().flat_map(|interface| &interface.dummies).map(|dummy| dummy.name.clone()).collect()
     }
 
-    fn argument(&mut self, id: StatementId, item: &SyntaxArgument) -> Argument {
-        let Some(value) = item.expression() else { return Argument::None };
+    fn argument(&mut self, id: StatementId, item: &SyntaxArgument) -> ActualArgument {
+        let Some(value) = item.expression() else { return ActualArgument::None };
         if let ExpressionKind::Reference(reference) = &value.kind
             && reference.parts.iter().all(|part| part.lists.is_empty() && part.image.is_none())
             && let Some(symbol) = self.resolved().symbol_at(id, reference.parts[0].name.name)
@@ -301,11 +307,11 @@ impl<'t> Lower<'t> {
             // Its own variable comes to be known, if it has one.
             self.lowering.reference(id, reference);
             let (owner, own) = self.lowering.owner(symbol);
-            return Argument::Variable(owner, format!("{own}{path}"));
+            return ActualArgument::Variable(owner, format!("{own}{path}"));
         }
         match self.lowering.expression(id, value) {
-            Expression::Unknown => Argument::None,
-            value => Argument::Value(value),
+            DataExpression::Unknown => ActualArgument::None,
+            value => ActualArgument::Value(value),
         }
     }
 }

@@ -1,10 +1,10 @@
-//! From expressions of a syntax tree to [`Expression`]s, and from names to variables.
+//! From expressions of a syntax tree to [`DataExpression`]s, and from names to variables.
 
 use rustc_hash::FxHashMap;
 
 use super::blocks::CommonBlock;
 use super::code::{CodeVariable, Owner};
-use super::expression::{Expression, Operator, Subscript, Variable, VariableId};
+use super::expression::{DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId};
 use super::types::converted;
 use super::value::{DataType, Value};
 use crate::analysis::preconditions::InitialValues;
@@ -33,7 +33,7 @@ pub struct Lowering<'t> {
     pub blocks: &'t [CommonBlock],
     /// The variables.
     pub variables: Vec<CodeVariable>,
-    by_name: FxHashMap<(SymbolId, String), VariableId>,
+    by_name: FxHashMap<(SymbolId, String), DataVariableId>,
     /// The symbols that variables belong to.
     pub roots: Vec<SymbolId>,
     /// The named constants and variables whose declared values are being lowered: one may ask for its own shape.
@@ -123,11 +123,11 @@ impl<'t> Lowering<'t> {
         path: &str,
         type_: Option<SymbolType>,
         bounds: &[Bounds],
-    ) -> VariableId {
+    ) -> DataVariableId {
         if let Some(&known) = self.by_name.get(&(symbol, path.to_owned())) {
             return known;
         }
-        let id = VariableId(u32::try_from(self.variables.len()).unwrap_or(u32::MAX));
+        let id = DataVariableId(u32::try_from(self.variables.len()).unwrap_or(u32::MAX));
         let of = self.resolved.symbol(symbol);
         let (owner, own) = self.owner(symbol);
         let data_type = type_.and_then(data_type);
@@ -144,7 +144,7 @@ impl<'t> Lowering<'t> {
         let name = format!("{}{path}", self.text(of.name));
         let is_constant = matches!(of.kind, SymbolKind::Parameter(_));
         let is_shared = !is_constant && (!matches!(owner, Owner::Unit(_)) || of.is_saved || !self.is_own(of));
-        let variable = Variable { name, data_type, bounds, is_opaque };
+        let variable = DataVariable { name, data_type, bounds, is_opaque };
         let origin = of.use_associated.then(|| self.resolved.origin(self.tree, symbol)).flatten();
         let module_file = origin.map(|origin| origin.file.to_string_lossy().into());
         self.variables.push(CodeVariable {
@@ -172,7 +172,7 @@ impl<'t> Lowering<'t> {
     }
 
     /// The declared value as an expression, unless it is made of itself.
-    fn value_of_declaration(&mut self, symbol: SymbolId) -> Option<Expression> {
+    fn value_of_declaration(&mut self, symbol: SymbolId) -> Option<DataExpression> {
         if self.under_way.contains(&symbol) {
             return None;
         }
@@ -184,7 +184,7 @@ impl<'t> Lowering<'t> {
     }
 
     /// The value that a variable has when the program begins, if its declaration says so.
-    pub fn initial_value(&mut self, symbol: SymbolId) -> Option<Expression> {
+    pub fn initial_value(&mut self, symbol: SymbolId) -> Option<DataExpression> {
         let value = self.value_of_declaration(symbol)?;
         let mut is_constant = !value.has_unknown();
         value.variables(&mut |_| is_constant = false);
@@ -196,9 +196,9 @@ impl<'t> Lowering<'t> {
     }
 
     /// The variables of a symbol that are known so far.
-    pub fn variables_of(&self, symbol: SymbolId) -> Vec<VariableId> {
+    pub fn variables_of(&self, symbol: SymbolId) -> Vec<DataVariableId> {
         let of_root = self.roots.iter().enumerate().filter(|(_, root)| **root == symbol);
-        of_root.map(|(index, _)| VariableId(index as u32)).collect()
+        of_root.map(|(index, _)| DataVariableId(index as u32)).collect()
     }
 
     /// Gives a symbol that is changed a variable, though the unit may not mention it otherwise: others may, or its
@@ -218,14 +218,14 @@ impl<'t> Lowering<'t> {
     }
 
     /// An expression of a statement.
-    pub fn expression(&mut self, at: StatementId, expression: &Syntax) -> Expression {
+    pub fn expression(&mut self, at: StatementId, expression: &Syntax) -> DataExpression {
         match &expression.kind {
             ExpressionKind::Literal(literal) => self.literal(at, literal),
             ExpressionKind::Complex(parts) => match (self.expression(at, &parts.0), self.expression(at, &parts.1)) {
-                (Expression::Constant(Value::Real(re, one)), Expression::Constant(Value::Real(im, other))) => {
-                    Expression::Constant(Value::Complex(re, im, one.max(other)))
+                (DataExpression::Constant(Value::Real(re, one)), DataExpression::Constant(Value::Real(im, other))) => {
+                    DataExpression::Constant(Value::Complex(re, im, one.max(other)))
                 }
-                _ => Expression::Unknown,
+                _ => DataExpression::Unknown,
             },
             ExpressionKind::Reference(reference) => self.reference(at, reference),
             ExpressionKind::Parenthesised(inner) => self.expression(at, inner),
@@ -235,16 +235,16 @@ impl<'t> Lowering<'t> {
                     UnaryOperator::Plus => inner,
                     UnaryOperator::Minus => negated(inner),
                     UnaryOperator::Not => inner.not(),
-                    UnaryOperator::Defined(_) => Expression::Unknown,
+                    UnaryOperator::Defined(_) => DataExpression::Unknown,
                 }
             }
             ExpressionKind::Binary(operations) => self.operations(at, operations),
             ExpressionKind::ArrayConstructor { values, .. } => {
                 let has_loop = values.iter().any(|value| matches!(value.kind, ExpressionKind::ImpliedDo(_)));
                 if has_loop {
-                    return Expression::Unknown;
+                    return DataExpression::Unknown;
                 }
-                Expression::Array(values.iter().map(|value| self.expression(at, value)).collect())
+                DataExpression::Array(values.iter().map(|value| self.expression(at, value)).collect())
             }
             ExpressionKind::Substring(..)
             | ExpressionKind::ImpliedDo(_)
@@ -252,20 +252,20 @@ impl<'t> Lowering<'t> {
             | ExpressionKind::PercentFunction(..)
             | ExpressionKind::Nil
             | ExpressionKind::Star
-            | ExpressionKind::Repeat(..) => Expression::Unknown,
+            | ExpressionKind::Repeat(..) => DataExpression::Unknown,
         }
     }
 
-    fn literal(&mut self, at: StatementId, literal: &Literal) -> Expression {
+    fn literal(&mut self, at: StatementId, literal: &Literal) -> DataExpression {
         let text = self.text(literal.text);
         match literal.kind {
-            LiteralKind::Integer(Some(value)) => Expression::integer(value),
-            LiteralKind::Logical(value) => Expression::logical(value),
-            LiteralKind::Real => self.real(at, text).map_or(Expression::Unknown, Expression::Constant),
+            LiteralKind::Integer(Some(value)) => DataExpression::integer(value),
+            LiteralKind::Logical(value) => DataExpression::logical(value),
+            LiteralKind::Real => self.real(at, text).map_or(DataExpression::Unknown, DataExpression::Constant),
             LiteralKind::Character => {
-                character(text).map_or(Expression::Unknown, |text| Expression::Constant(Value::text(&text)))
+                character(text).map_or(DataExpression::Unknown, |text| DataExpression::Constant(Value::text(&text)))
             }
-            LiteralKind::Integer(None) | LiteralKind::Boz | LiteralKind::Hollerith => Expression::Unknown,
+            LiteralKind::Integer(None) | LiteralKind::Boz | LiteralKind::Hollerith => DataExpression::Unknown,
         }
     }
 
@@ -292,10 +292,10 @@ impl<'t> Lowering<'t> {
         }
     }
 
-    fn operations(&mut self, at: StatementId, operations: &Operations) -> Expression {
+    fn operations(&mut self, at: StatementId, operations: &Operations) -> DataExpression {
         let is_power = matches!(operations.rest[0].0, BinaryOperator::Power);
         if is_power && operations.rest.len() > 1 {
-            return Expression::Unknown;
+            return DataExpression::Unknown;
         }
         let mut result = self.expression(at, &operations.first);
         for (operator, operand) in &operations.rest {
@@ -303,27 +303,27 @@ impl<'t> Lowering<'t> {
             result = match operator {
                 BinaryOperator::And => result.and(operand),
                 BinaryOperator::Or => result.or(operand),
-                BinaryOperator::Concatenate | BinaryOperator::Defined(_) => Expression::Unknown,
-                BinaryOperator::Power => Expression::binary(Operator::Power, result, operand),
-                BinaryOperator::Multiply => Expression::binary(Operator::Multiply, result, operand),
-                BinaryOperator::Divide => Expression::binary(Operator::Divide, result, operand),
-                BinaryOperator::Add => Expression::binary(Operator::Add, result, operand),
-                BinaryOperator::Subtract => Expression::binary(Operator::Subtract, result, operand),
-                BinaryOperator::Equal => Expression::binary(Operator::Equal, result, operand),
-                BinaryOperator::NotEqual => Expression::binary(Operator::NotEqual, result, operand),
-                BinaryOperator::Less => Expression::binary(Operator::Less, result, operand),
-                BinaryOperator::LessEqual => Expression::binary(Operator::LessEqual, result, operand),
-                BinaryOperator::Greater => Expression::binary(Operator::Greater, result, operand),
-                BinaryOperator::GreaterEqual => Expression::binary(Operator::GreaterEqual, result, operand),
-                BinaryOperator::Equivalent => Expression::binary(Operator::Equivalent, result, operand),
-                BinaryOperator::NotEquivalent => Expression::binary(Operator::NotEquivalent, result, operand),
+                BinaryOperator::Concatenate | BinaryOperator::Defined(_) => DataExpression::Unknown,
+                BinaryOperator::Power => DataExpression::binary(DataOperator::Power, result, operand),
+                BinaryOperator::Multiply => DataExpression::binary(DataOperator::Multiply, result, operand),
+                BinaryOperator::Divide => DataExpression::binary(DataOperator::Divide, result, operand),
+                BinaryOperator::Add => DataExpression::binary(DataOperator::Add, result, operand),
+                BinaryOperator::Subtract => DataExpression::binary(DataOperator::Subtract, result, operand),
+                BinaryOperator::Equal => DataExpression::binary(DataOperator::Equal, result, operand),
+                BinaryOperator::NotEqual => DataExpression::binary(DataOperator::NotEqual, result, operand),
+                BinaryOperator::Less => DataExpression::binary(DataOperator::Less, result, operand),
+                BinaryOperator::LessEqual => DataExpression::binary(DataOperator::LessEqual, result, operand),
+                BinaryOperator::Greater => DataExpression::binary(DataOperator::Greater, result, operand),
+                BinaryOperator::GreaterEqual => DataExpression::binary(DataOperator::GreaterEqual, result, operand),
+                BinaryOperator::Equivalent => DataExpression::binary(DataOperator::Equivalent, result, operand),
+                BinaryOperator::NotEquivalent => DataExpression::binary(DataOperator::NotEquivalent, result, operand),
             };
         }
         result
     }
 
     /// A designator or a function reference.
-    pub fn reference(&mut self, at: StatementId, reference: &Reference) -> Expression {
+    pub fn reference(&mut self, at: StatementId, reference: &Reference) -> DataExpression {
         let first = &reference.parts[0];
         let Some(symbol) = self.resolved.symbol_at(at, first.name.name) else {
             return self.intrinsic(at, reference);
@@ -336,10 +336,10 @@ impl<'t> Lowering<'t> {
                     && reference.parts.len() == 1
                     && first.lists.is_empty() =>
             {
-                return Expression::integer(*value);
+                return DataExpression::integer(*value);
             }
             SymbolKind::Parameter(_) if reference.as_name().is_some() => {
-                let value = self.value_of_declaration(symbol).unwrap_or(Expression::Unknown);
+                let value = self.value_of_declaration(symbol).unwrap_or(DataExpression::Unknown);
                 let type_ = of.type_.and_then(data_type);
                 return if of.shape.is_none() && matches!(type_, Some(DataType::Real(_))) {
                     converted(&value, type_, &[])
@@ -351,10 +351,10 @@ impl<'t> Lowering<'t> {
             SymbolKind::Intrinsic => return self.intrinsic(at, reference),
             // `z%re` is no variable of its own.
             _ if reference.parts.len() > 1 && of.type_.is_some_and(|type_| type_.base.is_data()) => {
-                return Expression::Unknown;
+                return DataExpression::Unknown;
             }
             SymbolKind::Variable | SymbolKind::Function { .. } => {}
-            _ => return Expression::Unknown,
+            _ => return DataExpression::Unknown,
         }
         let classes = resolved.classify(tree, at, reference);
         let shapes = resolved.shapes(tree, at, reference);
@@ -371,10 +371,10 @@ impl<'t> Lowering<'t> {
                 Some(PartClass::Scalar) => {}
                 Some(PartClass::Substring) if shapes.get(index).is_some_and(|shape| shape.is_none()) => {}
                 Some(PartClass::Array { .. } | PartClass::Substring) => {}
-                _ => return Expression::Unknown,
+                _ => return DataExpression::Unknown,
             }
             if part.image.is_some() {
-                return Expression::Unknown;
+                return DataExpression::Unknown;
             }
             if let Some(shape) = shapes.get(index).copied().flatten() {
                 bounds.extend(shape_bounds(shape));
@@ -384,24 +384,25 @@ impl<'t> Lowering<'t> {
                 match lists.next() {
                     Some(list) => {
                         has_subscripts = true;
-                        let Some(of_list) = self.subscripts(at, list) else { return Expression::Unknown };
+                        let Some(of_list) = self.subscripts(at, list) else { return DataExpression::Unknown };
                         subscripts.extend(of_list);
                     }
-                    None => subscripts.extend(shape.bounds.iter().map(|_| Subscript::Range(None, None, None))),
+                    None => subscripts.extend(shape.bounds.iter().map(|_| DataSubscript::Range(None, None, None))),
                 }
             }
             if let Some(list) = lists.next() {
                 substring = Some(list);
             }
             if lists.next().is_some() {
-                return Expression::Unknown;
+                return DataExpression::Unknown;
             }
         }
         if bounds.len() != subscripts.len() {
-            return Expression::Unknown;
+            return DataExpression::Unknown;
         }
         // The bound is taken out meanwhile, as it may ask about the array itself.
-        if let ([_], Some(Subscript::Range(_, upper @ None, _))) = (reference.parts.as_slice(), subscripts.last_mut())
+        if let ([_], Some(DataSubscript::Range(_, upper @ None, _))) =
+            (reference.parts.as_slice(), subscripts.last_mut())
             && let Some((id, end)) = self.ends.remove(&symbol)
         {
             (*upper, has_subscripts) = (Some(self.expression(id, end)), true);
@@ -412,11 +413,11 @@ impl<'t> Lowering<'t> {
             self.variables[variable.index()].variable.is_opaque = true;
         }
         let indices =
-            subscripts.iter().map(|it| if let Subscript::Index(index) = it { Some(index.clone()) } else { None });
+            subscripts.iter().map(|it| if let DataSubscript::Index(index) = it { Some(index.clone()) } else { None });
         let designator = match indices.collect::<Option<Vec<_>>>() {
-            _ if !has_subscripts => Expression::Variable(variable),
-            Some(indices) => Expression::Element(variable, indices),
-            None => Expression::Section(variable, subscripts),
+            _ if !has_subscripts => DataExpression::Variable(variable),
+            Some(indices) => DataExpression::Element(variable, indices),
+            None => DataExpression::Section(variable, subscripts),
         };
         match substring {
             None => designator,
@@ -424,15 +425,15 @@ impl<'t> Lowering<'t> {
         }
     }
 
-    fn substring(&mut self, at: StatementId, of: Expression, list: &ArgumentList) -> Expression {
-        let [argument] = list.items.as_slice() else { return Expression::Unknown };
-        let ArgumentValue::Section(section) = &argument.value else { return Expression::Unknown };
-        let lower = section.lower.as_ref().map_or(Expression::integer(1), |it| self.expression(at, it));
+    fn substring(&mut self, at: StatementId, of: DataExpression, list: &ArgumentList) -> DataExpression {
+        let [argument] = list.items.as_slice() else { return DataExpression::Unknown };
+        let ArgumentValue::Section(section) = &argument.value else { return DataExpression::Unknown };
+        let lower = section.lower.as_ref().map_or(DataExpression::integer(1), |it| self.expression(at, it));
         let upper = section.upper.as_ref().map(|it| Box::new(self.expression(at, it)));
-        Expression::Substring(Box::new(of), Box::new(lower), upper)
+        DataExpression::Substring(Box::new(of), Box::new(lower), upper)
     }
 
-    fn subscripts(&mut self, at: StatementId, list: &ArgumentList) -> Option<Vec<Subscript>> {
+    fn subscripts(&mut self, at: StatementId, list: &ArgumentList) -> Option<Vec<DataSubscript>> {
         let mut subscripts = Vec::new();
         for argument in &list.items {
             subscripts.push(match &argument.value {
@@ -441,12 +442,12 @@ impl<'t> Lowering<'t> {
                     if self.resolved.rank(self.tree, at, index) != Some(0) {
                         return None;
                     }
-                    Subscript::Index(self.expression(at, index))
+                    DataSubscript::Index(self.expression(at, index))
                 }
                 ArgumentValue::Section(section) => {
                     let mut part = |part: &Option<Box<Syntax>>| part.as_ref().map(|part| self.expression(at, part));
                     let (lower, upper, step) = (part(&section.lower), part(&section.upper), part(&section.stride));
-                    Subscript::Range(lower, upper, step)
+                    DataSubscript::Range(lower, upper, step)
                 }
                 ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => return None,
             });
@@ -455,23 +456,23 @@ impl<'t> Lowering<'t> {
     }
 
     /// A reference to an intrinsic function.
-    fn intrinsic(&mut self, at: StatementId, reference: &Reference) -> Expression {
+    fn intrinsic(&mut self, at: StatementId, reference: &Reference) -> DataExpression {
         if let Some(value) = self.constant(at, reference) {
-            return Expression::integer(value);
+            return DataExpression::integer(value);
         }
-        let [part] = reference.parts.as_slice() else { return Expression::Unknown };
-        let [list] = part.lists.as_slice() else { return Expression::Unknown };
+        let [part] = reference.parts.as_slice() else { return DataExpression::Unknown };
+        let [list] = part.lists.as_slice() else { return DataExpression::Unknown };
         let mut arguments = Vec::new();
         for argument in &list.items {
-            let Some(value) = argument.expression() else { return Expression::Unknown };
+            let Some(value) = argument.expression() else { return DataExpression::Unknown };
             let keyword = argument.keyword.map(|keyword| self.text(keyword.name));
             // Texts are kept without the blanks at their ends, which count in what is searched for.
             if self.tree.ends_with_blank(value) || !matches!(keyword, None | Some("kind" | "mask" | "a")) {
-                return Expression::Unknown;
+                return DataExpression::Unknown;
             }
             arguments.push(self.expression(at, value));
         }
-        Expression::Call(self.text(part.name.name).to_owned(), arguments)
+        DataExpression::Call(self.text(part.name.name).to_owned(), arguments)
     }
 
     /// The value of an intrinsic function whose arguments are constant.
@@ -549,11 +550,11 @@ fn shape_bounds(shape: &Shape) -> impl Iterator<Item = Bounds> + '_ {
         .map(|index| shape.bounds.get(index).copied().unwrap_or(Bounds { lower: None, upper: None }))
 }
 
-fn negated(of: Expression) -> Expression {
+fn negated(of: DataExpression) -> DataExpression {
     match of {
-        Expression::Constant(Value::Integer(value)) => Expression::Constant(Value::Integer(-value)),
-        Expression::Constant(Value::Real(value, kind)) => Expression::Constant(Value::Real(-value, kind)),
-        other => Expression::Negate(Box::new(other)),
+        DataExpression::Constant(Value::Integer(value)) => DataExpression::Constant(Value::Integer(-value)),
+        DataExpression::Constant(Value::Real(value, kind)) => DataExpression::Constant(Value::Real(-value, kind)),
+        other => DataExpression::Negate(Box::new(other)),
     }
 }
 

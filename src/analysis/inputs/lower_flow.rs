@@ -1,7 +1,7 @@
 //! Constructs and jumps: DO, IF, SELECT CASE and the like as loops and branches.
 
-use super::code::{DoLoop, NodeId, NodeKind, Site, successors};
-use super::expression::{Expression, Operator, VariableId};
+use super::code::{CodeLine, CodeNodeId, DoLoop, NodeKind, successors};
+use super::expression::{DataExpression, DataOperator, DataVariableId};
 use super::lower::{Enclosing, Lower};
 use super::value::{DataType, Value};
 use crate::syntax::{CaseRange, Construct, ConstructKind, DoControl, Name, StatementId, StatementKind};
@@ -11,9 +11,15 @@ const DEEPEST: usize = 100;
 
 impl<'t> Lower<'t> {
     /// A construct, from one index of the own statements up to another.
-    pub(super) fn construct(&mut self, construct: &'t Construct, at: usize, end: usize, next: NodeId) -> NodeId {
+    pub(super) fn construct(
+        &mut self,
+        construct: &'t Construct,
+        at: usize,
+        end: usize,
+        next: CodeNodeId,
+    ) -> CodeNodeId {
         if self.depth >= DEEPEST {
-            return self.add(Site::default(), NodeKind::Lost);
+            return self.add(CodeLine::default(), NodeKind::Lost);
         }
         self.depth += 1;
         let id = self.own[at];
@@ -48,7 +54,7 @@ impl<'t> Lower<'t> {
     }
 
     /// Whether the nodes from one on do nothing but change variables, and lead nowhere but to another one.
-    fn is_silent(&self, start: NodeId, next: NodeId) -> bool {
+    fn is_silent(&self, start: CodeNodeId, next: CodeNodeId) -> bool {
         self.nodes[start..].iter().all(|node| {
             let changes = match &node.kind {
                 NodeKind::Pass(_)
@@ -72,7 +78,7 @@ impl<'t> Lower<'t> {
     }
 
     /// The label of the END statement of a construct leads behind it.
-    fn end_label(&mut self, construct: &Construct, next: NodeId) -> NodeId {
+    fn end_label(&mut self, construct: &Construct, next: CodeNodeId) -> CodeNodeId {
         construct.end.map_or(next, |end| self.define_label(end, next))
     }
 
@@ -82,8 +88,8 @@ impl<'t> Lower<'t> {
         at: usize,
         end: usize,
         name: Option<Name>,
-        next: NodeId,
-    ) -> NodeId {
+        next: CodeNodeId,
+    ) -> CodeNodeId {
         let id = self.own[at];
         let site = self.site(id);
         let StatementKind::Do { control, .. } = &self.tree().statements[id].kind else {
@@ -121,7 +127,7 @@ impl<'t> Lower<'t> {
             DoControl::Counted { variable, lower, upper, step } => {
                 let place = self.lowering.reference(id, variable);
                 let counted = match place {
-                    Expression::Variable(it) if matches!(self.type_of(it), Some(DataType::Integer(_))) => Some(it),
+                    DataExpression::Variable(it) if matches!(self.type_of(it), Some(DataType::Integer(_))) => Some(it),
                     _ => None,
                 };
                 let Some(variable) = counted else {
@@ -130,7 +136,7 @@ impl<'t> Lower<'t> {
                     }
                     // How often it is done is not known.
                     let symbol = self.resolved().symbol_at(id, variable.parts[0].name.name);
-                    let branch = self.add(site, NodeKind::Branch(Expression::Unknown, body, next));
+                    let branch = self.add(site, NodeKind::Branch(DataExpression::Unknown, body, next));
                     let first = self.forget_symbols(site, symbol.into_iter().collect(), branch);
                     self.nodes[head].kind = NodeKind::Pass(first);
                     return head;
@@ -148,15 +154,15 @@ impl<'t> Lower<'t> {
         head
     }
 
-    fn type_of(&self, variable: VariableId) -> Option<DataType> {
+    fn type_of(&self, variable: DataVariableId) -> Option<DataType> {
         self.lowering.variables[variable.index()].variable.data_type
     }
 
-    fn branches(&mut self, construct: &'t Construct, at: usize, end: usize, next: NodeId) -> NodeId {
+    fn branches(&mut self, construct: &'t Construct, at: usize, end: usize, next: CodeNodeId) -> CodeNodeId {
         let id = self.own[at];
         let selector = match &self.tree().statements[id].kind {
             StatementKind::SelectCase(selector) => self.lowering.expression(id, selector),
-            _ => Expression::Unknown,
+            _ => DataExpression::Unknown,
         };
         let last = if construct.end.is_some() { end - 1 } else { end };
         let headers: Vec<usize> = construct.headers.iter().map(|&header| self.index(header)).collect();
@@ -178,7 +184,7 @@ impl<'t> Lower<'t> {
                     cases.push((id, condition, body));
                 }
                 StatementKind::SelectCase(_) | StatementKind::SelectType(_) | StatementKind::SelectRank(_) => {}
-                _ => cases.push((id, Expression::Unknown, body)),
+                _ => cases.push((id, DataExpression::Unknown, body)),
             }
         }
         for (id, condition, body) in cases {
@@ -187,27 +193,28 @@ impl<'t> Lower<'t> {
         otherwise
     }
 
-    fn case(&mut self, id: StatementId, selector: &Expression, ranges: &[CaseRange]) -> Expression {
-        let compare = |operator, value| Expression::binary(operator, selector.clone(), value);
-        ranges.iter().fold(Expression::logical(false), |any, range| {
+    fn case(&mut self, id: StatementId, selector: &DataExpression, ranges: &[CaseRange]) -> DataExpression {
+        let compare = |operator, value| DataExpression::binary(operator, selector.clone(), value);
+        ranges.iter().fold(DataExpression::logical(false), |any, range| {
             any.or(match range {
                 CaseRange::Value(value) => match self.lowering.expression(id, value) {
-                    Expression::Constant(Value::Logical(true)) => selector.clone(),
-                    Expression::Constant(Value::Logical(false)) => selector.clone().not(),
-                    value => compare(Operator::Equal, value),
+                    DataExpression::Constant(Value::Logical(true)) => selector.clone(),
+                    DataExpression::Constant(Value::Logical(false)) => selector.clone().not(),
+                    value => compare(DataOperator::Equal, value),
                 },
                 CaseRange::Range(lower, upper) => {
                     let lower = lower.as_ref().map(|it| self.lowering.expression(id, it));
                     let upper = upper.as_ref().map(|it| self.lowering.expression(id, it));
-                    let lower = lower.map_or(Expression::logical(true), |it| compare(Operator::GreaterEqual, it));
-                    lower.and(upper.map_or(Expression::logical(true), |it| compare(Operator::LessEqual, it)))
+                    let lower =
+                        lower.map_or(DataExpression::logical(true), |it| compare(DataOperator::GreaterEqual, it));
+                    lower.and(upper.map_or(DataExpression::logical(true), |it| compare(DataOperator::LessEqual, it)))
                 }
             })
         })
     }
 
     /// Where CYCLE or EXIT leads.
-    pub(super) fn jump(&mut self, name: Option<Name>, is_cycle: bool, next: NodeId) -> NodeId {
+    pub(super) fn jump(&mut self, name: Option<Name>, is_cycle: bool, next: CodeNodeId) -> CodeNodeId {
         let found = self.enclosing.iter().rev().find(|it| match name {
             Some(name) => it.name == Some(name),
             None => it.is_loop,

@@ -1,7 +1,9 @@
 //! READ, OPEN, CLOSE and the like: from their control lists and items to nodes.
 
-use super::code::{CallKind, Item, NodeId, NodeKind, Open, Positioning, Read, ReadForm, UNKNOWN_GROUP};
-use super::expression::Expression;
+use super::code::{
+    CallKind, CodeNodeId, InputItem, NodeKind, Open, Positioning, ReadForm, ReadStatement, UNKNOWN_GROUP,
+};
+use super::expression::DataExpression;
 use super::lower::Lower;
 use super::lower_expression::data_type;
 use super::value::{DataType, Value};
@@ -55,8 +57,8 @@ impl<'t> Lower<'t> {
         id: StatementId,
         at: FlowPosition,
         transfer: &'t InputOutput,
-        next: NodeId,
-    ) -> NodeId {
+        next: CodeNodeId,
+    ) -> CodeNodeId {
         let control = self.control(transfer);
         match transfer.operation {
             IoOperation::Read | IoOperation::Accept => self.read(id, at, transfer, &control, next),
@@ -72,8 +74,8 @@ impl<'t> Lower<'t> {
                     return after;
                 }
                 let unit = self.lowering.expression(id, unit);
-                let is_output = matches!(&unit, Expression::Constant(Value::Integer(0 | 6)));
-                if positioning == Positioning::Elsewhere && is_output {
+                let is_output = matches!(&unit, DataExpression::Constant(Value::Integer(0 | 6)));
+                if positioning == Positioning::Unknown && is_output {
                     return after;
                 }
                 self.add(self.site(id), NodeKind::Position(unit, positioning, after))
@@ -82,11 +84,11 @@ impl<'t> Lower<'t> {
     }
 
     /// Sets IOSTAT.
-    fn set_status(&mut self, id: StatementId, control: &Control<'t>, value: i64, next: NodeId) -> NodeId {
+    fn set_status(&mut self, id: StatementId, control: &Control<'t>, value: i64, next: CodeNodeId) -> CodeNodeId {
         let Some(ExpressionKind::Reference(status)) = control.get("iostat").map(|it| &it.kind) else { return next };
         match self.lowering.reference(id, status) {
-            place @ (Expression::Variable(_) | Expression::Element(..)) => {
-                self.add(self.site(id), NodeKind::Assign(place, Expression::integer(value), next))
+            place @ (DataExpression::Variable(_) | DataExpression::Element(..)) => {
+                self.add(self.site(id), NodeKind::Assign(place, DataExpression::integer(value), next))
             }
             _ => {
                 let symbol = self.resolved().symbol_at(id, status.parts[0].name.name);
@@ -96,12 +98,12 @@ impl<'t> Lower<'t> {
     }
 
     /// What follows a statement other than READ: it is taken to succeed.
-    fn succeeded(&mut self, id: StatementId, control: &Control<'t>, next: NodeId) -> NodeId {
+    fn succeeded(&mut self, id: StatementId, control: &Control<'t>, next: CodeNodeId) -> CodeNodeId {
         self.set_status(id, control, 0, next)
     }
 
     /// The label of `err=` or `end=`.
-    fn branch(&mut self, control: &Control<'t>, keyword: &str) -> Option<NodeId> {
+    fn branch(&mut self, control: &Control<'t>, keyword: &str) -> Option<CodeNodeId> {
         let ExpressionKind::Literal(literal) = &control.get(keyword)?.kind else { return None };
         let LiteralKind::Integer(Some(label)) = literal.kind else { return None };
         u32::try_from(label).ok().map(|label| self.label(label))
@@ -124,8 +126,8 @@ impl<'t> Lower<'t> {
         at: FlowPosition,
         transfer: &'t InputOutput,
         control: &Control<'t>,
-        next: NodeId,
-    ) -> NodeId {
+        next: CodeNodeId,
+    ) -> CodeNodeId {
         let site = self.site(id);
         if control.unit.is_some_and(|unit| self.is_internal(id, unit)) {
             return self.read_internal(id, at, control, next);
@@ -147,7 +149,7 @@ impl<'t> Lower<'t> {
         let (mut items, mut unknown) = (Vec::new(), Vec::new());
         for item in &transfer.items {
             let found = self.items(id, item);
-            if found.iter().any(Item::has_unknown) {
+            if found.iter().any(InputItem::has_unknown) {
                 self.add_symbols(id, item, &mut unknown);
             }
             items.extend(found);
@@ -167,17 +169,23 @@ impl<'t> Lower<'t> {
             ReadForm::Other(_) => self.forget(id, at, None, ok),
             _ => self.forget_symbols(site, unknown, ok),
         };
-        let read = Read { unit, form, items, decimal_comma, next: after, end, error };
+        let read = ReadStatement { unit, form, items, decimal_comma, next: after, end, error };
         self.add(site, NodeKind::Read(Box::new(read)))
     }
 
     /// A READ from a text: what it reads is not known, nor whether it fails.
-    fn read_internal(&mut self, id: StatementId, at: FlowPosition, control: &Control<'t>, next: NodeId) -> NodeId {
+    fn read_internal(
+        &mut self,
+        id: StatementId,
+        at: FlowPosition,
+        control: &Control<'t>,
+        next: CodeNodeId,
+    ) -> CodeNodeId {
         let site = self.site(id);
         let mut after = next;
         for keyword in ["end", "err"] {
             if let Some(label) = self.branch(control, keyword) {
-                after = self.add(site, NodeKind::Branch(Expression::Unknown, label, after));
+                after = self.add(site, NodeKind::Branch(DataExpression::Unknown, label, after));
             }
         }
         // Which variables of other modules it gives values to is not known here.
@@ -206,7 +214,7 @@ impl<'t> Lower<'t> {
                     }
                 }
                 match self.lowering.expression(id, format) {
-                    Expression::Constant(Value::Character(text)) => {
+                    DataExpression::Constant(Value::Character(text)) => {
                         ReadForm::Formatted(String::from_utf8_lossy(&text).into_owned())
                     }
                     _ => UNKNOWN_FORMAT,
@@ -239,27 +247,30 @@ impl<'t> Lower<'t> {
     }
 
     /// The items that an expression of an input list means.
-    fn items(&mut self, id: StatementId, item: &'t Syntax) -> Vec<Item> {
+    fn items(&mut self, id: StatementId, item: &'t Syntax) -> Vec<InputItem> {
         match &item.kind {
             ExpressionKind::Reference(reference) => {
-                self.reference_items(id, reference).unwrap_or_else(|| vec![Item::Unknown(self.written(item))])
+                self.reference_items(id, reference).unwrap_or_else(|| vec![InputItem::Unknown(self.written(item))])
             }
             ExpressionKind::Parenthesised(inner) => self.items(id, inner),
             ExpressionKind::ImpliedDo(implied) => {
                 let variable = self.lowering.reference(id, &Reference::of_name(implied.variable));
-                let Expression::Variable(variable) = variable else { return vec![Item::Unknown(self.written(item))] };
+                let DataExpression::Variable(variable) = variable else {
+                    return vec![InputItem::Unknown(self.written(item))];
+                };
                 let lower = self.lowering.expression(id, &implied.lower);
                 let upper = self.lowering.expression(id, &implied.upper);
-                let step = implied.step.as_ref().map_or(Expression::integer(1), |it| self.lowering.expression(id, it));
+                let step =
+                    implied.step.as_ref().map_or(DataExpression::integer(1), |it| self.lowering.expression(id, it));
                 let items = implied.items.iter().map(|item| self.items(id, item)).collect::<Vec<_>>().concat();
-                vec![Item::Loop { variable, lower, upper, step, items }]
+                vec![InputItem::Loop { variable, lower, upper, step, items }]
             }
-            _ => vec![Item::Unknown(self.written(item))],
+            _ => vec![InputItem::Unknown(self.written(item))],
         }
     }
 
     /// The items that a designator means; `None` where that is not known.
-    fn reference_items(&mut self, id: StatementId, reference: &'t Reference) -> Option<Vec<Item>> {
+    fn reference_items(&mut self, id: StatementId, reference: &'t Reference) -> Option<Vec<InputItem>> {
         if self.lowering.structure(id, reference).is_some() {
             let name = reference.as_name();
             let symbol = name.and_then(|name| self.resolved().symbol_at(id, name.name));
@@ -269,31 +280,31 @@ impl<'t> Lower<'t> {
             for leaf in leaves {
                 let of = leaf.type_.and_then(data_type)?;
                 let variable = self.lowering.variable(symbol, &leaf.path, leaf.type_, &leaf.bounds);
-                items.push(Item::Reference(Expression::Variable(variable), of));
+                items.push(InputItem::Reference(DataExpression::Variable(variable), of));
             }
             return Some(items);
         }
         let type_ = self.resolved().type_of(self.tree(), id, reference).and_then(data_type);
         let place = self.lowering.reference(id, reference);
         match (place, type_) {
-            (Expression::Unknown, _) | (_, None) => None,
-            (place @ Expression::Substring(..), Some(_)) => {
+            (DataExpression::Unknown, _) | (_, None) => None,
+            (place @ DataExpression::Substring(..), Some(_)) => {
                 let length = substring_length(&place)?;
-                Some(vec![Item::Reference(place, DataType::Character(Some(length)))])
+                Some(vec![InputItem::Reference(place, DataType::Character(Some(length)))])
             }
-            (place, Some(of)) => Some(vec![Item::Reference(place, of)]),
+            (place, Some(of)) => Some(vec![InputItem::Reference(place, of)]),
         }
     }
 
     /// FILE= of an OPEN. Texts that are joined have no value here, but can be compared with each other.
-    fn name_of_file(&mut self, id: StatementId, name: &'t Syntax) -> Expression {
+    fn name_of_file(&mut self, id: StatementId, name: &'t Syntax) -> DataExpression {
         let ExpressionKind::Binary(operations) = &name.kind else { return self.lowering.expression(id, name) };
         let is_joined = |(operator, _): &(BinaryOperator, Syntax)| matches!(operator, BinaryOperator::Concatenate);
         if !operations.rest.iter().all(is_joined) {
-            return Expression::Unknown;
+            return DataExpression::Unknown;
         }
         let parts = std::iter::once(&operations.first).chain(operations.rest.iter().map(|(_, part)| part));
-        Expression::Call("//".to_owned(), parts.map(|part| self.lowering.expression(id, part)).collect())
+        DataExpression::Call("//".to_owned(), parts.map(|part| self.lowering.expression(id, part)).collect())
     }
 
     /// An expression as it is written.
@@ -302,7 +313,7 @@ impl<'t> Lower<'t> {
         text.split('&').map(str::trim).collect::<Vec<_>>().concat()
     }
 
-    fn open(&mut self, id: StatementId, at: FlowPosition, control: &Control<'t>, next: NodeId) -> NodeId {
+    fn open(&mut self, id: StatementId, at: FlowPosition, control: &Control<'t>, next: CodeNodeId) -> CodeNodeId {
         let after = self.succeeded(id, control, next);
         let unit_name = control.get("newunit").and_then(|unit| {
             let ExpressionKind::Reference(reference) = &unit.kind else { return None };
@@ -311,7 +322,7 @@ impl<'t> Lower<'t> {
         let after = self.forget(id, at, unit_name, after);
         let new_unit = control.get("newunit").and_then(|unit| {
             let ExpressionKind::Reference(reference) = &unit.kind else { return None };
-            if let Expression::Variable(variable) = self.lowering.reference(id, reference) {
+            if let DataExpression::Variable(variable) = self.lowering.reference(id, reference) {
                 Some(variable)
             } else {
                 None
@@ -340,10 +351,10 @@ impl<'t> Lower<'t> {
 }
 
 /// The length of a part of a text whose positions are constant.
-fn substring_length(place: &Expression) -> Option<u32> {
-    let Expression::Substring(_, from, to) = place else { return None };
+fn substring_length(place: &DataExpression) -> Option<u32> {
+    let DataExpression::Substring(_, from, to) = place else { return None };
     match (from.as_ref(), to.as_deref()?) {
-        (Expression::Constant(Value::Integer(from)), Expression::Constant(Value::Integer(to))) => {
+        (DataExpression::Constant(Value::Integer(from)), DataExpression::Constant(Value::Integer(to))) => {
             u32::try_from((to - from + 1).max(0)).ok()
         }
         _ => None,

@@ -1,12 +1,12 @@
 //! Procedures that statements refer to in other ways than by a CALL of their name: functions, generic names, type-bound
 //! procedures, operators, procedures that are passed. They are not followed, only what they may do matters.
 
-use super::code::{Call, CallKind, NodeId, NodeKind, Presence};
+use super::code::{CallKind, CodeNodeId, Invocation, NodeKind, Presence};
 use super::lower::Lower;
 use crate::analysis::obligations::argument_reference;
 use crate::intrinsics::library_procedure;
 use crate::names::{PartClass, SymbolId, SymbolKind};
-use crate::procedures::Location;
+use crate::procedures::ProcedureLocation;
 use crate::syntax::visit::{Access, walk_expressions, walk_references};
 use crate::syntax::{
     BinaryOperator, Expression, ExpressionKind, GenericSpec, Identifier, Reference, StatementId, StatementKind,
@@ -14,13 +14,13 @@ use crate::syntax::{
 };
 
 /// File, module and name, or key, of a procedure, and what is done with it.
-type Place = ([String; 3], CallKind);
+type ProcedureUse = ([String; 3], CallKind);
 
 impl<'t> Lower<'t> {
     /// The procedures that a statement refers to, in front of it.
-    pub(super) fn referenced(&mut self, id: StatementId, next: NodeId) -> NodeId {
+    pub(super) fn referenced(&mut self, id: StatementId, next: CodeNodeId) -> CodeNodeId {
         // Of each reference what it may mean, and the variables that it is given.
-        let mut found: Vec<(Vec<Place>, Vec<SymbolId>)> = Vec::new();
+        let mut found: Vec<(Vec<ProcedureUse>, Vec<SymbolId>)> = Vec::new();
         let tree = self.tree();
         let followed = self.assigned_function(id).map(|(_, function)| function);
         walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
@@ -60,7 +60,7 @@ impl<'t> Lower<'t> {
     }
 
     /// Where the procedure is that a symbol stands for, be it an external function with side effects.
-    pub(super) fn location(&self, symbol: SymbolId) -> Option<Location<'t>> {
+    pub(super) fn location(&self, symbol: SymbolId) -> Option<ProcedureLocation<'t>> {
         self.procedures.location(symbol).or_else(|| {
             let of = self.resolved().symbol(symbol);
             let is_function = matches!(of.kind, SymbolKind::Function { .. } | SymbolKind::ExternalProcedure)
@@ -68,7 +68,7 @@ impl<'t> Lower<'t> {
                 && !of.is_pointer;
             let name = self.procedures.external_name(symbol).filter(|_| is_function)?;
             let [file] = self.resolved().files_of_external_function(name) else { return None };
-            Some(Location::OtherFile { file, module: None, name })
+            Some(ProcedureLocation::OtherFile { file, module: None, name })
         })
     }
 
@@ -78,10 +78,10 @@ impl<'t> Lower<'t> {
         id: StatementId,
         [file, module, name]: [String; 3],
         kind: CallKind,
-        next: NodeId,
-    ) -> NodeId {
+        next: CodeNodeId,
+    ) -> CodeNodeId {
         let module = Some(module).filter(|module| !module.is_empty());
-        let call = Call {
+        let call = Invocation {
             file,
             module,
             name,
@@ -99,7 +99,7 @@ impl<'t> Lower<'t> {
     }
 
     /// The procedures that a reference may mean.
-    fn references(&self, id: StatementId, reference: &Reference, is_called: bool) -> Vec<Place> {
+    fn references(&self, id: StatementId, reference: &Reference, is_called: bool) -> Vec<ProcedureUse> {
         let (tree, resolved) = (self.tree(), self.resolved());
         let kind = CallKind::Reference;
         if reference.parts.len() > 1 {
@@ -121,7 +121,7 @@ impl<'t> Lower<'t> {
             }
             let kind = if first.lists.is_empty() { CallKind::Passed } else { kind };
             let place = self.location(symbol).map(|it| self.place(&it));
-            let place = place.or_else(|| self.entry(symbol).map(|unit| self.place(&Location::Here(unit))));
+            let place = place.or_else(|| self.entry(symbol).map(|unit| self.place(&ProcedureLocation::Here(unit))));
             return match place {
                 Some(place) => vec![(place, kind)],
                 // It may change what it can see.
@@ -230,14 +230,14 @@ impl<'t> Lower<'t> {
         found
     }
 
-    pub(super) fn place(&self, location: &Location<'_>) -> [String; 3] {
+    pub(super) fn place(&self, location: &ProcedureLocation<'_>) -> [String; 3] {
         match location {
-            Location::Here(unit) => {
+            ProcedureLocation::Here(unit) => {
                 let last = self.procedures.statements(*unit).last();
                 let key = last.map_or(String::new(), |&last| format!("{:?}", self.resolved().scope_of(last)));
                 [self.path.clone(), String::new(), key]
             }
-            Location::OtherFile { file, module, name } => {
+            ProcedureLocation::OtherFile { file, module, name } => {
                 [file.display().to_string(), module.unwrap_or_default().to_owned(), (*name).to_owned()]
             }
         }

@@ -7,7 +7,7 @@
 //!    steps, the [`Plan`];
 //! 4. `check`: a plan is followed on data files, read by [`data`], its conditions evaluated by `evaluate`.
 //!
-//! Entry points: [`Inputs`] → [`InputsOutcome`]; [`check`](check()) → [`Checked`].
+//! Entry points: [`Inputs`] → [`InputsOutcome`]; [`check`](check()) → [`CheckedData`].
 
 mod analysis;
 mod arithmetic;
@@ -54,10 +54,10 @@ mod value;
 mod ways;
 
 pub use analysis::{InputOptions, Inputs, InputsOutcome};
-pub use check::{Checked, check};
+pub use check::{CheckedData, check};
 pub use code::FileCode;
-pub use expression::{Expression, Operator, Subscript, Variable, VariableId};
-pub use facts::{DataPath, Fact, FactKind};
+pub use expression::{DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId};
+pub use facts::{DataFault, DataPath, FactKind};
 pub use findings::findings;
 pub use named::{data_path, files, split};
 pub use plan::*;

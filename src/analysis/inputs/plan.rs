@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::expression::{Expression, Variable, VariableId};
+use super::expression::{DataExpression, DataVariable, DataVariableId};
 use super::value::DataType;
 
 /// A reading plan.
@@ -18,7 +18,7 @@ pub struct Plan {
     /// The files that it reads.
     pub files: Vec<PlanFile>,
     /// The variables.
-    pub variables: Vec<Variable>,
+    pub variables: Vec<DataVariable>,
     /// What it does, in order.
     pub steps: Vec<Step>,
     /// The procedures that it calls and that are not among the files.
@@ -67,7 +67,7 @@ pub struct PlanSite {
 /// Something that fails.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct Failure {
+pub struct FailurePoint {
     /// Where.
     pub at: PlanSite,
     /// What it says.
@@ -83,19 +83,19 @@ pub enum Step {
     /// A READ.
     Read(Box<ReadStep>),
     /// A variable gets a value.
-    Set(Expression, Expression),
+    Set(DataExpression, DataExpression),
     /// An array gets its bounds.
-    Allocate(VariableId, Vec<[Expression; 2]>),
+    Allocate(DataVariableId, Vec<[DataExpression; 2]>),
     /// Variables may be changed.
-    Forget(Vec<VariableId>),
+    Forget(Vec<DataVariableId>),
     /// Rounds.
     Repeat(Repeat),
     /// Steps that may be left to go on behind them.
     Block(Vec<Step>),
     /// When the condition holds, so many repetitions and blocks around are left; 0 leaves all that is read.
-    Exit(Expression, usize),
+    Exit(DataExpression, usize),
     /// When the condition holds, the next round of the repetition that is so many around begins; blocks count.
-    Cycle(Expression, usize),
+    Cycle(DataExpression, usize),
     /// The first branch whose condition holds.
     Either(Vec<Branch>),
     /// A file is read from its beginning.
@@ -183,11 +183,11 @@ pub struct Repeat {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Count {
     /// The variable.
-    pub variable: VariableId,
+    pub variable: DataVariableId,
     /// Its first value.
-    pub lower: Expression,
+    pub lower: DataExpression,
     /// The last that it may have.
-    pub upper: Expression,
+    pub upper: DataExpression,
     /// What is added to it.
     pub step: i64,
 }
@@ -197,7 +197,7 @@ pub struct Count {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Branch {
     /// When it is taken.
-    pub when: Expression,
+    pub when: DataExpression,
     /// What is done.
     pub of: Vec<Step>,
 }
@@ -212,7 +212,7 @@ pub struct ReadStep {
     /// The index of its file in `files`.
     pub file: usize,
     /// How it reads.
-    pub form: Form,
+    pub form: PlannedForm,
     /// DECIMAL= of the statement.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub decimal_comma: Option<bool>,
@@ -239,7 +239,7 @@ pub struct ReadStep {
 #[serde(rename_all = "camelCase")]
 pub enum Caught {
     /// It fails.
-    Fails(Failure),
+    Fails(FailurePoint),
     /// It goes on.
     Steps(Vec<Step>),
     /// It goes on, or fails: that depends on something that is not known.
@@ -268,7 +268,7 @@ impl Caught {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
-pub enum Form {
+pub enum PlannedForm {
     /// List-directed.
     List,
     /// By a format.
@@ -286,7 +286,7 @@ pub struct PlanGroupVariable {
     /// Its name and components.
     pub name: String,
     /// The variable.
-    pub variable: VariableId,
+    pub variable: DataVariableId,
     /// How many of its dimensions belong to each part of the name.
     pub dimensions: Vec<usize>,
 }
@@ -297,9 +297,9 @@ pub struct PlanGroupVariable {
 #[serde(rename_all = "camelCase")]
 pub enum PlanItem {
     /// A variable, an element, a section, and its type.
-    Value(Expression, DataType),
+    Value(DataExpression, DataType),
     /// An implied DO: variable, first, last, step, items.
-    Loop(VariableId, Expression, Expression, Expression, Vec<PlanItem>),
+    Loop(DataVariableId, DataExpression, DataExpression, DataExpression, Vec<PlanItem>),
     /// Something of which it is not known what it takes, as it is written.
     Unknown(String),
 }
@@ -311,9 +311,9 @@ pub struct PlanNeed {
     /// The condition in Fortran.
     pub text: String,
     /// The same as a tree.
-    pub condition: Expression,
+    pub condition: DataExpression,
     /// What fails when it does not hold.
-    pub failure: Failure,
+    pub failure: FailurePoint,
     /// Whether what is not known was left out: the program may go on all the same.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_approximate: bool,

@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use rustc_hash::FxHashSet;
 
-use super::expression::{Expression, Operator, VariableId};
+use super::expression::{DataExpression, DataOperator, DataVariableId};
 use super::expression_text::text;
 use super::findings::place;
 use super::plan::*;
@@ -17,7 +17,7 @@ pub fn plan_text(plan: &Plan) -> String {
     for (index, file) in plan.files.iter().enumerate() {
         let mut variables = FxHashSet::default();
         add_variables(&plan.steps, index, &mut variables);
-        let mut lines = Lines { plan, file: index, variables, is_begun: false, out: String::new(), depth: 1 };
+        let mut lines = PlanWriter { plan, file: index, variables, is_begun: false, out: String::new(), depth: 1 };
         if file.is_scratch || !lines.reads(&plan.steps) {
             continue;
         }
@@ -67,13 +67,13 @@ fn any(steps: &[Step], is_so: &dyn Fn(&Step) -> bool) -> bool {
 const MOST_ENDS: usize = 2;
 
 /// Adds the variables that are read from a file.
-fn add_variables(steps: &[Step], file: usize, found: &mut FxHashSet<VariableId>) {
+fn add_variables(steps: &[Step], file: usize, found: &mut FxHashSet<DataVariableId>) {
     for step in steps {
         if let Step::Read(read) = step
             && read.file == file
         {
             read.items.iter().for_each(|item| add_item(item, found));
-            if let Form::Namelist(_, variables) = &read.form {
+            if let PlannedForm::Namelist(_, variables) = &read.form {
                 found.extend(variables.iter().map(|of| of.variable));
             }
         }
@@ -81,7 +81,7 @@ fn add_variables(steps: &[Step], file: usize, found: &mut FxHashSet<VariableId>)
     }
 }
 
-fn add_item(item: &PlanItem, found: &mut FxHashSet<VariableId>) {
+fn add_item(item: &PlanItem, found: &mut FxHashSet<DataVariableId>) {
     match item {
         PlanItem::Value(place, _) => found.extend(variable_of(place)),
         PlanItem::Loop(.., items) => items.iter().for_each(|item| add_item(item, found)),
@@ -111,12 +111,12 @@ fn first_lost(steps: &[Step]) -> Option<PlanSite> {
 }
 
 /// Whether a branch for other values of the same thing is never taken where one condition holds.
-fn excludes(one: &Expression, other: &Expression) -> bool {
-    let values = |of: &Expression| -> Option<Vec<(Expression, Value)>> {
-        let parts = if let Expression::Or(parts) = of { parts.as_slice() } else { std::slice::from_ref(of) };
-        let value = |part: &Expression| match part {
-            Expression::Binary(Operator::Equal, of, value) => match value.as_ref() {
-                Expression::Constant(value) => Some((of.as_ref().clone(), value.clone())),
+fn excludes(one: &DataExpression, other: &DataExpression) -> bool {
+    let values = |of: &DataExpression| -> Option<Vec<(DataExpression, Value)>> {
+        let parts = if let DataExpression::Or(parts) = of { parts.as_slice() } else { std::slice::from_ref(of) };
+        let value = |part: &DataExpression| match part {
+            DataExpression::Binary(DataOperator::Equal, of, value) => match value.as_ref() {
+                DataExpression::Constant(value) => Some((of.as_ref().clone(), value.clone())),
                 _ => None,
             },
             _ => None,
@@ -127,18 +127,18 @@ fn excludes(one: &Expression, other: &Expression) -> bool {
     one.iter().all(|(of, value)| other.iter().all(|(same, another)| of == same && value != another))
 }
 
-struct Lines<'p> {
+struct PlanWriter<'p> {
     plan: &'p Plan,
     file: usize,
     /// What is read from the file.
-    variables: FxHashSet<VariableId>,
+    variables: FxHashSet<DataVariableId>,
     /// Whether the file may have been read before.
     is_begun: bool,
     out: String,
     depth: usize,
 }
 
-impl Lines<'_> {
+impl PlanWriter<'_> {
     fn line(&mut self, text: &str) {
         let _ = writeln!(self.out, "{:width$}{text}", "", width = 2 * self.depth);
     }
@@ -156,7 +156,7 @@ impl Lines<'_> {
         !self.reads(steps) && any(steps, &|step| matches!(step, Step::Move(file) if *file == self.file))
     }
 
-    fn text(&self, expression: &Expression) -> String {
+    fn text(&self, expression: &DataExpression) -> String {
         text(expression, &self.plan.variables, true)
     }
 
@@ -233,7 +233,7 @@ impl Lines<'_> {
         if self.concerns(std::slice::from_ref(step)) || has_lost(std::slice::from_ref(step)) {
             return None;
         }
-        let is_other = |when: &Expression| !when.mentions(&|variable| self.variables.contains(&variable));
+        let is_other = |when: &DataExpression| !when.mentions(&|variable| self.variables.contains(&variable));
         match step {
             Step::Exit(when, _) | Step::Cycle(when, _) => is_other(when).then_some(1),
             Step::Either(branches) => {
@@ -245,7 +245,7 @@ impl Lines<'_> {
         }
     }
 
-    fn jump(&mut self, word: &str, when: &Expression) {
+    fn jump(&mut self, word: &str, when: &DataExpression) {
         let condition = if when.is_logical(true) { String::new() } else { format!(" if {}", self.text(when)) };
         self.line(&format!("{word}{condition}"));
     }
@@ -304,10 +304,10 @@ impl Lines<'_> {
     fn read(&mut self, read: &ReadStep, is_followed: bool) {
         self.is_begun = true;
         let form = match &read.form {
-            Form::List => "list".to_owned(),
-            Form::Format(format) => format.clone(),
-            Form::Namelist(group, _) => format!("&{group}"),
-            Form::Other(why) => format!("not followed: {why} "),
+            PlannedForm::List => "list".to_owned(),
+            PlannedForm::Format(format) => format.clone(),
+            PlannedForm::Namelist(group, _) => format!("&{group}"),
+            PlannedForm::Other(why) => format!("not followed: {why} "),
         };
         let mut head = format!("{form:<8} {}", place(self.plan, read.at));
         for (word, caught) in [("end", &read.end), ("error", &read.error)] {
@@ -330,7 +330,7 @@ impl Lines<'_> {
         self.line(&head);
         self.depth += 1;
         read.items.iter().for_each(|item| self.item(item));
-        if let Form::Namelist(_, variables) = &read.form {
+        if let PlannedForm::Namelist(_, variables) = &read.form {
             for of in variables {
                 let variable = &self.plan.variables[of.variable.index()];
                 let shape = shape(&variable.bounds);
@@ -349,7 +349,7 @@ impl Lines<'_> {
         }
     }
 
-    fn failure(&self, failure: &Failure) -> String {
+    fn failure(&self, failure: &FailurePoint) -> String {
         let message = if failure.message.is_empty() { String::new() } else { format!(" stop \"{}\"", failure.message) };
         format!("{}{message}", place(self.plan, failure.at))
     }
@@ -377,9 +377,9 @@ impl Lines<'_> {
     }
 
     /// What is read into: an array with its bounds.
-    fn place(&self, place: &Expression) -> String {
+    fn place(&self, place: &DataExpression) -> String {
         let bounds = match place {
-            Expression::Variable(variable) => self.plan.variables[variable.index()].bounds.as_slice(),
+            DataExpression::Variable(variable) => self.plan.variables[variable.index()].bounds.as_slice(),
             _ => &[],
         };
         format!("{}{}", self.text(place), shape(bounds))

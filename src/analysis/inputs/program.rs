@@ -9,12 +9,14 @@ use std::sync::Arc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::code::{Argument, Call, CallKind, CodeVariable, FileCode, Node, NodeId, NodeKind, Owner, Procedure};
-use super::code::{GroupVariable, Presence, ReadForm, Site, UNKNOWN_GROUP, UsedGroup, in_order};
-use super::expression::{Expression, Variable, VariableId};
+use super::code::{
+    ActualArgument, CallKind, CodeNode, CodeNodeId, CodeVariable, FileCode, Invocation, NodeKind, Owner, ProcedureCode,
+};
+use super::code::{CodeLine, GroupVariable, Presence, ReadForm, UNKNOWN_GROUP, UsedGroup, in_order};
+use super::expression::{DataExpression, DataVariable, DataVariableId};
 use super::reads::variable_of;
 use super::renaming::{is_alike, renamed, renamed_item};
-use super::targets::{Deeds, Target, TargetKey};
+use super::targets::{CallTarget, Deeds, TargetKey};
 
 /// The most nodes of a program; what would be more is not followed.
 const MOST_NODES: usize = 20_000;
@@ -25,15 +27,15 @@ const DEEPEST: usize = 24;
 
 /// A main program with all that it calls.
 #[derive(Clone, Debug, Default)]
-pub struct Program {
+pub struct InlinedProgram {
     /// The source files.
     pub files: Vec<String>,
     /// The variables.
-    pub variables: Vec<Variable>,
+    pub variables: Vec<DataVariable>,
     /// The graph. No calls are left; a failure in a procedure that reads nothing stands where that is called.
-    pub nodes: Vec<Node>,
+    pub nodes: Vec<CodeNode>,
     /// Where it begins.
-    pub entry: NodeId,
+    pub entry: CodeNodeId,
     /// The procedures that it calls and that are not among the files.
     pub not_given: Vec<String>,
 }
@@ -48,13 +50,13 @@ pub trait Sources {
 }
 
 /// Puts the procedures that a main program calls in their places.
-pub fn assemble(main: &Procedure, sources: &dyn Sources) -> Program {
+pub fn assemble(main: &ProcedureCode, sources: &dyn Sources) -> InlinedProgram {
     let mut assembly = Assembly {
         sources,
         last_read: 0,
         own_deeds: FxHashMap::default(),
         file_numbers: FxHashMap::default(),
-        program: Program::default(),
+        program: InlinedProgram::default(),
         known: FxHashMap::default(),
         shared: Vec::new(),
         under_way: Vec::new(),
@@ -66,7 +68,7 @@ pub fn assemble(main: &Procedure, sources: &dyn Sources) -> Program {
         layouts: FxHashMap::default(),
         in_blocks: Vec::new(),
     };
-    let stop = assembly.add(Site { file: 0, line: 0 }, NodeKind::Stop);
+    let stop = assembly.add(CodeLine { file: 0, line: 0 }, NodeKind::Stop);
     let entry = assembly.procedure(main, &[], &[], stop, None);
     assembly.call_passed();
     assembly.program.entry = assembly.begin(entry);
@@ -83,7 +85,7 @@ pub fn assemble(main: &Procedure, sources: &dyn Sources) -> Program {
 
 /// What a dummy argument stands for.
 #[derive(Clone, Debug)]
-pub(super) enum Binding {
+pub(super) enum DummyMeaning {
     /// A variable of the caller: what its key begins with.
     Alias(String),
     /// A variable of its own.
@@ -93,46 +95,48 @@ pub(super) enum Binding {
 /// Why a failure counts as one of the call: the call's place, and the text that it is given.
 #[derive(Clone, Debug)]
 struct Outer {
-    site: Site,
+    site: CodeLine,
     message: String,
 }
 
 /// A procedure whose nodes are put into the program.
 #[derive(Clone, Copy)]
-struct Frame<'a> {
-    of: &'a Procedure,
+struct Activation<'a> {
+    of: &'a ProcedureCode,
     /// Its variables in the program.
-    mapped: &'a [VariableId],
-    bindings: &'a [Binding],
+    mapped: &'a [DataVariableId],
+    bindings: &'a [DummyMeaning],
     /// Which of its dummy arguments are present, where that is known.
     presence: &'a [Option<bool>],
     /// Where its nodes begin.
-    first: NodeId,
+    first: CodeNodeId,
     /// What follows it.
-    after: NodeId,
+    after: CodeNodeId,
     outer: Option<&'a Outer>,
 }
 
-impl Frame<'_> {
+impl Activation<'_> {
     /// A condition in which it is known which arguments are present.
-    fn decided(&self, condition: &Expression) -> Expression {
+    fn decided(&self, condition: &DataExpression) -> DataExpression {
         condition.replaced(&|part| match part {
-            Expression::Call(name, arguments) if name == "present" => Some(match arguments.as_slice() {
-                [Expression::Variable(variable)] => match self.of.variables.get(variable.index()).map(|it| &it.owner) {
-                    Some(Owner::Dummy(position)) => match self.presence.get(*position) {
-                        Some(Some(is_present)) => Expression::logical(*is_present),
-                        _ => Expression::Unknown,
-                    },
-                    _ => Expression::Unknown,
-                },
-                _ => Expression::Unknown,
+            DataExpression::Call(name, arguments) if name == "present" => Some(match arguments.as_slice() {
+                [DataExpression::Variable(variable)] => {
+                    match self.of.variables.get(variable.index()).map(|it| &it.owner) {
+                        Some(Owner::Dummy(position)) => match self.presence.get(*position) {
+                            Some(Some(is_present)) => DataExpression::logical(*is_present),
+                            _ => DataExpression::Unknown,
+                        },
+                        _ => DataExpression::Unknown,
+                    }
+                }
+                _ => DataExpression::Unknown,
             }),
             _ => None,
         })
     }
 
     /// Whether a dummy argument is present in a procedure that it calls.
-    fn presence_of(&self, call: &Call, position: usize) -> Option<bool> {
+    fn presence_of(&self, call: &Invocation, position: usize) -> Option<bool> {
         match call.presence.0.get(position).unwrap_or(&call.presence.1) {
             Presence::Given => Some(true),
             Presence::Absent => Some(false),
@@ -145,10 +149,10 @@ impl Frame<'_> {
 /// A statement that calls something that is not followed.
 #[derive(Clone, Debug)]
 pub(super) struct Unfollowed {
-    pub(super) site: Site,
+    pub(super) site: CodeLine,
     /// What it may change by its arguments.
-    pub(super) changes: Vec<VariableId>,
-    pub(super) next: NodeId,
+    pub(super) changes: Vec<DataVariableId>,
+    pub(super) next: CodeNodeId,
 }
 
 pub(super) struct Assembly<'f> {
@@ -156,33 +160,33 @@ pub(super) struct Assembly<'f> {
     file_numbers: FxHashMap<String, u32>,
     /// How many nodes there were when the last READ was come to.
     last_read: usize,
-    pub(super) program: Program,
-    pub(super) known: FxHashMap<String, VariableId>,
-    shared: Vec<VariableId>,
+    pub(super) program: InlinedProgram,
+    pub(super) known: FxHashMap<String, DataVariableId>,
+    shared: Vec<DataVariableId>,
     under_way: Vec<TargetKey>,
     /// What procedures may do, with all that they call.
     pub(super) deeds: FxHashMap<TargetKey, Rc<Deeds>>,
     /// What they do themselves, and those that they call.
-    pub(super) own_deeds: FxHashMap<TargetKey, Rc<(Deeds, Vec<Target>)>>,
+    pub(super) own_deeds: FxHashMap<TargetKey, Rc<(Deeds, Vec<CallTarget>)>>,
     /// The procedures that are named, so that others may call them.
-    pub(super) passed: Vec<Target>,
+    pub(super) passed: Vec<CallTarget>,
     /// The calls of one of these.
-    pub(super) indirect: Vec<(NodeId, Unfollowed)>,
-    pub(super) unknown_calls: Vec<NodeId>,
+    pub(super) indirect: Vec<(CodeNodeId, Unfollowed)>,
+    pub(super) unknown_calls: Vec<CodeNodeId>,
     /// The values that variables have when the program begins.
-    initial: BTreeMap<VariableId, Expression>,
+    initial: BTreeMap<DataVariableId, DataExpression>,
     /// The layouts of COMMON blocks by name, and the variables in them.
     pub(super) layouts: FxHashMap<String, FxHashSet<String>>,
-    in_blocks: Vec<(String, VariableId)>,
+    in_blocks: Vec<(String, DataVariableId)>,
 }
 
 impl Assembly<'_> {
     /// In front of the first statement variables have their initial values.
-    fn begin(&mut self, entry: NodeId) -> NodeId {
+    fn begin(&mut self, entry: CodeNodeId) -> CodeNodeId {
         let site = self.program.nodes[entry].site;
         let mut entry = entry;
         for (variable, value) in std::mem::take(&mut self.initial) {
-            entry = self.add(site, NodeKind::Assign(Expression::Variable(variable), value, entry));
+            entry = self.add(site, NodeKind::Assign(DataExpression::Variable(variable), value, entry));
         }
         entry
     }
@@ -194,7 +198,7 @@ impl Assembly<'_> {
             NodeKind::Open(open) => variable_of(open.unit.as_ref()?),
             _ => None,
         });
-        let units: FxHashSet<VariableId> = units.collect();
+        let units: FxHashSet<DataVariableId> = units.collect();
         self.shared.retain(|variable| !units.contains(variable));
     }
 
@@ -207,8 +211,8 @@ impl Assembly<'_> {
         }
     }
 
-    pub(super) fn add(&mut self, site: Site, kind: NodeKind) -> NodeId {
-        self.program.nodes.push(Node { site, kind });
+    pub(super) fn add(&mut self, site: CodeLine, kind: NodeKind) -> CodeNodeId {
+        self.program.nodes.push(CodeNode { site, kind });
         self.program.nodes.len() - 1
     }
 
@@ -222,26 +226,31 @@ impl Assembly<'_> {
     }
 
     /// The place in the program of one in a procedure's file, or one that it includes.
-    fn site(&mut self, of: &Procedure, site: Site) -> Site {
+    fn site(&mut self, of: &ProcedureCode, site: CodeLine) -> CodeLine {
         let path = usize::try_from(site.file).ok().filter(|&file| file > 0).and_then(|file| of.paths.get(file));
-        Site { file: self.file(path.unwrap_or(&of.path)), ..site }
+        CodeLine { file: self.file(path.unwrap_or(&of.path)), ..site }
     }
 
     /// The beginning of the key of a variable.
-    fn key(path: &str, procedure: &str, owner: &Owner, bindings: &[Binding]) -> String {
+    fn key(path: &str, procedure: &str, owner: &Owner, bindings: &[DummyMeaning]) -> String {
         match owner {
             Owner::Unit(scope) => format!("{path}#{scope}#"),
             Owner::Module(module) => format!("{module}::"),
             Owner::Common(block) => format!("/{block}/"),
             Owner::Dummy(position) => match bindings.get(*position) {
-                Some(Binding::Alias(key)) => key.clone(),
-                Some(Binding::Own) | None => format!("{path}#{procedure}#{position}"),
+                Some(DummyMeaning::Alias(key)) => key.clone(),
+                Some(DummyMeaning::Own) | None => format!("{path}#{procedure}#{position}"),
             },
         }
     }
 
     /// The variable of the program that one of a procedure is.
-    pub(super) fn variable(&mut self, procedure: &Procedure, of: &CodeVariable, bindings: &[Binding]) -> VariableId {
+    pub(super) fn variable(
+        &mut self,
+        procedure: &ProcedureCode,
+        of: &CodeVariable,
+        bindings: &[DummyMeaning],
+    ) -> DataVariableId {
         let key = format!("{}{}", Self::key(&procedure.path, &procedure.key, &of.owner, bindings), of.path);
         if let Some(&known) = self.known.get(&key) {
             if let Some(value) = &of.initial {
@@ -254,7 +263,7 @@ impl Assembly<'_> {
             }
             return known;
         }
-        let id = VariableId(u32::try_from(self.program.variables.len()).unwrap_or(u32::MAX));
+        let id = DataVariableId(u32::try_from(self.program.variables.len()).unwrap_or(u32::MAX));
         self.program.variables.push(of.variable.clone());
         if of.is_shared && !matches!(of.owner, Owner::Dummy(_)) {
             self.shared.push(id);
@@ -268,13 +277,13 @@ impl Assembly<'_> {
     }
 
     /// The value that the module of a variable gives it.
-    fn initial_in_module(&self, of: &CodeVariable) -> Option<Expression> {
+    fn initial_in_module(&self, of: &CodeVariable) -> Option<DataExpression> {
         let Owner::Module(module) = &of.owner else { return None };
         self.sources.of_path(of.module_file.as_ref()?)?.modules.get(module)?.initial.get(&of.path).cloned()
     }
 
     /// A namelist group of a module that a procedure reads, with its variables.
-    fn used_group(&mut self, procedure: &Procedure, group: &UsedGroup) -> Option<ReadForm> {
+    fn used_group(&mut self, procedure: &ProcedureCode, group: &UsedGroup) -> Option<ReadForm> {
         let code = self.sources.of_path(&group.file)?;
         let module = code.modules.get(&group.module)?;
         let mut variables = module.groups.get(&group.name)?.clone();
@@ -288,17 +297,17 @@ impl Assembly<'_> {
     /// `presence`: of its dummy arguments, where it is known.
     fn procedure(
         &mut self,
-        of: &Procedure,
-        bindings: &[Binding],
+        of: &ProcedureCode,
+        bindings: &[DummyMeaning],
         presence: &[Option<bool>],
-        after: NodeId,
+        after: CodeNodeId,
         outer: Option<&Outer>,
-    ) -> NodeId {
+    ) -> CodeNodeId {
         self.file(&of.path);
         for (block, layout) in &of.blocks {
             self.layouts.entry(block.clone()).or_default().insert(layout.clone());
         }
-        let mapped: Vec<VariableId> = of.variables.iter().map(|it| self.variable(of, it, bindings)).collect();
+        let mapped: Vec<DataVariableId> = of.variables.iter().map(|it| self.variable(of, it, bindings)).collect();
         let first = self.program.nodes.len();
         for node in &of.nodes {
             let site = self.site(of, node.site);
@@ -309,7 +318,7 @@ impl Assembly<'_> {
         reached.sort_unstable_by(|one, other| other.cmp(one));
         for index in reached {
             let node = &of.nodes[index];
-            let frame = Frame { of, mapped: &mapped, bindings, presence, first, after, outer };
+            let frame = Activation { of, mapped: &mapped, bindings, presence, first, after, outer };
             let kind = self.node(frame, node);
             self.program.nodes[first + index].kind = kind;
             if let (NodeKind::Fail(_), Some(outer)) = (&node.kind, outer) {
@@ -319,11 +328,11 @@ impl Assembly<'_> {
         first + of.entry
     }
 
-    fn node(&mut self, frame: Frame<'_>, node: &Node) -> NodeKind {
-        let Frame { mapped, first, after, outer, .. } = frame;
-        let at = |node: &NodeId| first + node;
-        let variable = |it: &VariableId| mapped.get(it.index()).copied().unwrap_or(*it);
-        let expression = |it: &Expression| renamed(it, mapped);
+    fn node(&mut self, frame: Activation<'_>, node: &CodeNode) -> NodeKind {
+        let Activation { mapped, first, after, outer, .. } = frame;
+        let at = |node: &CodeNodeId| first + node;
+        let variable = |it: &DataVariableId| mapped.get(it.index()).copied().unwrap_or(*it);
+        let expression = |it: &DataExpression| renamed(it, mapped);
         match &node.kind {
             NodeKind::Pass(next) => NodeKind::Pass(at(next)),
             NodeKind::Again(head) => NodeKind::Again(at(head)),
@@ -388,11 +397,12 @@ impl Assembly<'_> {
         }
     }
 
-    fn call(&mut self, frame: Frame<'_>, call: &Call, site: Site) -> NodeKind {
-        let Frame { of, mapped, first, outer, .. } = frame;
+    fn call(&mut self, frame: Activation<'_>, call: &Invocation, site: CodeLine) -> NodeKind {
+        let Activation { of, mapped, first, outer, .. } = frame;
         let next = first + call.next;
         let site = self.site(of, site);
-        let renamed: Vec<VariableId> = call.changes.iter().filter_map(|it| mapped.get(it.index())).copied().collect();
+        let renamed: Vec<DataVariableId> =
+            call.changes.iter().filter_map(|it| mapped.get(it.index())).copied().collect();
         let targets = self.targets(call);
         let result = call.result.map(|result| self.add(site, NodeKind::Forget(vec![mapped[result.index()]], next)));
         let unfollowed = Unfollowed { site, changes: renamed, next: result.unwrap_or(next) };
@@ -433,17 +443,17 @@ impl Assembly<'_> {
         let mut after = next;
         if let Some(variable) = call.result {
             let result = callee.result.map(|result| self.variable(callee, &callee.variables[result.index()], &inner));
-            let value = result.map_or(Expression::Unknown, Expression::Variable);
-            after = self.add(site, NodeKind::Assign(Expression::Variable(mapped[variable.index()]), value, after));
+            let value = result.map_or(DataExpression::Unknown, DataExpression::Variable);
+            after = self.add(site, NodeKind::Assign(DataExpression::Variable(mapped[variable.index()]), value, after));
         }
         // Of what it is given a part only elements for scalars are followed back.
-        let is_given_back = |it: VariableId| {
-            let is_of = |argument: &&Argument| matches!(argument, Argument::Value(place) if variable_of(place).is_some_and(|of| mapped[of.index()] == it));
+        let is_given_back = |it: DataVariableId| {
+            let is_of = |argument: &&ActualArgument| matches!(argument, ActualArgument::Value(place) if variable_of(place).is_some_and(|of| mapped[of.index()] == it));
             back.iter().filter(|(place, _)| variable_of(place) == Some(it)).count()
                 >= call.arguments.iter().filter(is_of).count().max(1)
         };
         let parts = call.parts.iter().filter_map(|it| mapped.get(it.index())).copied();
-        let parts: Vec<VariableId> = parts.filter(|&it| !is_given_back(it)).collect();
+        let parts: Vec<DataVariableId> = parts.filter(|&it| !is_given_back(it)).collect();
         if !parts.is_empty() {
             after = self.add(site, NodeKind::Forget(parts, after));
         }
@@ -455,14 +465,14 @@ impl Assembly<'_> {
         let mut entry = self.procedure(callee, &inner, &presence, after, outer);
         self.under_way.pop();
         // Local variables begin without a value, unless their declaration gives one: then they keep what they have.
-        let locals: Vec<VariableId> = callee
+        let locals: Vec<DataVariableId> = callee
             .variables
             .iter()
             .filter(|it| !it.is_shared && it.initial.is_none())
             .map(|it| self.variable(callee, it, &inner))
             .collect();
         for (variable, value) in values {
-            entry = self.add(site, NodeKind::Assign(Expression::Variable(variable), value, entry));
+            entry = self.add(site, NodeKind::Assign(DataExpression::Variable(variable), value, entry));
         }
         if !locals.is_empty() {
             entry = self.add(site, NodeKind::Forget(locals, entry));
@@ -475,23 +485,23 @@ impl Assembly<'_> {
     #[allow(clippy::type_complexity, reason = "three lists")]
     fn bind(
         &mut self,
-        frame: Frame<'_>,
-        callee: &Procedure,
-        call: &Call,
-    ) -> (Vec<Binding>, Vec<(VariableId, Expression)>, Vec<(Expression, Expression)>) {
-        let Frame { of, mapped, bindings, .. } = frame;
+        frame: Activation<'_>,
+        callee: &ProcedureCode,
+        call: &Invocation,
+    ) -> (Vec<DummyMeaning>, Vec<(DataVariableId, DataExpression)>, Vec<(DataExpression, DataExpression)>) {
+        let Activation { of, mapped, bindings, .. } = frame;
         let mut inner = Vec::new();
         for position in 0..callee.dummies {
             inner.push(match call.arguments.get(position) {
-                Some(Argument::Variable(owner, path)) => {
-                    Binding::Alias(format!("{}{path}", Self::key(&of.path, &of.key, owner, bindings)))
+                Some(ActualArgument::Variable(owner, path)) => {
+                    DummyMeaning::Alias(format!("{}{path}", Self::key(&of.path, &of.key, owner, bindings)))
                 }
-                _ => Binding::Own,
+                _ => DummyMeaning::Own,
             });
         }
         let (mut values, mut back) = (Vec::new(), Vec::new());
         for (position, argument) in call.arguments.iter().enumerate() {
-            let Argument::Value(value) = argument else { continue };
+            let ActualArgument::Value(value) = argument else { continue };
             let is_own = |it: &&CodeVariable| it.owner == Owner::Dummy(position) && it.path.is_empty();
             let Some(dummy) = callee.variables.iter().find(is_own) else { continue };
             if !dummy.variable.bounds.is_empty() {
@@ -499,8 +509,8 @@ impl Assembly<'_> {
             }
             let dummy = self.variable(callee, dummy, &inner);
             let value = renamed(value, mapped);
-            if matches!(value, Expression::Element(..)) {
-                back.push((value.clone(), Expression::Variable(dummy)));
+            if matches!(value, DataExpression::Element(..)) {
+                back.push((value.clone(), DataExpression::Variable(dummy)));
             }
             values.push((dummy, value));
         }
@@ -513,9 +523,9 @@ fn is_code(message: &str) -> bool {
     message.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-impl Program {
+impl InlinedProgram {
     /// The nodes that can be reached, each behind those that it is reached from where there is no loop.
-    pub fn order(&self) -> Vec<NodeId> {
+    pub fn order(&self) -> Vec<CodeNodeId> {
         in_order(&self.nodes, self.entry)
     }
 }

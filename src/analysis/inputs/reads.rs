@@ -1,10 +1,10 @@
 //! What a READ statement gives values to.
 
-use super::code::{Item, NodeKind, Read, ReadForm};
-use super::expression::{Expression, VariableId};
+use super::code::{InputItem, NodeKind, ReadForm, ReadStatement};
+use super::expression::{DataExpression, DataVariableId};
 
 /// The variables that a READ may define.
-pub fn defined(read: &Read) -> Vec<VariableId> {
+pub fn defined(read: &ReadStatement) -> Vec<DataVariableId> {
     let mut found = Vec::new();
     if let ReadForm::Namelist(_, variables) = &read.form {
         found.extend(variables.iter().map(|it| it.variable));
@@ -13,19 +13,19 @@ pub fn defined(read: &Read) -> Vec<VariableId> {
     found
 }
 
-fn add(item: &Item, found: &mut Vec<VariableId>) {
+fn add(item: &InputItem, found: &mut Vec<DataVariableId>) {
     match item {
-        Item::Reference(place, _) => found.extend(variable_of(place)),
-        Item::Loop { variable, items, .. } => {
+        InputItem::Reference(place, _) => found.extend(variable_of(place)),
+        InputItem::Loop { variable, items, .. } => {
             found.push(*variable);
             items.iter().for_each(|item| add(item, found));
         }
-        Item::Unknown(_) => {}
+        InputItem::Unknown(_) => {}
     }
 }
 
 /// The variables that a node may change.
-pub fn changed(kind: &NodeKind) -> Vec<VariableId> {
+pub fn changed(kind: &NodeKind) -> Vec<DataVariableId> {
     match kind {
         NodeKind::Assign(place, ..) => variable_of(place).into_iter().collect(),
         NodeKind::Forget(variables, _) => variables.clone(),
@@ -38,12 +38,12 @@ pub fn changed(kind: &NodeKind) -> Vec<VariableId> {
 }
 
 /// The variable that a reference is, or is a part of.
-pub fn variable_of(place: &Expression) -> Option<VariableId> {
+pub fn variable_of(place: &DataExpression) -> Option<DataVariableId> {
     match place {
-        Expression::Variable(variable) | Expression::Element(variable, _) | Expression::Section(variable, _) => {
-            Some(*variable)
-        }
-        Expression::Substring(of, ..) => variable_of(of),
+        DataExpression::Variable(variable)
+        | DataExpression::Element(variable, _)
+        | DataExpression::Section(variable, _) => Some(*variable),
+        DataExpression::Substring(of, ..) => variable_of(of),
         _ => None,
     }
 }

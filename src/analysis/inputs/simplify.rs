@@ -1,12 +1,12 @@
 //! Conditions as a person would write them: constants are added up, and of alternatives on one integer those are left
 //! out that others imply.
 
-use super::expression::{Expression, Operator, Variable};
+use super::expression::{DataExpression, DataOperator, DataVariable};
 use super::types::type_of;
 use super::value::{DataType, Value};
 
 /// A condition in fewer words.
-pub fn simplified(condition: &Expression, variables: &[Variable]) -> Expression {
+pub fn simplified(condition: &DataExpression, variables: &[DataVariable]) -> DataExpression {
     Simplifier { variables }.condition(condition)
 }
 
@@ -17,23 +17,24 @@ const LEAST: i128 = i128::MIN / 4;
 const MOST: i128 = i128::MAX / 4;
 
 struct Simplifier<'v> {
-    variables: &'v [Variable],
+    variables: &'v [DataVariable],
 }
 
 impl Simplifier<'_> {
-    fn condition(&self, of: &Expression) -> Expression {
+    fn condition(&self, of: &DataExpression) -> DataExpression {
         match of {
-            Expression::And(parts) => {
-                parts.iter().fold(Expression::logical(true), |all, part| all.and(self.condition(part)))
+            DataExpression::And(parts) => {
+                parts.iter().fold(DataExpression::logical(true), |all, part| all.and(self.condition(part)))
             }
-            Expression::Or(parts) => {
-                let joined = parts.iter().fold(Expression::logical(false), |any, part| any.or(self.condition(part)));
+            DataExpression::Or(parts) => {
+                let joined =
+                    parts.iter().fold(DataExpression::logical(false), |any, part| any.or(self.condition(part)));
                 match joined {
-                    Expression::Or(parts) => self.alternatives(parts),
+                    DataExpression::Or(parts) => self.alternatives(parts),
                     other => other,
                 }
             }
-            Expression::All { variable, lower, upper, step, condition } => Expression::All {
+            DataExpression::All { variable, lower, upper, step, condition } => DataExpression::All {
                 variable: *variable,
                 lower: Box::new(self.sums(lower)),
                 upper: Box::new(self.sums(upper)),
@@ -45,15 +46,15 @@ impl Simplifier<'_> {
     }
 
     /// An expression with constants added up: `i + 1 - 1` is `i`. Of reals that would be another value.
-    fn sums(&self, of: &Expression) -> Expression {
+    fn sums(&self, of: &DataExpression) -> DataExpression {
         of.replaced(&|part| match part {
-            Expression::Binary(operator @ (Operator::Add | Operator::Subtract), left, right) => {
+            DataExpression::Binary(operator @ (DataOperator::Add | DataOperator::Subtract), left, right) => {
                 let (left, right) = (self.sums(left), self.sums(right));
                 Some(self.sum(*operator, left, right))
             }
-            Expression::Call(name, arguments) if name == "abs" => match arguments.as_slice() {
-                [Expression::Constant(Value::Integer(value))] => {
-                    Some(Expression::Constant(Value::Integer(value.abs())))
+            DataExpression::Call(name, arguments) if name == "abs" => match arguments.as_slice() {
+                [DataExpression::Constant(Value::Integer(value))] => {
+                    Some(DataExpression::Constant(Value::Integer(value.abs())))
                 }
                 _ => None,
             },
@@ -61,71 +62,71 @@ impl Simplifier<'_> {
         })
     }
 
-    fn sum(&self, operator: Operator, left: Expression, right: Expression) -> Expression {
-        let sum = Expression::binary(operator, left, right);
+    fn sum(&self, operator: DataOperator, left: DataExpression, right: DataExpression) -> DataExpression {
+        let sum = DataExpression::binary(operator, left, right);
         let (term, constant) = self.split(&sum);
-        let is_nested = matches!(&sum, Expression::Binary(_, left, _) if self.split(left).1 != 0);
+        let is_nested = matches!(&sum, DataExpression::Binary(_, left, _) if self.split(left).1 != 0);
         match i64::try_from(constant) {
             Ok(0) if is_nested => term.clone(),
             Ok(constant @ 1..) if is_nested => {
-                Expression::binary(Operator::Add, term.clone(), Expression::integer(constant))
+                DataExpression::binary(DataOperator::Add, term.clone(), DataExpression::integer(constant))
             }
             Ok(constant) if is_nested && constant > i64::MIN => {
-                Expression::binary(Operator::Subtract, term.clone(), Expression::integer(-constant))
+                DataExpression::binary(DataOperator::Subtract, term.clone(), DataExpression::integer(-constant))
             }
             _ => sum,
         }
     }
 
     /// An integer as something and a constant that is added to it.
-    fn split<'e>(&self, of: &'e Expression) -> (&'e Expression, i128) {
-        if let Expression::Binary(operator @ (Operator::Add | Operator::Subtract), left, right) = of
-            && let Expression::Constant(Value::Integer(constant)) = right.as_ref()
+    fn split<'e>(&self, of: &'e DataExpression) -> (&'e DataExpression, i128) {
+        if let DataExpression::Binary(operator @ (DataOperator::Add | DataOperator::Subtract), left, right) = of
+            && let DataExpression::Constant(Value::Integer(constant)) = right.as_ref()
             && self.is_integer(left)
         {
             let (term, inner) = self.split(left);
-            let constant = if *operator == Operator::Add { *constant } else { -constant };
+            let constant = if *operator == DataOperator::Add { *constant } else { -constant };
             return (term, inner + constant);
         }
         (of, 0)
     }
 
-    fn is_integer(&self, of: &Expression) -> bool {
+    fn is_integer(&self, of: &DataExpression) -> bool {
         matches!(type_of(of, self.variables), Some(DataType::Integer(_)))
     }
 
     /// What a comparison of an integer with a constant says of it.
-    fn ranges<'e>(&self, of: &'e Expression) -> Option<(&'e Expression, Ranges)> {
+    fn ranges<'e>(&self, of: &'e DataExpression) -> Option<(&'e DataExpression, Ranges)> {
         let (operator, left, right) = match of {
-            Expression::Binary(operator, left, right) => (*operator, left, right),
-            Expression::Not(of) => match of.as_ref() {
-                Expression::Binary(operator, left, right) => (operator.opposite()?, left, right),
+            DataExpression::Binary(operator, left, right) => (*operator, left, right),
+            DataExpression::Not(of) => match of.as_ref() {
+                DataExpression::Binary(operator, left, right) => (operator.opposite()?, left, right),
                 _ => return None,
             },
             _ => return None,
         };
-        let Expression::Constant(Value::Integer(value)) = right.as_ref() else { return None };
+        let DataExpression::Constant(Value::Integer(value)) = right.as_ref() else { return None };
         if !self.is_integer(left) || left.has_unknown() {
             return None;
         }
         let (term, added) = self.split(left);
         let value = value - added;
         let ranges = match operator {
-            Operator::Equal => vec![(value, value)],
-            Operator::NotEqual => vec![(LEAST, value - 1), (value + 1, MOST)],
-            Operator::Less => vec![(LEAST, value - 1)],
-            Operator::LessEqual => vec![(LEAST, value)],
-            Operator::Greater => vec![(value + 1, MOST)],
-            Operator::GreaterEqual => vec![(value, MOST)],
+            DataOperator::Equal => vec![(value, value)],
+            DataOperator::NotEqual => vec![(LEAST, value - 1), (value + 1, MOST)],
+            DataOperator::Less => vec![(LEAST, value - 1)],
+            DataOperator::LessEqual => vec![(LEAST, value)],
+            DataOperator::Greater => vec![(value + 1, MOST)],
+            DataOperator::GreaterEqual => vec![(value, MOST)],
             _ => return None,
         };
         Some((term, ranges))
     }
 
     /// Alternatives without those that others imply.
-    fn alternatives(&self, parts: Vec<Expression>) -> Expression {
-        let ranges: Vec<Option<(&Expression, Ranges)>> = parts.iter().map(|part| self.ranges(part)).collect();
-        let mut kept: Vec<Option<Expression>> = parts.iter().cloned().map(Some).collect();
+    fn alternatives(&self, parts: Vec<DataExpression>) -> DataExpression {
+        let ranges: Vec<Option<(&DataExpression, Ranges)>> = parts.iter().map(|part| self.ranges(part)).collect();
+        let mut kept: Vec<Option<DataExpression>> = parts.iter().cloned().map(Some).collect();
         for (index, of) in ranges.iter().enumerate() {
             let Some((term, own)) = of else { continue };
             let same: Vec<usize> = (0..parts.len())
@@ -133,7 +134,7 @@ impl Simplifier<'_> {
                 .collect();
             let all = union(same.iter().filter_map(|&other| ranges[other].as_ref()).flat_map(|it| it.1.clone()));
             if all == [(LEAST, MOST)] {
-                return Expression::logical(true);
+                return DataExpression::logical(true);
             }
             if same.first() == Some(&index) && same.len() > 1 {
                 // One of them says it all, or one that is none of them.
@@ -155,21 +156,23 @@ impl Simplifier<'_> {
                 kept[index] = None;
             }
         }
-        let is_implied = |part: &Expression| parts.iter().any(|other| is_other_value(part, other));
+        let is_implied = |part: &DataExpression| parts.iter().any(|other| is_other_value(part, other));
         let kept = kept.into_iter().flatten().filter(|part| !is_implied(part));
-        kept.fold(Expression::logical(false), Expression::or)
+        kept.fold(DataExpression::logical(false), DataExpression::or)
     }
 }
 
 /// Whether a thing that equals one constant does not equal another one, as the other condition has it.
-fn is_other_value(one: &Expression, other: &Expression) -> bool {
-    let (Expression::Binary(Operator::Equal, left, right), Expression::Binary(Operator::NotEqual, same, another)) =
-        (one, other)
+fn is_other_value(one: &DataExpression, other: &DataExpression) -> bool {
+    let (
+        DataExpression::Binary(DataOperator::Equal, left, right),
+        DataExpression::Binary(DataOperator::NotEqual, same, another),
+    ) = (one, other)
     else {
         return false;
     };
     match (right.as_ref(), another.as_ref()) {
-        (Expression::Constant(Value::Character(right)), Expression::Constant(Value::Character(another))) => {
+        (DataExpression::Constant(Value::Character(right)), DataExpression::Constant(Value::Character(another))) => {
             left == same && right != another
         }
         _ => false,
@@ -191,13 +194,13 @@ fn union(ranges: impl Iterator<Item = (i128, i128)>) -> Ranges {
 }
 
 /// The comparison that says that an integer is in ranges, if one does.
-fn comparison(term: &Expression, ranges: &[(i128, i128)]) -> Option<Expression> {
+fn comparison(term: &DataExpression, ranges: &[(i128, i128)]) -> Option<DataExpression> {
     let (operator, value) = match ranges {
-        [(LEAST, to)] => (Operator::LessEqual, *to),
-        [(from, MOST)] => (Operator::GreaterEqual, *from),
-        [(LEAST, to), (from, MOST)] if to + 2 == *from => (Operator::NotEqual, to + 1),
+        [(LEAST, to)] => (DataOperator::LessEqual, *to),
+        [(from, MOST)] => (DataOperator::GreaterEqual, *from),
+        [(LEAST, to), (from, MOST)] if to + 2 == *from => (DataOperator::NotEqual, to + 1),
         _ => return None,
     };
-    let value = Expression::integer(i64::try_from(value).ok()?);
-    Some(Expression::binary(operator, term.clone(), value))
+    let value = DataExpression::integer(i64::try_from(value).ok()?);
+    Some(DataExpression::binary(operator, term.clone(), value))
 }

@@ -2,12 +2,12 @@
 
 use rustc_hash::FxHashSet;
 
-use super::expression::{Expression, VariableId};
-use super::plan::{Branch, Form, PlanItem, ReadStep, Repeat, Step};
+use super::expression::{DataExpression, DataVariableId};
+use super::plan::{Branch, PlanItem, PlannedForm, ReadStep, Repeat, Step};
 use super::reads::variable_of;
 
 /// The variables that matter.
-type Wanted = FxHashSet<VariableId>;
+type Wanted = FxHashSet<DataVariableId>;
 
 /// Leaves out of steps what does not matter to what is read.
 pub fn slice(steps: &mut Vec<Step>) {
@@ -17,7 +17,7 @@ pub fn slice(steps: &mut Vec<Step>) {
     prune(steps);
 }
 
-fn mention(expression: &Expression, wanted: &mut Wanted) {
+fn mention(expression: &DataExpression, wanted: &mut Wanted) {
     expression.variables(&mut |variable| {
         wanted.insert(variable);
     });
@@ -62,7 +62,7 @@ fn want(step: &Step, has_parts: bool, wanted: &mut Wanted) -> bool {
 fn want_read(read: &ReadStep, wanted: &mut Wanted) {
     read.needs.iter().for_each(|need| mention(&need.condition, wanted));
     read.items.iter().for_each(|item| want_item(item, wanted));
-    if let Form::Namelist(_, variables) = &read.form {
+    if let PlannedForm::Namelist(_, variables) = &read.form {
         wanted.extend(variables.iter().map(|it| it.variable));
     }
 }

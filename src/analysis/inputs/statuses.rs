@@ -2,10 +2,10 @@
 
 use rustc_hash::FxHashMap;
 
-use super::code::{NodeId, NodeKind, successors};
-use super::constants::{Known, evaluated, value};
-use super::expression::{Expression, VariableId};
-use super::program::Program;
+use super::code::{CodeNodeId, NodeKind, successors};
+use super::constants::{ConstantValues, evaluated, value};
+use super::expression::{DataExpression, DataVariableId};
+use super::program::InlinedProgram;
 use super::reads;
 use super::value::{DataType, Value};
 
@@ -15,7 +15,7 @@ const MOST_COPIED: usize = 12;
 const MOST_LOOKED_AT: usize = 2_000;
 
 /// Leads the ways behind READs, on which IOSTAT is known, past the branches that it decides.
-pub fn thread_statuses(program: &mut Program) {
+pub fn thread_statuses(program: &mut InlinedProgram) {
     for node in 0..program.nodes.len() {
         let NodeKind::Read(read) = &program.nodes[node].kind else { continue };
         let ways = [read.end, read.error].map(|way| certain_failure(program, way?).or(way));
@@ -24,7 +24,7 @@ pub fn thread_statuses(program: &mut Program) {
         }
     }
     for node in 0..program.nodes.len() {
-        let NodeKind::Assign(Expression::Variable(status), Expression::Constant(value), next) =
+        let NodeKind::Assign(DataExpression::Variable(status), DataExpression::Constant(value), next) =
             &program.nodes[node].kind
         else {
             continue;
@@ -40,8 +40,13 @@ pub fn thread_statuses(program: &mut Program) {
 
 /// Where a way leads on which a variable has a value, if that, or what is made of it, decides a branch; nodes in
 /// between are copied.
-fn threaded(program: &mut Program, from: NodeId, variable: VariableId, value: &Value) -> Option<NodeId> {
-    let mut known: Known = std::iter::once((variable, value.clone())).collect();
+fn threaded(
+    program: &mut InlinedProgram,
+    from: CodeNodeId,
+    variable: DataVariableId,
+    value: &Value,
+) -> Option<CodeNodeId> {
+    let mut known: ConstantValues = std::iter::once((variable, value.clone())).collect();
     let mut between = Vec::new();
     let mut node = from;
     let mut target = None;
@@ -79,7 +84,7 @@ fn threaded(program: &mut Program, from: NodeId, variable: VariableId, value: &V
 }
 
 /// Whether a condition holds, if that depends on known variables alone.
-fn decided(program: &Program, condition: &Expression, known: &Known) -> Option<bool> {
+fn decided(program: &InlinedProgram, condition: &DataExpression, known: &ConstantValues) -> Option<bool> {
     if !condition.mentions(&|variable| known.contains_key(&variable)) {
         return None;
     }
@@ -87,10 +92,12 @@ fn decided(program: &Program, condition: &Expression, known: &Known) -> Option<b
 }
 
 /// Changes what is known as a node does.
-fn execute(program: &Program, node: NodeId, known: &mut Known) {
+fn execute(program: &InlinedProgram, node: CodeNodeId, known: &mut ConstantValues) {
     let kind = &program.nodes[node].kind;
     let given = match kind {
-        NodeKind::Assign(Expression::Variable(variable), assigned, _) if holds_default_integers(program, *variable) => {
+        NodeKind::Assign(DataExpression::Variable(variable), assigned, _)
+            if holds_default_integers(program, *variable) =>
+        {
             value(program, assigned, known).filter(|it| matches!(it, Value::Integer(_))).map(|value| (*variable, value))
         }
         _ => None,
@@ -102,10 +109,10 @@ fn execute(program: &Program, node: NodeId, known: &mut Known) {
 
 /// The failure that a status leads to from the node that sets it, if all ways from there fail: the test may stand
 /// far behind the READ, where the process that has read joins the others.
-fn certain_failure(program: &Program, from: NodeId) -> Option<NodeId> {
-    let mut met: FxHashMap<NodeId, Known> = FxHashMap::default();
+fn certain_failure(program: &InlinedProgram, from: CodeNodeId) -> Option<CodeNodeId> {
+    let mut met: FxHashMap<CodeNodeId, ConstantValues> = FxHashMap::default();
     // With whether the last branch on the way was decided.
-    let mut pending = vec![(from, Known::default(), false)];
+    let mut pending = vec![(from, ConstantValues::default(), false)];
     let mut found = None;
     for _ in 0..MOST_LOOKED_AT {
         let Some((node, mut known, is_decided)) = pending.pop() else { return found };
@@ -132,7 +139,7 @@ fn certain_failure(program: &Program, from: NodeId) -> Option<NodeId> {
 }
 
 /// Whether a variable is a scalar that holds what a default integer does.
-fn holds_default_integers(program: &Program, variable: VariableId) -> bool {
+fn holds_default_integers(program: &InlinedProgram, variable: DataVariableId) -> bool {
     let of = &program.variables[variable.index()];
     of.bounds.is_empty() && !of.is_opaque && matches!(of.data_type, Some(DataType::Integer(4 | 8)))
 }

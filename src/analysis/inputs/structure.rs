@@ -10,46 +10,46 @@ use petgraph::algo::dominators::{self, Dominators};
 use petgraph::graphmap::DiGraphMap;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::code::{NodeId, NodeKind, successors};
+use super::code::{CodeNodeId, NodeKind, successors};
 use super::conditions::{Flow, Needs};
-use super::connections::Names;
-use super::constants::{self, State};
-use super::expression::Expression;
-use super::files::Files;
+use super::connections::FileNames;
+use super::constants::{self, ConstantState};
+use super::expression::DataExpression;
+use super::files::DataFiles;
 use super::plan::*;
-use super::program::Program;
+use super::program::InlinedProgram;
 
 /// The most steps of a plan.
 const MOST_STEPS: usize = 50_000;
 
 /// A loop that is being followed, or nodes of which some lead past what follows the others.
 #[derive(Clone, Debug)]
-pub(super) struct Around {
-    pub(super) nodes: Rc<FxHashSet<NodeId>>,
+pub(super) struct Enclosure {
+    pub(super) nodes: Rc<FxHashSet<CodeNodeId>>,
     /// Where the ways meet that lead out of it.
-    pub(super) join: NodeId,
+    pub(super) join: CodeNodeId,
     /// The head of a loop.
-    pub(super) head: Option<NodeId>,
+    pub(super) head: Option<CodeNodeId>,
     /// Where its exits lead, if it has some.
-    pub(super) after: Option<NodeId>,
+    pub(super) after: Option<CodeNodeId>,
     /// Whether exits count it.
     pub(super) is_level: bool,
 }
 
-impl Around {
+impl Enclosure {
     /// Where ways meet in it that would meet at a node, or nowhere.
-    pub(super) fn confined(&self, join: Option<NodeId>) -> NodeId {
+    pub(super) fn confined(&self, join: Option<CodeNodeId>) -> CodeNodeId {
         join.filter(|it| self.nodes.contains(it)).unwrap_or(self.join)
     }
 }
 
 /// Where ways behind a branch meet, while others lead past that.
-pub(super) struct Merge {
-    pub(super) at: NodeId,
+pub(super) struct MergePoint {
+    pub(super) at: CodeNodeId,
     /// The nodes in front of it.
-    pub(super) before: FxHashSet<NodeId>,
+    pub(super) before: FxHashSet<CodeNodeId>,
     /// Those from there to where all ways meet.
-    pub(super) behind: FxHashSet<NodeId>,
+    pub(super) behind: FxHashSet<CodeNodeId>,
     /// Whether one way leads straight to where all ways meet.
     pub(super) is_passed: bool,
 }
@@ -57,16 +57,16 @@ pub(super) struct Merge {
 /// What the ways behind a branch have in common in front of their join.
 pub(super) enum Common {
     /// Something is read there.
-    Merge(Merge),
+    Merge(MergePoint),
     /// Nothing is read on the ways, whose nodes these are, and too much would be said twice.
-    Tangle(FxHashSet<NodeId>),
+    Tangle(FxHashSet<CodeNodeId>),
 }
 
 /// The plan of a program.
-pub fn plan(name: &str, program: &Program, flow: &Flow<'_>, needs: &Needs) -> Plan {
-    let names = Names::new(program);
+pub fn plan(name: &str, program: &InlinedProgram, flow: &Flow<'_>, needs: &Needs) -> Plan {
+    let names = FileNames::new(program);
     let states = constants::states(flow, &names);
-    let files = Files::new(flow, &states, &names);
+    let files = DataFiles::new(flow, &states, &names);
     let end = program.nodes.len();
     let (loops, is_terminal) = (loops(flow), terminal(flow));
     let structure = Structure {
@@ -139,12 +139,12 @@ fn terminal(flow: &Flow<'_>) -> Vec<bool> {
 fn postdominators(
     flow: &Flow<'_>,
     is_terminal: &[bool],
-    loops: &FxHashMap<NodeId, FxHashSet<NodeId>>,
-    end: NodeId,
-) -> Dominators<NodeId> {
-    let mut graph: DiGraphMap<NodeId, ()> = DiGraphMap::new();
+    loops: &FxHashMap<CodeNodeId, FxHashSet<CodeNodeId>>,
+    end: CodeNodeId,
+) -> Dominators<CodeNodeId> {
+    let mut graph: DiGraphMap<CodeNodeId, ()> = DiGraphMap::new();
     graph.add_node(end);
-    let nodes: Vec<NodeId> = flow.order.iter().copied().filter(|&node| !is_terminal[node]).collect();
+    let nodes: Vec<CodeNodeId> = flow.order.iter().copied().filter(|&node| !is_terminal[node]).collect();
     for &node in &nodes {
         let mut next = successors(&flow.program.nodes[node].kind);
         next.retain(|next| !is_terminal[*next]);
@@ -156,7 +156,7 @@ fn postdominators(
         }
     }
     for (&head, nodes) in loops {
-        let leaves = |&node: &NodeId| {
+        let leaves = |&node: &CodeNodeId| {
             let next = successors(&flow.program.nodes[node].kind);
             next.into_iter().any(|next| !is_terminal[next] && !nodes.contains(&next))
         };
@@ -168,8 +168,8 @@ fn postdominators(
 }
 
 /// The loops: the nodes of each by its head.
-fn loops(flow: &Flow<'_>) -> FxHashMap<NodeId, FxHashSet<NodeId>> {
-    let mut graph: DiGraphMap<NodeId, ()> = DiGraphMap::new();
+fn loops(flow: &Flow<'_>) -> FxHashMap<CodeNodeId, FxHashSet<CodeNodeId>> {
+    let mut graph: DiGraphMap<CodeNodeId, ()> = DiGraphMap::new();
     graph.add_node(flow.program.entry);
     for &node in &flow.order {
         for next in successors(&flow.program.nodes[node].kind) {
@@ -177,7 +177,7 @@ fn loops(flow: &Flow<'_>) -> FxHashMap<NodeId, FxHashSet<NodeId>> {
         }
     }
     let dominated = dominators::simple_fast(&graph, flow.program.entry);
-    let mut back: FxHashMap<NodeId, Vec<NodeId>> = FxHashMap::default();
+    let mut back: FxHashMap<CodeNodeId, Vec<CodeNodeId>> = FxHashMap::default();
     for &node in &flow.order {
         for next in successors(&flow.program.nodes[node].kind) {
             // Those that dominate a node stand before it.
@@ -197,29 +197,29 @@ fn loops(flow: &Flow<'_>) -> FxHashMap<NodeId, FxHashSet<NodeId>> {
 }
 
 pub(super) struct Structure<'s, 'p> {
-    pub(super) program: &'p Program,
+    pub(super) program: &'p InlinedProgram,
     pub(super) flow: &'s Flow<'p>,
     pub(super) needs: &'s Needs,
-    pub(super) files: &'s Files,
-    pub(super) states: &'s [Option<State>],
+    pub(super) files: &'s DataFiles,
+    pub(super) states: &'s [Option<ConstantState>],
     pub(super) is_terminal: &'s [bool],
-    pub(super) postdominators: Dominators<NodeId>,
-    pub(super) loops: FxHashMap<NodeId, Rc<FxHashSet<NodeId>>>,
+    pub(super) postdominators: Dominators<CodeNodeId>,
+    pub(super) loops: FxHashMap<CodeNodeId, Rc<FxHashSet<CodeNodeId>>>,
     count: usize,
     /// The nodes whose steps are being made.
-    under_way: FxHashSet<NodeId>,
-    pub(super) around: Vec<Around>,
+    under_way: FxHashSet<CodeNodeId>,
+    pub(super) around: Vec<Enclosure>,
     /// The conditions of the branches around.
-    pub(super) tested: Vec<Expression>,
+    pub(super) tested: Vec<DataExpression>,
 }
 
 impl Structure<'_, '_> {
-    pub(super) fn is_dead(&self, node: NodeId) -> bool {
+    pub(super) fn is_dead(&self, node: CodeNodeId) -> bool {
         self.flow.is_dead[node]
     }
 
     /// The node at which the ways behind a node meet again, if there is one in front of the end of the loop around.
-    pub(super) fn join(&self, node: NodeId) -> Option<NodeId> {
+    pub(super) fn join(&self, node: CodeNodeId) -> Option<CodeNodeId> {
         let join = self.postdominators.immediate_dominator(node).filter(|&it| it < self.program.nodes.len());
         match self.around.last() {
             // What comes behind a loop, and is never left, does not end the ways in front of it.
@@ -230,8 +230,8 @@ impl Structure<'_, '_> {
     }
 
     /// A jump: the end of the program, or to a loop that is around.
-    pub(super) fn jump(&self, node: NodeId) -> Option<Step> {
-        let always = Expression::logical(true);
+    pub(super) fn jump(&self, node: CodeNodeId) -> Option<Step> {
+        let always = DataExpression::logical(true);
         let mut level = 0;
         for around in self.around.iter().rev() {
             level += usize::from(around.is_level);
@@ -246,7 +246,7 @@ impl Structure<'_, '_> {
     }
 
     /// The steps from a node up to another one.
-    pub(super) fn sequence(&mut self, from: NodeId, until: Option<NodeId>) -> Vec<Step> {
+    pub(super) fn sequence(&mut self, from: CodeNodeId, until: Option<CodeNodeId>) -> Vec<Step> {
         let mut steps = Vec::new();
         let mut node = from;
         loop {
@@ -264,7 +264,7 @@ impl Structure<'_, '_> {
             }
             if self.is_terminal[node] {
                 let is_end = self.flow.is_end[node];
-                steps.push(if is_end { Step::Exit(Expression::logical(true), 0) } else { self.lost(node) });
+                steps.push(if is_end { Step::Exit(DataExpression::logical(true), 0) } else { self.lost(node) });
                 return steps;
             }
             // A cycle with several entries is no loop: it would be unrolled without end.
@@ -283,7 +283,7 @@ impl Structure<'_, '_> {
     }
 
     /// Adds the step of a node; gives what follows.
-    pub(super) fn step(&mut self, node: NodeId, steps: &mut Vec<Step>) -> Option<NodeId> {
+    pub(super) fn step(&mut self, node: CodeNodeId, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
         let program = self.program;
         match &program.nodes[node].kind {
             NodeKind::Pass(next) | NodeKind::Again(next) => return Some(*next),
@@ -305,7 +305,7 @@ impl Structure<'_, '_> {
             NodeKind::Do(of) => {
                 // No round of it comes to its end.
                 steps.push(Step::Forget(vec![of.variable]));
-                return self.branch(node, &Expression::Unknown, of.body, of.after, steps);
+                return self.branch(node, &DataExpression::Unknown, of.body, of.after, steps);
             }
             NodeKind::Read(read) => return self.read(node, read, steps),
             NodeKind::Open(open) => {
@@ -319,7 +319,7 @@ impl Structure<'_, '_> {
                 steps.extend_from_slice(self.files.steps(node));
                 return Some(*next);
             }
-            NodeKind::Stop | NodeKind::Return => steps.push(Step::Exit(Expression::logical(true), 0)),
+            NodeKind::Stop | NodeKind::Return => steps.push(Step::Exit(DataExpression::logical(true), 0)),
             NodeKind::Fail(_) | NodeKind::Lost | NodeKind::Call(_) => steps.push(self.lost(node)),
         }
         None
@@ -327,12 +327,12 @@ impl Structure<'_, '_> {
 
     fn branch(
         &mut self,
-        node: NodeId,
-        condition: &Expression,
-        then: NodeId,
-        otherwise: NodeId,
+        node: CodeNodeId,
+        condition: &DataExpression,
+        then: CodeNodeId,
+        otherwise: CodeNodeId,
         steps: &mut Vec<Step>,
-    ) -> Option<NodeId> {
+    ) -> Option<CodeNodeId> {
         if self.is_dead(then) {
             return Some(otherwise);
         }
@@ -351,8 +351,13 @@ impl Structure<'_, '_> {
                 return join;
             }
         };
-        let mut around =
-            Around { nodes: Rc::new(merge.before), join: merge.at, head: None, after: None, is_level: merge.is_passed };
+        let mut around = Enclosure {
+            nodes: Rc::new(merge.before),
+            join: merge.at,
+            head: None,
+            after: None,
+            is_level: merge.is_passed,
+        };
         let (true, Some(join)) = (merge.is_passed, join) else {
             self.around.push(around);
             self.ways(condition, then, otherwise, Some(merge.at), steps);
@@ -365,7 +370,7 @@ impl Structure<'_, '_> {
         let mut of = Vec::new();
         self.ways(condition, then, otherwise, Some(merge.at), &mut of);
         self.around.pop();
-        self.around.push(Around { nodes: Rc::new(merge.behind), join, ..around });
+        self.around.push(Enclosure { nodes: Rc::new(merge.behind), join, ..around });
         of.extend(self.sequence(merge.at, Some(join)));
         self.around.pop();
         steps.push(Step::Block(of));
@@ -375,10 +380,10 @@ impl Structure<'_, '_> {
     /// Adds the steps of the two ways behind a branch, up to where they meet.
     pub(super) fn ways(
         &mut self,
-        condition: &Expression,
-        then: NodeId,
-        otherwise: NodeId,
-        join: Option<NodeId>,
+        condition: &DataExpression,
+        then: CodeNodeId,
+        otherwise: CodeNodeId,
+        join: Option<CodeNodeId>,
         steps: &mut Vec<Step>,
     ) {
         self.tested.push(condition.clone());
@@ -413,13 +418,13 @@ impl Structure<'_, '_> {
     }
 
     /// The condition without which the ways from a node fail.
-    fn only_condition(&self, mut node: NodeId) -> Expression {
+    fn only_condition(&self, mut node: CodeNodeId) -> DataExpression {
         while let NodeKind::Pass(next) = &self.program.nodes[node].kind {
             node = *next;
         }
         match &self.program.nodes[node].kind {
             NodeKind::Branch(condition, _, otherwise) if self.is_dead(*otherwise) => condition.clone(),
-            _ => Expression::logical(true),
+            _ => DataExpression::logical(true),
         }
     }
 }
@@ -430,7 +435,7 @@ fn is_chain(steps: &[Step]) -> bool {
 }
 
 /// Two ways of which neither is nothing but jumps.
-fn alternatives(condition: &Expression, first: Vec<Step>, other: Expression, mut second: Vec<Step>) -> Step {
+fn alternatives(condition: &DataExpression, first: Vec<Step>, other: DataExpression, mut second: Vec<Step>) -> Step {
     let mut branches = vec![Branch { when: condition.clone(), of: first }];
     match second.as_mut_slice() {
         // A chain of conditions is one list of branches.
@@ -441,7 +446,7 @@ fn alternatives(condition: &Expression, first: Vec<Step>, other: Expression, mut
 }
 
 /// Jumps under a condition, where steps are nothing else.
-fn jumps_under(steps: &[Step], condition: &Expression) -> Option<Vec<Step>> {
+fn jumps_under(steps: &[Step], condition: &DataExpression) -> Option<Vec<Step>> {
     let under = |step: &Step| match step {
         Step::Exit(when, level) => Some(Step::Exit(condition.clone().and(when.clone()), *level)),
         Step::Cycle(when, level) => Some(Step::Cycle(condition.clone().and(when.clone()), *level)),

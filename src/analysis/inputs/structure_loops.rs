@@ -6,16 +6,16 @@ use std::rc::Rc;
 
 use rustc_hash::FxHashSet;
 
-use super::code::{NodeId, NodeKind, successors};
+use super::code::{CodeNodeId, NodeKind, successors};
 use super::constants;
-use super::expression::{Expression, VariableId};
+use super::expression::{DataExpression, DataVariableId};
 use super::plan::{Count, Repeat, Step};
-use super::structure::{Around, Structure};
+use super::structure::{Enclosure, Structure};
 use super::value::Value;
 
 impl Structure<'_, '_> {
     /// Adds the steps of the loop that begins at a node; gives what follows.
-    pub(super) fn repetition(&mut self, head: NodeId, steps: &mut Vec<Step>) -> Option<NodeId> {
+    pub(super) fn repetition(&mut self, head: CodeNodeId, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
         let nodes = Rc::clone(&self.loops[&head]);
         let (exits, join) = (self.exits(&nodes), self.join_of_exits(head));
         let after = match &self.program.nodes[head].kind {
@@ -23,14 +23,21 @@ impl Structure<'_, '_> {
             _ if self.flow.has_reads(&nodes) => join,
             _ => exits.iter().copied().max_by_key(|&exit| !self.is_terminal[exit]),
         };
-        let is_inside = |node: NodeId| self.around.last().is_none_or(|it| it.nodes.contains(&node) || it.join == node);
+        let is_inside =
+            |node: CodeNodeId| self.around.last().is_none_or(|it| it.nodes.contains(&node) || it.join == node);
         match after.zip(join) {
             // Some exits lead past what follows the loop, as that of a search does: both are a block, which they leave.
             Some((after, join)) if after != join && is_inside(join) && !self.is_around(join) => {
                 let behind = exits.iter().flat_map(|&exit| self.reached(exit, Some(join)));
-                let nodes: Rc<FxHashSet<NodeId>> = Rc::new(behind.chain(nodes.iter().copied()).collect());
+                let nodes: Rc<FxHashSet<CodeNodeId>> = Rc::new(behind.chain(nodes.iter().copied()).collect());
                 let mut of = Vec::new();
-                self.around.push(Around { nodes: nodes.clone(), join, head: None, after: Some(join), is_level: true });
+                self.around.push(Enclosure {
+                    nodes: nodes.clone(),
+                    join,
+                    head: None,
+                    after: Some(join),
+                    is_level: true,
+                });
                 self.rounds(head, Some(after), &mut of);
                 of.extend(self.sequence(after, Some(join)));
                 self.around.pop();
@@ -45,13 +52,13 @@ impl Structure<'_, '_> {
     }
 
     /// The nodes to which some are left, other than to fail.
-    fn exits(&self, nodes: &FxHashSet<NodeId>) -> BTreeSet<NodeId> {
+    fn exits(&self, nodes: &FxHashSet<CodeNodeId>) -> BTreeSet<CodeNodeId> {
         let next = nodes.iter().flat_map(|&node| successors(&self.program.nodes[node].kind));
         next.filter(|next| !nodes.contains(next) && !self.is_dead(*next)).collect()
     }
 
     /// Where the ways meet that lead out of a loop.
-    fn join_of_exits(&self, head: NodeId) -> Option<NodeId> {
+    fn join_of_exits(&self, head: CodeNodeId) -> Option<CodeNodeId> {
         let mut behind = self.postdominators.dominators(head).into_iter().flatten();
         let join = behind.find(|it| !self.loops[&head].contains(it)).filter(|&it| it < self.program.nodes.len());
         match self.around.last() {
@@ -62,7 +69,7 @@ impl Structure<'_, '_> {
     }
 
     /// Adds the steps of a loop up to a node behind it.
-    fn rounds(&mut self, head: NodeId, after: Option<NodeId>, steps: &mut Vec<Step>) {
+    fn rounds(&mut self, head: CodeNodeId, after: Option<CodeNodeId>, steps: &mut Vec<Step>) {
         let nodes = Rc::clone(&self.loops[&head]);
         if !self.flow.has_reads(&nodes) {
             return match after {
@@ -70,7 +77,7 @@ impl Structure<'_, '_> {
                 None => steps.push(self.lost(head)),
             };
         }
-        self.around.push(Around { nodes: Rc::clone(&nodes), join: head, head: Some(head), after, is_level: true });
+        self.around.push(Enclosure { nodes: Rc::clone(&nodes), join: head, head: Some(head), after, is_level: true });
         let repeat = match &self.program.nodes[head].kind {
             NodeKind::Do(of) => {
                 let body = self.sequence(of.body, Some(head));
@@ -99,25 +106,25 @@ impl Structure<'_, '_> {
     }
 
     /// Adds the steps of nodes that read nothing, up to a node behind them: any of their exits may be taken.
-    pub(super) fn pass_over(&mut self, nodes: &FxHashSet<NodeId>, after: NodeId, steps: &mut Vec<Step>) {
+    pub(super) fn pass_over(&mut self, nodes: &FxHashSet<CodeNodeId>, after: CodeNodeId, steps: &mut Vec<Step>) {
         steps.push(self.forgotten(nodes));
         for exit in self.exits(nodes).into_iter().filter(|&exit| exit != after) {
-            self.ways(&Expression::Unknown, exit, after, Some(after), steps);
+            self.ways(&DataExpression::Unknown, exit, after, Some(after), steps);
         }
     }
 
     /// That nothing is known of what some nodes change.
-    fn forgotten(&self, nodes: &FxHashSet<NodeId>) -> Step {
-        let mut changed: Vec<VariableId> = self.flow.changed(nodes).into_iter().collect();
+    fn forgotten(&self, nodes: &FxHashSet<CodeNodeId>) -> Step {
+        let mut changed: Vec<DataVariableId> = self.flow.changed(nodes).into_iter().collect();
         changed.sort_unstable();
         Step::Forget(changed)
     }
 
     /// An expression, as the number that it always is in front of a node if it is one.
-    fn known(&self, node: NodeId, of: &Expression) -> Expression {
+    fn known(&self, node: CodeNodeId, of: &DataExpression) -> DataExpression {
         let value = self.states[node].as_ref().and_then(|state| constants::value(self.program, of, &state.values));
         match value {
-            Some(value @ Value::Integer(_)) => Expression::Constant(value),
+            Some(value @ Value::Integer(_)) => DataExpression::Constant(value),
             _ => of.clone(),
         }
     }

@@ -1,8 +1,8 @@
 //! READ steps: the file, the items, what is needed behind it, and what the program does where it fails.
 
-use super::code::{Item, NodeId, NodeKind, Read, ReadForm, Site, successors};
-use super::data::Format;
-use super::expression::Expression;
+use super::code::{CodeLine, CodeNodeId, InputItem, NodeKind, ReadForm, ReadStatement, successors};
+use super::data::FormatSpecification;
+use super::expression::DataExpression;
 use super::expression_text::text;
 use super::plan::*;
 use super::reads;
@@ -10,7 +10,7 @@ use super::structure::Structure;
 
 impl Structure<'_, '_> {
     /// Adds the step of a READ; gives what follows.
-    pub(super) fn read(&mut self, node: NodeId, read: &Read, steps: &mut Vec<Step>) -> Option<NodeId> {
+    pub(super) fn read(&mut self, node: CodeNodeId, read: &ReadStatement, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
         let file = self.files.of_read(node);
         let form = self.form(read, file.is_none_or(|file| self.files.is_text(file)));
         let Some(file) = file else {
@@ -28,16 +28,16 @@ impl Structure<'_, '_> {
         let needs = self.needs.get(&node).map_or(&[] as &[_], Vec::as_slice);
         // What is needed where the branch to the READ is not taken is nothing to tell there.
         let defined = reads::defined(read);
-        let is_tested = |part: &Expression| {
+        let is_tested = |part: &DataExpression| {
             self.tested.contains(part) && !part.has_unknown() && !part.mentions(&|it| defined.contains(&it))
         };
         let needs = needs
             .iter()
-            .filter(|need| !matches!(&need.condition, Expression::Or(parts) if parts.iter().any(is_tested)))
+            .filter(|need| !matches!(&need.condition, DataExpression::Or(parts) if parts.iter().any(is_tested)))
             .map(|need| PlanNeed {
                 text: text(&need.condition, &self.program.variables, false),
                 condition: need.condition.clone(),
-                failure: Failure { at: plan_site(need.site), message: need.message.clone() },
+                failure: FailurePoint { at: plan_site(need.site), message: need.message.clone() },
                 is_approximate: need.is_approximate,
             });
         let items = read.items.iter().map(plan_item).collect();
@@ -66,8 +66,8 @@ impl Structure<'_, '_> {
     }
 
     /// That nothing is known from a node on; where it leads to nothing else, because of what is not followed there.
-    pub(super) fn lost(&self, mut node: NodeId) -> Step {
-        let leads_there = |next: &NodeId| !self.flow.is_end[*next];
+    pub(super) fn lost(&self, mut node: CodeNodeId) -> Step {
+        let leads_there = |next: &CodeNodeId| !self.flow.is_end[*next];
         while self.is_terminal[node]
             && let Some(next) = successors(&self.program.nodes[node].kind).into_iter().find(leads_there)
         {
@@ -77,7 +77,7 @@ impl Structure<'_, '_> {
     }
 
     /// A READ of a file that is no text: only that it gives variables values matters, and where it leads.
-    fn read_otherwise(&mut self, node: NodeId, read: &Read, steps: &mut Vec<Step>) -> Option<NodeId> {
+    fn read_otherwise(&mut self, node: CodeNodeId, read: &ReadStatement, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
         steps.push(Step::Forget(reads::defined(read)));
         if read.end.is_none() && read.error.is_none() {
             return Some(read.next);
@@ -88,14 +88,14 @@ impl Structure<'_, '_> {
             if self.is_dead(target) {
                 continue;
             }
-            branches.push(Branch { when: Expression::Unknown, of: self.sequence(target, join) });
+            branches.push(Branch { when: DataExpression::Unknown, of: self.sequence(target, join) });
         }
-        branches.push(Branch { when: Expression::logical(true), of: self.sequence(read.next, join) });
+        branches.push(Branch { when: DataExpression::logical(true), of: self.sequence(read.next, join) });
         steps.push(Step::Either(branches));
         join
     }
 
-    fn caught(&mut self, target: NodeId, join: Option<NodeId>, next: NodeId) -> Caught {
+    fn caught(&mut self, target: CodeNodeId, join: Option<CodeNodeId>, next: CodeNodeId) -> Caught {
         if self.is_dead(target) {
             return Caught::Fails(self.failure(target));
         }
@@ -104,48 +104,50 @@ impl Structure<'_, '_> {
     }
 
     /// The failure that all ways from a node lead to: the first.
-    fn failure(&self, from: NodeId) -> Failure {
+    fn failure(&self, from: CodeNodeId) -> FailurePoint {
         let mut node = from;
         for _ in 0..self.program.nodes.len() {
             if let NodeKind::Fail(message) = &self.program.nodes[node].kind {
-                return Failure { at: plan_site(self.program.nodes[node].site), message: message.clone() };
+                return FailurePoint { at: plan_site(self.program.nodes[node].site), message: message.clone() };
             }
             let Some(&next) = successors(&self.program.nodes[node].kind).first() else { break };
             node = next;
         }
-        Failure { at: plan_site(self.program.nodes[from].site), message: String::new() }
+        FailurePoint { at: plan_site(self.program.nodes[from].site), message: String::new() }
     }
 
-    fn form(&self, read: &Read, is_text: bool) -> Form {
+    fn form(&self, read: &ReadStatement, is_text: bool) -> PlannedForm {
         match &read.form {
-            ReadForm::UsedNamelist(group) => Form::Other(format!("&{}", group.name)),
-            ReadForm::Other(why) => Form::Other((*why).to_owned()),
-            _ if !is_text => Form::Other("not from a text's beginning".to_owned()),
-            ReadForm::List => Form::List,
-            ReadForm::Formatted(format) if Format::parse(format).is_none() => Form::Other("a format".to_owned()),
-            ReadForm::Formatted(format) => Form::Format(format.clone()),
+            ReadForm::UsedNamelist(group) => PlannedForm::Other(format!("&{}", group.name)),
+            ReadForm::Other(why) => PlannedForm::Other((*why).to_owned()),
+            _ if !is_text => PlannedForm::Other("not from a text's beginning".to_owned()),
+            ReadForm::List => PlannedForm::List,
+            ReadForm::Formatted(format) if FormatSpecification::parse(format).is_none() => {
+                PlannedForm::Other("a format".to_owned())
+            }
+            ReadForm::Formatted(format) => PlannedForm::Format(format.clone()),
             ReadForm::Namelist(group, variables) => {
                 let variables = variables.iter().map(|it| PlanGroupVariable {
                     name: it.name.clone(),
                     variable: it.variable,
                     dimensions: it.dimensions.clone(),
                 });
-                Form::Namelist(group.clone(), variables.collect())
+                PlannedForm::Namelist(group.clone(), variables.collect())
             }
         }
     }
 }
 
-fn plan_site(site: Site) -> PlanSite {
+fn plan_site(site: CodeLine) -> PlanSite {
     PlanSite { source: site.file, line: site.line }
 }
 
-fn plan_item(item: &Item) -> PlanItem {
+fn plan_item(item: &InputItem) -> PlanItem {
     match item {
-        Item::Reference(place, of) => PlanItem::Value(place.clone(), *of),
-        Item::Loop { variable, lower, upper, step, items } => {
+        InputItem::Reference(place, of) => PlanItem::Value(place.clone(), *of),
+        InputItem::Loop { variable, lower, upper, step, items } => {
             PlanItem::Loop(*variable, lower.clone(), upper.clone(), step.clone(), items.iter().map(plan_item).collect())
         }
-        Item::Unknown(written) => PlanItem::Unknown(written.clone()),
+        InputItem::Unknown(written) => PlanItem::Unknown(written.clone()),
     }
 }

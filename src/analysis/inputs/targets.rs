@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 
-use super::code::{Call, CodeVariable, FileCode, NodeId, Owner, Procedure, in_order};
-use super::expression::VariableId;
+use super::code::{CodeNodeId, CodeVariable, FileCode, Invocation, Owner, ProcedureCode, in_order};
+use super::expression::DataVariableId;
 
 /// A procedure that a call may mean.
 #[derive(Clone, Debug)]
-pub(super) struct Target {
+pub(super) struct CallTarget {
     code: Arc<FileCode>,
     index: usize,
     /// Whether it is entered at one of its ENTRY statements.
@@ -19,8 +19,8 @@ pub(super) struct Target {
 /// The identity of a procedure, and whether it is entered elsewhere.
 pub(super) type TargetKey = (usize, bool);
 
-impl Target {
-    pub(super) fn procedure(&self) -> &Procedure {
+impl CallTarget {
+    pub(super) fn procedure(&self) -> &ProcedureCode {
         &self.code.procedures[self.index]
     }
 
@@ -43,7 +43,7 @@ pub(super) struct Deeds {
     pub(super) is_indirect: bool,
     /// Whether the procedure itself changes what it is given.
     pub(super) changes_arguments: bool,
-    pub(super) changed: FxHashSet<VariableId>,
+    pub(super) changed: FxHashSet<DataVariableId>,
 }
 
 impl Deeds {
@@ -58,7 +58,7 @@ impl Deeds {
 }
 
 /// Whether a variable of a procedure is one of others, too, that are not its callers' arguments.
-pub(super) fn is_known_outside(of: &Procedure, code: &CodeVariable) -> bool {
+pub(super) fn is_known_outside(of: &ProcedureCode, code: &CodeVariable) -> bool {
     match &code.owner {
         Owner::Unit(scope) => *scope != of.key || code.is_shared,
         Owner::Module(_) | Owner::Common(_) => true,
@@ -67,24 +67,24 @@ pub(super) fn is_known_outside(of: &Procedure, code: &CodeVariable) -> bool {
 }
 
 /// The nodes of a procedure that can be reached; all, if it is entered elsewhere.
-pub(super) fn reached(of: &Procedure, is_entry: bool) -> Vec<NodeId> {
+pub(super) fn reached(of: &ProcedureCode, is_entry: bool) -> Vec<CodeNodeId> {
     if is_entry { (0..of.nodes.len()).collect() } else { in_order(&of.nodes, of.entry) }
 }
 
 /// The procedures of files that a call may mean.
-pub(super) fn targets_in(files: Vec<Arc<FileCode>>, call: &Call) -> Vec<Target> {
+pub(super) fn targets_in(files: Vec<Arc<FileCode>>, call: &Invocation) -> Vec<CallTarget> {
     let mut found = Vec::new();
     if call.name.is_empty() {
         return found;
     }
     for code in files {
-        let is_reached = |it: &Procedure| (it.module.is_some() || it.is_external) && it.module == call.module;
-        let is_meant = |it: &Procedure| it.key == call.name || is_reached(it) && it.name == call.name;
-        let is_entry = |it: &Procedure| is_reached(it) && it.entries.contains(&call.name);
+        let is_reached = |it: &ProcedureCode| (it.module.is_some() || it.is_external) && it.module == call.module;
+        let is_meant = |it: &ProcedureCode| it.key == call.name || is_reached(it) && it.name == call.name;
+        let is_entry = |it: &ProcedureCode| is_reached(it) && it.entries.contains(&call.name);
         let place = code.procedures.iter().position(is_meant).map(|index| (index, false));
         let place = place.or_else(|| code.procedures.iter().position(is_entry).map(|index| (index, true)));
         if let Some((index, is_entry)) = place {
-            found.push(Target { code, index, is_entry });
+            found.push(CallTarget { code, index, is_entry });
         }
     }
     found

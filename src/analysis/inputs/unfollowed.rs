@@ -8,27 +8,27 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 
-use super::code::{Call, CallKind, FileCode, NodeId, NodeKind, Owner, Positioning};
-use super::expression::{Expression, VariableId};
+use super::code::{CallKind, CodeNodeId, FileCode, Invocation, NodeKind, Owner, Positioning};
+use super::expression::{DataExpression, DataVariableId};
 use super::program::{Assembly, Unfollowed};
 use super::reads;
-use super::targets::{Deeds, Target, is_known_outside, reached, targets_in};
+use super::targets::{CallTarget, Deeds, is_known_outside, reached, targets_in};
 
 impl Assembly<'_> {
     /// The procedures that a call may mean.
-    pub(super) fn targets(&self, call: &Call) -> Vec<Target> {
+    pub(super) fn targets(&self, call: &Invocation) -> Vec<CallTarget> {
         let mut found = targets_in(self.files_of(call), call);
         let is_external = |code: &Arc<FileCode>| !code.separate.iter().any(|(_, name)| *name == call.name);
         if found.is_empty() && call.module.is_some() && self.files_of(call).iter().all(is_external) {
             // The module may only have its interface.
-            let external = Call { file: String::new(), module: None, ..call.clone() };
+            let external = Invocation { file: String::new(), module: None, ..call.clone() };
             found = targets_in(self.files_of(&external), &external);
         }
         found
     }
 
     /// The files that may have the procedure of a call.
-    fn files_of(&self, call: &Call) -> Vec<Arc<FileCode>> {
+    fn files_of(&self, call: &Invocation) -> Vec<Arc<FileCode>> {
         match (call.file.as_str(), call.name.as_str()) {
             ("", "") => Vec::new(),
             ("", name) => self.sources.of_external(name),
@@ -37,7 +37,7 @@ impl Assembly<'_> {
     }
 
     /// Whether a call means a procedure of a module that a submodule defines.
-    pub(super) fn is_separate(&self, call: &Call) -> bool {
+    pub(super) fn is_separate(&self, call: &Invocation) -> bool {
         let Some(module) = &call.module else { return false };
         let is_meant = |(of, name): &(String, String)| of == module && *name == call.name;
         self.files_of(call).iter().any(|code| code.separate.iter().any(is_meant))
@@ -56,7 +56,7 @@ impl Assembly<'_> {
     }
 
     /// A call of one of several procedures, or of one that can't be followed.
-    pub(super) fn unfollowed(&mut self, targets: &[Target], kind: CallKind, mut call: Unfollowed) -> NodeKind {
+    pub(super) fn unfollowed(&mut self, targets: &[CallTarget], kind: CallKind, mut call: Unfollowed) -> NodeKind {
         if kind == CallKind::Passed {
             for target in targets {
                 if self.passed.iter().all(|known| known.key() != target.key()) {
@@ -88,12 +88,12 @@ impl Assembly<'_> {
     }
 
     /// It is not known whether the program ends, or goes on at a node.
-    fn perhaps_stop(&mut self, stops: bool, next: NodeId) -> NodeKind {
+    fn perhaps_stop(&mut self, stops: bool, next: CodeNodeId) -> NodeKind {
         if !stops {
             return NodeKind::Pass(next);
         }
         let stop = self.add(self.program.nodes[next].site, NodeKind::Stop);
-        NodeKind::Branch(Expression::Unknown, stop, next)
+        NodeKind::Branch(DataExpression::Unknown, stop, next)
     }
 
     /// A call of a procedure that is named elsewhere: which these are is known in the end.
@@ -125,7 +125,7 @@ impl Assembly<'_> {
     }
 
     /// What a procedure may do, with all that it calls.
-    pub(super) fn deeds(&mut self, target: &Target) -> Rc<Deeds> {
+    pub(super) fn deeds(&mut self, target: &CallTarget) -> Rc<Deeds> {
         let key = target.key();
         if let Some(known) = self.deeds.get(&key) {
             return Rc::clone(known);
@@ -152,7 +152,7 @@ impl Assembly<'_> {
     }
 
     /// What a procedure does itself, and those that it calls.
-    fn own_deeds(&mut self, target: &Target) -> Rc<(Deeds, Vec<Target>)> {
+    fn own_deeds(&mut self, target: &CallTarget) -> Rc<(Deeds, Vec<CallTarget>)> {
         if let Some(known) = self.own_deeds.get(&target.key()) {
             return Rc::clone(known);
         }
@@ -162,11 +162,11 @@ impl Assembly<'_> {
             self.layouts.entry(block.clone()).or_default().insert(layout.clone());
         }
         let mut called = Vec::new();
-        let mut changed: FxHashSet<VariableId> = FxHashSet::default();
+        let mut changed: FxHashSet<DataVariableId> = FxHashSet::default();
         for node in reached(of, target.is_entry) {
             match &of.nodes[node].kind {
                 NodeKind::Read(_) | NodeKind::Open(_) | NodeKind::Lost => deeds.reads = true,
-                NodeKind::Position(_, positioning, _) => deeds.reads |= *positioning != Positioning::Elsewhere,
+                NodeKind::Position(_, positioning, _) => deeds.reads |= *positioning != Positioning::Unknown,
                 NodeKind::Stop => deeds.stops = true,
                 NodeKind::Call(call) => {
                     changed.extend(&call.changes);
@@ -176,8 +176,8 @@ impl Assembly<'_> {
                         _ if self.is_separate(call) => deeds.reads = true,
                         CallKind::Call | CallKind::Reference => deeds.is_unknown |= targets.is_empty(),
                         CallKind::Passed => {
-                            let is_new = |it: &&Target| self.passed.iter().all(|known| known.key() != it.key());
-                            let new: Vec<Target> = targets.iter().filter(is_new).cloned().collect();
+                            let is_new = |it: &&CallTarget| self.passed.iter().all(|known| known.key() != it.key());
+                            let new: Vec<CallTarget> = targets.iter().filter(is_new).cloned().collect();
                             self.passed.extend(new);
                         }
                     }
@@ -186,7 +186,7 @@ impl Assembly<'_> {
                 kind => changed.extend(reads::changed(kind)),
             }
         }
-        for (variable, code) in (0..).map(VariableId).zip(&of.variables) {
+        for (variable, code) in (0..).map(DataVariableId).zip(&of.variables) {
             let is_changed = changed.contains(&variable);
             deeds.changes_arguments |= is_changed && matches!(code.owner, Owner::Dummy(_));
             if is_changed && is_known_outside(of, code) {
@@ -198,9 +198,9 @@ impl Assembly<'_> {
 
     /// What changes a structure changes its components. Leaves what nodes forget in order.
     pub(super) fn forget_components(&mut self) {
-        let by_key: BTreeMap<&String, VariableId> = self.known.iter().map(|(key, &id)| (key, id)).collect();
-        let is_structure = |id: &VariableId| self.program.variables[id.index()].data_type.is_none();
-        let mut components: BTreeMap<VariableId, Vec<VariableId>> = BTreeMap::new();
+        let by_key: BTreeMap<&String, DataVariableId> = self.known.iter().map(|(key, &id)| (key, id)).collect();
+        let is_structure = |id: &DataVariableId| self.program.variables[id.index()].data_type.is_none();
+        let mut components: BTreeMap<DataVariableId, Vec<DataVariableId>> = BTreeMap::new();
         for (&key, id) in by_key.iter().filter(|(_, id)| is_structure(id)) {
             let behind = by_key.range::<String, _>(key..).skip(1).take_while(|(other, _)| other.starts_with(key));
             let is_part = |other: &str| other[key.len()..].starts_with(['%', '(']);
@@ -209,7 +209,7 @@ impl Assembly<'_> {
         }
         for node in &mut self.program.nodes {
             let NodeKind::Forget(variables, _) = &mut node.kind else { continue };
-            let more: Vec<VariableId> =
+            let more: Vec<DataVariableId> =
                 variables.iter().filter_map(|it| components.get(it)).flatten().copied().collect();
             variables.extend(more);
             variables.sort_unstable();

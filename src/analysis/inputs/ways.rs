@@ -5,8 +5,8 @@ use std::collections::VecDeque;
 use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashSet;
 
-use super::code::{NodeId, NodeKind, successors};
-use super::structure::{Common, Merge, Structure};
+use super::code::{CodeNodeId, NodeKind, successors};
+use super::structure::{Common, MergePoint, Structure};
 
 /// So many nodes behind a READ are looked at before all are.
 const NEAR: usize = 200;
@@ -16,35 +16,35 @@ const MOST_REPEATED: usize = 48;
 
 impl Structure<'_, '_> {
     /// What the ways behind a node have in common, if they are not to be said each by itself.
-    pub(super) fn common(&self, node: NodeId, ways: [NodeId; 2], join: Option<NodeId>) -> Option<Common> {
+    pub(super) fn common(&self, node: CodeNodeId, ways: [CodeNodeId; 2], join: Option<CodeNodeId>) -> Option<Common> {
         if ways.iter().any(|&way| Some(way) == join || self.is_terminal[way]) {
             return None;
         }
         let [first, second] = ways.map(|way| self.reached(way, join));
-        let common: FxHashSet<NodeId> = first.intersection(&second).copied().collect();
+        let common: FxHashSet<CodeNodeId> = first.intersection(&second).copied().collect();
         if !self.flow.has_reads(&common) {
             let is_tangle =
                 common.len() > MOST_REPEATED && !self.flow.has_reads(&first) && !self.flow.has_reads(&second);
             return is_tangle.then(|| Common::Tangle(&first | &second));
         }
-        let before: FxHashSet<NodeId> = first.union(&second).filter(|it| !common.contains(it)).copied().collect();
-        let enters = |from: &NodeId| successors(&self.program.nodes[*from].kind).into_iter();
-        let mut entries: Vec<NodeId> = ways.into_iter().filter(|it| common.contains(it)).collect();
+        let before: FxHashSet<CodeNodeId> = first.union(&second).filter(|it| !common.contains(it)).copied().collect();
+        let enters = |from: &CodeNodeId| successors(&self.program.nodes[*from].kind).into_iter();
+        let mut entries: Vec<CodeNodeId> = ways.into_iter().filter(|it| common.contains(it)).collect();
         entries.extend(before.iter().flat_map(enters).filter(|it| common.contains(it)));
         let at = *entries.first()?;
         if entries.iter().any(|&other| other != at) || before.contains(&node) || common.contains(&node) {
             return None;
         }
-        let is_join = |it: NodeId| {
+        let is_join = |it: CodeNodeId| {
             let to = self.through(it, join);
             Some(to) == join && self.jump(to).is_none()
         };
         let is_passed = before.iter().flat_map(enters).chain(ways).any(is_join);
-        Some(Common::Merge(Merge { at, before, behind: common, is_passed }))
+        Some(Common::Merge(MergePoint { at, before, behind: common, is_passed }))
     }
 
     /// The nodes that are reached from a node in front of a join, the end and what is around.
-    pub(super) fn reached(&self, from: NodeId, join: Option<NodeId>) -> FxHashSet<NodeId> {
+    pub(super) fn reached(&self, from: CodeNodeId, join: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
         let mut found = FxHashSet::default();
         let mut pending = vec![from];
         while let Some(node) = pending.pop() {
@@ -65,7 +65,7 @@ impl Structure<'_, '_> {
     }
 
     /// Where a node leads that does nothing, up to a join or what is around.
-    fn through(&self, from: NodeId, join: Option<NodeId>) -> NodeId {
+    fn through(&self, from: CodeNodeId, join: Option<CodeNodeId>) -> CodeNodeId {
         let mut node = from;
         for _ in 0..self.program.nodes.len() {
             match &self.program.nodes[node].kind {
@@ -78,18 +78,18 @@ impl Structure<'_, '_> {
     }
 
     /// Whether a node is where a loop around begins, or where one leads.
-    pub(super) fn is_around(&self, node: NodeId) -> bool {
+    pub(super) fn is_around(&self, node: CodeNodeId) -> bool {
         self.around.iter().any(|around| around.after == Some(node) || around.head == Some(node))
     }
 
     /// Whether a way from a node may fail before it comes to what follows another node, or to the next READ.
-    pub(super) fn may_fail(&self, from: NodeId, next: NodeId) -> bool {
+    pub(super) fn may_fail(&self, from: CodeNodeId, next: CodeNodeId) -> bool {
         // Mostly the ways meet at once.
         [NEAR, usize::MAX].into_iter().all(|most| self.fails_outside(from, &self.behind(next, most)))
     }
 
     /// Whether a way from a node fails without passing a READ or one of some nodes.
-    fn fails_outside(&self, from: NodeId, behind: &FixedBitSet) -> bool {
+    fn fails_outside(&self, from: CodeNodeId, behind: &FixedBitSet) -> bool {
         let mut met = FxHashSet::default();
         let mut pending = vec![from];
         while let Some(node) = pending.pop() {
@@ -105,7 +105,7 @@ impl Structure<'_, '_> {
     }
 
     /// The nodes that can be reached from one, itself included, in so many steps at most.
-    fn behind(&self, from: NodeId, most: usize) -> FixedBitSet {
+    fn behind(&self, from: CodeNodeId, most: usize) -> FixedBitSet {
         let mut found = FixedBitSet::with_capacity(self.program.nodes.len());
         let mut pending = VecDeque::from([from]);
         for _ in 0..most {

@@ -10,22 +10,22 @@ use crate::syntax::{Expression, ExpressionKind, Reference};
 use crate::values::ArrayKey;
 
 use super::demand::{Demand, Subject};
-use super::place::{Aspect, Entry, Origin, PlaceInfo, Root};
+use super::place::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin};
 use super::point::Point;
-use super::state::Dimension;
-use super::summary::Procedure;
+use super::state::DimensionBounds;
+use super::summary::ProcedureSummary;
 
 /// The terms of a caller that the places of a procedure stand for in one call.
-pub struct Binding<'c> {
-    callee: &'c Procedure,
+pub struct CallSubstitution<'c> {
+    callee: &'c ProcedureSummary,
     /// The actual argument of each dummy argument.
     actual: Vec<Option<&'c Expression>>,
     terms: FxHashMap<Place, Term>,
 }
 
-impl<'c> Binding<'c> {
+impl<'c> CallSubstitution<'c> {
     /// The binding of a call's arguments.
-    pub fn new(point: &Point<'_, '_>, callee: &'c Procedure, reference: &'c Reference) -> Self {
+    pub fn new(point: &Point<'_, '_>, callee: &'c ProcedureSummary, reference: &'c Reference) -> Self {
         let names = &point.unit.tree.names;
         let mut actual = vec![None; callee.dummies.len()];
         for (position, argument) in reference.arguments().enumerate() {
@@ -36,7 +36,7 @@ impl<'c> Binding<'c> {
                 *slot = argument.expression();
             }
         }
-        Binding { callee, actual, terms: FxHashMap::default() }
+        CallSubstitution { callee, actual, terms: FxHashMap::default() }
     }
 
     /// The actual argument of a dummy argument.
@@ -69,17 +69,22 @@ impl<'c> Binding<'c> {
             }
             let info = self.callee.places.get(place.0 as usize)?;
             let known = match &info.origin {
-                Origin::Entry(entry) => self.entry(point, entry),
-                Origin::Element | Origin::Counted | Origin::Joined | Origin::Opaque(_) | Origin::Data(_) => None,
+                PlaceOrigin::Entry(entry) => self.entry(point, entry),
+                PlaceOrigin::Element
+                | PlaceOrigin::Counted
+                | PlaceOrigin::Joined
+                | PlaceOrigin::Opaque(_)
+                | PlaceOrigin::Data(_) => None,
             };
             let term = match known {
                 Some(term) => term,
                 None => {
                     let origin = match &info.origin {
-                        Origin::Entry(_) | Origin::Element | Origin::Opaque(_) | Origin::Data(_) => {
-                            Origin::Opaque(ThinVec::new())
-                        }
-                        origin @ (Origin::Counted | Origin::Joined) => origin.clone(),
+                        PlaceOrigin::Entry(_)
+                        | PlaceOrigin::Element
+                        | PlaceOrigin::Opaque(_)
+                        | PlaceOrigin::Data(_) => PlaceOrigin::Opaque(ThinVec::new()),
+                        origin @ (PlaceOrigin::Counted | PlaceOrigin::Joined) => origin.clone(),
                     };
                     let region = point.region();
                     let copy = PlaceInfo { text: info.text.clone(), region, origin, definition: None };
@@ -103,11 +108,11 @@ impl<'c> Binding<'c> {
     }
 
     /// What a value on entry of the procedure is in the caller.
-    fn entry(&self, point: &mut Point<'_, '_>, entry: &Entry) -> Option<Term> {
+    fn entry(&self, point: &mut Point<'_, '_>, entry: &EntryValue) -> Option<Term> {
         match &entry.root {
-            Root::Local => None,
-            Root::Global(name) => point.unit.global(point.state, name, &entry.components, entry.aspect),
-            Root::Dummy(at) => match entry.aspect {
+            EntryVariable::Local => None,
+            EntryVariable::Global(name) => point.unit.global(point.state, name, &entry.components, entry.aspect),
+            EntryVariable::Dummy(at) => match entry.aspect {
                 Aspect::Present => self.present(point, *at),
                 Aspect::Value if entry.components.is_empty() => value(point, self.actual(*at)?),
                 Aspect::Value | Aspect::Extent(_) | Aspect::Lower(_) if !entry.components.is_empty() => {
@@ -145,7 +150,7 @@ impl<'c> Binding<'c> {
     }
 
     /// What a component of an argument is.
-    fn component(&self, point: &mut Point<'_, '_>, at: usize, entry: &Entry) -> Option<Term> {
+    fn component(&self, point: &mut Point<'_, '_>, at: usize, entry: &EntryValue) -> Option<Term> {
         let ExpressionKind::Reference(reference) = &self.actual(at)?.kind else { return None };
         if reference.parts.iter().any(|part| !part.lists.is_empty()) {
             return None;
@@ -193,7 +198,7 @@ pub fn callee_demands(point: &mut Point<'_, '_>, reference: &Reference, rule: &'
         return found;
     };
     let here = &point.unit.tree.source.texts.root().path;
-    let mut binding = Binding::new(point, &callee, reference);
+    let mut binding = CallSubstitution::new(point, &callee, reference);
     for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact) {
         let Some(guard) = binding.condition(point, &assumption.guard) else { continue };
         let Some(condition) = binding.condition(point, &assumption.condition) else { continue };
@@ -218,7 +223,7 @@ pub fn note_equalities(point: &mut Point<'_, '_>) {
         if callee.equalities.is_empty() {
             continue;
         }
-        let mut binding = Binding::new(point, callee, reference);
+        let mut binding = CallSubstitution::new(point, callee, reference);
         let mut holding = Vec::new();
         for equality in &callee.equalities {
             let condition = binding.condition(point, equality);
@@ -235,7 +240,7 @@ pub fn note_equalities(point: &mut Point<'_, '_>) {
 pub fn result_shape(point: &mut Point<'_, '_>, reference: &Reference) -> Option<Vec<Term>> {
     let symbol = point.symbol(reference)?;
     let callee = point.unit.callees.callee(point.statement, symbol, reference)?;
-    let mut binding = Binding::new(point, &callee, reference);
+    let mut binding = CallSubstitution::new(point, &callee, reference);
     let extents = callee.result.as_ref()?;
     extents.iter().map(|extent| binding.term(point, extent)).collect()
 }
@@ -280,13 +285,13 @@ pub fn explicit_arguments<'a>(
         let (Some(dummy), Some(actual)) = (callee.dummies.get(at), argument.expression()) else { continue };
         let Some(dimensions) = dummy.dimensions.as_ref().filter(|_| dummy.is_explicit) else { continue };
         // Without an upper bound the storage that is there is all that is wanted.
-        let Some(distances) = dimensions.iter().map(Dimension::distance).collect::<Option<Vec<Term>>>() else {
+        let Some(distances) = dimensions.iter().map(DimensionBounds::distance).collect::<Option<Vec<Term>>>() else {
             continue;
         };
         if has_other_elements(point, dummy.type_, actual) || is_overlaid(point, actual) {
             continue;
         }
-        let mut binding = Binding::new(point, &callee, reference);
+        let mut binding = CallSubstitution::new(point, &callee, reference);
         let extents: Option<Vec<Term>> = distances.iter().map(|distance| binding.term(point, distance)).collect();
         found.extend(extents.map(|extents| (dummy.name.clone(), actual, extents)));
     }

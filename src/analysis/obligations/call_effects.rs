@@ -9,13 +9,13 @@ use crate::syntax::visit::{Access, walk_references};
 use crate::syntax::{Argument, DoControl, ExpressionKind, Intent, NameTable, Reference, StatementId, StatementKind};
 use crate::values::ArrayKey;
 
-use super::called::{Call, Calls};
-use super::summary::{Procedure, SharedChanges};
-use super::unit::Unit;
+use super::called::{ProcedureReference, StatementCalls};
+use super::summary::{ProcedureSummary, SharedChanges};
+use super::unit::SymbolicUnit;
 
-impl<'t> Unit<'t> {
+impl<'t> SymbolicUnit<'t> {
     /// The calls of a statement.
-    pub(super) fn found_calls(&self, id: StatementId) -> Calls<'t> {
+    pub(super) fn found_calls(&self, id: StatementId) -> StatementCalls<'t> {
         let all = self.called(id);
         let (mut kept, mut changed) = (BTreeSet::new(), BTreeSet::new());
         let mut shared_changes = SharedChanges::default();
@@ -47,7 +47,7 @@ impl<'t> Unit<'t> {
             objects.filter(|key| self.resolved.symbol(key.symbol).intent != Some(Intent::In)).collect();
         let mut reshaped = self.reshaped_by_calls(id, &all, &kept);
         reshaped.extend(objects.iter().map(|key| key.symbol));
-        Calls { reshaped, objects, all, kept, shared_changes }
+        StatementCalls { reshaped, objects, all, kept, shared_changes }
     }
 
     /// Whether a function in the condition of a one-line IF, or in the bounds of a loop, may change something before
@@ -66,7 +66,7 @@ impl<'t> Unit<'t> {
     }
 
     /// The references of a statement to procedures of the program.
-    fn called(&self, id: StatementId) -> Vec<Call<'t>> {
+    fn called(&self, id: StatementId) -> Vec<ProcedureReference<'t>> {
         let mut found = Vec::new();
         walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, access| {
             let is_function = reference.parts.iter().any(|part| !part.lists.is_empty())
@@ -77,7 +77,7 @@ impl<'t> Unit<'t> {
                     _ => None,
                 };
                 let callees = symbol.map_or_else(|| vec![None], |symbol| self.callees.callees(id, symbol, reference));
-                found.push(Call { reference, symbol, callees });
+                found.push(ProcedureReference { reference, symbol, callees });
             }
         });
         found
@@ -85,7 +85,7 @@ impl<'t> Unit<'t> {
 
     /// Of each procedure that a call may mean, which of the arguments it may change; adds what
     /// else it may. `None` if it is not known.
-    fn changed_by(&self, call: &Call<'_>, shared: &mut SharedChanges) -> Option<Vec<Vec<bool>>> {
+    fn changed_by(&self, call: &ProcedureReference<'_>, shared: &mut SharedChanges) -> Option<Vec<Vec<bool>>> {
         let (symbol, callees) = (call.symbol?, &call.callees);
         let arguments: &[&Argument] = &call.reference.arguments().collect::<Vec<_>>();
         if let [None] = callees.as_slice() {
@@ -140,9 +140,14 @@ impl<'t> Unit<'t> {
 
     /// The variables that calls in a statement may give another shape: what is passed to a dummy argument that is
     /// allocatable or a pointer, or to a procedure whose interface is not known; and the bases of components.
-    fn reshaped_by_calls(&self, id: StatementId, calls: &[Call<'_>], kept: &BTreeSet<ArrayKey>) -> BTreeSet<SymbolId> {
+    fn reshaped_by_calls(
+        &self,
+        id: StatementId,
+        calls: &[ProcedureReference<'_>],
+        kept: &BTreeSet<ArrayKey>,
+    ) -> BTreeSet<SymbolId> {
         let mut found = BTreeSet::new();
-        for &Call { reference, symbol, .. } in calls {
+        for &ProcedureReference { reference, symbol, .. } in calls {
             let interface = symbol.and_then(|symbol| self.resolved.symbol(symbol).kind.interface());
             // Without an explicit interface no dummy argument can be allocatable or a pointer (15.4.2.2).
             let is_implicit = interface.is_none()
@@ -178,7 +183,7 @@ impl<'t> Unit<'t> {
 }
 
 /// Of each argument of a call, whether a procedure may change it; `None` if it can't be the procedure that is meant.
-fn changed_arguments(callee: &Procedure, arguments: &[&Argument], names: &NameTable) -> Option<Vec<bool>> {
+fn changed_arguments(callee: &ProcedureSummary, arguments: &[&Argument], names: &NameTable) -> Option<Vec<bool>> {
     let of_argument = |(position, argument): (usize, &&Argument)| {
         let dummies = callee.dummies.iter().map(|dummy| dummy.name.as_str());
         Some(callee.dummies.get(argument.dummy(position, dummies, names)?)?.is_changed)

@@ -7,30 +7,30 @@ use crate::names::SymbolId;
 use crate::syntax::{Argument, Expression, Reference};
 use crate::values::ArrayKey;
 
-use super::summary::{Procedure, SharedChanges};
+use super::summary::{ProcedureSummary, SharedChanges};
 
 /// A reference to a procedure of the program.
-pub struct Call<'t> {
+pub struct ProcedureReference<'t> {
     /// The reference.
     pub reference: &'t Reference,
     /// What its name means; `None` if it is bound to a type.
     pub symbol: Option<SymbolId>,
     /// The procedures of which it may mean any; `None` for one of which nothing is known.
-    pub callees: Vec<Option<Arc<Procedure>>>,
+    pub callees: Vec<Option<Arc<ProcedureSummary>>>,
 }
 
-impl Call<'_> {
+impl ProcedureReference<'_> {
     /// The procedure that it means, if it is known which one.
-    pub fn callee(&self) -> Option<&Procedure> {
+    pub fn callee(&self) -> Option<&ProcedureSummary> {
         if let [Some(only)] = self.callees.as_slice() { Some(only) } else { None }
     }
 }
 
 /// The calls of a statement, and what they do together.
 #[derive(Default)]
-pub struct Calls<'t> {
+pub struct StatementCalls<'t> {
     /// All of them.
-    pub all: Vec<Call<'t>>,
+    pub all: Vec<ProcedureReference<'t>>,
     /// The arguments that they leave as they are.
     pub kept: BTreeSet<ArrayKey>,
     /// What they may change that is not local.
@@ -41,9 +41,9 @@ pub struct Calls<'t> {
     pub reshaped: BTreeSet<SymbolId>,
 }
 
-impl<'t> Calls<'t> {
+impl<'t> StatementCalls<'t> {
     /// The procedures that they may mean.
-    pub fn callees(&self) -> impl Iterator<Item = Option<&Procedure>> {
+    pub fn callees(&self) -> impl Iterator<Item = Option<&ProcedureSummary>> {
         self.all.iter().flat_map(|call| &call.callees).map(Option::as_deref)
     }
 

@@ -4,7 +4,7 @@ use super::judge::{Judged, Verdict};
 
 /// What became of demands.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Counts {
+pub struct VerdictCounts {
     /// All of them.
     pub demands: usize,
     /// Those that hold whatever the values.
@@ -19,9 +19,9 @@ pub struct Counts {
     pub undecided: usize,
 }
 
-impl Counts {
+impl VerdictCounts {
     /// Adds other counts.
-    pub fn add(&mut self, other: &Counts) {
+    pub fn add(&mut self, other: &VerdictCounts) {
         self.demands += other.demands;
         self.hold += other.hold;
         self.fail += other.fail;

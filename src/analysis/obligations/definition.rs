@@ -22,8 +22,8 @@ pub fn chosen(joined: &Term, conditions: &[Condition], terms: &[Term]) -> Condit
         return Condition::all(ways.map(|(condition, term)| Condition::implies(condition, is_this(term))));
     }
     let one_of = ways.map(|(condition, term)| Condition::all([condition.clone(), is_this(term)]));
-    let elsewhere = Condition::any(conditions.iter().cloned()).not();
-    Condition::any(one_of.chain([elsewhere]))
+    let none_of = Condition::any(conditions.iter().cloned()).not();
+    Condition::any(one_of.chain([none_of]))
 }
 
 /// How many comparisons [`chosen`] makes of these conditions at most.

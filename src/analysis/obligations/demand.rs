@@ -5,7 +5,7 @@ use crate::source::Span;
 use crate::symbolic::{Condition, Term};
 
 use super::point::Point;
-use super::region::RegionId;
+use super::region::LoopRegionId;
 
 /// A condition that must hold whenever a statement is executed, else the program fails there.
 #[derive(Clone, Debug)]
@@ -19,7 +19,7 @@ pub struct Demand {
     /// What must hold.
     pub condition: Condition,
     /// The loops inside the statement (FORALL, implied DO) around the part, outermost first.
-    pub regions: Vec<RegionId>,
+    pub regions: Vec<LoopRegionId>,
     /// Why.
     pub subject: Subject,
 }
@@ -28,7 +28,7 @@ pub struct Demand {
 #[derive(Clone, Debug)]
 pub enum Subject {
     /// A subscript or a bound of a section.
-    Subscript(Subscript),
+    Subscript(BoundedSubscript),
     /// Two shapes that must be the same, as a sentence that says whose they are.
     Shapes {
         /// The text of the first, and its extent.
@@ -93,7 +93,7 @@ impl Amount {
 
 /// A subscript with the bounds that it must keep to.
 #[derive(Clone, Debug)]
-pub struct Subscript {
+pub struct BoundedSubscript {
     /// The reference: `a(i-1,j)`.
     pub reference: String,
     /// The array: `a`.
@@ -149,7 +149,7 @@ pub struct Oddity {
 }
 
 /// An analysis that says what statements demand.
-pub trait Source {
+pub trait DemandSource {
     /// What a statement demands.
     fn demands(&self, point: &mut Point<'_, '_>) -> Demands;
 

@@ -4,10 +4,10 @@ use std::fmt::Write;
 
 use super::demand::Demand;
 use super::judge::{Judged, Verdict};
-use super::unit::Unit;
+use super::unit::SymbolicUnit;
 
 /// The demands of each statement: the rule, what is demanded, under what, and the verdict.
-pub fn dump(unit: &Unit<'_>, judged: &[Judged], text: &dyn Fn(&Unit<'_>, &Demand) -> String) -> String {
+pub fn dump(unit: &SymbolicUnit<'_>, judged: &[Judged], text: &dyn Fn(&SymbolicUnit<'_>, &Demand) -> String) -> String {
     let mut out = String::new();
     for of in judged {
         let line = unit.tree.source.texts.locate(unit.tree.statements[of.statement].span).1.line;

@@ -6,11 +6,11 @@ use crate::flow::{BlockId, FlowPosition};
 use crate::symbolic::{Condition, constant};
 use crate::syntax::{CaseRange, ConstructId, Expression, StatementId, StatementKind};
 
-use super::place::{Origin, PlaceInfo};
+use super::place::{PlaceInfo, PlaceOrigin};
 use super::point::Point;
-use super::unit::Unit;
+use super::unit::SymbolicUnit;
 
-impl Unit<'_> {
+impl SymbolicUnit<'_> {
     /// Under what control goes from the statement at a position, which ends its block, to each of the blocks that
     /// follow it. DO statements are left to whoever walks through loops.
     pub fn branches(point: &mut Point<'_, '_>, position: FlowPosition, targets: &[BlockId]) -> Vec<Condition> {
@@ -37,7 +37,7 @@ impl Unit<'_> {
 /// A condition of which nothing is known and that nothing was read for.
 fn unknown(point: &mut Point<'_, '_>) -> Condition {
     let region = point.region();
-    let origin = Origin::Opaque(ThinVec::new());
+    let origin = PlaceOrigin::Opaque(ThinVec::new());
     let info = PlaceInfo { text: "a branch".into(), region, origin, definition: None };
     Condition::Logical(point.unit.places.add(info), true)
 }
@@ -134,7 +134,8 @@ fn select_case(
             None => {
                 let region = point.region();
                 let reads = reads.iter().copied().collect();
-                let origin = if point.is_data(selector) { Origin::Data(reads) } else { Origin::Opaque(reads) };
+                let origin =
+                    if point.is_data(selector) { PlaceOrigin::Data(reads) } else { PlaceOrigin::Opaque(reads) };
                 let info = PlaceInfo { text: "a case".into(), region, origin, definition: None };
                 Condition::Logical(point.unit.places.add(info), true)
             }

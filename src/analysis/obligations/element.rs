@@ -6,9 +6,9 @@ use crate::symbolic::{Place, Term, places_of};
 use crate::syntax::{Expression, Reference};
 use crate::values::ArrayKey;
 
-use super::place::Origin;
+use super::place::PlaceOrigin;
 use super::point::Point;
-use super::state::Element;
+use super::state::ArrayElement;
 
 impl Point<'_, '_> {
     /// The value of an element of an integer array that only this unit and what it calls change.
@@ -20,7 +20,7 @@ impl Point<'_, '_> {
         }
         let subscripts: Vec<Term> = subscripts.into_iter().map(|subscript| self.integer(subscript)).collect();
         let values = self.state.scalars.get(&array).cloned();
-        let element = Element { array, values, subscripts };
+        let element = ArrayElement { array, values, subscripts };
         if let Some(known) = self.unit.elements.get(&element) {
             return Some(known.clone());
         }
@@ -28,11 +28,11 @@ impl Point<'_, '_> {
         element.values.iter().chain(&element.subscripts).for_each(|term| places_of(term, &mut behind));
         let region = self.innermost(&behind);
         let origin = if element.values.is_none() {
-            Origin::Element
+            PlaceOrigin::Element
         } else {
             let mut reads = Vec::new();
             element.subscripts.iter().for_each(|term| places_of(term, &mut reads));
-            Origin::Opaque(self.unit.with_read_behind(reads).into())
+            PlaceOrigin::Opaque(self.unit.with_read_behind(reads).into())
         };
         let subscripts: Vec<String> = element.subscripts.iter().map(|term| self.unit.places.text(term)).collect();
         let text = format!("{}({})", self.unit.name_of(&element.array), subscripts.join(","));

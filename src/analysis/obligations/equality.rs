@@ -10,8 +10,8 @@ use crate::symbolic::{Atom, Condition, Relation, Term, any_place, constant};
 
 use super::demand::NamedArray;
 use super::judge::{Equality, within};
-use super::place::{Aspect, Entry, Origin};
-use super::unit::Unit;
+use super::place::{Aspect, EntryValue, PlaceOrigin};
+use super::unit::SymbolicUnit;
 
 /// The most by which extents may differ that are said to be nearly equal: borders of stencils are not wider.
 const LARGEST_SLACK: i64 = 8;
@@ -42,7 +42,7 @@ impl Candidate {
     }
 }
 
-impl Unit<'_> {
+impl SymbolicUnit<'_> {
     /// The equality of two extents of an array, or of one and 1, that all must have that holds.
     pub(super) fn forced_equality(
         &mut self,
@@ -170,17 +170,18 @@ impl Unit<'_> {
 
     /// Whether an extent is what whoever made the array has given it.
     fn is_given(&self, extent: &Term) -> bool {
-        let is_of_entry = |entry: &Entry| matches!(entry.aspect, Aspect::Extent(_));
-        self.is_made_unseen(extent) || matches!(self.origin(extent), Some(Origin::Entry(entry)) if is_of_entry(entry))
+        let is_of_entry = |entry: &EntryValue| matches!(entry.aspect, Aspect::Extent(_));
+        self.is_made_unseen(extent)
+            || matches!(self.origin(extent), Some(PlaceOrigin::Entry(entry)) if is_of_entry(entry))
     }
 
     /// Whether an extent comes from where the array got another shape on the way, which is not followed.
     fn is_made_unseen(&self, extent: &Term) -> bool {
-        matches!(self.origin(extent), Some(Origin::Opaque(_) | Origin::Data(_) | Origin::Joined))
+        matches!(self.origin(extent), Some(PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_) | PlaceOrigin::Joined))
     }
 
     /// Where the value of a term comes from that is one place.
-    fn origin(&self, term: &Term) -> Option<&Origin> {
+    fn origin(&self, term: &Term) -> Option<&PlaceOrigin> {
         match term.single_term() {
             Some((Atom::Place(place), 1)) => Some(&self.places.info(*place).origin),
             _ => None,

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use crate::solve::conditions::Satisfiable;
 use crate::symbolic::{Condition, Place};
 
-use super::place::{Aspect, Origin, Places};
-use super::unit::Unit;
+use super::place::{Aspect, PlaceOrigin, Places};
+use super::unit::SymbolicUnit;
 
 /// Why it is not known whether a statement is certain to fail.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -30,7 +30,7 @@ impl Gap {
     }
 }
 
-impl Unit<'_> {
+impl SymbolicUnit<'_> {
     /// What is missing where what a statement is reached under does not say all that matters for some conditions: a
     /// part of it that is not understood depends on what they depend on.
     pub(super) fn gap(&mut self, reached: &Condition, parts: &[Condition]) -> Option<Gap> {
@@ -63,7 +63,7 @@ impl Unit<'_> {
 
     /// Whether a place has a value that is not followed.
     pub fn is_opaque(&self, place: Place) -> bool {
-        matches!(self.places.info(place).origin, Origin::Opaque(_) | Origin::Data(_))
+        matches!(self.places.info(place).origin, PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_))
     }
 
     /// The truth values that a condition has, and those that these are made of.
@@ -76,9 +76,9 @@ impl Unit<'_> {
         let mut places = Vec::new();
         condition.places(&mut places);
         self.defined_by(places).into_iter().all(|place| match self.places.info(place).origin {
-            Origin::Entry(_) | Origin::Counted => true,
-            Origin::Joined => self.definition(place).is_some(),
-            Origin::Element | Origin::Opaque(_) | Origin::Data(_) => false,
+            PlaceOrigin::Entry(_) | PlaceOrigin::Counted => true,
+            PlaceOrigin::Joined => self.definition(place).is_some(),
+            PlaceOrigin::Element | PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_) => false,
         })
     }
 
@@ -107,9 +107,9 @@ impl Unit<'_> {
     ) -> Option<Gap> {
         // Of truth values that are none of data it is not known what they have to do with sizes.
         let is_of_data = |place: Place| match &self.places.info(place).origin {
-            Origin::Data(_) => true,
-            Origin::Entry(entry) => entry.aspect == Aspect::Present,
-            Origin::Element | Origin::Opaque(_) | Origin::Counted | Origin::Joined => false,
+            PlaceOrigin::Data(_) => true,
+            PlaceOrigin::Entry(entry) => entry.aspect == Aspect::Present,
+            PlaceOrigin::Element | PlaceOrigin::Opaque(_) | PlaceOrigin::Counted | PlaceOrigin::Joined => false,
         };
         let unknown = truths(reached).into_iter().find(|&place| !is_of_data(place));
         let gap = self.gap(reached, parts).or(unknown.map(Gap::Opaque))?;
@@ -135,10 +135,10 @@ impl Unit<'_> {
                 let depends = |place: &Place| {
                     let reads = self.read_behind(*place);
                     match &self.places.info(*place).origin {
-                        Origin::Data(_) => reads.iter().any(|read| wanted.contains(read)),
-                        Origin::Opaque(_) => is_truth || reads.iter().any(|read| wanted.contains(read)),
-                        Origin::Entry(entry) => is_truth && entry.aspect != Aspect::Present,
-                        Origin::Element | Origin::Counted | Origin::Joined => false,
+                        PlaceOrigin::Data(_) => reads.iter().any(|read| wanted.contains(read)),
+                        PlaceOrigin::Opaque(_) => is_truth || reads.iter().any(|read| wanted.contains(read)),
+                        PlaceOrigin::Entry(entry) => is_truth && entry.aspect != Aspect::Present,
+                        PlaceOrigin::Element | PlaceOrigin::Counted | PlaceOrigin::Joined => false,
                     }
                 };
                 let leading: Vec<_> = behind.iter().filter_map(|it| self.leading_to_calls.get(it)).cloned().collect();

@@ -4,11 +4,11 @@
 use crate::names::{BaseType, Resolved, SymbolType};
 use crate::syntax::{Expression, ExpressionKind, LiteralKind, Reference, StatementId, Tree};
 
-use super::summary::{DummyArgument, Procedure};
+use super::summary::{DummySummary, ProcedureSummary};
 
 /// Types of which no value is one of another.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Class {
+enum TypeCategory {
     Integer,
     Real,
     Complex,
@@ -23,7 +23,7 @@ pub fn may_mean(
     resolved: &Resolved,
     statement: StatementId,
     reference: &Reference,
-    specific: &Procedure,
+    specific: &ProcedureSummary,
 ) -> bool {
     let mut is_given = vec![false; specific.dummies.len()];
     for (position, argument) in reference.arguments().enumerate() {
@@ -43,13 +43,14 @@ pub fn may_mean(
 
 /// Whether an expression is certainly of another type than a dummy argument.
 fn has_other_type(
-    dummy: &DummyArgument,
+    dummy: &DummySummary,
     tree: &Tree,
     resolved: &Resolved,
     statement: StatementId,
     actual: &Expression,
 ) -> bool {
-    let of_dummy = if dummy.is_structure { Some(Class::Structure) } else { dummy.type_.as_ref().and_then(class) };
+    let of_dummy =
+        if dummy.is_structure { Some(TypeCategory::Structure) } else { dummy.type_.as_ref().and_then(class) };
     let (of_actual, type_) = match &actual.kind {
         ExpressionKind::Literal(literal) => (of_literal(&literal.kind), None),
         ExpressionKind::Reference(reference) => {
@@ -71,24 +72,24 @@ fn has_other_type(
     matches!(kinds, (Some(dummy), Some(actual)) if dummy != actual)
 }
 
-fn class(type_: &SymbolType) -> Option<Class> {
+fn class(type_: &SymbolType) -> Option<TypeCategory> {
     match type_.base {
-        BaseType::Integer => Some(Class::Integer),
-        BaseType::Real | BaseType::DoublePrecision => Some(Class::Real),
-        BaseType::Complex | BaseType::DoubleComplex => Some(Class::Complex),
-        BaseType::Logical => Some(Class::Logical),
-        BaseType::Character => Some(Class::Character),
-        BaseType::Derived(_) | BaseType::Class(_) => Some(Class::Structure),
+        BaseType::Integer => Some(TypeCategory::Integer),
+        BaseType::Real | BaseType::DoublePrecision => Some(TypeCategory::Real),
+        BaseType::Complex | BaseType::DoubleComplex => Some(TypeCategory::Complex),
+        BaseType::Logical => Some(TypeCategory::Logical),
+        BaseType::Character => Some(TypeCategory::Character),
+        BaseType::Derived(_) | BaseType::Class(_) => Some(TypeCategory::Structure),
         BaseType::Byte | BaseType::Unlimited | BaseType::Unknown => None,
     }
 }
 
-fn of_literal(kind: &LiteralKind) -> Option<Class> {
+fn of_literal(kind: &LiteralKind) -> Option<TypeCategory> {
     match kind {
-        LiteralKind::Integer(_) => Some(Class::Integer),
-        LiteralKind::Real => Some(Class::Real),
-        LiteralKind::Logical(_) => Some(Class::Logical),
-        LiteralKind::Character => Some(Class::Character),
+        LiteralKind::Integer(_) => Some(TypeCategory::Integer),
+        LiteralKind::Real => Some(TypeCategory::Real),
+        LiteralKind::Logical(_) => Some(TypeCategory::Logical),
+        LiteralKind::Character => Some(TypeCategory::Character),
         LiteralKind::Boz | LiteralKind::Hollerith => None,
     }
 }

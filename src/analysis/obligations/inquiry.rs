@@ -4,9 +4,9 @@ use crate::intrinsics::Intrinsic;
 use crate::symbolic::{Condition, Term, constant, places_of, product, sum};
 use crate::syntax::ArgumentList;
 
-use super::place::Origin;
+use super::place::PlaceOrigin;
 use super::point::Point;
-use super::state::Dimension;
+use super::state::DimensionBounds;
 
 impl Point<'_, '_> {
     /// SIZE, LBOUND and UBOUND that are scalars.
@@ -48,8 +48,8 @@ impl Point<'_, '_> {
 
     /// What LBOUND or UBOUND gives of a dimension of a whole array: the bound, but 1 or 0 if the dimension has no
     /// extent (Fortran 2023, 16.9.119 and 16.9.213).
-    fn inquired_bound(&mut self, dimension: &Dimension, is_lower: bool, text: String) -> Option<Term> {
-        let Dimension { lower, extent, .. } = dimension;
+    fn inquired_bound(&mut self, dimension: &DimensionBounds, is_lower: bool, text: String) -> Option<Term> {
+        let DimensionBounds { lower, extent, .. } = dimension;
         // Of one of assumed size there is always something.
         let Some(extent) = extent else { return is_lower.then(|| lower.clone()) };
         let bound = if is_lower { lower.clone() } else { sum(lower, extent)?.checked_add_constant(-1)? };
@@ -61,7 +61,7 @@ impl Point<'_, '_> {
         places_of(&bound, &mut places);
         let region = self.innermost(&places);
         Some(self.unit.inquired_bound((region, bound.clone(), of_nothing.clone()), |unit| {
-            let term = unit.places.term(text, region, Origin::Joined);
+            let term = unit.places.term(text, region, PlaceOrigin::Joined);
             let one = constant(1);
             let some = [Condition::at_most(&one, extent), Condition::equal(&term, &bound)];
             let none = [Condition::less(extent, &one), Condition::equal(&term, &of_nothing)];

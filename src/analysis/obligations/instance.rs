@@ -12,8 +12,8 @@ use crate::symbolic::{Atom, Condition, Place, Term, place_term, places_of, subst
 
 use super::definition::{Deferred, chosen};
 use super::place::PlaceInfo;
-use super::region::{Iteration, Iterations, ReachedThere, RegionId, Replacement, ReplacementId, is_within};
-use super::unit::Unit;
+use super::region::{Iteration, Iterations, LoopRegionId, ReachedThere, Replacement, ReplacementId, is_within};
+use super::unit::SymbolicUnit;
 
 /// Instances of one demand that are looked at.
 const MOST_INSTANCES: usize = 24;
@@ -35,9 +35,9 @@ pub struct Instance {
     pub reached: Condition,
 }
 
-impl Unit<'_> {
+impl SymbolicUnit<'_> {
     /// A demand in the first and last iterations of the loops around it.
-    pub fn instances(&mut self, chain: &[RegionId], reached: &Condition, condition: &Condition) -> Vec<Instance> {
+    pub fn instances(&mut self, chain: &[LoopRegionId], reached: &Condition, condition: &Condition) -> Vec<Instance> {
         let mut found: Vec<Instance> = Vec::new();
         let mut size = 0;
         for iterations in self.looked_at(chain, reached, condition) {
@@ -57,12 +57,13 @@ impl Unit<'_> {
     }
 
     /// The iterations that a demand is asked of: first those in which only what it speaks of is at its last.
-    fn looked_at(&self, chain: &[RegionId], reached: &Condition, condition: &Condition) -> Vec<Iterations> {
+    fn looked_at(&self, chain: &[LoopRegionId], reached: &Condition, condition: &Condition) -> Vec<Iterations> {
         let counting = self.counting(chain, condition);
         let splits = || (0..chain.len()).rev();
         // What holds where the statement is reached holds in each iteration of a loop that it has nothing to do with.
-        let changes =
-            |region: RegionId| self.regions[region].first_values.iter().any(|(place, _)| condition.mentions(*place));
+        let changes = |region: LoopRegionId| {
+            self.regions[region].first_values.iter().any(|(place, _)| condition.mentions(*place))
+        };
         let is_of_interest = |split: &usize| counting.contains(&chain[*split]) || changes(chain[*split]);
         let spoken_of = splits().filter(is_of_interest).flat_map(|split| self.choices(&chain[split..], &counting));
         let mut all: Vec<Iterations> = spoken_of.collect();
@@ -70,8 +71,8 @@ impl Unit<'_> {
             return all;
         }
         let matters =
-            |region: &RegionId| counting.contains(region) || self.may_differ_at_last(*region, reached, condition);
-        let with_last: Vec<RegionId> = chain.iter().copied().filter(matters).collect();
+            |region: &LoopRegionId| counting.contains(region) || self.may_differ_at_last(*region, reached, condition);
+        let with_last: Vec<LoopRegionId> = chain.iter().copied().filter(matters).collect();
         for iterations in splits().flat_map(|split| self.choices(&chain[split..], &with_last)) {
             if all.len() >= 2 * MOST_INSTANCES {
                 break;
@@ -85,7 +86,7 @@ impl Unit<'_> {
 
     /// Whether the last iteration of a loop may demand more than the first, though the demand does not speak of what it
     /// counts: a test does besides the two of its range, or a value may that is defined in it.
-    fn may_differ_at_last(&self, region: RegionId, reached: &Condition, condition: &Condition) -> bool {
+    fn may_differ_at_last(&self, region: LoopRegionId, reached: &Condition, condition: &Condition) -> bool {
         let tests = |place: Place| {
             reached.conjuncts().iter().filter(|part| part.mentions(place)).map(Condition::size).sum::<usize>()
         };
@@ -99,7 +100,7 @@ impl Unit<'_> {
     }
 
     /// The loops that count what a condition speaks of, or what the bounds of such a loop speak of.
-    fn counting(&self, chain: &[RegionId], condition: &Condition) -> Vec<RegionId> {
+    fn counting(&self, chain: &[LoopRegionId], condition: &Condition) -> Vec<LoopRegionId> {
         let mut places = Vec::new();
         condition.places(&mut places);
         let mut counting = Vec::new();
@@ -117,7 +118,7 @@ impl Unit<'_> {
     }
 
     /// The iterations of some loops that are looked at; `with_last` says of which the last one is.
-    fn choices(&self, chain: &[RegionId], with_last: &[RegionId]) -> Vec<Iterations> {
+    fn choices(&self, chain: &[LoopRegionId], with_last: &[LoopRegionId]) -> Vec<Iterations> {
         let mut all: Vec<Iterations> = vec![Iterations::new()];
         for &region in chain {
             let of = &self.regions[region];
@@ -147,7 +148,7 @@ impl Unit<'_> {
 
     /// How far from an end of a loop the nearest iteration is in which the loops of a chain run, if they certainly
     /// do not at that end.
-    fn shift(&self, end: Iteration, chain: &[RegionId]) -> Option<i64> {
+    fn shift(&self, end: Iteration, chain: &[LoopRegionId]) -> Option<i64> {
         let [counter] = self.regions[end.region].counters.as_slice() else { return None };
         let shifts = chain.iter().flat_map(|&region| &self.regions[region].counters).filter_map(|inner| {
             let Condition::Compare(_, room) = &inner.runs else { return None };
@@ -160,7 +161,7 @@ impl Unit<'_> {
     }
 
     /// Whether a procedure that is called in a loop may end the program.
-    pub fn may_stop_in(&self, region: RegionId) -> bool {
+    pub fn may_stop_in(&self, region: LoopRegionId) -> bool {
         let of = &self.regions[region];
         self.stopping_calls.iter().any(|&call| of.first <= call && call <= of.end)
     }

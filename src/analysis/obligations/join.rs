@@ -7,36 +7,36 @@ use crate::symbolic::{Condition, Term, place_term, places_of};
 use crate::values::ArrayKey;
 
 use super::definition::{Deferred, size_of_choice};
-use super::place::{Aspect, Origin, PlaceInfo};
-use super::region::RegionId;
-use super::state::{Dimension, Dimensions, State};
-use super::unit::{Unit, from_extent};
+use super::place::{Aspect, PlaceInfo, PlaceOrigin};
+use super::region::LoopRegionId;
+use super::state::{DimensionBounds, Dimensions, SymbolicState};
+use super::unit::{SymbolicUnit, from_extent};
 
 /// Comparisons in the definition of a value where ways meet; what would have more is not followed.
 const LARGEST_DEFINITION: usize = 120;
 
 /// The conditions of ways that meet, without what they have in common.
-struct Choice {
+struct BranchConditions {
     ways: Rc<[Condition]>,
     /// Whether values are followed through it.
     is_followed: bool,
 }
 
-impl Choice {
+impl BranchConditions {
     fn new(ways: Vec<Condition>) -> Self {
         let is_followed = ways.len() <= LARGEST_DEFINITION && size_of_choice(&ways) <= LARGEST_DEFINITION;
-        Choice { ways: ways.into(), is_followed }
+        BranchConditions { ways: ways.into(), is_followed }
     }
 }
 
-impl Unit<'_> {
+impl SymbolicUnit<'_> {
     /// What variables are where ways meet that are taken under these conditions.
-    pub fn join(&mut self, ways: &[(Condition, State)], region: RegionId) -> State {
-        let [(_, first), rest @ ..] = ways else { return State::default() };
+    pub fn join(&mut self, ways: &[(Condition, SymbolicState)], region: LoopRegionId) -> SymbolicState {
+        let [(_, first), rest @ ..] = ways else { return SymbolicState::default() };
         if rest.iter().all(|(_, state)| state == first) {
             return first.clone();
         }
-        let conditions = Choice::new(without_common(ways.iter().map(|(condition, _)| condition)));
+        let conditions = BranchConditions::new(without_common(ways.iter().map(|(condition, _)| condition)));
         let mut joined = first.clone();
         let keys: BTreeSet<&ArrayKey> =
             rest.iter().flat_map(|(_, state)| differing(&first.scalars, &state.scalars)).collect();
@@ -62,7 +62,7 @@ impl Unit<'_> {
         joined
     }
 
-    fn value_or_entry(&mut self, state: &State, key: &ArrayKey) -> Term {
+    fn value_or_entry(&mut self, state: &SymbolicState, key: &ArrayKey) -> Term {
         match state.scalars.get(key) {
             Some(term) => term.clone(),
             None => place_term(self.entry_place(key, Aspect::Value)),
@@ -70,11 +70,12 @@ impl Unit<'_> {
     }
 
     /// The value that is one of these, each under its condition.
-    fn joined(&mut self, name: &str, conditions: &Choice, terms: Vec<Term>, region: RegionId) -> Term {
+    fn joined(&mut self, name: &str, conditions: &BranchConditions, terms: Vec<Term>, region: LoopRegionId) -> Term {
         if terms.iter().all(|term| *term == terms[0]) {
             return terms[0].clone();
         }
-        let place = self.places.add(PlaceInfo { text: name.into(), region, origin: Origin::Joined, definition: None });
+        let place =
+            self.places.add(PlaceInfo { text: name.into(), region, origin: PlaceOrigin::Joined, definition: None });
         if conditions.is_followed {
             self.deferred.insert(place, Deferred::Join(Rc::clone(&conditions.ways), terms));
         } else {
@@ -91,9 +92,9 @@ impl Unit<'_> {
     fn joined_dimensions(
         &mut self,
         key: &ArrayKey,
-        conditions: &Choice,
+        conditions: &BranchConditions,
         all: &[Option<Dimensions>],
-        region: RegionId,
+        region: LoopRegionId,
     ) -> Option<Dimensions> {
         let known: Vec<&Dimensions> = all.iter().map(Option::as_ref).collect::<Option<_>>()?;
         let rank = known[0].len();
@@ -113,7 +114,7 @@ impl Unit<'_> {
             let extent = self.joined(&text, conditions, extents, region);
             let is_open = known.iter().any(|dimensions| dimensions[at].upper.is_none());
             let made = from_extent(lower, extent)?;
-            joined.push(if is_open { Dimension { upper: None, ..made } } else { made });
+            joined.push(if is_open { DimensionBounds { upper: None, ..made } } else { made });
         }
         Some(joined.into())
     }

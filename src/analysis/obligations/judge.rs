@@ -12,8 +12,8 @@ use super::facts::Implication;
 use super::gap::{Gap, truths};
 use super::instance::Instance;
 use super::point::Point;
-use super::region::RegionId;
-use super::unit::Unit;
+use super::region::LoopRegionId;
+use super::unit::SymbolicUnit;
 
 /// What is said of a statement.
 #[derive(Clone, Debug)]
@@ -70,7 +70,7 @@ pub struct Judged {
     /// The statement.
     pub statement: StatementId,
     /// The loops around it.
-    pub chain: Vec<RegionId>,
+    pub chain: Vec<LoopRegionId>,
     /// Under what it is reached.
     pub reached: Condition,
     /// All that it demands.
@@ -88,7 +88,7 @@ pub struct Judged {
 }
 
 /// A demand with what follows from it for some iterations.
-struct Asked {
+struct InstantiatedDemand {
     number: usize,
     guard: Condition,
     /// That it holds, in the iteration that is reached.
@@ -96,7 +96,7 @@ struct Asked {
     instances: Vec<Instance>,
 }
 
-impl Asked {
+impl InstantiatedDemand {
     /// What is known to hold once the statement was executed.
     fn facts<'a>(&'a self, reached: &'a Condition) -> impl Iterator<Item = Implication> + 'a {
         let instances = self.instances.iter().map(|one| (&one.reached, &one.condition));
@@ -105,7 +105,7 @@ impl Asked {
 }
 
 /// What demands ask together, with as many iterations as are looked at, as many of each demand; whether that is all.
-fn together(asked: &[Asked]) -> (Vec<Condition>, bool) {
+fn together(asked: &[InstantiatedDemand]) -> (Vec<Condition>, bool) {
     let mut parts: Vec<Condition> = asked.iter().map(|one| one.here.clone()).collect();
     let mut size: usize = parts.iter().map(Condition::size).sum();
     let most = asked.iter().map(|one| one.instances.len()).max().unwrap_or(0);
@@ -149,7 +149,7 @@ impl Judged {
     }
 }
 
-impl<'t> Unit<'t> {
+impl<'t> SymbolicUnit<'t> {
     /// Judges a statement; `wants_examples` asks for counterexamples.
     pub fn judge(point: &mut Point<'_, 't>, demands: Demands, wants_examples: bool) -> Option<Judged> {
         let Demands { demands, operands, mut arrays, oddities } = demands;
@@ -277,7 +277,8 @@ impl<'t> Unit<'t> {
     fn decide(&mut self, judged: &mut Judged, operands: &[Term], arrays: &[NamedArray]) -> Vec<Implication> {
         judged.verdict = Verdict::Assumed;
         let open = judged.open.clone();
-        let asked: Vec<Asked> = open.into_iter().map(|number| self.asked(judged, &judged.reached, number)).collect();
+        let asked: Vec<InstantiatedDemand> =
+            open.into_iter().map(|number| self.asked(judged, &judged.reached, number)).collect();
         let spoken_of: Vec<Condition> =
             asked.iter().flat_map(|one| [one.guard.clone(), judged.demands[one.number].condition.clone()]).collect();
         let context = self.relevant(&judged.reached, &spoken_of);
@@ -293,7 +294,7 @@ impl<'t> Unit<'t> {
         let needs_no_equality = self.solver.is_possible(&[everything.as_slice(), &unequal].concat());
         let can_hold = needs_no_equality || !unequal.is_empty() && self.solver.is_possible(&everything);
         // Statements of a called procedure need not all be reached in one call.
-        let is_own = |one: &&Asked| !matches!(judged.demands[one.number].subject, Subject::Callee { .. });
+        let is_own = |one: &&InstantiatedDemand| !matches!(judged.demands[one.number].subject, Subject::Callee { .. });
         let own: Vec<Condition> =
             asked.iter().filter(|one| !can_hold && is_own(one)).map(|one| one.guard.clone()).collect();
         let is_empty = !(can_hold && has_all) && self.has_empty(&context, operands);
@@ -327,13 +328,14 @@ impl<'t> Unit<'t> {
     /// The equality that a statement needs in a program that no procedure ends early: one that is called in a loop may
     /// do so before the last iterations.
     fn equality_at_last(&mut self, judged: &Judged, premises: &[Condition], arrays: &[NamedArray]) -> Option<Equality> {
-        let may_stop = |&region: &RegionId| self.may_stop_in(region) && !self.regions[region].is_left_early;
+        let may_stop = |&region: &LoopRegionId| self.may_stop_in(region) && !self.regions[region].is_left_early;
         if arrays.is_empty() || !judged.chain.iter().any(may_stop) {
             return None;
         }
         let reached = self.in_each_iteration(&judged.reached, &judged.chain);
         self.takes_calls_to_return = true;
-        let asked: Vec<Asked> = judged.open.iter().map(|&number| self.asked(judged, &reached, number)).collect();
+        let asked: Vec<InstantiatedDemand> =
+            judged.open.iter().map(|&number| self.asked(judged, &reached, number)).collect();
         self.takes_calls_to_return = false;
         let (parts, _) = together(&asked);
         // Where no more is asked than before, no more follows.
@@ -346,9 +348,9 @@ impl<'t> Unit<'t> {
     }
 
     /// A demand with what follows from it for some iterations, if its statement is reached under a condition.
-    fn asked(&mut self, judged: &Judged, reached: &Condition, number: usize) -> Asked {
+    fn asked(&mut self, judged: &Judged, reached: &Condition, number: usize) -> InstantiatedDemand {
         let demand = &judged.demands[number];
-        let chain: Vec<RegionId> = judged.chain.iter().chain(&demand.regions).copied().collect();
+        let chain: Vec<LoopRegionId> = judged.chain.iter().chain(&demand.regions).copied().collect();
         let reached = Condition::all([reached.clone(), demand.guard.clone()]);
         let mut instances = self.instances(&chain, &reached, &demand.condition);
         // They speak of the part that is executed under the guard, which others of the statement need not be.
@@ -356,7 +358,7 @@ impl<'t> Unit<'t> {
             instance.condition = Condition::implies(&demand.guard, instance.condition.clone());
         }
         let here = Condition::implies(&demand.guard, demand.condition.clone());
-        Asked { number, guard: demand.guard.clone(), here, instances }
+        InstantiatedDemand { number, guard: demand.guard.clone(), here, instances }
     }
 
     /// The first demand that fails by itself.
@@ -365,9 +367,9 @@ impl<'t> Unit<'t> {
         judged: &Judged,
         context: &Condition,
         operands: &[Term],
-        asked: Vec<Asked>,
+        asked: Vec<InstantiatedDemand>,
     ) -> Option<Verdict> {
-        for Asked { number, guard, here, instances } in asked {
+        for InstantiatedDemand { number, guard, here, instances } in asked {
             let premises = self.premises(context, operands, std::slice::from_ref(&guard));
             let parts: Vec<Condition> =
                 instances.iter().map(|instance| instance.condition.clone()).chain([here]).collect();
@@ -378,7 +380,7 @@ impl<'t> Unit<'t> {
             // No iteration is to blame for what is the same in all.
             let varies = judged.demands[number]
                 .condition
-                .any_place(&mut |place| self.places.info(place).region != RegionId::default());
+                .any_place(&mut |place| self.places.info(place).region != LoopRegionId::default());
             let guilty = instances.into_iter().filter(|_| varies).find(|instance| {
                 let question = self.with_known(premises.iter().cloned().chain([instance.condition.clone()]), false);
                 self.solver.is_impossible(&question)

@@ -6,7 +6,7 @@ use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use crate::symbolic::{Condition, Place};
 
-use super::unit::Unit;
+use super::unit::SymbolicUnit;
 
 /// Facts that are taken for one question, definitions of places left out.
 const MOST_FACTS: usize = 10;
@@ -20,7 +20,7 @@ const FEW_PARTS: usize = 6;
 /// Parts with more comparisons are left out where others are chosen from.
 const LARGEST_PART: usize = 12;
 
-impl Unit<'_> {
+impl SymbolicUnit<'_> {
     /// The parts of what a statement is reached under that have to do with some conditions, directly, by what their
     /// places are defined by, or by one other part.
     pub fn relevant(&mut self, reached: &Condition, conditions: &[Condition]) -> Condition {

@@ -6,7 +6,7 @@ use thin_vec::ThinVec;
 
 use crate::symbolic::{Atom, Condition, Operation, Place, Term, place_term};
 
-use super::region::RegionId;
+use super::region::LoopRegionId;
 
 /// What a place stands for. Copies are made in each iteration that is asked about, so that they must be cheap.
 #[derive(Clone, Debug)]
@@ -14,18 +14,18 @@ pub struct PlaceInfo {
     /// What a person calls it: `n`, `size(a,1)`.
     pub text: Arc<str>,
     /// The loop in each iteration of which it is another one.
-    pub region: RegionId,
+    pub region: LoopRegionId,
     /// Where its value comes from.
-    pub origin: Origin,
+    pub origin: PlaceOrigin,
     /// What always holds of it.
     pub definition: Option<Condition>,
 }
 
 /// Where the value of a place comes from.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Origin {
+pub enum PlaceOrigin {
     /// It is there when the unit is entered.
-    Entry(Arc<Entry>),
+    Entry(Arc<EntryValue>),
     /// An array has it as an element when the unit is entered; no caller is told of it.
     Element,
     /// A loop counts it.
@@ -41,9 +41,9 @@ pub enum Origin {
 
 /// A value that is there when a unit is entered, told so that a caller knows which of its own it is.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Entry {
+pub struct EntryValue {
     /// The variable.
-    pub root: Root,
+    pub root: EntryVariable,
     /// The components behind it.
     pub components: Vec<String>,
     /// What of it.
@@ -52,7 +52,7 @@ pub struct Entry {
 
 /// A variable as a caller knows it.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Root {
+pub enum EntryVariable {
     /// The dummy argument at this position.
     Dummy(usize),
     /// A variable of a module or COMMON block, by a name for the whole program.
@@ -97,12 +97,12 @@ impl Places {
 
     /// Says that the value of a place is not followed any further, and what was read for it.
     pub fn give_up(&mut self, place: Place, reads: Vec<Place>) {
-        self.0[place.0 as usize].origin = Origin::Opaque(reads.into());
+        self.0[place.0 as usize].origin = PlaceOrigin::Opaque(reads.into());
     }
 
     /// Says that these were read for the value of an opaque place.
     pub fn add_reads(&mut self, place: Place, reads: impl IntoIterator<Item = Place>) {
-        if let Origin::Opaque(known) | Origin::Data(known) = &mut self.0[place.0 as usize].origin {
+        if let PlaceOrigin::Opaque(known) | PlaceOrigin::Data(known) = &mut self.0[place.0 as usize].origin {
             known.extend(reads);
             known.sort_unstable();
             known.dedup();
@@ -117,7 +117,7 @@ impl Places {
     }
 
     /// A new place, as a term.
-    pub fn term(&mut self, text: impl Into<Arc<str>>, region: RegionId, origin: Origin) -> Term {
+    pub fn term(&mut self, text: impl Into<Arc<str>>, region: LoopRegionId, origin: PlaceOrigin) -> Term {
         place_term(self.add(PlaceInfo { text: text.into(), region, origin, definition: None }))
     }
 

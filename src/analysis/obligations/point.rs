@@ -17,21 +17,21 @@ use crate::syntax::{
 };
 use crate::values::{ArrayKey, ExpressionContext};
 
-use super::place::{Aspect, Origin, PlaceInfo};
-use super::region::RegionId;
-use super::state::{Dimension, State};
-use super::unit::Unit;
+use super::place::{Aspect, PlaceInfo, PlaceOrigin};
+use super::region::LoopRegionId;
+use super::state::{DimensionBounds, SymbolicState};
+use super::unit::SymbolicUnit;
 
 /// A statement under way.
 pub struct Point<'p, 't> {
     /// The unit.
-    pub unit: &'p mut Unit<'t>,
+    pub unit: &'p mut SymbolicUnit<'t>,
     /// What variables are before it.
-    pub state: &'p State,
+    pub state: &'p SymbolicState,
     /// The statement.
     pub statement: StatementId,
     /// The regions around it, outermost first.
-    pub chain: Vec<RegionId>,
+    pub chain: Vec<LoopRegionId>,
     /// Under what it is reached.
     pub reached: Condition,
     /// The names that stand for something else than variables, innermost last.
@@ -50,13 +50,13 @@ impl<'t> Point<'_, 't> {
     }
 
     /// The innermost region around it.
-    pub fn region(&self) -> RegionId {
+    pub fn region(&self) -> LoopRegionId {
         self.chain.last().copied().unwrap_or_default()
     }
 
     /// The innermost region around it that one of these places belongs to.
-    pub(super) fn innermost(&self, places: &[Place]) -> RegionId {
-        let regions: Vec<RegionId> = places.iter().map(|&place| self.unit.places.info(place).region).collect();
+    pub(super) fn innermost(&self, places: &[Place]) -> LoopRegionId {
+        let regions: Vec<LoopRegionId> = places.iter().map(|&place| self.unit.places.info(place).region).collect();
         self.chain.iter().rev().find(|region| regions.contains(region)).copied().unwrap_or_default()
     }
 
@@ -68,7 +68,7 @@ impl<'t> Point<'_, 't> {
     /// A value that is not followed, which some places were read for.
     pub fn opaque(&mut self, text: impl Into<Arc<str>>, reads: Vec<Place>) -> Term {
         let region = self.region();
-        self.unit.places.term(text, region, Origin::Opaque(reads.into()))
+        self.unit.places.term(text, region, PlaceOrigin::Opaque(reads.into()))
     }
 
     /// The value of an integer expression.
@@ -254,7 +254,7 @@ impl<'t> Point<'_, 't> {
         }
         let (yes, no, mask) = (self.integer(yes), self.integer(no), self.condition(mask));
         let region = self.region();
-        let term = self.unit.places.term("merge(...)", region, Origin::Joined);
+        let term = self.unit.places.term("merge(...)", region, PlaceOrigin::Joined);
         let chosen = Condition::any([
             Condition::all([mask.clone(), Condition::equal(&term, &yes)?]),
             Condition::all([mask.not(), Condition::equal(&term, &no)?]),
@@ -264,7 +264,7 @@ impl<'t> Point<'_, 't> {
     }
 
     /// The dimensions of an expression that is an array as a whole.
-    pub fn whole_array(&mut self, expression: &Expression) -> Option<std::rc::Rc<[Dimension]>> {
+    pub fn whole_array(&mut self, expression: &Expression) -> Option<std::rc::Rc<[DimensionBounds]>> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         if reference.parts.last().is_some_and(|part| part.lists.is_empty()) {
             return self.dimensions(reference);
@@ -326,7 +326,8 @@ impl<'t> Point<'_, 't> {
                 let text = self.text(expression.span);
                 let region = self.region();
                 let reads = reads.into();
-                let origin = if self.is_of_data(expression) { Origin::Data(reads) } else { Origin::Opaque(reads) };
+                let origin =
+                    if self.is_of_data(expression) { PlaceOrigin::Data(reads) } else { PlaceOrigin::Opaque(reads) };
                 let info = PlaceInfo { text: text.into(), region, origin, definition: None };
                 Condition::Logical(self.unit.places.add(info), true)
             }
@@ -345,7 +346,7 @@ impl<'t> Point<'_, 't> {
             | Condition::Any(_)) => {
                 let text = self.text(expression.span);
                 let region = self.region();
-                let info = PlaceInfo { text: text.into(), region, origin: Origin::Joined, definition: None };
+                let info = PlaceInfo { text: text.into(), region, origin: PlaceOrigin::Joined, definition: None };
                 let place = self.unit.places.add(info);
                 let same = Condition::any([
                     Condition::all([Condition::Logical(place, true), condition.clone()]),
@@ -488,7 +489,7 @@ impl<'t> Point<'_, 't> {
     }
 
     /// The dimensions of the array that the last part of a reference names, whatever its subscripts.
-    pub fn dimensions(&mut self, reference: &Reference) -> Option<std::rc::Rc<[Dimension]>> {
+    pub fn dimensions(&mut self, reference: &Reference) -> Option<std::rc::Rc<[DimensionBounds]>> {
         let last = *self.classes(reference).last()?;
         let PartClass::Array { rank: 1.. } = last else { return None };
         let symbol = canonical(self.unit.resolved, self.symbol(reference)?);

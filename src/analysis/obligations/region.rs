@@ -19,14 +19,14 @@ use crate::syntax::{Name, StatementId, StatementKind, Tree};
 define_index_type! {
     /// Index of a region of one unit; the first is the unit itself.
     #[derive(Default)]
-    pub struct RegionId = u32;
+    pub struct LoopRegionId = u32;
 }
 
 /// A region.
 #[derive(Clone, Debug, Default)]
-pub struct Region {
+pub struct LoopRegion {
     /// The region around it.
-    pub parent: Option<RegionId>,
+    pub parent: Option<LoopRegionId>,
     /// Its first statement.
     pub first: FlowPosition,
     /// Its last statement.
@@ -76,7 +76,7 @@ pub struct Counter {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Iteration {
     /// The loop.
-    pub region: RegionId,
+    pub region: LoopRegionId,
     /// A bit for each counter.
     pub lasts: usize,
     /// What is added to that value, so that the loops inside run: -1 to the last `i` around `do j = i + 1, n`.
@@ -90,7 +90,7 @@ impl Iteration {
     }
 
     /// The value of the place of the counter with a number, if it can be said.
-    pub fn value(&self, regions: &Regions, number: usize) -> Option<Term> {
+    pub fn value(&self, regions: &LoopRegions, number: usize) -> Option<Term> {
         let counter = &regions[self.region].counters[number];
         let end = if self.is_last(number) { counter.last.as_ref()? } else { &counter.first };
         end.clone().checked_add_constant(self.shift)
@@ -139,7 +139,7 @@ pub struct Replacements {
 }
 
 /// The regions of a unit.
-pub type Regions = IndexVec<RegionId, Region>;
+pub type LoopRegions = IndexVec<LoopRegionId, LoopRegion>;
 
 /// Loops within each other in a unit that is analysed: the work grows with the cube of their number.
 const DEEPEST: usize = 128;
@@ -162,12 +162,12 @@ pub enum NotAnalysed {
 }
 
 /// Finds the regions, outer ones before inner ones.
-pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<Regions, NotAnalysed> {
+pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<LoopRegions, NotAnalysed> {
     let ranges = ranges(tree, flow)?;
     let last = FlowPosition::new(flow.statements.len().saturating_sub(1));
-    let whole = Region { end: last, ..Region::default() };
-    let mut regions = Regions::from_vec(vec![whole]);
-    let mut open = vec![RegionId::new(0)];
+    let whole = LoopRegion { end: last, ..LoopRegion::default() };
+    let mut regions = LoopRegions::from_vec(vec![whole]);
+    let mut open = vec![LoopRegionId::new(0)];
     for (first, end, of_loop) in ranges {
         while open.len() > 1 && open.last().is_some_and(|&around| regions[around].end < first) {
             open.pop();
@@ -175,7 +175,7 @@ pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<Regions, NotAnalysed> {
         if open.len() > DEEPEST {
             return Err(NotAnalysed::TooManyLoops);
         }
-        let region = Region { parent: open.last().copied(), first, end, of_loop, ..Region::default() };
+        let region = LoopRegion { parent: open.last().copied(), first, end, of_loop, ..LoopRegion::default() };
         open.push(regions.push(region));
     }
     note_exits(tree, flow, &mut regions);
@@ -192,15 +192,15 @@ pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<Regions, NotAnalysed> {
     Ok(regions)
 }
 
-type Range = (FlowPosition, FlowPosition, Option<LoopId>);
+type PositionRange = (FlowPosition, FlowPosition, Option<LoopId>);
 
-fn ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<Range>, NotAnalysed> {
+fn ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, NotAnalysed> {
     let is_do = |id: LoopId| {
         let of = &flow.loops.loops[id];
         matches!(tree.statements[of.header].kind, StatementKind::Do { .. })
     };
     let of_do = flow.loops.loops.indices().filter(|&id| is_do(id));
-    let mut loops: Vec<Range> =
+    let mut loops: Vec<PositionRange> =
         of_do.map(|id| (flow.loops.loops[id].first, flow.loops.loops[id].end, Some(id))).collect();
     let blocks = &flow.control.blocks;
     let jumps: Vec<_> = edges(flow).map(|(source, target)| (blocks[source], blocks[target].first)).collect();
@@ -251,7 +251,7 @@ fn edges(flow: &UnitFlow) -> impl Iterator<Item = (BlockId, BlockId)> {
 }
 
 /// Notes where control leaves each region early.
-fn note_exits(tree: &Tree, flow: &UnitFlow, regions: &mut Regions) {
+fn note_exits(tree: &Tree, flow: &UnitFlow, regions: &mut LoopRegions) {
     let blocks = &flow.control.blocks;
     for region in regions.iter_mut().skip(1) {
         let (first, end) = (region.first, region.end);
@@ -283,13 +283,13 @@ fn note_exits(tree: &Tree, flow: &UnitFlow, regions: &mut Regions) {
 }
 
 /// The regions around a position, outermost first, the unit itself left out.
-pub fn chain(regions: &Regions, position: FlowPosition) -> Vec<RegionId> {
+pub fn chain(regions: &LoopRegions, position: FlowPosition) -> Vec<LoopRegionId> {
     // Inner ones come later; those around a position are nested.
     let around = regions.iter_enumerated().skip(1);
     around.filter(|(_, region)| region.first <= position && position <= region.end).map(|(id, _)| id).collect()
 }
 
 /// Whether a region is another one or lies inside it.
-pub fn is_within(regions: &Regions, region: RegionId, around: RegionId) -> bool {
+pub fn is_within(regions: &LoopRegions, region: LoopRegionId, around: LoopRegionId) -> bool {
     std::iter::successors(Some(region), |&id| regions[id].parent).any(|id| id == around)
 }

@@ -8,13 +8,13 @@ use crate::syntax::{Argument, ArgumentValue, Expression, Identifier, Reference, 
 use crate::values::ArrayKey;
 
 use super::call_effects::argument_reference;
-use super::place::Origin;
+use super::place::PlaceOrigin;
 use super::point::Point;
-use super::state::{Dimension, Dimensions, State};
-use super::step::Place;
-use super::unit::{Unit, dimensions_of_extents, explicit_dimension, extent_between, from_extent};
+use super::state::{DimensionBounds, Dimensions, SymbolicState};
+use super::step::Execution;
+use super::unit::{SymbolicUnit, dimensions_of_extents, explicit_dimension, extent_between, from_extent};
 
-impl<'t> Unit<'t> {
+impl<'t> SymbolicUnit<'t> {
     pub(super) fn is_allocatable(&self, id: StatementId, reference: &Reference) -> bool {
         let [part] = reference.parts.as_slice() else {
             return self.component_properties(id, reference).is_some_and(|properties| properties.allocatable);
@@ -39,7 +39,12 @@ impl<'t> Unit<'t> {
 
     /// Gives arrays that are assigned as wholes at some positions shapes that are not known, those left out that keep
     /// theirs: what is assigned is a scalar, or has the same shape as long as the others keep theirs.
-    pub(super) fn havoc_assigned(&mut self, before: &State, state: &mut State, places: &[Place<'_>]) {
+    pub(super) fn havoc_assigned(
+        &mut self,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        places: &[Execution<'_>],
+    ) {
         let flow = self.flow;
         let mut kept: Vec<_> = places
             .iter()
@@ -66,7 +71,13 @@ impl<'t> Unit<'t> {
     }
 
     /// Whether an allocatable array has the shape of what it is assigned, so that it is not allocated anew (10.2.1.3).
-    fn keeps_shape(&mut self, state: &State, at: &Place<'_>, target: &'t Reference, value: &'t Expression) -> bool {
+    fn keeps_shape(
+        &mut self,
+        state: &SymbolicState,
+        at: &Execution<'_>,
+        target: &'t Reference,
+        value: &'t Expression,
+    ) -> bool {
         let mut point = self.point(state, at, self.flow.statements[at.position]);
         let Some(shape) = point.shape(value) else { return false };
         let same = |old: Dimensions| {
@@ -99,7 +110,7 @@ impl<'t> Unit<'t> {
         old: Option<Dimensions>,
         whole: Option<Dimensions>,
         extents: Vec<Term>,
-        at: &Place<'_>,
+        at: &Execution<'_>,
     ) -> Option<Dimensions> {
         let old = old.filter(|old| old.len() == extents.len());
         let region = at.chain.last().copied().unwrap_or_default();
@@ -108,7 +119,7 @@ impl<'t> Unit<'t> {
             let new_lower = new_lower.unwrap_or_else(|| constant(1));
             let lower = match old.as_ref().map(|old| &old[dimension].lower) {
                 Some(lower) if *lower == new_lower => new_lower,
-                _ => self.places.term("lbound", region, Origin::Joined),
+                _ => self.places.term("lbound", region, PlaceOrigin::Joined),
             };
             from_extent(lower, extent)
         });
@@ -117,9 +128,9 @@ impl<'t> Unit<'t> {
 
     pub(super) fn allocate(
         &mut self,
-        before: &State,
-        state: &mut State,
-        at: &Place<'_>,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        at: &Execution<'_>,
         id: StatementId,
         object: &'t Reference,
         options: &'t [(Identifier, Expression)],
@@ -147,9 +158,9 @@ impl<'t> Unit<'t> {
 
     pub(super) fn point_to(
         &mut self,
-        before: &State,
-        state: &mut State,
-        at: &Place<'_>,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        at: &Execution<'_>,
         id: StatementId,
         target: &'t Reference,
         value: &'t Expression,
@@ -175,9 +186,9 @@ impl<'t> Unit<'t> {
 
     pub(super) fn associate(
         &mut self,
-        before: &State,
-        state: &mut State,
-        at: &Place<'_>,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        at: &Execution<'_>,
         id: StatementId,
         kind: &'t StatementKind,
     ) {
@@ -205,7 +216,7 @@ impl<'t> Unit<'t> {
     }
 
     /// The arrays of a BLOCK construct.
-    pub(super) fn declare_in_block(&mut self, before: &State, state: &mut State, id: StatementId) {
+    pub(super) fn declare_in_block(&mut self, before: &SymbolicState, state: &mut SymbolicState, id: StatementId) {
         let scope = self.resolved.scope_of(id + 1);
         if !matches!(self.resolved.scope_kind(scope), ScopeKind::Block(_)) {
             return;
@@ -228,8 +239,8 @@ impl<'t> Unit<'t> {
     /// `call move_alloc(from, to)`.
     pub(super) fn move_allocation(
         &mut self,
-        before: &State,
-        state: &mut State,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
         id: StatementId,
         procedure: &'t Reference,
     ) {
@@ -276,7 +287,7 @@ fn pointer_bounds(point: &mut Point<'_, '_>, items: &[Argument], extents: Option
             Some(upper) => {
                 let upper = point.integer(upper);
                 let extent = extent_between(&lower, &upper)?;
-                Dimension { lower, upper: Some(upper), extent: Some(extent) }
+                DimensionBounds { lower, upper: Some(upper), extent: Some(extent) }
             }
             None => from_extent(lower, extents.as_ref()?.get(at)?.clone())?,
         });

@@ -7,25 +7,25 @@ use crate::symbolic::{Condition, Place, places_of};
 use crate::syntax::{ConstructId, ConstructKind, Reference, StatementId, StatementKind};
 use crate::values::ArrayKey;
 
-use super::call::Binding;
-use super::place::{Origin, PlaceInfo};
+use super::call::CallSubstitution;
+use super::place::{PlaceInfo, PlaceOrigin};
 use super::point::Point;
-use super::region::RegionId;
-use super::state::State;
+use super::region::LoopRegionId;
+use super::state::SymbolicState;
 use super::summary::Returns;
-use super::unit::Unit;
+use super::unit::SymbolicUnit;
 
 /// Comparisons in the condition under which a procedure comes back that callers are told.
 const LARGEST_RETURN: usize = 20;
 
-impl Unit<'_> {
+impl SymbolicUnit<'_> {
     /// Under what control comes back from the calls of a statement, if it is reached under a condition.
     pub(super) fn after_calls(
         &mut self,
-        state: &State,
+        state: &SymbolicState,
         position: FlowPosition,
         reached: Condition,
-        around: &[RegionId],
+        around: &[LoopRegionId],
     ) -> Condition {
         let is_in = |calls: &[FlowPosition]| calls.binary_search(&position).is_ok();
         if !is_in(&self.flow.effects.calls) && !is_in(&self.stopping_calls) {
@@ -37,7 +37,7 @@ impl Unit<'_> {
         let calls = self.calls(id);
         let is_known_to_stop = calls.has_stop();
         let StatementKind::Call { procedure } = kind.executed() else {
-            self.note_untold_end(id, is_known_to_stop);
+            self.note_unmodelled_end(id, is_known_to_stop);
             return reached;
         };
         if !calls.may_stop() {
@@ -49,15 +49,15 @@ impl Unit<'_> {
             _ => None,
         };
         let Returns { condition, is_exact } = returns_of(&mut point, procedure);
-        let is_told = condition == Condition::False || is_exact && calls.callees().count() == 1;
+        let is_modelled = condition == Condition::False || is_exact && calls.callees().count() == 1;
         let came_back =
             called.as_ref().map_or(condition.clone(), |called| Condition::implies(called, condition.clone()));
         self.came_back.extend(came_back.conjuncts().iter().cloned());
         let behind = Condition::all([reached.clone(), came_back]);
-        if is_told {
+        if is_modelled {
             return behind;
         }
-        self.note_untold_end(id, is_known_to_stop);
+        self.note_unmodelled_end(id, is_known_to_stop);
         let constructs = std::iter::successors(tree.construct_of[id], |&construct| tree.constructs[construct].parent);
         let is_branching = |construct: ConstructId| {
             let kind = tree.constructs[construct].kind;
@@ -68,22 +68,22 @@ impl Unit<'_> {
             return behind;
         }
         let reads = self.read_by_calls(state, id, around, &reached);
-        let returns = self.untold_return(reads, around, called.as_ref().unwrap_or(&reached));
+        let returns = self.unmodelled_return(reads, around, called.as_ref().unwrap_or(&reached));
         Condition::all([behind, called.map_or(returns.clone(), |called| Condition::implies(&called, returns))])
     }
 
     /// That a call returns, which depends on what it reads, and on what it is called under: a program ends where that
     /// is not as it should be.
-    fn untold_return(&mut self, reads: Vec<Place>, around: &[RegionId], called: &Condition) -> Condition {
+    fn unmodelled_return(&mut self, reads: Vec<Place>, around: &[LoopRegionId], called: &Condition) -> Condition {
         let region = around.last().copied().unwrap_or_default();
-        let origin = Origin::Data(reads.into());
+        let origin = PlaceOrigin::Data(reads.into());
         let place = self.places.add(PlaceInfo { text: "the call returns".into(), region, origin, definition: None });
         self.leading_to_calls.insert(place, called.clone());
         Condition::Logical(place, true)
     }
 
     /// A condition without what calls in these loops have left of their iterations.
-    pub(super) fn in_each_iteration(&self, condition: &Condition, loops: &[RegionId]) -> Condition {
+    pub(super) fn in_each_iteration(&self, condition: &Condition, loops: &[LoopRegionId]) -> Condition {
         let is_kept = |part: &&Condition| {
             let mut places = Vec::new();
             part.places(&mut places);
@@ -96,9 +96,9 @@ impl Unit<'_> {
     /// What the procedures that a statement calls may read: their arguments, and what they share with the unit.
     fn read_by_calls(
         &mut self,
-        state: &State,
+        state: &SymbolicState,
         id: StatementId,
-        around: &[RegionId],
+        around: &[LoopRegionId],
         reached: &Condition,
     ) -> Vec<Place> {
         let arguments = self.calls(id).arguments();
@@ -121,19 +121,19 @@ impl Unit<'_> {
         reads
     }
 
-    fn note_untold_end(&mut self, id: StatementId, is_known_to_stop: bool) {
+    fn note_unmodelled_end(&mut self, id: StatementId, is_known_to_stop: bool) {
         if is_known_to_stop {
-            self.untold_end = Some(self.untold_end.map_or(id, |first| first.min(id)));
+            self.unmodelled_end = Some(self.unmodelled_end.map_or(id, |first| first.min(id)));
         }
     }
 
     /// Under what control goes on behind a statement that may end the unit.
     pub(super) fn after_end(
         &mut self,
-        state: &State,
+        state: &SymbolicState,
         id: StatementId,
         reached: Condition,
-        around: &[RegionId],
+        around: &[LoopRegionId],
     ) -> Condition {
         let tree = self.tree;
         let kind = &tree.statements[id].kind;
@@ -157,7 +157,7 @@ impl Unit<'_> {
     }
 
     /// Where the unit is left inside loops, whether they end normally depends on what that depends on.
-    fn note_end(&mut self, around: &[RegionId], depends: &Condition) {
+    fn note_end(&mut self, around: &[LoopRegionId], depends: &Condition) {
         let ends: Vec<_> = around.iter().filter_map(|&region| self.regions[region].ends_normally).collect();
         for place in ends {
             self.places.add_dependence(place, depends);
@@ -202,7 +202,7 @@ impl Unit<'_> {
             Condition::Compare(..) | Condition::Logical(..) => {
                 let mut places = Vec::new();
                 condition.places(&mut places);
-                let counts = |&place: &_| matches!(self.places.info(place).origin, Origin::Counted);
+                let counts = |&place: &_| matches!(self.places.info(place).origin, PlaceOrigin::Counted);
                 let counts = places.iter().any(counts);
                 if counts || !self.is_of_entry(condition) { Condition::True } else { condition.clone() }
             }
@@ -221,7 +221,7 @@ fn returns_of(point: &mut Point<'_, '_>, procedure: &Reference) -> Returns {
     for callee in callees {
         let Some(callee) = callee else { return unknown };
         is_exact &= callee.returns.is_exact;
-        let mut binding = Binding::new(point, &callee, procedure);
+        let mut binding = CallSubstitution::new(point, &callee, procedure);
         let parts = callee.returns.condition.conjuncts().iter().map(|part| {
             let bound = binding.condition(point, part);
             is_exact &= bound.is_some();

@@ -8,7 +8,7 @@ use crate::values::ArrayKey;
 
 /// The bounds of one dimension of an array.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Dimension {
+pub struct DimensionBounds {
     /// The lower bound.
     pub lower: Term,
     /// The upper bound as it is declared; `None` if there is none: the last dimension of an assumed size.
@@ -17,7 +17,7 @@ pub struct Dimension {
     pub extent: Option<Term>,
 }
 
-impl Dimension {
+impl DimensionBounds {
     /// How far the bounds are apart, which is the extent unless it is negative.
     pub fn distance(&self) -> Option<Term> {
         difference(self.upper.as_ref()?, &self.lower)?.checked_add_constant(1)
@@ -25,11 +25,11 @@ impl Dimension {
 }
 
 /// The dimensions of an array.
-pub type Dimensions = Rc<[Dimension]>;
+pub type Dimensions = Rc<[DimensionBounds]>;
 
 /// Which element of which values: an array changes as a whole.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Element {
+pub struct ArrayElement {
     /// The array.
     pub array: ArrayKey,
     /// What stands for the values that the array has had since it was changed last; `None` for those on entry.
@@ -41,14 +41,14 @@ pub struct Element {
 /// What scalars and arrays are at a point; what is not there is as it was when the unit was entered. Copies share
 /// their tables until one of them is changed.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
-pub struct State {
+pub struct SymbolicState {
     /// The values of scalar variables, told by their names as arrays are.
     pub scalars: Rc<BTreeMap<ArrayKey, Term>>,
     /// The shapes of arrays that change theirs; `None` if nothing is known of it.
     pub arrays: Rc<BTreeMap<ArrayKey, Option<Dimensions>>>,
 }
 
-impl State {
+impl SymbolicState {
     /// Gives a scalar a value.
     pub fn set_scalar(&mut self, key: ArrayKey, value: Term) {
         Rc::make_mut(&mut self.scalars).insert(key, value);

@@ -12,27 +12,27 @@ use crate::syntax::{Expression, Intent, Reference, StatementId, StatementKind};
 use crate::values::ArrayKey;
 
 use super::call_effects::argument_reference;
-use super::called::Calls;
-use super::place::Origin;
+use super::called::StatementCalls;
+use super::place::PlaceOrigin;
 use super::point::Point;
-use super::region::RegionId;
-use super::state::{Dimension, Dimensions, State};
-use super::unit::{Unit, from_extent};
+use super::region::LoopRegionId;
+use super::state::{DimensionBounds, Dimensions, SymbolicState};
+use super::unit::{SymbolicUnit, from_extent};
 
 /// Where and under what a statement is executed.
 #[derive(Clone)]
-pub struct Place<'s> {
+pub struct Execution<'s> {
     /// Its position.
     pub position: FlowPosition,
     /// The regions around it.
-    pub chain: &'s [RegionId],
+    pub chain: &'s [LoopRegionId],
     /// Under what it is reached.
     pub reached: &'s Condition,
 }
 
-impl<'t> Unit<'t> {
+impl<'t> SymbolicUnit<'t> {
     /// Executes a statement.
-    pub fn step(&mut self, state: &mut State, at: &Place<'_>) {
+    pub fn step(&mut self, state: &mut SymbolicState, at: &Execution<'_>) {
         let tree = self.tree;
         let id = self.flow.statements[at.position];
         let before = state.clone();
@@ -40,13 +40,25 @@ impl<'t> Unit<'t> {
         self.act(&before, state, at, id, kind);
     }
 
-    pub(super) fn point<'p>(&'p mut self, state: &'p State, at: &Place<'_>, statement: StatementId) -> Point<'p, 't> {
+    pub(super) fn point<'p>(
+        &'p mut self,
+        state: &'p SymbolicState,
+        at: &Execution<'_>,
+        statement: StatementId,
+    ) -> Point<'p, 't> {
         let chain = at.chain.to_vec();
         let bound = chain.iter().flat_map(|&region| self.regions[region].names.clone()).collect();
         Point { unit: self, state, statement, chain, reached: at.reached.clone(), bound }
     }
 
-    fn act(&mut self, before: &State, state: &mut State, at: &Place<'_>, id: StatementId, kind: &'t StatementKind) {
+    fn act(
+        &mut self,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        at: &Execution<'_>,
+        id: StatementId,
+        kind: &'t StatementKind,
+    ) {
         if let StatementKind::If { condition, action } = kind {
             let value = self.point(before, at, id).condition(condition);
             let mut evaluated = before.clone();
@@ -111,9 +123,9 @@ impl<'t> Unit<'t> {
     #[allow(clippy::too_many_arguments, reason = "they are the statement and where it stands")]
     fn assign(
         &mut self,
-        before: &State,
-        state: &mut State,
-        at: &Place<'_>,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        at: &Execution<'_>,
         id: StatementId,
         target: &'t Reference,
         value: &'t Expression,
@@ -162,7 +174,7 @@ impl<'t> Unit<'t> {
 
     /// Forgets the shapes of components that may have changed as those of another object: what a statement gives a
     /// shape may be the same, as one of them is an associate name, a pointer or what pointers point to.
-    fn forget_aliases(&mut self, state: &mut State, symbol: SymbolId) {
+    fn forget_aliases(&mut self, state: &mut SymbolicState, symbol: SymbolId) {
         for alias in self.associated_with(&ArrayKey { symbol, components: Vec::new() }) {
             self.forget_components(state, &alias);
         }
@@ -221,7 +233,13 @@ impl<'t> Unit<'t> {
     }
 
     /// Gives new values to all that the statement may define, those left out of which the value is known.
-    fn havoc_defined(&mut self, before: &State, state: &mut State, at: &Place<'_>, known: &BTreeSet<ArrayKey>) {
+    fn havoc_defined(
+        &mut self,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        at: &Execution<'_>,
+        known: &BTreeSet<ArrayKey>,
+    ) {
         let id = self.flow.statements[at.position];
         let calls = self.flow.effects.calls.binary_search(&at.position).is_ok();
         let definitions = &self.flow.effects.definitions;
@@ -240,7 +258,7 @@ impl<'t> Unit<'t> {
             return;
         }
         let called = self.calls(id);
-        let Calls { kept, shared_changes: changed, reshaped, objects, .. } = &*called;
+        let StatementCalls { kept, shared_changes: changed, reshaped, objects, .. } = &*called;
         for key in defined.into_iter().chain(objects.iter().cloned()) {
             for alias in self.associated_with(&key).iter().filter(|_| !kept.contains(&key)) {
                 self.havoc_variable(state, alias, at);
@@ -275,7 +293,13 @@ impl<'t> Unit<'t> {
 
     /// Gives new values to the variables between the parentheses behind names that nothing declares, as their files are
     /// not there: what looks like an array may be a function, which may define its arguments.
-    fn define_what_unknown_may(&mut self, state: &mut State, at: &Place<'_>, id: StatementId, kind: &StatementKind) {
+    fn define_what_unknown_may(
+        &mut self,
+        state: &mut SymbolicState,
+        at: &Execution<'_>,
+        id: StatementId,
+        kind: &StatementKind,
+    ) {
         let mut found: Vec<ArrayKey> = Vec::new();
         walk_references(&self.tree.names, kind, &mut |reference, access| {
             let [part] = reference.parts.as_slice() else { return };
@@ -294,7 +318,13 @@ impl<'t> Unit<'t> {
     }
 
     /// A truth value that a call gives may say something of all numbers that the call has.
-    fn note_what_calls_read(&mut self, before: &State, state: &State, at: &Place<'_>, key: &ArrayKey) {
+    fn note_what_calls_read(
+        &mut self,
+        before: &SymbolicState,
+        state: &SymbolicState,
+        at: &Execution<'_>,
+        key: &ArrayKey,
+    ) {
         let of = self.resolved.symbol(key.symbol);
         let is_logical = key.components.is_empty() && of.type_.is_some_and(|type_| type_.base == BaseType::Logical);
         let place = state.scalars.get(key).and_then(|term| match term.single_term() {
@@ -311,7 +341,7 @@ impl<'t> Unit<'t> {
 
     /// Gives new values to all that the statement at a position may change; arrays that are
     /// assigned as wholes keep their shapes for now (see `havoc_assigned`).
-    pub fn havoc_at(&mut self, before: &State, state: &mut State, at: &Place<'_>) {
+    pub fn havoc_at(&mut self, before: &SymbolicState, state: &mut SymbolicState, at: &Execution<'_>) {
         let id = self.flow.statements[at.position];
         self.havoc_defined(before, state, at, &BTreeSet::new());
         let kind = self.tree.statements[id].kind.executed();
@@ -324,7 +354,13 @@ impl<'t> Unit<'t> {
     }
 
     /// Gives what a reference names, or has for components, shapes that are not known.
-    pub(super) fn havoc_shape(&mut self, before: &State, state: &mut State, at: &Place<'_>, reference: &Reference) {
+    pub(super) fn havoc_shape(
+        &mut self,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        at: &Execution<'_>,
+        reference: &Reference,
+    ) {
         let id = self.flow.statements[at.position];
         let symbol = reference.parts.first().and_then(|part| self.resolved.symbol_at(id, part.name.name));
         if let Some(symbol) = symbol {
@@ -334,7 +370,7 @@ impl<'t> Unit<'t> {
     }
 
     /// Whether a variable keeps its value: a dummy argument with INTENT(IN), or what a loop around counts.
-    fn is_constant_in(&self, symbol: SymbolId, at: &Place<'_>) -> bool {
+    fn is_constant_in(&self, symbol: SymbolId, at: &Execution<'_>) -> bool {
         let of = self.resolved.symbol(symbol);
         let is_counter = at.chain.iter().any(|&region| {
             let id = self.regions[region].of_loop;
@@ -358,7 +394,7 @@ impl<'t> Unit<'t> {
     }
 
     /// Gives a variable, and all of its components, a value that is not known.
-    pub fn havoc_variable(&mut self, state: &mut State, key: &ArrayKey, at: &Place<'_>) {
+    pub fn havoc_variable(&mut self, state: &mut SymbolicState, key: &ArrayKey, at: &Execution<'_>) {
         let region = at.chain.last().copied().unwrap_or_default();
         let keys: Vec<ArrayKey> = self
             .mentioned
@@ -371,7 +407,7 @@ impl<'t> Unit<'t> {
             .collect();
         for key in keys {
             let text = self.name_of(&key);
-            let term = self.places.term(text, region, Origin::Opaque(ThinVec::new()));
+            let term = self.places.term(text, region, PlaceOrigin::Opaque(ThinVec::new()));
             state.set_scalar(key, term);
         }
     }
@@ -386,7 +422,13 @@ impl<'t> Unit<'t> {
 
     /// Gives the arrays that a variable is or has, and that may be allocated or point elsewhere, shapes that are not
     /// known.
-    pub fn havoc_arrays(&mut self, before: &State, state: &mut State, symbol: SymbolId, at: &Place<'_>) {
+    pub fn havoc_arrays(
+        &mut self,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        symbol: SymbolId,
+        at: &Execution<'_>,
+    ) {
         let of = self.resolved.symbol(symbol);
         let is_deferred = of.is_allocatable || of.is_pointer;
         let keys: Vec<ArrayKey> = self.mentioned.get(&symbol).into_iter().flatten().cloned().collect();
@@ -408,20 +450,21 @@ impl<'t> Unit<'t> {
     }
 
     /// Dimensions of which nothing is known.
-    pub(super) fn fresh_dimensions(&mut self, key: &ArrayKey, rank: usize, at: &Place<'_>) -> Dimensions {
+    pub(super) fn fresh_dimensions(&mut self, key: &ArrayKey, rank: usize, at: &Execution<'_>) -> Dimensions {
         let region = at.chain.last().copied().unwrap_or_default();
         let name = self.name_of(key);
         let mut dimensions = Vec::with_capacity(rank);
         for dimension in 1..=rank {
-            let lower = self.places.term(format!("lbound({name},{dimension})"), region, Origin::Opaque(ThinVec::new()));
+            let lower =
+                self.places.term(format!("lbound({name},{dimension})"), region, PlaceOrigin::Opaque(ThinVec::new()));
             let text = if rank == 1 { format!("size({name})") } else { format!("size({name},{dimension})") };
-            let extent = self.places.term(text, region, Origin::Opaque(ThinVec::new()));
+            let extent = self.places.term(text, region, PlaceOrigin::Opaque(ThinVec::new()));
             if let (Some(definition), Some((Atom::Place(place), _))) =
                 (Condition::at_most(&constant(0), &extent), extent.single_term())
             {
                 self.places.define(*place, definition);
             }
-            dimensions.push(from_extent(lower, extent).unwrap_or(Dimension {
+            dimensions.push(from_extent(lower, extent).unwrap_or(DimensionBounds {
                 lower: constant(1),
                 upper: None,
                 extent: None,
@@ -431,7 +474,7 @@ impl<'t> Unit<'t> {
     }
 
     /// What is known of the components of an array that gets another shape.
-    pub(super) fn forget_components(&mut self, state: &mut State, key: &ArrayKey) {
+    pub(super) fn forget_components(&mut self, state: &mut SymbolicState, key: &ArrayKey) {
         let mentioned = self.mentioned.get(&key.symbol).into_iter().flatten();
         for other in mentioned {
             if other.components.len() > key.components.len() && other.components.starts_with(&key.components) {

@@ -8,11 +8,11 @@ use thin_vec::ThinVec;
 use crate::symbolic::{Condition, Place, Term, place_term, substitute};
 
 use super::judge::{Judged, Verdict};
-use super::place::{Origin, PlaceInfo};
-use super::region::RegionId;
-use super::state::Dimension;
-use super::summary::{Assumption, DummyArgument, Procedure, Returns, SummaryParts};
-use super::unit::Unit;
+use super::place::{PlaceInfo, PlaceOrigin};
+use super::region::LoopRegionId;
+use super::state::DimensionBounds;
+use super::summary::{Assumption, DummySummary, ProcedureSummary, Returns, SummaryParts};
+use super::unit::SymbolicUnit;
 
 /// Assumptions of a procedure that are told to its callers.
 const MOST_ASSUMPTIONS: usize = 40;
@@ -31,7 +31,7 @@ struct Numbering {
 
 impl Numbering {
     /// Takes places, and what they are defined by.
-    fn take(&mut self, unit: &mut Unit<'_>, places: Vec<Place>) {
+    fn take(&mut self, unit: &mut SymbolicUnit<'_>, places: Vec<Place>) {
         let mut pending = places;
         let mut new = Vec::new();
         while let Some(place) = pending.pop() {
@@ -45,10 +45,12 @@ impl Numbering {
             }
             let info = unit.places.info(place).clone();
             let origin = match info.origin {
-                Origin::Element | Origin::Opaque(_) | Origin::Data(_) => Origin::Opaque(ThinVec::new()),
-                origin @ (Origin::Entry(_) | Origin::Counted | Origin::Joined) => origin,
+                PlaceOrigin::Element | PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_) => {
+                    PlaceOrigin::Opaque(ThinVec::new())
+                }
+                origin @ (PlaceOrigin::Entry(_) | PlaceOrigin::Counted | PlaceOrigin::Joined) => origin,
             };
-            self.places.push(PlaceInfo { region: RegionId::new(0), origin, ..info });
+            self.places.push(PlaceInfo { region: LoopRegionId::new(0), origin, ..info });
             new.push(self.places.len() - 1);
         }
         for at in new {
@@ -73,14 +75,14 @@ impl Numbering {
         Some(made)
     }
 
-    fn term(&mut self, unit: &mut Unit<'_>, term: &Term) -> Option<Term> {
+    fn term(&mut self, unit: &mut SymbolicUnit<'_>, term: &Term) -> Option<Term> {
         let mut places = Vec::new();
         crate::symbolic::places_of(term, &mut places);
         self.take(unit, places);
         substitute(term, &|place| self.numbers.get(&place).map(|&number| place_term(number)))
     }
 
-    fn numbered(&mut self, unit: &mut Unit<'_>, condition: &Condition) -> Option<Condition> {
+    fn numbered(&mut self, unit: &mut SymbolicUnit<'_>, condition: &Condition) -> Option<Condition> {
         let mut places = Vec::new();
         condition.places(&mut places);
         self.take(unit, places);
@@ -90,28 +92,28 @@ impl Numbering {
 
 /// What callers must know of a procedure; `text` says what a demand asks, `line` where a statement stands.
 pub fn summarise(
-    unit: &mut Unit<'_>,
+    unit: &mut SymbolicUnit<'_>,
     mut parts: SummaryParts,
     judged: &[Judged],
-    text: &dyn Fn(&Unit<'_>, &Judged, usize) -> String,
-    line: &dyn Fn(&Unit<'_>, &Judged) -> (PathBuf, u32),
-) -> Procedure {
+    text: &dyn Fn(&SymbolicUnit<'_>, &Judged, usize) -> String,
+    line: &dyn Fn(&SymbolicUnit<'_>, &Judged) -> (PathBuf, u32),
+) -> ProcedureSummary {
     let mut numbering = Numbering::default();
     let dummies = std::mem::take(&mut parts.dummies)
         .into_iter()
         .map(|dummy| {
             let dimensions = dummy.dimensions.and_then(|dimensions| {
-                let numbered = dimensions.into_iter().map(|Dimension { lower, upper, extent }| {
+                let numbered = dimensions.into_iter().map(|DimensionBounds { lower, upper, extent }| {
                     let mut option = |term: Option<Term>| match term {
                         Some(term) => numbering.term(unit, &term).map(Some),
                         None => Some(None),
                     };
                     let (upper, extent) = (option(upper)?, option(extent)?);
-                    Some(Dimension { lower: numbering.term(unit, &lower)?, upper, extent })
+                    Some(DimensionBounds { lower: numbering.term(unit, &lower)?, upper, extent })
                 });
                 numbered.collect::<Option<Vec<_>>>()
             });
-            DummyArgument { dimensions, ..dummy }
+            DummySummary { dimensions, ..dummy }
         })
         .collect();
     let result =
@@ -120,7 +122,7 @@ pub fn summarise(
     let condition = numbering.numbered(unit, &returns.condition);
     let is_exact = returns.is_exact && condition.is_some();
     let returns = Returns { condition: condition.unwrap_or(Condition::True), is_exact };
-    let untold_end = unit.untold_end;
+    let unmodelled_end = unit.unmodelled_end;
     let mut assumptions = Vec::new();
     for of in judged {
         if !matches!(of.verdict, Verdict::Assumed | Verdict::Undecided(_)) {
@@ -135,7 +137,7 @@ pub fn summarise(
             // What is called before may end the program, under conditions that are not told.
             let is_exact = matches!(of.verdict, Verdict::Assumed)
                 && guard.size() + condition.size() <= LARGEST_ASSUMPTION
-                && untold_end.is_none_or(|first| first >= of.statement)
+                && unmodelled_end.is_none_or(|first| first >= of.statement)
                 && unit.is_of_entry(&guard);
             if assumptions.len() >= MOST_ASSUMPTIONS {
                 continue;
@@ -143,11 +145,11 @@ pub fn summarise(
             let others = of.open[1..].iter().map(|&number| (of.demands[number].rule, text(unit, of, number))).collect();
             let text = text(unit, of, number);
             // Of what is not exact callers are told no more than the text.
-            let mut told = |condition: Condition| match is_exact {
+            let mut exported = |condition: Condition| match is_exact {
                 true => numbering.numbered(unit, &condition),
                 false => Some(Condition::True),
             };
-            let (Some(guard), Some(condition)) = (told(guard), told(condition)) else { continue };
+            let (Some(guard), Some(condition)) = (exported(guard), exported(condition)) else { continue };
             assumptions.push(Assumption {
                 rule: demand.rule,
                 line,
@@ -173,5 +175,5 @@ pub fn summarise(
         .collect();
     let places = numbering.places;
     let parts = SummaryParts { dummies, result, ..parts };
-    Procedure { returns, assumptions, equalities, places, ..Procedure::expected(parts) }
+    ProcedureSummary { returns, assumptions, equalities, places, ..ProcedureSummary::expected(parts) }
 }

@@ -9,12 +9,12 @@ use crate::names::{SymbolId, SymbolType};
 use crate::symbolic::{Condition, Term};
 use crate::syntax::{Reference, StatementId};
 
-use super::place::{PlaceInfo, Root};
-use super::state::Dimension;
+use super::place::{EntryVariable, PlaceInfo};
+use super::state::DimensionBounds;
 
 /// What is known of a procedure.
 #[derive(Clone, Debug)]
-pub struct Procedure {
+pub struct ProcedureSummary {
     /// Its name.
     pub name: String,
     /// The file that it stands in.
@@ -22,7 +22,7 @@ pub struct Procedure {
     /// Whether it is ELEMENTAL.
     pub is_elemental: bool,
     /// Its dummy arguments in order.
-    pub dummies: Vec<DummyArgument>,
+    pub dummies: Vec<DummySummary>,
     /// The variables that are not its own and that it may change, other than by its arguments.
     pub shared_changes: SharedChanges,
     /// Whether it may end the program.
@@ -50,11 +50,11 @@ pub struct Returns {
     pub is_exact: bool,
 }
 
-impl Procedure {
+impl ProcedureSummary {
     /// A procedure of which no more is known: it takes nothing for granted that is told, and comes back.
     pub fn expected(parts: SummaryParts) -> Self {
         let SummaryParts { name, file, is_elemental, dummies, result, shared_changes, may_stop, has_stop } = parts;
-        Procedure {
+        ProcedureSummary {
             name,
             file,
             is_elemental,
@@ -81,7 +81,7 @@ pub struct SummaryParts {
     /// Whether it is ELEMENTAL.
     pub is_elemental: bool,
     /// Its dummy arguments, in terms of its places.
-    pub dummies: Vec<DummyArgument>,
+    pub dummies: Vec<DummySummary>,
     /// The extents of its result.
     pub result: Option<Vec<Term>>,
     /// What it may change that is not its own.
@@ -101,7 +101,7 @@ pub struct SharedChanges {
     in_common: bool,
     /// Whether those of its host may.
     pub of_host: bool,
-    /// Those of modules, by the names of [`Root::Global`].
+    /// Those of modules, by the names of [`EntryVariable::Global`].
     of_modules: BTreeSet<Arc<str>>,
 }
 
@@ -115,13 +115,13 @@ impl SharedChanges {
     }
 
     /// Takes a variable.
-    pub fn add(&mut self, root: Root, is_in_common: bool) {
+    pub fn add(&mut self, root: EntryVariable, is_in_common: bool) {
         match root {
             _ if is_in_common => self.in_common = true,
-            Root::Global(name) => {
+            EntryVariable::Global(name) => {
                 self.of_modules.insert(name.into());
             }
-            Root::Dummy(_) | Root::Local => self.any = true,
+            EntryVariable::Dummy(_) | EntryVariable::Local => self.any = true,
         }
         self.limit();
     }
@@ -150,21 +150,21 @@ impl SharedChanges {
     }
 
     /// Whether a variable is, or may be, among them; `root` says what others call it.
-    pub fn has(&self, is_in_common: bool, root: impl FnOnce() -> Root) -> bool {
+    pub fn has(&self, is_in_common: bool, root: impl FnOnce() -> EntryVariable) -> bool {
         if self.any || is_in_common {
             return self.any || self.in_common;
         }
         match root() {
-            Root::Global(name) => self.of_modules.contains(name.as_str()),
+            EntryVariable::Global(name) => self.of_modules.contains(name.as_str()),
             // It is not known what others call it.
-            Root::Dummy(_) | Root::Local => !self.is_empty(),
+            EntryVariable::Dummy(_) | EntryVariable::Local => !self.is_empty(),
         }
     }
 }
 
 /// What is known of a dummy argument.
 #[derive(Clone, Debug)]
-pub struct DummyArgument {
+pub struct DummySummary {
     /// Its name, lower case.
     pub name: String,
     /// Whether the procedure may give it another value.
@@ -180,7 +180,7 @@ pub struct DummyArgument {
     /// Whether it is an array with an explicit shape (or assumed size).
     pub is_explicit: bool,
     /// Its dimensions, if it is an array whose shape is known.
-    pub dimensions: Option<Vec<Dimension>>,
+    pub dimensions: Option<Vec<DimensionBounds>>,
 }
 
 /// Something that must hold on entry of a procedure, else it fails.
@@ -224,10 +224,15 @@ const MOST_TEXTS: usize = 3;
 pub trait Callees {
     /// The procedures of which a reference in a statement by a symbol may mean any: the specific ones of a generic name
     /// that its arguments allow, or the one that it is the name of; `None` for one of which nothing is known.
-    fn callees(&self, statement: StatementId, symbol: SymbolId, reference: &Reference) -> Vec<Option<Arc<Procedure>>>;
+    fn callees(
+        &self,
+        statement: StatementId,
+        symbol: SymbolId,
+        reference: &Reference,
+    ) -> Vec<Option<Arc<ProcedureSummary>>>;
 
     /// The procedure that such a reference means, if it is known which one.
-    fn callee(&self, statement: StatementId, symbol: SymbolId, reference: &Reference) -> Option<Arc<Procedure>> {
+    fn callee(&self, statement: StatementId, symbol: SymbolId, reference: &Reference) -> Option<Arc<ProcedureSummary>> {
         match self.callees(statement, symbol, reference).as_slice() {
             [Some(only)] => Some(Arc::clone(only)),
             _ => None,

@@ -12,19 +12,19 @@ use crate::symbolic::{Atom, Condition, Place, Term, constant, difference, maximu
 use crate::syntax::{ArraySpec, DimensionSpec, Expression, ExpressionKind, Reference, StatementId, Tree};
 use crate::values::ArrayKey;
 
-use super::called::Calls;
+use super::called::StatementCalls;
 use super::declared::{DeclaredArrays, Mentioned};
 use super::definition::Deferred;
-use super::demand::{NamedArray, Source};
+use super::demand::{DemandSource, NamedArray};
 use super::facts::Facts;
-use super::place::{Aspect, Entry, Origin, PlaceInfo, Places, Root};
+use super::place::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin, Places};
 use super::point::Point;
-use super::region::{Region, RegionId, Regions, Replacements};
-use super::state::{Dimension, Dimensions, Element, State};
+use super::region::{LoopRegion, LoopRegionId, LoopRegions, Replacements};
+use super::state::{ArrayElement, DimensionBounds, Dimensions, SymbolicState};
 use super::summary::Callees;
 
 /// A unit under analysis.
-pub struct Unit<'t> {
+pub struct SymbolicUnit<'t> {
     /// The tree.
     pub tree: &'t Tree,
     /// Its names.
@@ -34,7 +34,7 @@ pub struct Unit<'t> {
     /// The arrays that the file declares.
     pub declared: &'t DeclaredArrays<'t>,
     /// What says what statements demand.
-    pub source: &'t dyn Source,
+    pub source: &'t dyn DemandSource,
     /// What is known of the procedures that it calls.
     pub callees: &'t dyn Callees,
     /// Its dummy arguments in order.
@@ -48,7 +48,7 @@ pub struct Unit<'t> {
     /// Its places.
     pub places: Places,
     /// Its loops.
-    pub regions: Regions,
+    pub regions: LoopRegions,
     /// What decides conditions.
     pub solver: ConditionSolver,
     /// Where procedures are called that may end the program, as far as procedures are known.
@@ -56,7 +56,7 @@ pub struct Unit<'t> {
     /// For the places that say whether a call that is made under some condition returns, that condition.
     pub leading_to_calls: FxHashMap<Place, Condition>,
     /// The first statement with a call that may end the program under conditions that are not told there.
-    pub(super) untold_end: Option<StatementId>,
+    pub(super) unmodelled_end: Option<StatementId>,
     /// What must hold as calls came back.
     pub(super) came_back: FxHashSet<Condition>,
     /// Under what the ways out of the unit were come to.
@@ -65,14 +65,14 @@ pub struct Unit<'t> {
     pub takes_calls_to_return: bool,
     /// What was noted to hold.
     pub facts: Facts,
-    calls: FxHashMap<StatementId, Rc<Calls<'t>>>,
+    calls: FxHashMap<StatementId, Rc<StatementCalls<'t>>>,
     entry_places: FxHashMap<(ArrayKey, Aspect), Place>,
     entry_arrays: FxHashMap<ArrayKey, Option<Dimensions>>,
-    inquired_bounds: FxHashMap<(RegionId, Term, Term), Term>,
+    inquired_bounds: FxHashMap<(LoopRegionId, Term, Term), Term>,
     /// The integer arrays of which elements are named, by the positions at which they may change.
     pub(super) changed_arrays: FxHashMap<FlowPosition, Vec<ArrayKey>>,
     /// The values of array elements that were read.
-    pub(super) elements: FxHashMap<Element, Term>,
+    pub(super) elements: FxHashMap<ArrayElement, Term>,
     pub(super) replacements: Replacements,
     /// Places whose definitions are not made yet.
     pub(super) deferred: FxHashMap<Place, Deferred>,
@@ -89,7 +89,7 @@ pub struct UnitParts<'t> {
     /// The arrays that the file declares.
     pub declared: &'t DeclaredArrays<'t>,
     /// What says what statements demand.
-    pub source: &'t dyn Source,
+    pub source: &'t dyn DemandSource,
     /// What is known of the procedures that it calls.
     pub callees: &'t dyn Callees,
     /// Its dummy arguments in order.
@@ -98,12 +98,12 @@ pub struct UnitParts<'t> {
     pub changed_by_internal: &'t BTreeSet<SymbolId>,
 }
 
-impl<'t> Unit<'t> {
+impl<'t> SymbolicUnit<'t> {
     /// A unit of which nothing is known yet.
-    pub fn new(parts: UnitParts<'t>, regions: Regions, solver: ConditionSolver) -> Self {
+    pub fn new(parts: UnitParts<'t>, regions: LoopRegions, solver: ConditionSolver) -> Self {
         let UnitParts { tree, resolved, flow, declared, source, callees, dummies, changed_by_internal } = parts;
         let Mentioned { variables: mentioned, changed_arrays } = Mentioned::new(tree, resolved, flow);
-        let mut made = Unit {
+        let mut made = SymbolicUnit {
             tree,
             resolved,
             flow,
@@ -119,7 +119,7 @@ impl<'t> Unit<'t> {
             solver,
             stopping_calls: Vec::new(),
             leading_to_calls: FxHashMap::default(),
-            untold_end: None,
+            unmodelled_end: None,
             came_back: FxHashSet::default(),
             ways_out: Vec::new(),
             takes_calls_to_return: false,
@@ -150,12 +150,12 @@ impl<'t> Unit<'t> {
     }
 
     /// The calls of a statement.
-    pub fn calls(&self, id: StatementId) -> Rc<Calls<'t>> {
+    pub fn calls(&self, id: StatementId) -> Rc<StatementCalls<'t>> {
         self.calls.get(&id).cloned().unwrap_or_default()
     }
 
     /// The value of a scalar at a point; `None` if it may change without being named.
-    pub fn value(&mut self, state: &State, key: &ArrayKey) -> Option<Term> {
+    pub fn value(&mut self, state: &SymbolicState, key: &ArrayKey) -> Option<Term> {
         if !self.has_own_values(key.symbol) {
             return None;
         }
@@ -196,9 +196,9 @@ impl<'t> Unit<'t> {
             Aspect::Present => format!("present({name})"),
         };
         let root = self.root(key.symbol);
-        let origin = Origin::Entry(Entry { root, components, aspect }.into());
+        let origin = PlaceOrigin::Entry(EntryValue { root, components, aspect }.into());
         let place =
-            self.places.add(PlaceInfo { text: text.into(), region: RegionId::new(0), origin, definition: None });
+            self.places.add(PlaceInfo { text: text.into(), region: LoopRegionId::new(0), origin, definition: None });
         if let Aspect::Extent(_) = aspect
             && let Some(definition) = Condition::at_most(&constant(0), &place_term(place))
         {
@@ -216,30 +216,34 @@ impl<'t> Unit<'t> {
     }
 
     /// What a caller knows a variable by.
-    pub fn root(&self, symbol: SymbolId) -> Root {
+    pub fn root(&self, symbol: SymbolId) -> EntryVariable {
         if let Some(at) = self.dummies.iter().position(|dummy| *dummy == Some(symbol)) {
-            return Root::Dummy(at);
+            return EntryVariable::Dummy(at);
         }
         let of = self.resolved.symbol(symbol);
         let names = &self.tree.names;
         if of.in_common {
-            return self.declared.common_name(symbol).map_or(Root::Local, Root::Global);
+            return self.declared.common_name(symbol).map_or(EntryVariable::Local, EntryVariable::Global);
         }
         if let Some(origin) = self.resolved.origin(self.tree, symbol) {
-            return Root::Global(format!("{}::{}", origin.module, origin.name));
+            return EntryVariable::Global(format!("{}::{}", origin.module, origin.name));
         }
         if of.use_associated
             && let ScopeKind::Unit(unit) = self.resolved.scope_kind(of.scope)
         {
-            return Root::Global(format!("{}::{}", super::declared::module_name(self.tree, unit), names.text(of.name)));
+            return EntryVariable::Global(format!(
+                "{}::{}",
+                super::declared::module_name(self.tree, unit),
+                names.text(of.name)
+            ));
         }
-        Root::Local
+        EntryVariable::Local
     }
 
     /// What a variable that all units know by this name is, if this one mentions it.
-    pub fn global(&mut self, state: &State, name: &str, components: &[String], aspect: Aspect) -> Option<Term> {
+    pub fn global(&mut self, state: &SymbolicState, name: &str, components: &[String], aspect: Aspect) -> Option<Term> {
         let symbols: Vec<SymbolId> = self.mentioned.keys().copied().collect();
-        let is_this = |root: Root| matches!(root, Root::Global(global) if global == name);
+        let is_this = |root: EntryVariable| matches!(root, EntryVariable::Global(global) if global == name);
         let symbol = symbols.into_iter().find(|&symbol| is_this(self.root(symbol)))?;
         let components = components.iter().map(|component| self.tree.names.get(component)).collect::<Option<_>>()?;
         let key = ArrayKey { symbol, components };
@@ -252,7 +256,7 @@ impl<'t> Unit<'t> {
     }
 
     /// The dimensions of an array, or of a component, as far as they were looked at or changed.
-    pub fn known_dimensions(&mut self, state: &State, key: &ArrayKey) -> Option<Dimensions> {
+    pub fn known_dimensions(&mut self, state: &SymbolicState, key: &ArrayKey) -> Option<Dimensions> {
         match state.arrays.get(key) {
             Some(known) => known.clone(),
             None if key.components.is_empty() => self.entry_dimensions(key),
@@ -272,7 +276,7 @@ impl<'t> Unit<'t> {
     /// The dimensions of the array of a reference at a point; `symbol` is what its first name means.
     pub fn dimensions(
         &mut self,
-        state: &State,
+        state: &SymbolicState,
         statement: StatementId,
         symbol: SymbolId,
         reference: &Reference,
@@ -340,7 +344,7 @@ impl<'t> Unit<'t> {
                 // Of an array on other storage (EQUIVALENCE, a Cray pointer) the extent 1 says nothing either.
                 let has_open_end =
                     is_dummy || is_overlaid || (in_common && self.declared.is_last_in_common(key.symbol));
-                self.declared_dimensions(&State::default(), statement, spec, key, has_open_end)
+                self.declared_dimensions(&SymbolicState::default(), statement, spec, key, has_open_end)
             }
             _ if is_deferred => (0..rank).map(|at| self.deferred(key, at)).collect(),
             _ if shape.bounds.len() == rank => known,
@@ -351,7 +355,7 @@ impl<'t> Unit<'t> {
     /// The dimensions that a declaration gives an array where its bounds are evaluated in this state.
     pub fn declared_dimensions(
         &mut self,
-        state: &State,
+        state: &SymbolicState,
         statement: StatementId,
         spec: &ArraySpec,
         key: &ArrayKey,
@@ -372,11 +376,11 @@ impl<'t> Unit<'t> {
                     let upper = bound(upper)?;
                     let is_open = is_one && upper.as_constant() == Some(1);
                     let made = explicit_dimension(lower, upper)?;
-                    if is_open { Dimension { upper: None, ..made } } else { made }
+                    if is_open { DimensionBounds { upper: None, ..made } } else { made }
                 }
                 DimensionSpec::Star(lower) => {
                     let lower = lower.as_ref().map_or(Some(constant(1)), &mut bound)?;
-                    Dimension { lower, upper: None, extent: None }
+                    DimensionBounds { lower, upper: None, extent: None }
                 }
                 DimensionSpec::Colon(lower) => {
                     let lower = lower.as_ref().map_or(Some(constant(1)), &mut bound)?;
@@ -389,14 +393,14 @@ impl<'t> Unit<'t> {
     }
 
     /// A dimension that an allocation or a pointer assignment has given before the unit is entered.
-    fn deferred(&mut self, key: &ArrayKey, at: usize) -> Option<Dimension> {
+    fn deferred(&mut self, key: &ArrayKey, at: usize) -> Option<DimensionBounds> {
         let lower = place_term(self.entry_place(key, Aspect::Lower(at)));
         let extent = place_term(self.entry_place(key, Aspect::Extent(at)));
         from_extent(lower, extent)
     }
 
     /// A point at which declarations are evaluated.
-    fn point_on_entry<'p>(&'p mut self, state: &'p State, statement: StatementId) -> Point<'p, 't> {
+    fn point_on_entry<'p>(&'p mut self, state: &'p SymbolicState, statement: StatementId) -> Point<'p, 't> {
         Point { unit: self, state, statement, chain: Vec::new(), reached: Condition::True, bound: Vec::new() }
     }
 
@@ -421,7 +425,7 @@ impl<'t> Unit<'t> {
     /// What an inquiry for a bound gives, made where it is asked for the first time: the place and its definition.
     pub fn inquired_bound(
         &mut self,
-        of: (RegionId, Term, Term),
+        of: (LoopRegionId, Term, Term),
         make: impl FnOnce(&mut Self) -> (Term, Condition),
     ) -> Term {
         if let Some(known) = self.inquired_bounds.get(&of) {
@@ -436,16 +440,16 @@ impl<'t> Unit<'t> {
     }
 
     /// A new region inside a statement: FORALL, an implied DO.
-    pub fn local_region(&mut self, parent: RegionId) -> RegionId {
+    pub fn local_region(&mut self, parent: LoopRegionId) -> LoopRegionId {
         let (first, end) = (FlowPosition::new(1), FlowPosition::new(0));
-        self.regions.push(Region { parent: Some(parent), first, end, ..Region::default() })
+        self.regions.push(LoopRegion { parent: Some(parent), first, end, ..LoopRegion::default() })
     }
 
     /// What was read for an opaque place.
     pub fn read_behind(&self, place: Place) -> &[Place] {
         match &self.places.info(place).origin {
-            Origin::Opaque(reads) | Origin::Data(reads) => reads,
-            Origin::Entry(_) | Origin::Element | Origin::Counted | Origin::Joined => &[],
+            PlaceOrigin::Opaque(reads) | PlaceOrigin::Data(reads) => reads,
+            PlaceOrigin::Entry(_) | PlaceOrigin::Element | PlaceOrigin::Counted | PlaceOrigin::Joined => &[],
         }
     }
 
@@ -460,14 +464,14 @@ impl<'t> Unit<'t> {
 }
 
 /// A dimension with constant bounds.
-fn constant_dimension(lower: i64, upper: i64) -> Option<Dimension> {
+fn constant_dimension(lower: i64, upper: i64) -> Option<DimensionBounds> {
     explicit_dimension(constant(lower), constant(upper))
 }
 
 /// A dimension with these bounds.
-pub fn explicit_dimension(lower: Term, upper: Term) -> Option<Dimension> {
+pub fn explicit_dimension(lower: Term, upper: Term) -> Option<DimensionBounds> {
     let extent = extent_between(&lower, &upper)?;
-    Some(Dimension { lower, upper: Some(upper), extent: Some(extent) })
+    Some(DimensionBounds { lower, upper: Some(upper), extent: Some(extent) })
 }
 
 /// How many integers lie between two bounds.
@@ -476,13 +480,14 @@ pub fn extent_between(lower: &Term, upper: &Term) -> Option<Term> {
 }
 
 /// A dimension with a lower bound and an extent.
-pub fn from_extent(lower: Term, extent: Term) -> Option<Dimension> {
+pub fn from_extent(lower: Term, extent: Term) -> Option<DimensionBounds> {
     let upper = crate::symbolic::sum(&lower, &extent)?.checked_add_constant(-1)?;
-    Some(Dimension { lower, upper: Some(upper), extent: Some(extent) })
+    Some(DimensionBounds { lower, upper: Some(upper), extent: Some(extent) })
 }
 
 /// The dimensions of an array whose lower bounds are 1.
 pub fn dimensions_of_extents(extents: Vec<Term>) -> Option<Dimensions> {
-    let made: Option<Vec<Dimension>> = extents.into_iter().map(|extent| from_extent(constant(1), extent)).collect();
+    let made: Option<Vec<DimensionBounds>> =
+        extents.into_iter().map(|extent| from_extent(constant(1), extent)).collect();
     made.map(Rc::from)
 }

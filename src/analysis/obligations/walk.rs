@@ -14,22 +14,22 @@ use crate::symbolic::{Condition, Term, constant, difference, maximum, minimum, p
 use crate::syntax::{Attribute, ConcurrentHeader, DoControl, Expression, StatementId, StatementKind};
 use crate::values::ArrayKey;
 
-use super::place::{Origin, PlaceInfo};
+use super::place::{PlaceInfo, PlaceOrigin};
 use super::point::Point;
-use super::region::{Counter, RegionId, chain};
-use super::state::State;
-use super::step::Place;
-use super::unit::Unit;
+use super::region::{Counter, LoopRegionId, chain};
+use super::state::SymbolicState;
+use super::step::Execution;
+use super::unit::SymbolicUnit;
 
 /// A way into a block.
-struct Way {
+struct IncomingEdge {
     source: Option<BlockId>,
     condition: Condition,
-    state: State,
+    state: SymbolicState,
 }
 
 /// What a walk meets.
-pub trait Visitor {
+pub trait PointVisitor {
     /// A statement that may be executed, before it is.
     fn statement(&mut self, point: &mut Point<'_, '_>);
 }
@@ -37,14 +37,18 @@ pub trait Visitor {
 /// Conditions with more parts get a name.
 const MOST_PARTS: usize = 60;
 
-impl<'t> Unit<'t> {
+impl<'t> SymbolicUnit<'t> {
     /// Walks through the unit.
-    pub fn walk(&mut self, visitor: &mut dyn Visitor) {
+    pub fn walk(&mut self, visitor: &mut dyn PointVisitor) {
         let flow = self.flow;
         let blocks = &flow.control.blocks;
-        let mut ways: BTreeMap<BlockId, Vec<Way>> = BTreeMap::new();
+        let mut ways: BTreeMap<BlockId, Vec<IncomingEdge>> = BTreeMap::new();
         let start = self.state_on_entry();
-        ways.entry(BlockId::new(0)).or_default().push(Way { source: None, condition: Condition::True, state: start });
+        ways.entry(BlockId::new(0)).or_default().push(IncomingEdge {
+            source: None,
+            condition: Condition::True,
+            state: start,
+        });
         for (block, of) in blocks.iter_enumerated() {
             let Some(into) = ways.remove(&block) else { continue };
             let (mut reached, mut state) = self.enter(block, into);
@@ -77,13 +81,13 @@ impl<'t> Unit<'t> {
                     .is_some_and(|&region| self.regions[region].first == position && self.is_counted(region));
                 let outer = if is_counting { &around[..around.len() - 1] } else { &around[..] };
                 if flow.effects.calls.binary_search(&position).is_ok() && self.changes_in_condition(id) {
-                    self.havoc_at(&state.clone(), &mut state, &Place { position, chain: outer, reached: &reached });
+                    self.havoc_at(&state.clone(), &mut state, &Execution { position, chain: outer, reached: &reached });
                 }
                 visitor.statement(&mut self.point_at(&state, id, outer, &reached));
                 if is_counting {
                     self.count(block, &around, &state, &reached, &mut ways);
                 } else {
-                    let place = Place { position, chain: &around, reached: &reached };
+                    let place = Execution { position, chain: &around, reached: &reached };
                     let before = state.clone();
                     self.step(&mut state, &place);
                     reached = self.after_calls(&before, position, reached, outer);
@@ -103,8 +107,8 @@ impl<'t> Unit<'t> {
 
     /// What variables are on entry, as far as it is not as it was: allocatable arrays of the unit are not allocated,
     /// and have the lower bounds that an assignment would give them.
-    fn state_on_entry(&mut self) -> State {
-        let mut state = State::default();
+    fn state_on_entry(&mut self) -> SymbolicState {
+        let mut state = SymbolicState::default();
         let saves_all = |id: &StatementId| matches!(&self.tree.statements[*id].kind, StatementKind::AttributeStatement { attribute: Attribute::Save, entities, .. } if entities.is_empty());
         if self.flow.statements.iter().any(saves_all) {
             return state;
@@ -129,9 +133,9 @@ impl<'t> Unit<'t> {
     /// A point at a statement.
     pub fn point_at<'p>(
         &'p mut self,
-        state: &'p State,
+        state: &'p SymbolicState,
         statement: StatementId,
-        around: &[RegionId],
+        around: &[LoopRegionId],
         reached: &Condition,
     ) -> Point<'p, 't> {
         let bound = around.iter().flat_map(|&region| self.regions[region].names.clone()).collect();
@@ -139,7 +143,7 @@ impl<'t> Unit<'t> {
     }
 
     /// Under what a block is reached, and with which values.
-    fn enter(&mut self, block: BlockId, ways: Vec<Way>) -> (Condition, State) {
+    fn enter(&mut self, block: BlockId, ways: Vec<IncomingEdge>) -> (Condition, SymbolicState) {
         let around = chain(&self.regions, self.flow.control.blocks[block].first);
         let innermost = around.last().copied().unwrap_or_default();
         let joined_in = if self.regions[innermost].first == self.flow.control.blocks[block].first {
@@ -149,20 +153,20 @@ impl<'t> Unit<'t> {
         };
         let reached = self.reached(block, &ways);
         let reached = self.named_if_long(reached, joined_in);
-        let pairs: Vec<(Condition, State)> = ways.into_iter().map(|way| (way.condition, way.state)).collect();
+        let pairs: Vec<(Condition, SymbolicState)> = ways.into_iter().map(|way| (way.condition, way.state)).collect();
         let state = self.join(&pairs, joined_in);
         (reached, state)
     }
 
     /// Under what some way into a block is taken. Ways that together are all ways out of a loop are taken whenever it
     /// is entered.
-    fn reached(&self, block: BlockId, ways: &[Way]) -> Condition {
+    fn reached(&self, block: BlockId, ways: &[IncomingEdge]) -> Condition {
         let blocks = &self.flow.control.blocks;
         let mut conditions: Vec<Option<Condition>> = ways.iter().map(|way| Some(way.condition.clone())).collect();
         let mut found = Vec::new();
         for region in self.regions.iter().skip(1) {
             let Some(entered) = &region.entered else { continue };
-            let is_inside = |way: &Way| {
+            let is_inside = |way: &IncomingEdge| {
                 way.source.is_some_and(|source| {
                     let first = blocks[source].first;
                     region.first <= first && first <= region.end
@@ -187,7 +191,7 @@ impl<'t> Unit<'t> {
     }
 
     /// Whether the end of a region's iterations leads to a block, or it has none.
-    fn ends_here(&self, region: &super::region::Region, block: BlockId) -> bool {
+    fn ends_here(&self, region: &super::region::LoopRegion, block: BlockId) -> bool {
         let header = self.flow.control.block_of[region.first];
         let leaves = |target: BlockId| {
             let first = self.flow.control.blocks[target].first;
@@ -197,11 +201,11 @@ impl<'t> Unit<'t> {
     }
 
     /// A condition, or a truth value that is the same if it is long.
-    fn named_if_long(&mut self, condition: Condition, region: RegionId) -> Condition {
+    fn named_if_long(&mut self, condition: Condition, region: LoopRegionId) -> Condition {
         if condition.size() <= MOST_PARTS {
             return condition;
         }
-        let info = PlaceInfo { text: "a branch".into(), region, origin: Origin::Joined, definition: None };
+        let info = PlaceInfo { text: "a branch".into(), region, origin: PlaceOrigin::Joined, definition: None };
         let place = self.places.add(info);
         let same = Condition::any([
             Condition::all([Condition::Logical(place, true), condition.clone()]),
@@ -214,7 +218,13 @@ impl<'t> Unit<'t> {
     }
 
     /// A way back to the middle of a region: it is not known under what it is taken, nor what the region has changed.
-    fn way_back(&mut self, before: &State, entered: &Condition, region: RegionId, around: &[RegionId]) -> Way {
+    fn way_back(
+        &mut self,
+        before: &SymbolicState,
+        entered: &Condition,
+        region: LoopRegionId,
+        around: &[LoopRegionId],
+    ) -> IncomingEdge {
         let mut state = before.clone();
         self.havoc_changed(before, &mut state, region, around);
         // It may depend on all that there is.
@@ -222,14 +232,18 @@ impl<'t> Unit<'t> {
         for key in self.mentioned.values().flatten().cloned().collect::<Vec<_>>() {
             self.value(&state, &key).iter().for_each(|value| places_of(value, &mut reads));
         }
-        let info =
-            PlaceInfo { text: "a jump back".into(), region, origin: Origin::Opaque(reads.into()), definition: None };
+        let info = PlaceInfo {
+            text: "a jump back".into(),
+            region,
+            origin: PlaceOrigin::Opaque(reads.into()),
+            definition: None,
+        };
         let condition = Condition::all([entered.clone(), Condition::Logical(self.places.add(info), true)]);
-        Way { source: None, condition, state }
+        IncomingEdge { source: None, condition, state }
     }
 
     /// Whether a region is a loop that counts.
-    fn is_counted(&self, region: RegionId) -> bool {
+    fn is_counted(&self, region: LoopRegionId) -> bool {
         let Some(id) = self.regions[region].of_loop else { return false };
         let header = self.flow.loops.loops[id].header;
         let StatementKind::Do { control, .. } = &self.tree.statements[header].kind else { return false };
@@ -237,7 +251,7 @@ impl<'t> Unit<'t> {
     }
 
     /// Gives the variables that a region changes values that differ in each iteration.
-    fn begin_region(&mut self, state: &mut State, region: RegionId, around: &[RegionId]) {
+    fn begin_region(&mut self, state: &mut SymbolicState, region: LoopRegionId, around: &[LoopRegionId]) {
         let before = state.clone();
         self.havoc_changed(&before, state, region, around);
         let mut first_values = Vec::new();
@@ -269,12 +283,18 @@ impl<'t> Unit<'t> {
     }
 
     /// Gives all that may change in a region new values.
-    fn havoc_changed(&mut self, before: &State, state: &mut State, region: RegionId, around: &[RegionId]) {
+    fn havoc_changed(
+        &mut self,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        region: LoopRegionId,
+        around: &[LoopRegionId],
+    ) {
         let (first, end) = (self.regions[region].first, self.regions[region].end);
         let reached = Condition::True;
         let positions = (first.raw()..=end.raw()).map(FlowPosition::from_raw);
-        let places: Vec<Place<'_>> =
-            positions.map(|position| Place { position, chain: around, reached: &reached }).collect();
+        let places: Vec<Execution<'_>> =
+            positions.map(|position| Execution { position, chain: around, reached: &reached }).collect();
         for at in &places {
             self.havoc_at(before, state, at);
         }
@@ -285,10 +305,10 @@ impl<'t> Unit<'t> {
     fn leave_block(
         &mut self,
         block: BlockId,
-        around: &[RegionId],
-        state: State,
+        around: &[LoopRegionId],
+        state: SymbolicState,
         reached: &Condition,
-        ways: &mut BTreeMap<BlockId, Vec<Way>>,
+        ways: &mut BTreeMap<BlockId, Vec<IncomingEdge>>,
     ) {
         let last = self.flow.control.blocks[block].last;
         let mut targets: Vec<BlockId> = self.flow.control.successors(block).collect();
@@ -300,19 +320,23 @@ impl<'t> Unit<'t> {
                 let condition = point.condition(condition);
                 vec![condition.clone(), condition.not()]
             }
-            _ => Unit::branches(&mut point, last, &targets),
+            _ => SymbolicUnit::branches(&mut point, last, &targets),
         };
         for (target, condition) in targets.into_iter().zip(conditions) {
             let condition = Condition::all([reached.clone(), condition]);
             self.note_early_exit(around, target, &condition);
             if target > block && condition != Condition::False {
-                ways.entry(target).or_default().push(Way { source: Some(block), condition, state: state.clone() });
+                ways.entry(target).or_default().push(IncomingEdge {
+                    source: Some(block),
+                    condition,
+                    state: state.clone(),
+                });
             }
         }
     }
 
     /// Where a loop is left early, whether it ends normally depends on what that depends on.
-    fn note_early_exit(&mut self, around: &[RegionId], target: BlockId, condition: &Condition) {
+    fn note_early_exit(&mut self, around: &[LoopRegionId], target: BlockId, condition: &Condition) {
         let to = self.flow.control.blocks[target].first;
         for &region in around {
             let of = &self.regions[region];
@@ -328,10 +352,10 @@ impl<'t> Unit<'t> {
     fn count(
         &mut self,
         block: BlockId,
-        around: &[RegionId],
-        state: &State,
+        around: &[LoopRegionId],
+        state: &SymbolicState,
         reached: &Condition,
-        ways: &mut BTreeMap<BlockId, Vec<Way>>,
+        ways: &mut BTreeMap<BlockId, Vec<IncomingEdge>>,
     ) {
         let Some((&region, outer)) = around.split_last() else { return };
         let last = self.flow.control.blocks[block].last;
@@ -379,7 +403,7 @@ impl<'t> Unit<'t> {
             let info = PlaceInfo {
                 text: "the loop ends".into(),
                 region: around_region,
-                origin: Origin::Opaque(ThinVec::new()),
+                origin: PlaceOrigin::Opaque(ThinVec::new()),
                 definition: None,
             };
             let place = self.places.add(info);
@@ -396,7 +420,7 @@ impl<'t> Unit<'t> {
                 (normally.clone(), behind.clone())
             };
             if target > block && condition != Condition::False {
-                ways.entry(target).or_default().push(Way { source: Some(block), condition, state });
+                ways.entry(target).or_default().push(IncomingEdge { source: Some(block), condition, state });
             }
         }
     }
@@ -404,7 +428,7 @@ impl<'t> Unit<'t> {
     /// A counter of a region: the condition that an iteration is one, and the value that is counted.
     pub fn counter(
         &mut self,
-        region: RegionId,
+        region: LoopRegionId,
         name: String,
         lower: Term,
         upper: Term,
@@ -413,7 +437,7 @@ impl<'t> Unit<'t> {
         let place = self.places.add(PlaceInfo {
             text: name.as_str().into(),
             region,
-            origin: Origin::Counted,
+            origin: PlaceOrigin::Counted,
             definition: None,
         });
         let number = place_term(place);
@@ -453,7 +477,7 @@ impl<'t> Unit<'t> {
             _ => {
                 let mut reads = Vec::new();
                 [&lower, &upper].into_iter().for_each(|bound| places_of(bound, &mut reads));
-                let origin = Origin::Opaque(reads.into());
+                let origin = PlaceOrigin::Opaque(reads.into());
                 let info =
                     PlaceInfo { text: format!("an iteration for {name}").into(), region, origin, definition: None };
                 let is_one = Condition::Logical(self.places.add(info), true);
@@ -466,7 +490,7 @@ impl<'t> Unit<'t> {
     }
 
     /// The number of the last iteration, from 0: how often the step fits, rounded down.
-    fn last_iteration(&mut self, region: RegionId, lower: &Term, upper: &Term, step: i64) -> Option<Term> {
+    fn last_iteration(&mut self, region: LoopRegionId, lower: &Term, upper: &Term, step: i64) -> Option<Term> {
         let distance = difference(upper, lower)?;
         if let Some(distance) = distance.as_constant() {
             let (distance, step) = if step > 0 { (distance, step) } else { (-distance, -step) };
@@ -476,7 +500,7 @@ impl<'t> Unit<'t> {
         let place = self.places.add(PlaceInfo {
             text: "the last iteration".into(),
             region: parent,
-            origin: Origin::Joined,
+            origin: PlaceOrigin::Joined,
             definition: None,
         });
         let number = place_term(place);
@@ -502,7 +526,7 @@ pub fn step_of(point: &mut Point<'_, '_>, step: &Expression) -> Option<i64> {
 }
 
 /// The counters and the mask of DO CONCURRENT or FORALL.
-pub fn concurrent(point: &mut Point<'_, '_>, region: RegionId, header: &ConcurrentHeader) -> Condition {
+pub fn concurrent(point: &mut Point<'_, '_>, region: LoopRegionId, header: &ConcurrentHeader) -> Condition {
     let mut parts = Vec::new();
     for control in &header.controls {
         let (lower, upper) = (point.integer(&control.lower), point.integer(&control.upper));

@@ -3,7 +3,7 @@
 use rustc_hash::FxHashSet;
 
 use super::passed::{ExternalArgument, Reasons};
-use super::unit::{Callee, UnitContext};
+use super::unit::{Callee, PreconditionContext};
 use crate::flow::canonical;
 use crate::names::SymbolId;
 use crate::syntax::visit::walk_references;
@@ -11,13 +11,13 @@ use crate::syntax::{ExpressionKind, IoOperation, Reference, StatementId, Stateme
 
 /// The variables that are arguments in a statement, by what becomes of them.
 #[derive(Default)]
-struct Arguments {
+struct PassedVariables {
     kept: FxHashSet<SymbolId>,
     changed: FxHashSet<SymbolId>,
     passed_to: Vec<(SymbolId, ExternalArgument)>,
 }
 
-impl UnitContext<'_> {
+impl PreconditionContext<'_> {
     /// Of the variables that a statement may change those that it does as far as the procedures are known: an argument
     /// that a procedure leaves as it is, and that nothing else in the statement changes, is none.
     pub fn without_kept(&self, id: StatementId, symbols: &[SymbolId], reasons: &mut Reasons) -> Vec<SymbolId> {
@@ -44,7 +44,7 @@ impl UnitContext<'_> {
 
     /// The variable that a statement assigns to, and those that it passes to procedures; `None` if it may change
     /// others.
-    fn sorted_arguments(&self, id: StatementId) -> Option<(Option<SymbolId>, Arguments)> {
+    fn sorted_arguments(&self, id: StatementId) -> Option<(Option<SymbolId>, PassedVariables)> {
         let kind = &self.tree.statements[id].kind;
         let own = match kind.executed() {
             StatementKind::Assignment { target, .. } => target.parts.first(),
@@ -69,7 +69,7 @@ impl UnitContext<'_> {
         };
         let own = own.and_then(|part| self.resolved.symbol_at(id, part.name.name));
         let own = own.map(|symbol| canonical(self.resolved, symbol));
-        let mut arguments = Arguments::default();
+        let mut arguments = PassedVariables::default();
         walk_references(&self.tree.names, kind, &mut |reference, _| {
             let callee = self.callees.callee(id, reference);
             if let Some(callee) = callee {
@@ -80,7 +80,7 @@ impl UnitContext<'_> {
     }
 
     /// Sorts the variables that are arguments by whether the procedure may change them.
-    fn sort_arguments(&self, id: StatementId, reference: &Reference, callee: &Callee, sorted: &mut Arguments) {
+    fn sort_arguments(&self, id: StatementId, reference: &Reference, callee: &Callee, sorted: &mut PassedVariables) {
         let mut sort = |of: &Reference, at: Option<usize>| {
             let Some(symbol) = of.parts.first().and_then(|part| self.resolved.symbol_at(id, part.name.name)) else {
                 return;

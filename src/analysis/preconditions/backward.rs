@@ -2,8 +2,8 @@
 //!
 //! What a block *needs* is a formula over the values at its beginning: if it holds there, then the condition that is
 //! asked for holds whenever control passes its statement. It follows from what the blocks behind it need. A way that
-//! always fails elsewhere needs nothing and decides nothing ([`Need`] is `None`): of a chain of checks each is told as
-//! if those before it had passed. A loop is entered once; its iterations are one formula for all values of its
+//! always fails elsewhere needs nothing and decides nothing ([`Precondition`] is `None`): of a chain of checks each is
+//! told as if those before it had passed. A loop is entered once; its iterations are one formula for all values of its
 //! counter, or, if it does not count, a formula that taking it through the loop once more does not change.
 
 use std::cell::{Cell, OnceCell, RefCell};
@@ -17,20 +17,20 @@ use super::build;
 use super::connect::all;
 use super::effects::base;
 use super::failure::{Failure, Failures};
-use super::formula::{Formula, Root};
+use super::formula::{Formula, VariableRoot};
 use super::loops::Loops;
 use super::procedure::GivenUp;
 use super::step::Touched;
-use super::unit::UnitContext;
+use super::unit::PreconditionContext;
 use crate::flow::{BlockId, FlowPosition};
 use crate::syntax::StatementKind;
 
 /// What is needed at a point; `None`: whatever is true, all ways from here fail elsewhere.
-pub type Need = Option<Formula>;
+pub type Precondition = Option<Formula>;
 
 /// What is asked for.
 #[derive(Clone, Debug)]
-pub struct Question {
+pub struct Goal {
     /// The condition where a statement is executed: its position, whether its action counts, and the condition.
     pub at: Option<(FlowPosition, bool, Formula)>,
     /// What is needed where the unit returns.
@@ -39,21 +39,21 @@ pub struct Question {
     pub counts_all_ways: bool,
 }
 
-impl Question {
+impl Goal {
     /// Under what a condition holds wherever a statement is executed.
     pub fn condition(position: FlowPosition, is_in_action: bool, condition: Formula) -> Self {
         let at = Some((position, is_in_action, condition));
-        Question { at, at_return: build::logical(true), counts_all_ways: false }
+        Goal { at, at_return: build::logical(true), counts_all_ways: false }
     }
 
     /// Under what a failure does not happen.
-    pub fn of(failure: &Failure) -> Self {
-        Question::condition(failure.position, failure.is_in_action, failure.condition.clone())
+    pub fn avoiding(failure: &Failure) -> Self {
+        Goal::condition(failure.position, failure.is_in_action, failure.condition.clone())
     }
 
     /// What a value is where the unit returns.
     pub fn value(value: Formula) -> Self {
-        Question { at: None, at_return: value, counts_all_ways: false }
+        Goal { at: None, at_return: value, counts_all_ways: false }
     }
 
     /// The same with all ways counted.
@@ -78,8 +78,8 @@ const MOST_WORK_OF_UNIT: u64 = 300_000;
 const DEEPEST: usize = 3_000;
 
 /// What of a unit does not depend on the question.
-pub struct Backward<'u, 't> {
-    pub(super) unit: &'u UnitContext<'t>,
+pub struct BackwardAnalysis<'u, 't> {
+    pub(super) unit: &'u PreconditionContext<'t>,
     failures: &'u Failures,
     pub(super) loops: Loops,
     /// Blocks from which all ways fail.
@@ -89,7 +89,7 @@ pub struct Backward<'u, 't> {
     /// What each statement that was met may change.
     touched: RefCell<IndexVec<FlowPosition, Option<Touched>>>,
     /// What each loop that was met changes, by its header.
-    changed: RefCell<FxHashMap<BlockId, Rc<Changed>>>,
+    changed: RefCell<FxHashMap<BlockId, Rc<LoopChanges>>>,
     /// The blocks from which others can be reached.
     leading_to: RefCell<FxHashMap<BlockId, Rc<FixedBitSet>>>,
     /// What branches say where each block is entered, if that was asked for.
@@ -97,22 +97,22 @@ pub struct Backward<'u, 't> {
 }
 
 /// What a loop changes.
-pub(super) struct Changed {
+pub(super) struct LoopChanges {
     /// The variables.
-    pub(super) roots: Vec<Root>,
+    pub(super) roots: Vec<VariableRoot>,
     /// Whether it calls what may change others.
     pub(super) calls: bool,
 }
 
 /// One question on its way.
-pub(super) struct Way<'b, 'u, 't> {
-    pub(super) of: &'b Backward<'u, 't>,
-    pub(super) question: &'b Question,
+pub(super) struct Propagation<'b, 'u, 't> {
+    pub(super) of: &'b BackwardAnalysis<'u, 't>,
+    pub(super) question: &'b Goal,
     /// The blocks from which the statement of the question can be reached; all blocks if there is none.
     pub(super) leads_there: Rc<FixedBitSet>,
-    pub(super) known: IndexVec<BlockId, Option<Need>>,
+    pub(super) known: IndexVec<BlockId, Option<Precondition>>,
     /// What is taken for needed where a loop goes on.
-    pub(super) going_on: IndexVec<BlockId, Option<Need>>,
+    pub(super) going_on: IndexVec<BlockId, Option<Precondition>>,
     pub(super) depth: usize,
     pub(super) work: u64,
     pub(super) is_given_up: bool,
@@ -124,14 +124,14 @@ pub(super) struct Way<'b, 'u, 't> {
     /// What stands for values where the unit fails.
     pub(super) arbitrary: OnceCell<Formula>,
     /// What stands for all that is needed where control jumps into loops. It is never negated, so that it may be one.
-    pub(super) tangled: Need,
+    pub(super) tangled: Precondition,
 }
 
-impl<'u, 't> Backward<'u, 't> {
+impl<'u, 't> BackwardAnalysis<'u, 't> {
     /// A unit that fails at these statements.
-    pub fn new(unit: &'u UnitContext<'t>, failures: &'u Failures) -> Self {
+    pub fn new(unit: &'u PreconditionContext<'t>, failures: &'u Failures) -> Self {
         let loops = Loops::new(&unit.flow.control);
-        let mut made = Backward {
+        let mut made = BackwardAnalysis {
             unit,
             failures,
             loops,
@@ -218,12 +218,12 @@ impl<'u, 't> Backward<'u, 't> {
     }
 
     /// What the unit needs on entry; `None` if that can't be found out.
-    pub fn on_entry(&self, question: &Question) -> Option<Need> {
+    pub fn on_entry(&self, question: &Goal) -> Option<Precondition> {
         self.on_entry_in_part(question).ok().map(|(need, _)| need)
     }
 
     /// What the unit needs on entry, and why a part of it was lost on the way; an error if all of it was.
-    pub fn on_entry_in_part(&self, question: &Question) -> Result<(Need, Option<GivenUp>), GivenUp> {
+    pub fn on_entry_in_part(&self, question: &Goal) -> Result<(Precondition, Option<GivenUp>), GivenUp> {
         let control = &self.unit.flow.control;
         if control.blocks.is_empty() || self.work_left.get() == 0 {
             return Err(GivenUp::TooLarge);
@@ -237,7 +237,7 @@ impl<'u, 't> Backward<'u, 't> {
             }
             Some((position, ..)) => self.leading_to(control.block_of[*position]),
         };
-        let mut way = Way {
+        let mut way = Propagation {
             of: self,
             question,
             leads_there,
@@ -258,7 +258,7 @@ impl<'u, 't> Backward<'u, 't> {
     }
 }
 
-impl Backward<'_, '_> {
+impl BackwardAnalysis<'_, '_> {
     /// The blocks from which a block can be reached.
     fn leading_to(&self, block: BlockId) -> Rc<FixedBitSet> {
         let find = || {
@@ -287,19 +287,19 @@ impl Backward<'_, '_> {
     }
 
     /// What a loop changes.
-    pub(super) fn changed(&self, header: BlockId, blocks: &FixedBitSet) -> Rc<Changed> {
+    pub(super) fn changed(&self, header: BlockId, blocks: &FixedBitSet) -> Rc<LoopChanges> {
         let find = || {
             let (symbols, calls) = self.unit.changed_in(blocks);
             let roots = symbols.into_iter().filter_map(|symbol| base(&self.unit.variable(symbol))).collect();
-            Rc::new(Changed { roots, calls })
+            Rc::new(LoopChanges { roots, calls })
         };
         Rc::clone(self.changed.borrow_mut().entry(header).or_insert_with(find))
     }
 }
 
-impl Way<'_, '_, '_> {
+impl Propagation<'_, '_, '_> {
     /// What is needed where control enters a block from outside of the loops that it heads.
-    fn entering(&mut self, block: BlockId) -> Need {
+    fn entering(&mut self, block: BlockId) -> Precondition {
         if self.of.loops.tangled.contains(block.index()) && self.leads_there.contains(block.index()) {
             if self.tangled.is_none() {
                 let first = self.of.unit.flow.control.blocks[block].first;
@@ -311,7 +311,7 @@ impl Way<'_, '_, '_> {
     }
 
     /// What is needed where control goes from one block to another.
-    pub(super) fn along(&mut self, from: BlockId, to: BlockId) -> Need {
+    pub(super) fn along(&mut self, from: BlockId, to: BlockId) -> Precondition {
         match self.of.loops.blocks(to) {
             Some(blocks) if blocks.contains(from.index()) => {
                 self.going_on[to].clone().unwrap_or_else(|| Some(build::logical(true)))
@@ -321,7 +321,7 @@ impl Way<'_, '_, '_> {
     }
 
     /// What is needed at the beginning of a block.
-    pub(super) fn block(&mut self, block: BlockId) -> Need {
+    pub(super) fn block(&mut self, block: BlockId) -> Precondition {
         if self.is_given_up {
             return None;
         }
@@ -345,14 +345,14 @@ impl Way<'_, '_, '_> {
     }
 
     /// What is needed where the statement is not reached any more.
-    fn otherwise(&self, fails: bool) -> Need {
+    fn otherwise(&self, fails: bool) -> Precondition {
         if !fails || self.question.counts_all_ways {
             return Some(self.question.at_return.clone()).filter(|_| self.question.at.is_some() || !fails);
         }
         None
     }
 
-    fn through(&mut self, block: BlockId) -> Need {
+    fn through(&mut self, block: BlockId) -> Precondition {
         let unit = self.of.unit;
         let of = unit.flow.control.blocks[block];
         let mut need = self.behind(block);
@@ -376,7 +376,7 @@ impl Way<'_, '_, '_> {
     }
 
     /// A condition of which nothing is known, or a value.
-    fn lose(&mut self, reason: GivenUp, position: FlowPosition) -> Need {
+    fn lose(&mut self, reason: GivenUp, position: FlowPosition) -> Precondition {
         self.lost.get_or_insert(reason);
         if self.question.at.is_none() {
             return Some(self.unknown_value(position));
@@ -386,7 +386,7 @@ impl Way<'_, '_, '_> {
 
     /// A condition without those of its parts that are too large together, the smallest being kept: so the checks that
     /// stand beside a large one are known whole.
-    fn without_large_parts(&mut self, large: &Formula, most: u32, position: FlowPosition) -> Need {
+    fn without_large_parts(&mut self, large: &Formula, most: u32, position: FlowPosition) -> Precondition {
         let lost = self.lose(GivenUp::TooLarge, position)?;
         let mut sizes: Vec<u32> = large.conjuncts().iter().map(Formula::size).collect();
         sizes.sort_unstable();
@@ -401,7 +401,7 @@ impl Way<'_, '_, '_> {
     }
 
     /// What is needed behind the last statement of a block.
-    fn behind(&mut self, block: BlockId) -> Need {
+    fn behind(&mut self, block: BlockId) -> Precondition {
         let unit = self.of.unit;
         let last = unit.flow.control.blocks[block].last;
         let mut targets: Vec<BlockId> = unit.flow.control.successors(block).collect();
@@ -409,7 +409,7 @@ impl Way<'_, '_, '_> {
         if targets.is_empty() {
             return Some(self.question.at_return.clone());
         }
-        let needs: Vec<Need> = targets.iter().map(|&target| self.along(block, target)).collect();
+        let needs: Vec<Precondition> = targets.iter().map(|&target| self.along(block, target)).collect();
         // Where all ways need the same, it does not matter under what control takes which.
         let mut needed = needs.iter().flatten();
         let first = needed.next()?;
@@ -422,7 +422,7 @@ impl Way<'_, '_, '_> {
     }
 
     /// What is needed before a statement.
-    pub(super) fn statement(&mut self, position: FlowPosition, after: Need) -> Need {
+    pub(super) fn statement(&mut self, position: FlowPosition, after: Precondition) -> Precondition {
         let unit = self.of.unit;
         let id = unit.flow.statements[position];
         let asked = match &self.question.at {
@@ -474,7 +474,7 @@ impl Way<'_, '_, '_> {
     }
 
     /// What is needed before a statement that does not fail.
-    fn before(&mut self, position: FlowPosition, kind: &StatementKind, after: Need) -> Need {
+    fn before(&mut self, position: FlowPosition, kind: &StatementKind, after: Precondition) -> Precondition {
         let after = after?;
         let is_same = self.is_constant(&after) || !self.of.concerns(position, kind, &after);
         Some(if is_same { after } else { self.of.unit.before(&after, position, kind) })
@@ -486,7 +486,7 @@ impl Way<'_, '_, '_> {
 }
 
 /// What is needed where one of several ways is taken, each under its condition; those that need nothing are left out.
-pub(super) fn chosen(needs: Vec<(Formula, Need)>) -> Need {
+pub(super) fn chosen(needs: Vec<(Formula, Precondition)>) -> Precondition {
     let mut needed: Vec<(Formula, Formula)> =
         needs.into_iter().filter_map(|(condition, need)| Some((condition, need?))).collect();
     // What is left when no other condition holds is where nothing is needed, so that the others are told as they are.

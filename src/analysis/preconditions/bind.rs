@@ -6,18 +6,18 @@ use rustc_hash::FxHashMap;
 
 use super::build;
 use super::characters::with_characters;
-use super::formula::{Formula, Kind, Operator, Root, Subscript, Type};
-use super::procedure::{Dummy, Procedure};
+use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type, VariableRoot};
+use super::procedure::{CalleeDummy, ProcedureContract};
 use super::substitute::substitute;
-use super::unit::{Callee, UnitContext};
+use super::unit::{Callee, PreconditionContext};
 use crate::names::SymbolId;
 use crate::syntax::{ArgumentValue, Expression, ExpressionKind, Reference, StatementId};
 
 /// The actual arguments of one call.
-pub struct Binding<'c> {
-    unit: &'c UnitContext<'c>,
+pub struct ArgumentAssociation<'c> {
+    unit: &'c PreconditionContext<'c>,
     statement: StatementId,
-    procedure: &'c Procedure,
+    procedure: &'c ProcedureContract,
     /// The actual argument of each dummy argument, `None` if it is absent.
     actual: Vec<Option<Formula>>,
     renamed: RefCell<FxHashMap<u32, Formula>>,
@@ -25,14 +25,14 @@ pub struct Binding<'c> {
     absent: RefCell<Vec<Formula>>,
 }
 
-impl<'c> Binding<'c> {
+impl<'c> ArgumentAssociation<'c> {
     /// The binding of a reference to a procedure.
     pub fn new<'t>(
-        unit: &'c UnitContext<'t>,
+        unit: &'c PreconditionContext<'t>,
         statement: StatementId,
         reference: &Reference,
         callee: &Callee,
-        procedure: &'c Procedure,
+        procedure: &'c ProcedureContract,
     ) -> Self
     where
         't: 'c,
@@ -65,7 +65,14 @@ impl<'c> Binding<'c> {
                 *slot = Some(unit.lower(statement, expression));
             }
         }
-        Binding { unit, statement, procedure, actual, renamed: RefCell::default(), absent: RefCell::default() }
+        ArgumentAssociation {
+            unit,
+            statement,
+            procedure,
+            actual,
+            renamed: RefCell::default(),
+            absent: RefCell::default(),
+        }
     }
 
     /// The actual argument of a dummy argument.
@@ -74,7 +81,7 @@ impl<'c> Binding<'c> {
     }
 
     /// The dummy arguments that are present, with their actual arguments.
-    fn associations(&self) -> impl Iterator<Item = (&Dummy, &Formula)> {
+    fn associations(&self) -> impl Iterator<Item = (&CalleeDummy, &Formula)> {
         self.procedure.dummies.iter().zip(&self.actual).filter_map(|(dummy, actual)| Some((dummy, actual.as_ref()?)))
     }
 
@@ -89,7 +96,7 @@ impl<'c> Binding<'c> {
     }
 
     /// The dummy arguments of which a variable is the actual argument, in whole or in part.
-    pub fn dummies_of<'b>(&'b self, root: &'b Root) -> impl Iterator<Item = usize> + 'b {
+    pub fn dummies_of<'b>(&'b self, root: &'b VariableRoot) -> impl Iterator<Item = usize> + 'b {
         let is_of = move |actual: &Formula| super::effects::base(actual).is_some_and(|of| of == *root);
         self.actual.iter().enumerate().filter(move |(_, actual)| actual.as_ref().is_some_and(is_of)).map(|(at, _)| at)
     }
@@ -107,10 +114,10 @@ impl<'c> Binding<'c> {
     fn node(&self, node: &Formula) -> Option<Formula> {
         match node.kind() {
             Kind::Value(variable) => match &variable.root {
-                Root::Dummy(at) => Some(self.value(*at as usize, node)),
-                Root::Global(_) => None,
-                Root::Host(unit, name) => self.of_host(unit, name),
-                Root::Local(_) => Some(self.unit.unknown(
+                VariableRoot::Dummy(at) => Some(self.value(*at as usize, node)),
+                VariableRoot::Global(_) => None,
+                VariableRoot::Host(unit, name) => self.of_host(unit, name),
+                VariableRoot::Local(_) => Some(self.unit.unknown(
                     variable.name.clone(),
                     self.unit.place_of(self.statement),
                     node.type_(),
@@ -126,7 +133,7 @@ impl<'c> Binding<'c> {
             }
             Kind::Call(name, arguments) if &**name == "present" => {
                 let Kind::Value(variable) = arguments.first()?.kind() else { return None };
-                let Root::Dummy(at) = variable.root else { return None };
+                let VariableRoot::Dummy(at) = variable.root else { return None };
                 Some(match self.actual(at as usize) {
                     None => build::logical(false),
                     Some(actual) => match actual.kind() {
@@ -142,7 +149,7 @@ impl<'c> Binding<'c> {
             }
             Kind::Call(name, arguments) if matches!(&**name, "size" | "shape" | "lbound" | "ubound") => {
                 let Kind::Value(variable) = arguments.first()?.kind() else { return None };
-                let Root::Dummy(at) = variable.root else { return None };
+                let VariableRoot::Dummy(at) = variable.root else { return None };
                 let (dummy, actual) = (self.procedure.dummies.get(at as usize)?, self.actual(at as usize)?);
                 let has_same_bounds = variable.is_allocatable || dummy.begins_at_one && self.unit.begins_at_one(actual);
                 (dummy.has_own_shape || name.ends_with("bound") && !has_same_bounds).then(|| self.lost(node))
@@ -153,7 +160,7 @@ impl<'c> Binding<'c> {
             }
             Kind::Element(array, subscripts) => {
                 let Kind::Value(variable) = array.kind() else { return None };
-                let Root::Dummy(at) = variable.root else { return None };
+                let VariableRoot::Dummy(at) = variable.root else { return None };
                 Some(self.element(at as usize, array, subscripts))
             }
             _ => None,
@@ -184,7 +191,7 @@ impl<'c> Binding<'c> {
     }
 
     /// An actual argument as the dummy sees it: of a text perhaps the beginning only.
-    fn as_dummy(&self, actual: &Formula, dummy: &Dummy) -> Formula {
+    fn as_dummy(&self, actual: &Formula, dummy: &CalleeDummy) -> Formula {
         match dummy.type_ {
             Type::Character(Some(_)) => super::lower::converted(actual.clone(), dummy.type_),
             _ => actual.clone(),
@@ -192,8 +199,9 @@ impl<'c> Binding<'c> {
     }
 
     /// An element or section of a dummy array.
-    fn element(&self, at: usize, array: &Formula, subscripts: &[Subscript]) -> Formula {
-        let subscripts: Vec<Subscript> = subscripts.iter().map(|one| one.map(&mut |part| self.formula(part))).collect();
+    fn element(&self, at: usize, array: &Formula, subscripts: &[FormulaSubscript]) -> Formula {
+        let subscripts: Vec<FormulaSubscript> =
+            subscripts.iter().map(|one| one.map(&mut |part| self.formula(part))).collect();
         let lost = || self.lost(&build::element(array.clone(), subscripts.clone()));
         let (Some(dummy), Some(actual)) = (self.procedure.dummies.get(at), self.actual(at)) else { return lost() };
         if dummy.rank != actual.rank() || !dummy.begins_at_one {
@@ -204,10 +212,10 @@ impl<'c> Binding<'c> {
                 build::element(actual.clone(), subscripts)
             }
             Kind::Element(of, sections) => match (sections.as_slice(), subscripts.as_slice()) {
-                ([Subscript::Section(Some(first), _, None)], [Subscript::Index(index)]) => {
-                    let shift = build::arithmetic(Operator::Subtract, first.clone(), build::integer(1));
-                    let index = build::arithmetic(Operator::Add, index.clone(), shift);
-                    build::element(of.clone(), vec![Subscript::Index(index)])
+                ([FormulaSubscript::Section(Some(first), _, None)], [FormulaSubscript::Index(index)]) => {
+                    let shift = build::arithmetic(FormulaOperator::Subtract, first.clone(), build::integer(1));
+                    let index = build::arithmetic(FormulaOperator::Add, index.clone(), shift);
+                    build::element(of.clone(), vec![FormulaSubscript::Index(index)])
                 }
                 _ => lost(),
             },
@@ -231,7 +239,7 @@ impl<'c> Binding<'c> {
     }
 }
 
-impl UnitContext<'_> {
+impl PreconditionContext<'_> {
     /// Whether the subscripts of an array begin at 1 in each dimension, as far as its declaration says.
     pub fn begins_at_one(&self, array: &Formula) -> bool {
         let Kind::Value(variable) = array.kind() else { return false };

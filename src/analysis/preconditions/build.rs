@@ -6,9 +6,11 @@
 use std::sync::Arc;
 
 use super::connect::{all, any, implies, not};
-use super::formula::{Formula, Kind, Member, Operator, Real, Subscript, Type, Variable};
+use super::formula::{
+    ComponentReference, Formula, FormulaOperator, FormulaSubscript, FormulaVariable, Kind, Real, Type,
+};
 use super::linear::Linear;
-use super::relation::{Comparison, Relation};
+use super::relation::{RelationalOperator, SignedRelation};
 
 /// An integer.
 pub fn integer(value: i64) -> Formula {
@@ -31,18 +33,18 @@ pub fn text(value: &str) -> Formula {
 }
 
 /// The value of a variable.
-pub fn value(variable: Arc<Variable>) -> Formula {
+pub fn value(variable: Arc<FormulaVariable>) -> Formula {
     Formula::new(Kind::Value(variable))
 }
 
 /// A component of an object.
-pub fn component(object: Formula, member: Arc<Member>) -> Formula {
+pub fn component(object: Formula, member: Arc<ComponentReference>) -> Formula {
     Formula::new(Kind::Component(object, member))
 }
 
 /// An element or section of an array.
-pub fn element(array: Formula, subscripts: Vec<Subscript>) -> Formula {
-    if let (Kind::Array(parts), [Subscript::Index(index)]) = (array.kind(), subscripts.as_slice())
+pub fn element(array: Formula, subscripts: Vec<FormulaSubscript>) -> Formula {
+    if let (Kind::Array(parts), [FormulaSubscript::Index(index)]) = (array.kind(), subscripts.as_slice())
         && let Some(part) = index
             .as_integer()
             .and_then(|index| usize::try_from(index).ok()?.checked_sub(1))
@@ -50,7 +52,7 @@ pub fn element(array: Formula, subscripts: Vec<Subscript>) -> Formula {
     {
         return part.clone();
     }
-    let is_whole = |subscript: &Subscript| matches!(subscript, Subscript::Section(None, None, None));
+    let is_whole = |subscript: &FormulaSubscript| matches!(subscript, FormulaSubscript::Section(None, None, None));
     if subscripts.iter().all(is_whole) {
         return array;
     }
@@ -70,7 +72,7 @@ pub fn negative(operand: Formula) -> Formula {
 }
 
 /// An arithmetic operation, or a concatenation.
-pub fn arithmetic(operator: Operator, left: Formula, right: Formula) -> Formula {
+pub fn arithmetic(operator: FormulaOperator, left: Formula, right: Formula) -> Formula {
     let folded = match (left.kind(), right.kind()) {
         (Kind::Integer(one), Kind::Integer(other)) => integers(operator, *one, *other).map(integer),
         (Kind::Real(_) | Kind::Integer(_), Kind::Real(_) | Kind::Integer(_)) => reals(operator, &left, &right),
@@ -82,7 +84,7 @@ pub fn arithmetic(operator: Operator, left: Formula, right: Formula) -> Formula 
     }
     let is_integer = |operand: &Formula| matches!(operand.type_(), Type::Integer(_)) && operand.rank() == 0;
     let made = Formula::new(Kind::Arithmetic(operator, left, right));
-    if let Kind::Arithmetic(Operator::Add | Operator::Subtract, left, right) = made.kind()
+    if let Kind::Arithmetic(FormulaOperator::Add | FormulaOperator::Subtract, left, right) = made.kind()
         && is_integer(left)
         && is_integer(right)
         && let Some(sum) = Linear::new(&made)
@@ -96,20 +98,22 @@ pub fn arithmetic(operator: Operator, left: Formula, right: Formula) -> Formula 
 /// How many summands an expression is written with, numbers included.
 fn count_terms(sum: &Formula) -> usize {
     match sum.kind() {
-        Kind::Arithmetic(Operator::Add | Operator::Subtract, left, right) => count_terms(left) + count_terms(right),
+        Kind::Arithmetic(FormulaOperator::Add | FormulaOperator::Subtract, left, right) => {
+            count_terms(left) + count_terms(right)
+        }
         Kind::Negative(operand) => count_terms(operand),
         _ => 1,
     }
 }
 
-fn integers(operator: Operator, left: i64, right: i64) -> Option<i64> {
+fn integers(operator: FormulaOperator, left: i64, right: i64) -> Option<i64> {
     match operator {
-        Operator::Add => left.checked_add(right),
-        Operator::Subtract => left.checked_sub(right),
-        Operator::Multiply => left.checked_mul(right),
-        Operator::Divide => left.checked_div(right),
-        Operator::Power => left.checked_pow(u32::try_from(right).ok()?),
-        Operator::Concatenate => None,
+        FormulaOperator::Add => left.checked_add(right),
+        FormulaOperator::Subtract => left.checked_sub(right),
+        FormulaOperator::Multiply => left.checked_mul(right),
+        FormulaOperator::Divide => left.checked_div(right),
+        FormulaOperator::Power => left.checked_pow(u32::try_from(right).ok()?),
+        FormulaOperator::Concatenate => None,
     }
 }
 
@@ -123,7 +127,7 @@ pub fn number(formula: &Formula) -> Option<f64> {
     }
 }
 
-fn reals(operator: Operator, left: &Formula, right: &Formula) -> Option<Formula> {
+fn reals(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option<Formula> {
     let kind = match (left.type_(), right.type_()) {
         (Type::Real(one), Type::Real(other)) => one.max(other),
         (Type::Real(kind), _) | (_, Type::Real(kind)) => kind,
@@ -135,24 +139,26 @@ fn reals(operator: Operator, left: &Formula, right: &Formula) -> Option<Formula>
     let (one, other) = (number(left)?, number(right)?);
     // A value of 64 bits rounded to 32 is the rounded result (Figueroa 1995), powers apart.
     let result = match operator {
-        Operator::Add => one + other,
-        Operator::Subtract => one - other,
-        Operator::Multiply => one * other,
-        Operator::Divide => one / other,
-        Operator::Power if right.as_integer() == Some(2) => one * one,
-        Operator::Power | Operator::Concatenate => return None,
+        FormulaOperator::Add => one + other,
+        FormulaOperator::Subtract => one - other,
+        FormulaOperator::Multiply => one * other,
+        FormulaOperator::Divide => one / other,
+        FormulaOperator::Power if right.as_integer() == Some(2) => one * one,
+        FormulaOperator::Power | FormulaOperator::Concatenate => return None,
     };
     result.is_finite().then(|| real(result, kind))
 }
 
 /// Operations of integers that change nothing.
-fn neutral(operator: Operator, left: &Formula, right: &Formula) -> Option<Formula> {
+fn neutral(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option<Formula> {
     let is_integer = matches!((left.type_(), right.type_()), (Type::Integer(_), Type::Integer(_)));
     match (operator, left.as_integer(), right.as_integer()) {
-        (Operator::Multiply | Operator::Divide | Operator::Power, _, Some(1)) => Some(left.clone()),
-        (Operator::Multiply, Some(1), _) => Some(right.clone()),
-        (Operator::Add | Operator::Subtract, _, Some(0)) if is_integer => Some(left.clone()),
-        (Operator::Add, Some(0), _) if is_integer => Some(right.clone()),
+        (FormulaOperator::Multiply | FormulaOperator::Divide | FormulaOperator::Power, _, Some(1)) => {
+            Some(left.clone())
+        }
+        (FormulaOperator::Multiply, Some(1), _) => Some(right.clone()),
+        (FormulaOperator::Add | FormulaOperator::Subtract, _, Some(0)) if is_integer => Some(left.clone()),
+        (FormulaOperator::Add, Some(0), _) if is_integer => Some(right.clone()),
         _ => None,
     }
 }
@@ -213,12 +219,12 @@ pub fn choose(condition: &Formula, when_true: &Formula, when_false: &Formula) ->
 }
 
 /// A comparison.
-pub fn compare(relation: Relation, left: Formula, right: Formula) -> Formula {
-    comparison(Comparison::plain(relation), left, right)
+pub fn compare(relation: RelationalOperator, left: Formula, right: Formula) -> Formula {
+    comparison(SignedRelation::plain(relation), left, right)
 }
 
 /// A comparison that may be negated.
-pub fn comparison(of: Comparison, left: Formula, right: Formula) -> Formula {
+pub fn comparison(of: SignedRelation, left: Formula, right: Formula) -> Formula {
     if let Some(order) = order(&left, &right) {
         return logical(of.holds(Some(order)));
     }
@@ -237,7 +243,7 @@ pub fn comparison(of: Comparison, left: Formula, right: Formula) -> Formula {
             }
             let (relation, left, right) =
                 if is_constant(&left) { (relation.reversed(), right, left) } else { (relation, left, right) };
-            Formula::new(Kind::Compare(Comparison::plain(relation), left, right))
+            Formula::new(Kind::Compare(SignedRelation::plain(relation), left, right))
         }
     }
 }
@@ -269,7 +275,7 @@ pub fn order_of_texts(left: &str, right: &str) -> std::cmp::Ordering {
 }
 
 /// A comparison with `merge(a, b, mask)`, as a choice of comparisons.
-fn lift_choice(of: Comparison, left: &Formula, right: &Formula) -> Option<Formula> {
+fn lift_choice(of: SignedRelation, left: &Formula, right: &Formula) -> Option<Formula> {
     let parts = |side: &Formula| match side.kind() {
         Kind::Call(name, arguments) if &**name == "merge" && side.rank() == 0 && side.size() < 40 => {
             <[Formula; 3]>::try_from(arguments.clone()).ok()
@@ -285,39 +291,40 @@ fn lift_choice(of: Comparison, left: &Formula, right: &Formula) -> Option<Formul
 
 /// Comparisons of integers: what is left of one variable is compared with a number; else both sides stay as they are
 /// written.
-fn compare_integers(relation: Relation, left: Formula, right: Formula) -> Formula {
-    let plain = |left, right| Formula::new(Kind::Compare(Comparison::plain(relation), left, right));
+fn compare_integers(relation: RelationalOperator, left: Formula, right: Formula) -> Formula {
+    let plain = |left, right| Formula::new(Kind::Compare(SignedRelation::plain(relation), left, right));
     let Some(difference) = Linear::difference(&left, &right) else { return plain(left, right) };
     match difference.terms.as_slice() {
         [] => logical(relation.holds(Some(difference.constant.cmp(&0)))),
         [(atom, factor)] => single(relation, atom, *factor, difference.constant).unwrap_or_else(|| plain(left, right)),
         [(one, 1), (other, -1)] if difference.constant == 0 => plain(one.clone(), other.clone()),
         [(one, -1), (other, 1)] if difference.constant == 0 => plain(other.clone(), one.clone()),
-        _ if is_constant(&left) => Formula::new(Kind::Compare(Comparison::plain(relation.reversed()), right, left)),
+        _ if is_constant(&left) => Formula::new(Kind::Compare(SignedRelation::plain(relation.reversed()), right, left)),
         _ => plain(left, right),
     }
 }
 
 /// `factor * atom + constant relation 0`, solved for the atom.
-fn single(relation: Relation, atom: &Formula, factor: i64, constant: i64) -> Option<Formula> {
+fn single(relation: RelationalOperator, atom: &Formula, factor: i64, constant: i64) -> Option<Formula> {
     let relation = if factor < 0 { relation.reversed() } else { relation };
     let bound = constant.checked_neg()?;
     let (bound, factor) = if factor < 0 { (bound.checked_neg()?, factor.checked_neg()?) } else { (bound, factor) };
-    let made = |relation: Relation, bound: i64| {
-        within_kind(relation, atom, bound)
-            .unwrap_or_else(|| Formula::new(Kind::Compare(Comparison::plain(relation), atom.clone(), integer(bound))))
+    let made = |relation: RelationalOperator, bound: i64| {
+        within_kind(relation, atom, bound).unwrap_or_else(|| {
+            Formula::new(Kind::Compare(SignedRelation::plain(relation), atom.clone(), integer(bound)))
+        })
     };
     let (floor, is_whole) = (bound.div_euclid(factor), bound % factor == 0);
     Some(match relation {
-        Relation::Equal if !is_whole => logical(false),
-        Relation::NotEqual if !is_whole => logical(true),
-        Relation::Less | Relation::GreaterEqual if !is_whole => made(relation, floor + 1),
+        RelationalOperator::Equal if !is_whole => logical(false),
+        RelationalOperator::NotEqual if !is_whole => logical(true),
+        RelationalOperator::Less | RelationalOperator::GreaterEqual if !is_whole => made(relation, floor + 1),
         _ => made(relation, floor),
     })
 }
 
 /// Comparisons that the range of a kind decides.
-fn within_kind(relation: Relation, atom: &Formula, bound: i64) -> Option<Formula> {
+fn within_kind(relation: RelationalOperator, atom: &Formula, bound: i64) -> Option<Formula> {
     let is_variable = matches!(atom.kind(), Kind::Value(_) | Kind::Component(..) | Kind::Element(..) | Kind::Input(_));
     let is_extent = matches!(atom.kind(), Kind::Call(name, _) if matches!(&**name, "size" | "len" | "len_trim"));
     let (least, most) = match atom.type_() {
@@ -329,9 +336,9 @@ fn within_kind(relation: Relation, atom: &Formula, bound: i64) -> Option<Formula
     };
     let holds_for = |value: i64| relation.holds(Some(value.cmp(&bound)));
     match relation {
-        Relation::Equal if bound < least || bound > most => Some(logical(false)),
-        Relation::NotEqual if bound < least || bound > most => Some(logical(true)),
-        Relation::Equal | Relation::NotEqual => None,
+        RelationalOperator::Equal if bound < least || bound > most => Some(logical(false)),
+        RelationalOperator::NotEqual if bound < least || bound > most => Some(logical(true)),
+        RelationalOperator::Equal | RelationalOperator::NotEqual => None,
         _ if holds_for(least) == holds_for(most) => Some(logical(holds_for(least))),
         _ => None,
     }
@@ -339,8 +346,8 @@ fn within_kind(relation: Relation, atom: &Formula, bound: i64) -> Option<Formula
 
 /// Comparisons of reals: a sum with a number is solved for the rest where it is compared with 0, which rounding does
 /// not change (a difference is 0 only of equal numbers); a sign moves to the other side.
-fn compare_reals(of: Comparison, left: Formula, right: Formula) -> Formula {
-    let reversed = |of: Comparison| Comparison { relation: of.relation.reversed(), ..of };
+fn compare_reals(of: SignedRelation, left: Formula, right: Formula) -> Formula {
+    let reversed = |of: SignedRelation| SignedRelation { relation: of.relation.reversed(), ..of };
     if is_constant(&left) {
         return compare_reals(reversed(of), right, left);
     }
@@ -351,16 +358,16 @@ fn compare_reals(of: Comparison, left: Formula, right: Formula) -> Formula {
         return compare_reals(reversed(of), operand.clone(), negative(right));
     }
     if number(&right) == Some(0.0)
-        && let Kind::Arithmetic(operator @ (Operator::Add | Operator::Subtract), one, other) = left.kind()
+        && let Kind::Arithmetic(operator @ (FormulaOperator::Add | FormulaOperator::Subtract), one, other) = left.kind()
     {
         match (operator, number(one), number(other)) {
-            (Operator::Add, _, Some(_)) => return compare_reals(of, one.clone(), negative(other.clone())),
-            (Operator::Add, Some(_), _) => return compare_reals(of, other.clone(), negative(one.clone())),
-            (Operator::Subtract, _, Some(_)) => return compare_reals(of, one.clone(), other.clone()),
-            (Operator::Subtract, Some(_), _) => return compare_reals(reversed(of), other.clone(), one.clone()),
+            (FormulaOperator::Add, _, Some(_)) => return compare_reals(of, one.clone(), negative(other.clone())),
+            (FormulaOperator::Add, Some(_), _) => return compare_reals(of, other.clone(), negative(one.clone())),
+            (FormulaOperator::Subtract, _, Some(_)) => return compare_reals(of, one.clone(), other.clone()),
+            (FormulaOperator::Subtract, Some(_), _) => return compare_reals(reversed(of), other.clone(), one.clone()),
             _ => {}
         }
     }
-    let of = if of.relation.is_order() { of } else { Comparison::plain(of.without_nan()) };
+    let of = if of.relation.is_order() { of } else { SignedRelation::plain(of.without_nan()) };
     Formula::new(Kind::Compare(of, left, right))
 }

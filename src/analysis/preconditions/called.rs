@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use crate::names::{PassedObject, SymbolKind};
-use crate::procedures::Location;
+use crate::procedures::ProcedureLocation;
 use crate::syntax::visit::walk_references;
 use crate::syntax::{Reference, StatementId, UnitId};
 use crate::workspace::{FileView, LinkedProcedures};
 
 /// The procedures of a file, and of the others that it may call.
-pub struct Called<'v> {
+pub struct CallableProcedures<'v> {
     /// Those of the file and of others.
     pub linked: LinkedProcedures<'v>,
 }
@@ -18,14 +18,18 @@ pub struct Called<'v> {
 /// The object of a reference to a type-bound procedure, and what it is passed to.
 type Passed = (PassedObject<String>, Reference);
 
-impl<'v> Called<'v> {
+impl<'v> CallableProcedures<'v> {
     /// Those of a file.
     pub fn new(view: &'v FileView<'_>) -> Self {
-        Called { linked: LinkedProcedures::new(view) }
+        CallableProcedures { linked: LinkedProcedures::new(view) }
     }
 
     /// Where the procedure is that a reference calls, if that is known, and the object that it is passed.
-    pub fn location(&self, id: StatementId, reference: &Reference) -> Option<(Option<Location<'_>>, Option<Passed>)> {
+    pub fn location(
+        &self,
+        id: StatementId,
+        reference: &Reference,
+    ) -> Option<(Option<ProcedureLocation<'_>>, Option<Passed>)> {
         let procedures = &self.linked.own;
         let (tree, resolved) = (procedures.tree, procedures.resolved);
         if reference.parts.len() > 1 {
@@ -47,7 +51,7 @@ impl<'v> Called<'v> {
     }
 
     /// The procedures one of which a reference calls, where it is not known which.
-    pub fn candidates(&self, id: StatementId, reference: &Reference) -> Vec<Location<'_>> {
+    pub fn candidates(&self, id: StatementId, reference: &Reference) -> Vec<ProcedureLocation<'_>> {
         let [part] = reference.parts.as_slice() else { return Vec::new() };
         let symbol = self.linked.own.resolved.symbol_at(id, part.name.name);
         symbol.map(|symbol| self.linked.candidates(symbol)).unwrap_or_default()
@@ -65,7 +69,7 @@ impl<'v> Called<'v> {
     pub fn of_file(&self, unit: UnitId) -> Vec<UnitId> {
         let mut called = BTreeSet::new();
         self.each(unit, &mut |location| {
-            if let Location::Here(unit) = location {
+            if let ProcedureLocation::Here(unit) = location {
                 called.insert(unit);
             }
         });
@@ -75,15 +79,17 @@ impl<'v> Called<'v> {
     /// Whether a statement refers to one of these units.
     pub fn refers_to(&self, id: StatementId, units: &[UnitId]) -> bool {
         let mut found = false;
-        self.each_of(id, &mut |location| found |= matches!(location, Location::Here(unit) if units.contains(&unit)));
+        self.each_of(id, &mut |location| {
+            found |= matches!(location, ProcedureLocation::Here(unit) if units.contains(&unit))
+        });
         found
     }
 
-    fn each(&self, unit: UnitId, note: &mut dyn FnMut(Location<'_>)) {
+    fn each(&self, unit: UnitId, note: &mut dyn FnMut(ProcedureLocation<'_>)) {
         self.linked.own.statements(unit).iter().for_each(|&id| self.each_of(id, note));
     }
 
-    fn each_of(&self, id: StatementId, note: &mut dyn FnMut(Location<'_>)) {
+    fn each_of(&self, id: StatementId, note: &mut dyn FnMut(ProcedureLocation<'_>)) {
         let tree = self.linked.own.tree;
         walk_references(
             &tree.names,
@@ -99,11 +105,11 @@ impl<'v> Called<'v> {
 
 /// The files that a file may ask for: those of the procedures that it calls.
 pub fn asks(view: &FileView<'_>) -> Vec<PathBuf> {
-    let called = Called::new(view);
+    let called = CallableProcedures::new(view);
     let mut files = BTreeSet::new();
     for unit in view.tree().executable_units() {
         called.each(unit, &mut |location| {
-            if let Location::OtherFile { file, .. } = location {
+            if let ProcedureLocation::OtherFile { file, .. } = location {
                 files.insert(file.to_path_buf());
             }
         });

@@ -2,8 +2,8 @@
 
 use super::build;
 use super::connect::{all, any};
-use super::formula::{Formula, Kind, Operator, Type};
-use super::relation::Relation;
+use super::formula::{Formula, FormulaOperator, Kind, Type};
+use super::relation::RelationalOperator;
 use super::substitute::substitute;
 
 /// So many characters are listed.
@@ -63,7 +63,7 @@ fn listed(condition: &Formula, character: &Formula) -> Option<Formula> {
     for code in 0..=255_u8 {
         if value(condition, character, code)? != 0 { holding.push(code) } else { failing.push(code) }
     }
-    let list = |codes: &[u8], relation: Relation| -> Option<Vec<Formula>> {
+    let list = |codes: &[u8], relation: RelationalOperator| -> Option<Vec<Formula>> {
         let is_written = |code: &u8| code.is_ascii_graphic() || *code == b' ';
         if codes.len() > MOST_LISTED || !codes.iter().all(is_written) {
             return None;
@@ -71,7 +71,7 @@ fn listed(condition: &Formula, character: &Formula) -> Option<Formula> {
         let text = |code: &u8| build::text(&char::from(*code).to_string());
         Some(codes.iter().map(|code| build::compare(relation, character.clone(), text(code))).collect())
     };
-    list(&holding, Relation::Equal).map(any).or_else(|| list(&failing, Relation::NotEqual).map(all))
+    list(&holding, RelationalOperator::Equal).map(any).or_else(|| list(&failing, RelationalOperator::NotEqual).map(all))
 }
 
 /// The value of an integer or logical expression (1 for true) where a character has a code. It is asked 256 times at
@@ -84,8 +84,8 @@ fn value(formula: &Formula, character: &Formula, code: u8) -> Option<i64> {
         Kind::Logical(value) => Some(i64::from(*value)),
         Kind::All(parts) => parts.iter().map(of).find(|value| *value != Some(1)).unwrap_or(Some(1)),
         Kind::Any(parts) => parts.iter().map(of).find(|value| *value != Some(0)).unwrap_or(Some(0)),
-        Kind::Arithmetic(Operator::Add, left, right) => of(left)?.checked_add(of(right)?),
-        Kind::Arithmetic(Operator::Subtract, left, right) => of(left)?.checked_sub(of(right)?),
+        Kind::Arithmetic(FormulaOperator::Add, left, right) => of(left)?.checked_add(of(right)?),
+        Kind::Arithmetic(FormulaOperator::Subtract, left, right) => of(left)?.checked_sub(of(right)?),
         Kind::Compare(comparison, left, right) if is_integer(left) && is_integer(right) => {
             Some(comparison.holds(Some(of(left)?.cmp(&of(right)?))).into())
         }

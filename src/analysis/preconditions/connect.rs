@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use super::build::{arithmetic, call, compare, integer, logical, order};
-use super::formula::{Counter, Formula, Kind, Operator, Type};
+use super::formula::{Formula, FormulaOperator, Kind, QuantifiedRange, Type};
 use super::linear::Linear;
-use super::relation::{Comparison, Relation};
+use super::relation::{RelationalOperator, SignedRelation};
 use super::substitute::replace;
 
 /// Pairs of larger conditions are not compared.
@@ -37,12 +37,12 @@ pub fn not(of: &Formula) -> Formula {
 }
 
 /// The comparison of two values that holds where another one does not.
-fn complement(of: Comparison, left: &Formula, right: &Formula) -> Comparison {
+fn complement(of: SignedRelation, left: &Formula, right: &Formula) -> SignedRelation {
     let is_real = |side: &Formula| matches!(side.type_(), Type::Real(_));
     if of.relation.is_order() && (is_real(left) || is_real(right)) {
-        Comparison { is_negated: !of.is_negated, ..of }
+        SignedRelation { is_negated: !of.is_negated, ..of }
     } else {
-        Comparison::plain(of.without_nan().complement())
+        SignedRelation::plain(of.without_nan().complement())
     }
 }
 
@@ -71,10 +71,10 @@ pub fn implies(left: &Formula, right: &Formula) -> bool {
 }
 
 /// A condition with a truth value: itself or its negation, which need not be made for that.
-pub type Claim<'f> = (&'f Formula, bool);
+pub type SignedCondition<'f> = (&'f Formula, bool);
 
 /// Whether a second claim is true wherever the first is, by their form alone.
-pub fn entails(known @ (left, is): Claim<'_>, wanted @ (right, should): Claim<'_>) -> bool {
+pub fn entails(known @ (left, is): SignedCondition<'_>, wanted @ (right, should): SignedCondition<'_>) -> bool {
     if left == right {
         return is == should;
     }
@@ -94,7 +94,7 @@ pub fn entails(known @ (left, is): Claim<'_>, wanted @ (right, should): Claim<'_
 }
 
 /// Whether a claim is one of all of some parts or of one of them, and the parts.
-fn junction((formula, truth): Claim<'_>) -> Option<(bool, &[Formula])> {
+fn junction((formula, truth): SignedCondition<'_>) -> Option<(bool, &[Formula])> {
     match formula.kind() {
         Kind::All(parts) => Some((truth, parts)),
         Kind::Any(parts) => Some((!truth, parts)),
@@ -119,7 +119,7 @@ fn is_negation(one: &Formula, other: &Formula) -> bool {
 }
 
 /// Whether two claims compare one value with constants, the first more narrowly.
-fn is_narrower((known, is): Claim<'_>, (wanted, should): Claim<'_>) -> bool {
+fn is_narrower((known, is): SignedCondition<'_>, (wanted, should): SignedCondition<'_>) -> bool {
     let (Kind::Compare(one, left, bound), Kind::Compare(other, right, limit)) = (known.kind(), wanted.kind()) else {
         return false;
     };
@@ -131,18 +131,21 @@ fn is_narrower((known, is): Claim<'_>, (wanted, should): Claim<'_>) -> bool {
     if let (Some(bound), Some(limit), Type::Integer(_)) = (bound.as_integer(), limit.as_integer(), left.type_()) {
         let (one, bound) = closed(one.without_nan(), bound);
         let (other, limit) = closed(other.without_nan(), limit);
-        return narrows(Comparison::plain(one), Comparison::plain(other), bound.cmp(&limit), true);
+        return narrows(SignedRelation::plain(one), SignedRelation::plain(other), bound.cmp(&limit), true);
     }
     let is_total = matches!(left.type_(), Type::Integer(_) | Type::Character(_));
     order(bound, limit).is_some_and(|order| narrows(one, other, order, is_total))
 }
 
 /// A comparison of an integer with a number as one whose bound belongs to it.
-fn closed(relation: Relation, bound: i64) -> (Relation, i64) {
+fn closed(relation: RelationalOperator, bound: i64) -> (RelationalOperator, i64) {
     match relation {
-        Relation::Less => (Relation::LessEqual, bound.saturating_sub(1)),
-        Relation::Greater => (Relation::GreaterEqual, bound.saturating_add(1)),
-        Relation::Equal | Relation::NotEqual | Relation::LessEqual | Relation::GreaterEqual => (relation, bound),
+        RelationalOperator::Less => (RelationalOperator::LessEqual, bound.saturating_sub(1)),
+        RelationalOperator::Greater => (RelationalOperator::GreaterEqual, bound.saturating_add(1)),
+        RelationalOperator::Equal
+        | RelationalOperator::NotEqual
+        | RelationalOperator::LessEqual
+        | RelationalOperator::GreaterEqual => (relation, bound),
     }
 }
 
@@ -156,47 +159,50 @@ fn fused(is_all: bool, one: &Formula, other: &Formula) -> Option<Formula> {
         return None;
     }
     let relation = match (is_all, first.relation, second.relation) {
-        (true, Relation::GreaterEqual, Relation::NotEqual) | (true, Relation::NotEqual, Relation::GreaterEqual) => {
-            Relation::Greater
-        }
-        (true, Relation::LessEqual, Relation::NotEqual) | (true, Relation::NotEqual, Relation::LessEqual) => {
-            Relation::Less
-        }
-        (false, Relation::Greater, Relation::Equal) | (false, Relation::Equal, Relation::Greater) => {
-            Relation::GreaterEqual
-        }
-        (false, Relation::Less, Relation::Equal) | (false, Relation::Equal, Relation::Less) => Relation::LessEqual,
+        (true, RelationalOperator::GreaterEqual, RelationalOperator::NotEqual)
+        | (true, RelationalOperator::NotEqual, RelationalOperator::GreaterEqual) => RelationalOperator::Greater,
+        (true, RelationalOperator::LessEqual, RelationalOperator::NotEqual)
+        | (true, RelationalOperator::NotEqual, RelationalOperator::LessEqual) => RelationalOperator::Less,
+        (false, RelationalOperator::Greater, RelationalOperator::Equal)
+        | (false, RelationalOperator::Equal, RelationalOperator::Greater) => RelationalOperator::GreaterEqual,
+        (false, RelationalOperator::Less, RelationalOperator::Equal)
+        | (false, RelationalOperator::Equal, RelationalOperator::Less) => RelationalOperator::LessEqual,
         _ => return None,
     };
-    Some(Formula::new(Kind::Compare(Comparison::plain(relation), left.clone(), bound.clone())))
+    Some(Formula::new(Kind::Compare(SignedRelation::plain(relation), left.clone(), bound.clone())))
 }
 
 /// Whether `x one a` is narrower than `x other b`, where `a` and `b` stand in this order. `is_total`: there is no NaN.
-fn narrows(one: Comparison, other: Comparison, order: std::cmp::Ordering, is_total: bool) -> bool {
+fn narrows(one: SignedRelation, other: SignedRelation, order: std::cmp::Ordering, is_total: bool) -> bool {
     use std::cmp::Ordering::{Equal, Greater, Less};
     // What a comparison says of NaN: that of the first may not hold of it where that of the second does not.
-    let of_nan = |of: Comparison| of.holds(None);
+    let of_nan = |of: SignedRelation| of.holds(None);
     if !is_total && of_nan(one) && !of_nan(other) {
         return false;
     }
     match (one.without_nan(), other.without_nan()) {
-        (Relation::Equal, other) => other.holds(Some(order)),
-        (one, Relation::Equal) => one == Relation::Equal && order == Equal,
-        (Relation::NotEqual, Relation::NotEqual) => order == Equal,
-        (Relation::NotEqual, _) => false,
-        (Relation::Less, Relation::NotEqual) => order != Greater,
-        (Relation::LessEqual, Relation::NotEqual) => order == Less,
-        (Relation::Greater, Relation::NotEqual) => order != Less,
-        (Relation::GreaterEqual, Relation::NotEqual) => order == Greater,
-        (Relation::Less, Relation::Less | Relation::LessEqual) | (Relation::LessEqual, Relation::LessEqual) => {
-            order != Greater
-        }
-        (Relation::LessEqual, Relation::Less) => order == Less,
-        (Relation::Greater, Relation::Greater | Relation::GreaterEqual)
-        | (Relation::GreaterEqual, Relation::GreaterEqual) => order != Less,
-        (Relation::GreaterEqual, Relation::Greater) => order == Greater,
-        (Relation::Less | Relation::LessEqual, Relation::Greater | Relation::GreaterEqual)
-        | (Relation::Greater | Relation::GreaterEqual, Relation::Less | Relation::LessEqual) => false,
+        (RelationalOperator::Equal, other) => other.holds(Some(order)),
+        (one, RelationalOperator::Equal) => one == RelationalOperator::Equal && order == Equal,
+        (RelationalOperator::NotEqual, RelationalOperator::NotEqual) => order == Equal,
+        (RelationalOperator::NotEqual, _) => false,
+        (RelationalOperator::Less, RelationalOperator::NotEqual) => order != Greater,
+        (RelationalOperator::LessEqual, RelationalOperator::NotEqual) => order == Less,
+        (RelationalOperator::Greater, RelationalOperator::NotEqual) => order != Less,
+        (RelationalOperator::GreaterEqual, RelationalOperator::NotEqual) => order == Greater,
+        (RelationalOperator::Less, RelationalOperator::Less | RelationalOperator::LessEqual)
+        | (RelationalOperator::LessEqual, RelationalOperator::LessEqual) => order != Greater,
+        (RelationalOperator::LessEqual, RelationalOperator::Less) => order == Less,
+        (RelationalOperator::Greater, RelationalOperator::Greater | RelationalOperator::GreaterEqual)
+        | (RelationalOperator::GreaterEqual, RelationalOperator::GreaterEqual) => order != Less,
+        (RelationalOperator::GreaterEqual, RelationalOperator::Greater) => order == Greater,
+        (
+            RelationalOperator::Less | RelationalOperator::LessEqual,
+            RelationalOperator::Greater | RelationalOperator::GreaterEqual,
+        )
+        | (
+            RelationalOperator::Greater | RelationalOperator::GreaterEqual,
+            RelationalOperator::Less | RelationalOperator::LessEqual,
+        ) => false,
     }
 }
 
@@ -330,24 +336,24 @@ pub fn for_all(variable: &Formula, name: &str, range: [Formula; 3], body: &Formu
         return body;
     }
     let [first, last, step] = range;
-    Formula::new(Kind::ForAll(Arc::new(Counter { number, name: Arc::from(name), first, last, step }), body))
+    Formula::new(Kind::ForAll(Arc::new(QuantifiedRange { number, name: Arc::from(name), first, last, step }), body))
 }
 
 /// Whether a counter takes any value.
 pub fn runs(first: &Formula, last: &Formula, step: &Formula) -> Formula {
     match step.as_integer() {
-        Some(1..) => compare(Relation::LessEqual, first.clone(), last.clone()),
-        Some(_) => compare(Relation::GreaterEqual, first.clone(), last.clone()),
+        Some(1..) => compare(RelationalOperator::LessEqual, first.clone(), last.clone()),
+        Some(_) => compare(RelationalOperator::GreaterEqual, first.clone(), last.clone()),
         None => {
             let zero = || integer(0);
             all([
                 any([
-                    compare(Relation::Less, step.clone(), zero()),
-                    compare(Relation::LessEqual, first.clone(), last.clone()),
+                    compare(RelationalOperator::Less, step.clone(), zero()),
+                    compare(RelationalOperator::LessEqual, first.clone(), last.clone()),
                 ]),
                 any([
-                    compare(Relation::Greater, step.clone(), zero()),
-                    compare(Relation::GreaterEqual, first.clone(), last.clone()),
+                    compare(RelationalOperator::Greater, step.clone(), zero()),
+                    compare(RelationalOperator::GreaterEqual, first.clone(), last.clone()),
                 ]),
             ])
         }
@@ -362,16 +368,16 @@ pub fn last_value(first: &Formula, last: &Formula, step: &Formula) -> Option<For
     }
     let size = integer(step.checked_abs()?);
     let distance = if step > 0 { (last, first) } else { (first, last) };
-    let distance = arithmetic(Operator::Subtract, distance.0.clone(), distance.1.clone());
-    let steps = arithmetic(Operator::Divide, distance, size.clone());
-    let way = arithmetic(Operator::Multiply, size, steps);
-    Some(arithmetic(if step > 0 { Operator::Add } else { Operator::Subtract }, first.clone(), way))
+    let distance = arithmetic(FormulaOperator::Subtract, distance.0.clone(), distance.1.clone());
+    let steps = arithmetic(FormulaOperator::Divide, distance, size.clone());
+    let way = arithmetic(FormulaOperator::Multiply, size, steps);
+    Some(arithmetic(if step > 0 { FormulaOperator::Add } else { FormulaOperator::Subtract }, first.clone(), way))
 }
 
 /// The value of the counter for which an order of integers, linear in it, holds only if it holds for all.
 fn worst(
     variable: &Formula,
-    relation: Relation,
+    relation: RelationalOperator,
     left: &Formula,
     right: &Formula,
     range: &[Formula; 3],
@@ -379,14 +385,14 @@ fn worst(
     let [first, last, step] = range;
     let difference = Linear::difference(left, right)?;
     let factor = difference.factor(variable);
-    let is_elsewhere = |atom: &Formula| atom != variable && atom.contains(variable);
-    if factor == 0 || difference.terms.iter().any(|(atom, _)| is_elsewhere(atom)) {
+    let is_in_other_atom = |atom: &Formula| atom != variable && atom.contains(variable);
+    if factor == 0 || difference.terms.iter().any(|(atom, _)| is_in_other_atom(atom)) {
         return None;
     }
     let wants_small = match relation {
-        Relation::Less | Relation::LessEqual => true,
-        Relation::Greater | Relation::GreaterEqual => false,
-        Relation::Equal | Relation::NotEqual => return None,
+        RelationalOperator::Less | RelationalOperator::LessEqual => true,
+        RelationalOperator::Greater | RelationalOperator::GreaterEqual => false,
+        RelationalOperator::Equal | RelationalOperator::NotEqual => return None,
     };
     let is_last_worst = (factor > 0) == wants_small;
     let goes_up = step.as_integer()? > 0;

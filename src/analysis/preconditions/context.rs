@@ -10,16 +10,16 @@ const LARGEST: u32 = 500;
 
 /// A condition in which parts that are unknown are left out where what stands around them decides.
 pub fn without_undecisive(condition: &Formula) -> Formula {
-    if condition.size() > LARGEST { condition.clone() } else { within(condition, &Facts::default()) }
+    if condition.size() > LARGEST { condition.clone() } else { within(condition, &Hypotheses::default()) }
 }
 
 /// What holds wherever a part of a condition matters.
 #[derive(Clone, Default)]
-struct Facts(Vec<Formula>);
+struct Hypotheses(Vec<Formula>);
 
-impl Facts {
+impl Hypotheses {
     /// These and another one.
-    fn and(&self, fact: &Formula) -> Facts {
+    fn and(&self, fact: &Formula) -> Hypotheses {
         let mut made = self.clone();
         for one in fact.conjuncts() {
             // Of what is unknown each occurrence is the same value, but it decides nothing that is known.
@@ -58,7 +58,7 @@ impl Facts {
 }
 
 /// A condition where facts hold.
-fn within(condition: &Formula, facts: &Facts) -> Formula {
+fn within(condition: &Formula, facts: &Hypotheses) -> Formula {
     if let Some(truth) = facts.decide(condition) {
         return logical(truth);
     }
@@ -73,7 +73,7 @@ fn within(condition: &Formula, facts: &Facts) -> Formula {
 }
 
 /// The parts, each where `holds` of the others does.
-fn each(parts: &[Formula], facts: &Facts, holds: impl Fn(&Formula) -> Formula) -> Vec<Formula> {
+fn each(parts: &[Formula], facts: &Hypotheses, holds: impl Fn(&Formula) -> Formula) -> Vec<Formula> {
     let mut made = parts.to_vec();
     for at in 0..made.len() {
         if made[at].has_unknown() {

@@ -11,9 +11,9 @@ use std::sync::Arc;
 use rustc_hash::FxHashMap;
 
 use super::build::number;
-use super::formula::{Formula, Kind, Operator, Type};
-use super::relation::{Comparison, Relation};
-use crate::solve::Procedure;
+use super::formula::{Formula, FormulaOperator, Kind, Type};
+use super::relation::{RelationalOperator, SignedRelation};
+use crate::solve::DecisionProcedure;
 use crate::solve::conditions::{ConditionSolver, SharedAnswers};
 use crate::symbolic::{self, Condition, Place, Term, constant, place_term};
 
@@ -30,7 +30,7 @@ pub struct Decider {
 
 impl Decider {
     /// A solver with a procedure, which knows what others have answered.
-    pub fn new(procedure: Procedure, answers: &Arc<SharedAnswers>) -> Self {
+    pub fn new(procedure: DecisionProcedure, answers: &Arc<SharedAnswers>) -> Self {
         let solver = ConditionSolver::new(procedure, Arc::clone(answers));
         Decider { solver: RefCell::new(solver), known: RefCell::default() }
     }
@@ -131,12 +131,14 @@ impl Encoding {
         Condition::Logical(self.place(formula), true)
     }
 
-    fn compare(&mut self, of: Comparison, left: &Formula, right: &Formula) -> Option<Condition> {
+    fn compare(&mut self, of: SignedRelation, left: &Formula, right: &Formula) -> Option<Condition> {
         if is_integer(left, right) {
             let (left, right) = (self.term(left)?, self.term(right)?);
             return relation(of.without_nan(), &left, &right);
         }
-        if let (Kind::Text(_), relation @ (Relation::Equal | Relation::NotEqual)) = (right.kind(), of.without_nan()) {
+        if let (Kind::Text(_), relation @ (RelationalOperator::Equal | RelationalOperator::NotEqual)) =
+            (right.kind(), of.without_nan())
+        {
             let next = i64::try_from(self.texts.len()).ok()?;
             let code = *self.texts.entry(right.clone()).or_insert(next);
             return self::relation(relation, &place_term(self.place(left)), &constant(code));
@@ -148,7 +150,7 @@ impl Encoding {
             let is_number = Condition::at_most(&constant(0), &place)?;
             let made = relation(of.relation, &place, &constant(point))?;
             let made = match of.relation {
-                Relation::NotEqual => made,
+                RelationalOperator::NotEqual => made,
                 _ => Condition::all([is_number, made]),
             };
             return Some(if of.is_negated { made.not() } else { made });
@@ -159,7 +161,7 @@ impl Encoding {
         }
         // -1, 0, 1: less, equal, greater; anything else: no order.
         let (of, left, right) = if left > right {
-            (Comparison { relation: of.relation.reversed(), ..of }, right, left)
+            (SignedRelation { relation: of.relation.reversed(), ..of }, right, left)
         } else {
             (of, left, right)
         };
@@ -167,12 +169,12 @@ impl Encoding {
         let place = place_term(self.place(&pair));
         let is = |value: i64| Condition::equal(&place, &constant(value));
         let made = match of.relation {
-            Relation::Equal => is(0)?,
-            Relation::NotEqual => is(0)?.not(),
-            Relation::Less => is(-1)?,
-            Relation::Greater => is(1)?,
-            Relation::LessEqual => Condition::any([is(-1)?, is(0)?]),
-            Relation::GreaterEqual => Condition::any([is(0)?, is(1)?]),
+            RelationalOperator::Equal => is(0)?,
+            RelationalOperator::NotEqual => is(0)?.not(),
+            RelationalOperator::Less => is(-1)?,
+            RelationalOperator::Greater => is(1)?,
+            RelationalOperator::LessEqual => Condition::any([is(-1)?, is(0)?]),
+            RelationalOperator::GreaterEqual => Condition::any([is(0)?, is(1)?]),
         };
         Some(if of.is_negated { made.not() } else { made })
     }
@@ -184,11 +186,11 @@ impl Encoding {
             Kind::Arithmetic(operator, left, right) => {
                 let (one, other) = (self.term(left)?, self.term(right)?);
                 match operator {
-                    Operator::Add => symbolic::sum(&one, &other),
-                    Operator::Subtract => symbolic::difference(&one, &other),
-                    Operator::Multiply => symbolic::product(&one, &other),
-                    Operator::Divide => symbolic::quotient(&one, &other),
-                    Operator::Power | Operator::Concatenate => Some(place_term(self.place(formula))),
+                    FormulaOperator::Add => symbolic::sum(&one, &other),
+                    FormulaOperator::Subtract => symbolic::difference(&one, &other),
+                    FormulaOperator::Multiply => symbolic::product(&one, &other),
+                    FormulaOperator::Divide => symbolic::quotient(&one, &other),
+                    FormulaOperator::Power | FormulaOperator::Concatenate => Some(place_term(self.place(formula))),
                 }
             }
             Kind::Negative(operand) => self.term(operand)?.checked_mul(-1),
@@ -216,13 +218,13 @@ fn is_integer(left: &Formula, right: &Formula) -> bool {
     matches!((left.type_(), right.type_()), (Type::Integer(_), Type::Integer(_)))
 }
 
-fn relation(relation: Relation, left: &Term, right: &Term) -> Option<Condition> {
+fn relation(relation: RelationalOperator, left: &Term, right: &Term) -> Option<Condition> {
     match relation {
-        Relation::Equal => Condition::equal(left, right),
-        Relation::NotEqual => Condition::equal(left, right).map(|equal| equal.not()),
-        Relation::Less => Condition::less(left, right),
-        Relation::LessEqual => Condition::at_most(left, right),
-        Relation::Greater => Condition::less(right, left),
-        Relation::GreaterEqual => Condition::at_most(right, left),
+        RelationalOperator::Equal => Condition::equal(left, right),
+        RelationalOperator::NotEqual => Condition::equal(left, right).map(|equal| equal.not()),
+        RelationalOperator::Less => Condition::less(left, right),
+        RelationalOperator::LessEqual => Condition::at_most(left, right),
+        RelationalOperator::Greater => Condition::less(right, left),
+        RelationalOperator::GreaterEqual => Condition::at_most(right, left),
     }
 }

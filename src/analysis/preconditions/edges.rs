@@ -3,12 +3,12 @@
 use super::build;
 use super::connect::{all, any, not};
 use super::formula::Formula;
-use super::relation::Relation;
-use super::unit::UnitContext;
+use super::relation::RelationalOperator;
+use super::unit::PreconditionContext;
 use crate::flow::{BlockId, FlowPosition};
 use crate::syntax::{CaseRange, Expression, StatementId, StatementKind};
 
-impl UnitContext<'_> {
+impl PreconditionContext<'_> {
     /// Under what control goes from the statement at a position, which ends its block, to each of several blocks; of
     /// these conditions one holds. Loops that count are left to who follows loops.
     pub fn ways(&self, position: FlowPosition, targets: &[BlockId]) -> Vec<Formula> {
@@ -125,10 +125,10 @@ impl UnitContext<'_> {
             build::compare(relation, value.clone(), bound)
         };
         match range {
-            CaseRange::Value(of) => compare(Relation::Equal, of),
+            CaseRange::Value(of) => compare(RelationalOperator::Equal, of),
             CaseRange::Range(lower, upper) => all([
-                lower.as_ref().map_or(build::logical(true), |lower| compare(Relation::GreaterEqual, lower)),
-                upper.as_ref().map_or(build::logical(true), |upper| compare(Relation::LessEqual, upper)),
+                lower.as_ref().map_or(build::logical(true), |lower| compare(RelationalOperator::GreaterEqual, lower)),
+                upper.as_ref().map_or(build::logical(true), |upper| compare(RelationalOperator::LessEqual, upper)),
             ]),
         }
     }
@@ -148,13 +148,13 @@ impl UnitContext<'_> {
             let mut ways = Vec::new();
             for (number, &label) in (1..).zip(labels) {
                 if self.label(label) == Some(target) {
-                    ways.push(build::compare(Relation::Equal, value.clone(), build::integer(number)));
+                    ways.push(build::compare(RelationalOperator::Equal, value.clone(), build::integer(number)));
                 }
             }
             if next == Some(target) {
                 let count = i64::try_from(labels.len()).ok()?;
-                ways.push(build::compare(Relation::Less, value.clone(), build::integer(1)));
-                ways.push(build::compare(Relation::Greater, value.clone(), build::integer(count)));
+                ways.push(build::compare(RelationalOperator::Less, value.clone(), build::integer(1)));
+                ways.push(build::compare(RelationalOperator::Greater, value.clone(), build::integer(count)));
             }
             found.push(any(ways));
         }
@@ -169,7 +169,7 @@ impl UnitContext<'_> {
         expression: &Expression,
     ) -> Option<Vec<Formula>> {
         let value = self.lower(id, expression);
-        let relations = [Relation::Less, Relation::Equal, Relation::Greater];
+        let relations = [RelationalOperator::Less, RelationalOperator::Equal, RelationalOperator::Greater];
         let blocks = labels.map(|label| self.label(label));
         let way = |&target: &BlockId| {
             let of = relations.iter().zip(blocks).filter(|(_, block)| *block == Some(target));

@@ -1,16 +1,16 @@
 //! What statements do to the values that a formula speaks of.
 
-use super::bind::Binding;
+use super::bind::ArgumentAssociation;
 use super::build;
-use super::formula::{Formula, Kind, Place, Root, Subscript, Type};
+use super::formula::{Formula, FormulaSubscript, Kind, SourceLocation, Type, VariableRoot};
 use super::inquiries::{substitute_values, with_subscripts};
 use super::lower::{converted, is_kept};
-use super::relation::Relation;
-use super::unit::{Callee, UnitContext};
+use super::relation::RelationalOperator;
+use super::unit::{Callee, PreconditionContext};
 use crate::syntax::{Intent, Reference, StatementId};
 
 /// The variable that a designator is a part of.
-pub fn base(designator: &Formula) -> Option<Root> {
+pub fn base(designator: &Formula) -> Option<VariableRoot> {
     match designator.kind() {
         Kind::Value(variable) => Some(variable.root.clone()),
         Kind::Component(of, _) | Kind::Element(of, _) | Kind::Substring(of, ..) => base(of),
@@ -31,7 +31,11 @@ enum Overlap {
 }
 
 /// Changes all values that belong to a variable with `change`; those that only ask about it stay.
-pub fn change_variable(formula: &Formula, root: &Root, change: &mut dyn FnMut(&Formula) -> Option<Formula>) -> Formula {
+pub fn change_variable(
+    formula: &Formula,
+    root: &VariableRoot,
+    change: &mut dyn FnMut(&Formula) -> Option<Formula>,
+) -> Formula {
     if !formula.may_mention(root) {
         return formula.clone();
     }
@@ -48,9 +52,9 @@ pub fn change_variable(formula: &Formula, root: &Root, change: &mut dyn FnMut(&F
     })
 }
 
-impl UnitContext<'_> {
+impl PreconditionContext<'_> {
     /// The formula with a variable, in all its parts, unknown.
-    pub fn forget(&self, formula: &Formula, root: &Root, place: &Place) -> Formula {
+    pub fn forget(&self, formula: &Formula, root: &VariableRoot, place: &SourceLocation) -> Formula {
         let mut made: rustc_hash::FxHashMap<Formula, Formula> = rustc_hash::FxHashMap::default();
         let formula = &self.forget_allocations(formula, place, &|object| base(object).as_ref() == Some(root));
         change_variable(formula, root, &mut |node| Some(self.forgotten(&mut made, node, place)))
@@ -61,7 +65,7 @@ impl UnitContext<'_> {
         &self,
         made: &mut rustc_hash::FxHashMap<Formula, Formula>,
         node: &Formula,
-        place: &Place,
+        place: &SourceLocation,
     ) -> Formula {
         let new = || self.unknown(super::text::text(node), place.clone(), node.type_(), node.rank());
         made.entry(node.clone()).or_insert_with(new).clone()
@@ -94,12 +98,12 @@ impl UnitContext<'_> {
     }
 
     /// The formula with variables unknown.
-    fn forget_all(&self, formula: &Formula, roots: &[Root], place: &Place) -> Formula {
+    fn forget_all(&self, formula: &Formula, roots: &[VariableRoot], place: &SourceLocation) -> Formula {
         roots.iter().fold(formula.clone(), |made, root| self.forget(&made, root, place))
     }
 
     /// The formula before a variable, or a part of one, gets a value.
-    pub fn put(&self, formula: &Formula, designator: &Formula, value: &Formula, place: &Place) -> Formula {
+    pub fn put(&self, formula: &Formula, designator: &Formula, value: &Formula, place: &SourceLocation) -> Formula {
         let Some(root) = base(designator) else { return formula.clone() };
         if !formula.may_mention(&root) {
             return formula.clone();
@@ -146,7 +150,7 @@ impl UnitContext<'_> {
         };
         let formula = &self
             .forget_allocations(formula, &place, &|object| self.call(object, statement, reference, callee) != *object);
-        let binding = Binding::new(self, statement, reference, callee, procedure);
+        let binding = ArgumentAssociation::new(self, statement, reference, callee, procedure);
         let targets = if binding.may_change_targets() { self.targets.as_slice() } else { &[] };
         let formula = &self.forget_all(formula, targets, &place);
         let mut forgotten = rustc_hash::FxHashMap::default();
@@ -165,7 +169,7 @@ impl UnitContext<'_> {
                     Overlap::None => continue,
                     Overlap::Inside(steps) => {
                         let dummy = procedure.dummies.get(at)?;
-                        let given = self.given(procedure, Root::Dummy(at as u32), dummy.type_, &steps);
+                        let given = self.given(procedure, VariableRoot::Dummy(at as u32), dummy.type_, &steps);
                         if let Some(value) = given {
                             let bound = renamed.entry(value.clone()).or_insert_with(|| binding.formula(&value));
                             if !matches!(bound.kind(), Kind::Unknown(_)) {
@@ -178,7 +182,10 @@ impl UnitContext<'_> {
                 return Some(self.forgotten(&mut forgotten, node, &place));
             }
             let is_exposed = procedure.changes_anything && self.exposed.contains(&root);
-            if matches!(root, Root::Local(_) | Root::Dummy(_)) && !is_exposed && !self.is_reached_by(&root, procedure) {
+            if matches!(root, VariableRoot::Local(_) | VariableRoot::Dummy(_))
+                && !is_exposed
+                && !self.is_reached_by(&root, procedure)
+            {
                 return None;
             }
             if procedure.changes.contains(&self.root_for_callee(&root)) {
@@ -190,7 +197,9 @@ impl UnitContext<'_> {
                 }
                 return Some(self.forgotten(&mut forgotten, node, &place));
             }
-            if is_exposed || procedure.changes_anything && matches!(root, Root::Global(_) | Root::Host(..)) {
+            if is_exposed
+                || procedure.changes_anything && matches!(root, VariableRoot::Global(_) | VariableRoot::Host(..))
+            {
                 return Some(self.forgotten(&mut forgotten, node, &place));
             }
             None
@@ -200,16 +209,16 @@ impl UnitContext<'_> {
     /// What a procedure gives back for a dummy argument, or a part of it.
     fn given(
         &self,
-        procedure: &super::procedure::Procedure,
-        root: Root,
+        procedure: &super::procedure::ProcedureContract,
+        root: VariableRoot,
         type_: Type,
         steps: &[Formula],
     ) -> Option<Formula> {
         let name = match &root {
-            Root::Dummy(at) => procedure.dummies.get(*at as usize)?.name.clone(),
-            Root::Global(_) | Root::Host(..) | Root::Local(_) => return None,
+            VariableRoot::Dummy(at) => procedure.dummies.get(*at as usize)?.name.clone(),
+            VariableRoot::Global(_) | VariableRoot::Host(..) | VariableRoot::Local(_) => return None,
         };
-        let variable = super::formula::Variable {
+        let variable = super::formula::FormulaVariable {
             root,
             name: name.into(),
             type_,
@@ -227,23 +236,23 @@ impl UnitContext<'_> {
     }
 
     /// What a variable of this unit is for an internal procedure of it.
-    fn root_for_callee(&self, root: &Root) -> Root {
+    fn root_for_callee(&self, root: &VariableRoot) -> VariableRoot {
         let symbol = match root {
-            Root::Local(_) | Root::Dummy(_) => self.symbol_of(root),
-            Root::Global(_) | Root::Host(..) => None,
+            VariableRoot::Local(_) | VariableRoot::Dummy(_) => self.symbol_of(root),
+            VariableRoot::Global(_) | VariableRoot::Host(..) => None,
         };
         match symbol {
             Some(symbol) => {
                 let path = crate::analysis::stencil::computations::unit_path(self.tree, self.unit());
                 let name = self.tree.names.text(self.resolved.symbol(symbol).name);
-                Root::Host(path.into(), name.into())
+                VariableRoot::Host(path.into(), name.into())
             }
             None => root.clone(),
         }
     }
 
     /// Whether a procedure may change a variable of this unit because it stands inside.
-    fn is_reached_by(&self, root: &Root, procedure: &super::procedure::Procedure) -> bool {
+    fn is_reached_by(&self, root: &VariableRoot, procedure: &super::procedure::ProcedureContract) -> bool {
         procedure.changes.contains(&self.root_for_callee(root))
     }
 
@@ -255,7 +264,7 @@ impl UnitContext<'_> {
         statement: StatementId,
         reference: &Reference,
         callee: &Callee,
-        place: &Place,
+        place: &SourceLocation,
     ) -> Formula {
         let mut made = formula.clone();
         let Some(position) = self.flow.position(statement) else { return made };
@@ -271,7 +280,12 @@ impl UnitContext<'_> {
     }
 
     /// The formula with a variable unknown, unless it is a dummy argument that may not be changed.
-    pub fn forget_unless_in(&self, formula: &Formula, symbol: crate::names::SymbolId, place: &Place) -> Formula {
+    pub fn forget_unless_in(
+        &self,
+        formula: &Formula,
+        symbol: crate::names::SymbolId,
+        place: &SourceLocation,
+    ) -> Formula {
         let variable = self.variable(symbol);
         let is_constant = self.resolved.symbol(symbol).intent == Some(Intent::In);
         match base(&variable) {
@@ -282,14 +296,14 @@ impl UnitContext<'_> {
 
     /// The formula with all variables unknown that other units can see, or change by an internal procedure or a
     /// pointer.
-    pub fn forget_shared(&self, formula: &Formula, place: &Place) -> Formula {
+    pub fn forget_shared(&self, formula: &Formula, place: &SourceLocation) -> Formula {
         let formula = self.forget_all(formula, &self.exposed, place);
         let formula = self.forget_allocations(&formula, place, &Formula::has_shared);
         let mut made = rustc_hash::FxHashMap::default();
         substitute_values(&formula, &mut |node| match node.kind() {
             Kind::Value(_) | Kind::Component(..) | Kind::Element(..) => match base(node)? {
-                Root::Global(_) | Root::Host(..) => Some(self.forgotten(&mut made, node, place)),
-                Root::Dummy(_) | Root::Local(_) => None,
+                VariableRoot::Global(_) | VariableRoot::Host(..) => Some(self.forgotten(&mut made, node, place)),
+                VariableRoot::Dummy(_) | VariableRoot::Local(_) => None,
             },
             _ => None,
         })
@@ -347,7 +361,7 @@ fn overlap(changed: &Formula, part: &Formula) -> Overlap {
 }
 
 /// Whether two lists of subscripts are of the same element; `None` if that is no condition here.
-fn same_subscripts(left: &[Subscript], right: &[Subscript]) -> Option<Formula> {
+fn same_subscripts(left: &[FormulaSubscript], right: &[FormulaSubscript]) -> Option<Formula> {
     if left == right {
         return Some(build::logical(true));
     }
@@ -358,8 +372,8 @@ fn same_subscripts(left: &[Subscript], right: &[Subscript]) -> Option<Formula> {
     let mut is_known = true;
     for pair in left.iter().zip(right) {
         match pair {
-            (Subscript::Index(one), Subscript::Index(other)) if one.rank() == 0 && other.rank() == 0 => {
-                let same = build::compare(Relation::Equal, one.clone(), other.clone());
+            (FormulaSubscript::Index(one), FormulaSubscript::Index(other)) if one.rank() == 0 && other.rank() == 0 => {
+                let same = build::compare(RelationalOperator::Equal, one.clone(), other.clone());
                 if same.is_logical(false) {
                     return Some(same);
                 }

@@ -1,18 +1,18 @@
 //! Where a unit ends the program without a failure: what comes behind is not reached then, in whoever calls it.
 
-use super::bind::Binding;
+use super::bind::ArgumentAssociation;
 use super::build;
 use super::connect::{all, any, not};
 use super::failure::{Failures, NormalEnd};
 use super::formula::Formula;
 use super::procedure::Ends;
-use super::unit::UnitContext;
+use super::unit::PreconditionContext;
 use crate::flow::FlowPosition;
 use crate::names::SymbolKind;
 use crate::syntax::{Reference, StatementId, StatementKind};
 
 /// The statements of a unit that may end the program without a failure.
-pub fn normal_ends(unit: &UnitContext<'_>, failures: &Failures) -> Vec<NormalEnd> {
+pub fn normal_ends(unit: &PreconditionContext<'_>, failures: &Failures) -> Vec<NormalEnd> {
     let mut found = Vec::new();
     for position in unit.flow.statements.indices() {
         let id = unit.flow.statements[position];
@@ -59,7 +59,7 @@ pub fn normal_ends(unit: &UnitContext<'_>, failures: &Failures) -> Vec<NormalEnd
 }
 
 /// Whether a call is one of the intrinsic EXIT.
-fn is_exit(unit: &UnitContext<'_>, id: StatementId, procedure: &Reference) -> bool {
+fn is_exit(unit: &PreconditionContext<'_>, id: StatementId, procedure: &Reference) -> bool {
     let [part] = procedure.parts.as_slice() else { return false };
     let symbol = unit.resolved.symbol_at(id, part.name.name);
     unit.tree.names.text(part.name.name) == "exit"
@@ -67,14 +67,14 @@ fn is_exit(unit: &UnitContext<'_>, id: StatementId, procedure: &Reference) -> bo
 }
 
 /// The condition under which a procedure that is referred to does not end the program; `None` if it never does.
-fn of_callee(unit: &UnitContext<'_>, id: StatementId, reference: &Reference) -> Option<Formula> {
+fn of_callee(unit: &PreconditionContext<'_>, id: StatementId, reference: &Reference) -> Option<Formula> {
     let callee = unit.callees.callee(id, reference)?;
     let procedure = callee.procedure.as_ref()?;
     match &procedure.ends {
         Ends::Never => None,
         Ends::Perhaps => Some(unit.unknown_truth(id)),
         Ends::Unless(condition) => {
-            let binding = Binding::new(unit, id, reference, &callee, procedure);
+            let binding = ArgumentAssociation::new(unit, id, reference, &callee, procedure);
             let bound = binding.formula(condition);
             Some(if binding.speaks_of_absent(&bound) { unit.unknown_truth(id) } else { bound })
         }
@@ -83,7 +83,7 @@ fn of_callee(unit: &UnitContext<'_>, id: StatementId, reference: &Reference) -> 
 
 impl Failures {
     /// What is needed before a statement, unless it ends the program: then what comes behind is not reached.
-    pub fn unless_ended(&self, unit: &UnitContext<'_>, position: FlowPosition, need: Formula) -> Formula {
+    pub fn unless_ended(&self, unit: &PreconditionContext<'_>, position: FlowPosition, need: Formula) -> Formula {
         let first = self.ends.partition_point(|end| end.position < position);
         let mut made = need;
         for end in self.ends[first..].iter().take_while(|end| end.position == position) {

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use oxc_index::{IndexVec, index_vec};
 
-use super::backward::{Backward, Way};
+use super::backward::{BackwardAnalysis, Propagation};
 use super::build::{logical, merge};
 use super::connect::{all, implies, not};
 use super::formula::{Formula, Kind, Type};
@@ -62,7 +62,7 @@ fn given(fact: &Formula, formula: &Formula) -> Formula {
     }
 }
 
-impl Backward<'_, '_> {
+impl BackwardAnalysis<'_, '_> {
     /// For each block what holds where it is entered.
     fn found_facts(&self) -> IndexVec<BlockId, Vec<Formula>> {
         let control = &self.unit.flow.control;
@@ -139,7 +139,7 @@ impl Backward<'_, '_> {
     }
 }
 
-impl Way<'_, '_, '_> {
+impl Propagation<'_, '_, '_> {
     /// What is needed before a statement, without what is decided where its block is entered, and of values without
     /// what will not count in the end.
     pub(super) fn reduced(&self, position: FlowPosition, mut need: Formula) -> Formula {

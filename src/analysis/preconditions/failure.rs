@@ -2,7 +2,7 @@
 
 use rustc_hash::FxHashMap;
 
-use super::formula::{Formula, Place};
+use super::formula::{Formula, SourceLocation};
 use super::procedure::{GivenUp, Requirement, Undecided};
 use crate::flow::FlowPosition;
 
@@ -16,11 +16,11 @@ pub struct Failure {
     /// The condition, over the values where the statement stands.
     pub condition: Formula,
     /// The failing place.
-    pub at: Place,
+    pub at: SourceLocation,
     /// The text that it reports.
     pub message: Option<String>,
     /// The calls that lead there, the outermost first.
-    pub via: Vec<Place>,
+    pub via: Vec<SourceLocation>,
     /// Whether it rests on one of several procedures of a name, so that perhaps another one is called.
     pub is_one_of_several: bool,
 }

@@ -7,31 +7,31 @@ use std::sync::Arc;
 use petgraph::graph::{DiGraph, NodeIndex};
 use rustc_hash::FxHashMap;
 
-use super::called::Called;
+use super::called::CallableProcedures;
 use super::decide::Decider;
 use super::initial::InitialValues;
 use super::options::FailureOptions;
 use super::passed::ExternalArgument;
-use super::procedure::Procedure;
+use super::procedure::ProcedureContract;
 use super::sources::failures;
-use super::summary::{UnitOutcome, summarise};
-use super::unit::{Callee, Callees, UnitContext};
+use super::summary::{UnitRequirements, summarise};
+use super::unit::{Callee, CalleeLookup, PreconditionContext};
 use crate::analysis::obligations::DeclaredArrays;
 use crate::flow::{FlowPosition, canonical, unit_flow};
 use crate::names::{PassedObject, SymbolId};
-use crate::procedures::Location;
-use crate::solve::Procedure as Solver;
+use crate::procedures::ProcedureLocation;
+use crate::solve::DecisionProcedure;
 use crate::solve::conditions::SharedAnswers;
 use crate::syntax::{DummyArgument, Name, Reference, StatementId, UnitId};
 use crate::workspace::{FileView, PublicProcedures, SummaryLookup};
 
 /// What a file tells others.
 #[derive(Clone, Debug, Default)]
-pub struct FileSummary {
+pub struct PreconditionSummary {
     /// The procedures.
-    pub procedures: PublicProcedures<Arc<Procedure>>,
+    pub procedures: PublicProcedures<Arc<ProcedureContract>>,
     /// What came of the units of the file.
-    outcomes: BTreeMap<UnitId, Arc<UnitOutcome>>,
+    outcomes: BTreeMap<UnitId, Arc<UnitRequirements>>,
 }
 
 /// What the procedures of a file are analysed with.
@@ -40,7 +40,7 @@ pub struct Options {
     /// What counts as a failure.
     pub failures: FailureOptions,
     /// What decides conditions.
-    pub solver: Solver,
+    pub solver: DecisionProcedure,
     /// What was decided in other files.
     pub answers: Arc<SharedAnswers>,
 }
@@ -48,15 +48,15 @@ pub struct Options {
 /// A file under analysis.
 pub struct FileConditions<'v> {
     /// The procedures of the file, and of the others that it calls.
-    pub called: Called<'v>,
+    pub called: CallableProcedures<'v>,
     declared: DeclaredArrays<'v>,
     initial: InitialValues<'v>,
     changed_by_internal: BTreeSet<SymbolId>,
-    others: &'v SummaryLookup<'v, FileSummary>,
+    others: &'v SummaryLookup<'v, PreconditionSummary>,
     options: &'v Options,
     /// The procedures of the file that each unit calls.
     pub calls: BTreeMap<UnitId, Vec<UnitId>>,
-    outcomes: RefCell<BTreeMap<UnitId, Arc<UnitOutcome>>>,
+    outcomes: RefCell<BTreeMap<UnitId, Arc<UnitRequirements>>>,
     /// What names in statements call that were met.
     callees: RefCell<FxHashMap<(StatementId, Name), Option<Callee>>>,
 }
@@ -65,13 +65,13 @@ impl<'v> FileConditions<'v> {
     /// Analyses the procedures of a file, unless they are known.
     pub fn new(
         view: &'v FileView<'_>,
-        others: &'v SummaryLookup<'v, FileSummary>,
+        others: &'v SummaryLookup<'v, PreconditionSummary>,
         options: &'v Options,
-        known: Option<&FileSummary>,
+        known: Option<&PreconditionSummary>,
     ) -> Self {
         let (tree, resolved) = (view.tree(), view.names());
         let mut made = FileConditions {
-            called: Called::new(view),
+            called: CallableProcedures::new(view),
             declared: DeclaredArrays::new(tree, resolved),
             initial: InitialValues::new(tree, resolved),
             changed_by_internal: BTreeSet::new(),
@@ -108,7 +108,7 @@ impl<'v> FileConditions<'v> {
             let mut ring: Vec<UnitId> = ring.into_iter().map(|node| graph[node]).collect();
             ring.sort_unstable();
             let is_ring = ring.len() > 1 || self.calls[&ring[0]].contains(&ring[0]);
-            let outcomes: Vec<(UnitId, Option<UnitOutcome>)> =
+            let outcomes: Vec<(UnitId, Option<UnitRequirements>)> =
                 ring.iter().map(|&unit| (unit, self.analyse(unit, if is_ring { &ring } else { &[] }))).collect();
             let found = outcomes.into_iter().filter_map(|(unit, outcome)| Some((unit, Arc::new(outcome?))));
             self.outcomes.borrow_mut().extend(found);
@@ -116,10 +116,10 @@ impl<'v> FileConditions<'v> {
     }
 
     /// What is known of a procedure.
-    fn procedure(&self, location: Location<'_>) -> Option<Arc<Procedure>> {
+    fn procedure(&self, location: ProcedureLocation<'_>) -> Option<Arc<ProcedureContract>> {
         match location {
-            Location::Here(unit) => self.outcome(unit).map(|outcome| outcome.procedure.clone()),
-            Location::OtherFile { file, module, name } => {
+            ProcedureLocation::Here(unit) => self.outcome(unit).map(|outcome| outcome.procedure.clone()),
+            ProcedureLocation::OtherFile { file, module, name } => {
                 let of_file = self.others.of_file(file)?;
                 let found = of_file.procedures.get(module, name, self.called.linked.own.tree)?;
                 Some(if found.leaves_open() { Arc::new(self.settled(found)) } else { found.clone() })
@@ -129,7 +129,7 @@ impl<'v> FileConditions<'v> {
 
     /// A procedure with what became of those of its arguments that it passes to others that need it in turn: they are
     /// changed if one is that can be come to in this way.
-    fn settled(&self, procedure: &Procedure) -> Procedure {
+    fn settled(&self, procedure: &ProcedureContract) -> ProcedureContract {
         let mut made = procedure.clone();
         for dummy in &mut made.dummies {
             if let Some(passed_to) = &dummy.passed_to
@@ -173,7 +173,7 @@ impl<'v> FileConditions<'v> {
     }
 
     /// What came of a unit.
-    pub fn outcome(&self, unit: UnitId) -> Option<Arc<UnitOutcome>> {
+    pub fn outcome(&self, unit: UnitId) -> Option<Arc<UnitRequirements>> {
         self.outcomes.borrow().get(&unit).cloned()
     }
 
@@ -183,14 +183,17 @@ impl<'v> FileConditions<'v> {
     }
 
     /// What others must know of the file.
-    pub fn summary(&self) -> FileSummary {
+    pub fn summary(&self) -> PreconditionSummary {
         let outcomes = self.outcomes.borrow();
         let known = |unit| outcomes.get(&unit).map(|outcome| outcome.procedure.clone());
-        FileSummary { procedures: PublicProcedures::new(&self.called.linked.own, known), outcomes: outcomes.clone() }
+        PreconditionSummary {
+            procedures: PublicProcedures::new(&self.called.linked.own, known),
+            outcomes: outcomes.clone(),
+        }
     }
 
     /// Analyses a unit; `ring`: the units that need each other and of which it is one.
-    fn analyse(&self, unit: UnitId, ring: &[UnitId]) -> Option<UnitOutcome> {
+    fn analyse(&self, unit: UnitId, ring: &[UnitId]) -> Option<UnitRequirements> {
         let (tree, resolved) = (self.called.linked.own.tree, self.called.linked.own.resolved);
         let statements = self.called.linked.own.statements(unit).to_vec();
         let &last = statements.last()?;
@@ -202,7 +205,7 @@ impl<'v> FileConditions<'v> {
         };
         let dummies: Vec<Option<SymbolId>> =
             subprogram.map(|subprogram| subprogram.dummies.iter().map(symbol).collect()).unwrap_or_default();
-        let context = UnitContext::new(
+        let context = PreconditionContext::new(
             &self.called.linked.own,
             &flow,
             &self.declared,
@@ -222,7 +225,7 @@ impl<'v> FileConditions<'v> {
     }
 }
 
-impl Callees for FileConditions<'_> {
+impl CalleeLookup for FileConditions<'_> {
     fn callee(&self, statement: StatementId, reference: &Reference) -> Option<Callee> {
         let [part] = reference.parts.as_slice() else { return self.find_callee(statement, reference) };
         let key = (statement, part.name.name);
@@ -241,17 +244,17 @@ impl Callees for FileConditions<'_> {
 
 impl FileConditions<'_> {
     /// What is known of a procedure that is one of several.
-    fn one_of_several(&self, candidates: Vec<Location<'_>>) -> Option<Arc<Procedure>> {
-        let known: Option<Vec<Arc<Procedure>>> =
+    fn one_of_several(&self, candidates: Vec<ProcedureLocation<'_>>) -> Option<Arc<ProcedureContract>> {
+        let known: Option<Vec<Arc<ProcedureContract>>> =
             candidates.into_iter().map(|location| self.procedure(location)).collect();
-        Procedure::one_of(&known?).map(Arc::new)
+        ProcedureContract::one_of(&known?).map(Arc::new)
     }
 
     fn find_callee(&self, statement: StatementId, reference: &Reference) -> Option<Callee> {
         let (location, passed) = self.called.location(statement, reference)?;
         let candidates = if location.is_none() { self.called.candidates(statement, reference) } else { Vec::new() };
         let external = location.iter().chain(&candidates).find_map(|location| match location {
-            Location::OtherFile { module: None, name, .. } => Some((*name).to_owned()),
+            ProcedureLocation::OtherFile { module: None, name, .. } => Some((*name).to_owned()),
             _ => None,
         });
         let procedure = match location {

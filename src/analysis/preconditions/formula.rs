@@ -6,14 +6,14 @@ use std::sync::Arc;
 
 use rustc_hash::FxHasher;
 
-use super::relation::Comparison;
+use super::relation::SignedRelation;
 
 /// An expression; cheap to copy. It is made by the functions of [`super::build`], which simplify.
 #[derive(Clone)]
-pub struct Formula(Arc<Node>);
+pub struct Formula(Arc<FormulaNode>);
 
 /// A node with what is asked of it again and again.
-struct Node {
+struct FormulaNode {
     kind: Kind,
     hash: u64,
     size: u32,
@@ -54,29 +54,29 @@ pub enum Kind {
     /// A text, without trailing blanks.
     Text(Arc<str>),
     /// The value of a variable.
-    Value(Arc<Variable>),
+    Value(Arc<FormulaVariable>),
     /// What an input statement gave to a variable.
-    Input(Arc<Input>),
+    Input(Arc<NamelistInput>),
     /// A value of which nothing is known.
     Unknown(Arc<Unknown>),
     /// The variable of the quantifier with this number around it.
     Bound(u32),
     /// A component of an object.
-    Component(Formula, Arc<Member>),
+    Component(Formula, Arc<ComponentReference>),
     /// An element or section of an array.
-    Element(Formula, Vec<Subscript>),
+    Element(Formula, Vec<FormulaSubscript>),
     /// A substring; without a bound it begins or ends with the text.
     Substring(Formula, Option<Formula>, Option<Formula>),
     /// An array constructor.
     Array(Vec<Formula>),
     /// An arithmetic operation, or a concatenation.
-    Arithmetic(Operator, Formula, Formula),
+    Arithmetic(FormulaOperator, Formula, Formula),
     /// `-x`
     Negative(Formula),
     /// A reference to an intrinsic function, its arguments in the order of the standard.
     Call(Arc<str>, Vec<Formula>),
     /// A comparison.
-    Compare(Comparison, Formula, Formula),
+    Compare(SignedRelation, Formula, Formula),
     /// Not a logical value that is nothing else here.
     Not(Formula),
     /// All of these hold; at least two.
@@ -86,12 +86,12 @@ pub enum Kind {
     /// Both have the same truth value.
     Equivalent(Formula, Formula),
     /// Something holds for all values of a counter.
-    ForAll(Arc<Counter>, Formula),
+    ForAll(Arc<QuantifiedRange>, Formula),
 }
 
 /// What a quantifier runs over.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Counter {
+pub struct QuantifiedRange {
     /// The number by which the body names it: larger than those of the quantifiers in the body.
     pub number: u32,
     /// The name of the variable that counts.
@@ -106,9 +106,9 @@ pub struct Counter {
 
 /// A variable.
 #[derive(Clone, Debug)]
-pub struct Variable {
+pub struct FormulaVariable {
     /// What it is known by.
-    pub root: Root,
+    pub root: VariableRoot,
     /// Its name, lower case.
     pub name: Arc<str>,
     /// Its type.
@@ -123,7 +123,7 @@ pub struct Variable {
 
 /// What a variable is known by.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Root {
+pub enum VariableRoot {
     /// The dummy argument at this position, from 0.
     Dummy(u32),
     /// A variable of a module or COMMON block, by a name for the whole program.
@@ -136,7 +136,7 @@ pub enum Root {
 
 /// A component.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Member {
+pub struct ComponentReference {
     /// Its name, lower case.
     pub name: Arc<str>,
     /// Its type.
@@ -149,7 +149,7 @@ pub struct Member {
 
 /// A place in a source file.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Place {
+pub struct SourceLocation {
     /// The file.
     pub file: Arc<std::path::Path>,
     /// The line, from 1.
@@ -159,7 +159,7 @@ pub struct Place {
 }
 
 /// Without the file: that takes longest, and answers would depend on where files lie.
-impl Hash for Place {
+impl Hash for SourceLocation {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.line, self.column).hash(state);
     }
@@ -167,9 +167,9 @@ impl Hash for Place {
 
 /// What a namelist gave to a variable: a symbol of its own in each execution of the statement.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Input {
+pub struct NamelistInput {
     /// The statement.
-    pub place: Place,
+    pub place: SourceLocation,
     /// The variable.
     pub variable: Formula,
     /// The namelist group.
@@ -186,7 +186,7 @@ pub struct Unknown {
     /// What a person calls it.
     pub shown: Arc<str>,
     /// What made it so.
-    pub place: Place,
+    pub place: SourceLocation,
     /// Its type.
     pub type_: Type,
     /// Its rank.
@@ -232,7 +232,7 @@ impl Real {
 
 /// A subscript.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Subscript {
+pub enum FormulaSubscript {
     /// An index, or a vector of them.
     Index(Formula),
     /// A triplet; what is left out is `None`.
@@ -242,7 +242,7 @@ pub enum Subscript {
 /// The operators of arithmetic and texts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[allow(missing_docs, reason = "each is named after its operator")]
-pub enum Operator {
+pub enum FormulaOperator {
     Add,
     Subtract,
     Multiply,
@@ -251,27 +251,27 @@ pub enum Operator {
     Concatenate,
 }
 
-impl PartialEq for Variable {
+impl PartialEq for FormulaVariable {
     fn eq(&self, other: &Self) -> bool {
         self.root == other.root
     }
 }
 
-impl Eq for Variable {}
+impl Eq for FormulaVariable {}
 
-impl PartialOrd for Variable {
+impl PartialOrd for FormulaVariable {
     fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
         Some(self.cmp(other))
     }
 }
 
-impl Ord for Variable {
+impl Ord for FormulaVariable {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
         self.root.cmp(&other.root)
     }
 }
 
-impl Hash for Variable {
+impl Hash for FormulaVariable {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.root.hash(state);
     }
@@ -299,7 +299,7 @@ impl Formula {
         match &kind {
             Kind::Value(variable) => {
                 roots |= root_bit(&variable.root);
-                holds.shared = matches!(variable.root, Root::Global(_) | Root::Host(..));
+                holds.shared = matches!(variable.root, VariableRoot::Global(_) | VariableRoot::Host(..));
             }
             Kind::Input(input) => {
                 roots |= input.before.0.roots;
@@ -319,7 +319,7 @@ impl Formula {
             _ => subjects = bit(hash),
         }
         let (type_, rank) = super::typing::type_and_rank(&kind);
-        Formula(Arc::new(Node { hash, size, roots, subjects, holds, quantifier, type_, rank, kind }))
+        Formula(Arc::new(FormulaNode { hash, size, roots, subjects, holds, quantifier, type_, rank, kind }))
     }
 
     /// Its form.
@@ -343,7 +343,7 @@ impl Formula {
     }
 
     /// Whether a variable may occur in it; if not, it does not.
-    pub fn may_mention(&self, root: &Root) -> bool {
+    pub fn may_mention(&self, root: &VariableRoot) -> bool {
         self.0.roots & root_bit(root) != 0
     }
 
@@ -388,7 +388,7 @@ impl Formula {
     }
 
     /// Whether a variable occurs in it.
-    pub fn mentions(&self, root: &Root) -> bool {
+    pub fn mentions(&self, root: &VariableRoot) -> bool {
         self.may_mention(root)
             && self.any_node(&mut |node| matches!(node.kind(), Kind::Value(variable) if variable.root == *root))
     }
@@ -469,7 +469,7 @@ pub fn is_inquiry(name: &str) -> bool {
 }
 
 /// The bit of a root.
-pub fn root_bit(root: &Root) -> u64 {
+pub fn root_bit(root: &VariableRoot) -> u64 {
     let mut hasher = FxHasher::default();
     root.hash(&mut hasher);
     bit(hasher.finish())
@@ -533,12 +533,12 @@ impl Kind {
     }
 }
 
-impl Subscript {
+impl FormulaSubscript {
     /// Visits the formulas that it is made of.
     pub fn each_part(&self, visit: &mut impl FnMut(&Formula)) {
         match self {
-            Subscript::Index(index) => visit(index),
-            Subscript::Section(first, last, step) => first.iter().chain(last).chain(step).for_each(visit),
+            FormulaSubscript::Index(index) => visit(index),
+            FormulaSubscript::Section(first, last, step) => first.iter().chain(last).chain(step).for_each(visit),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! What is asked of the values that a unit gives back: where it fails nothing is given back, so there the value may be
 //! anything, and does not matter.
 
-use super::backward::{Need, Way, chosen};
+use super::backward::{Precondition, Propagation, chosen};
 use super::build::{self, merge};
 use super::formula::{Formula, Kind, Type};
 use crate::flow::FlowPosition;
@@ -9,9 +9,9 @@ use crate::flow::FlowPosition;
 /// Larger conditions under which a unit fails are not remembered.
 const LARGEST: u32 = 8;
 
-impl Way<'_, '_, '_> {
+impl Propagation<'_, '_, '_> {
     /// What is needed where one of several ways is taken, each under its condition.
-    pub(super) fn chosen(&self, mut needs: Vec<(Formula, Need)>) -> Need {
+    pub(super) fn chosen(&self, mut needs: Vec<(Formula, Precondition)>) -> Precondition {
         if !self.asks_number() {
             return chosen(needs);
         }
@@ -48,7 +48,7 @@ impl Way<'_, '_, '_> {
     }
 
     /// A value on entry, without where the unit fails.
-    pub(super) fn given_back(&self, need: Need) -> Need {
+    pub(super) fn given_back(&self, need: Precondition) -> Precondition {
         let Some(arbitrary) = self.arbitrary.get() else { return need };
         let made = self.without_arbitrary(&need?);
         let is_left = made.any_node(&mut |node| node == arbitrary);

@@ -4,10 +4,10 @@
 use rustc_hash::FxHashMap;
 
 use super::build;
-use super::formula::{Formula, Kind, Operator, Place, Subscript, is_inquiry};
+use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, SourceLocation, is_inquiry};
 use super::intrinsic::extent_of_subscript;
 use super::substitute::substitute;
-use super::unit::UnitContext;
+use super::unit::PreconditionContext;
 use crate::syntax::{StatementId, StatementKind};
 
 /// As [`substitute`], but what is inquired about is not offered to `change`; its subscripts are.
@@ -42,12 +42,12 @@ pub fn with_subscripts(designator: &Formula, change: &mut dyn FnMut(&Formula) ->
     }
 }
 
-impl UnitContext<'_> {
+impl PreconditionContext<'_> {
     /// The formula with the inquiries unknown about allocatable objects that may be allocated anew.
     pub fn forget_allocations(
         &self,
         formula: &Formula,
-        place: &Place,
+        place: &SourceLocation,
         may_change: &dyn Fn(&Formula) -> bool,
     ) -> Formula {
         let mut made = FxHashMap::default();
@@ -75,7 +75,7 @@ impl UnitContext<'_> {
                     ("size", []) => bounds
                         .iter()
                         .map(extent)
-                        .reduce(|one, other| Some(build::arithmetic(Operator::Multiply, one?, other?)))?,
+                        .reduce(|one, other| Some(build::arithmetic(FormulaOperator::Multiply, one?, other?)))?,
                     ("size", [dimension]) => {
                         extent(bounds.get(usize::try_from(dimension.as_integer()?).ok()?.checked_sub(1)?)?)
                     }
@@ -88,11 +88,11 @@ impl UnitContext<'_> {
 }
 
 /// The extent that ALLOCATE gives a dimension with these bounds.
-fn extent(bounds: &Subscript) -> Option<Formula> {
+fn extent(bounds: &FormulaSubscript) -> Option<Formula> {
     match bounds {
-        Subscript::Index(upper) => {
-            extent_of_subscript(&Subscript::Section(Some(build::integer(1)), Some(upper.clone()), None))
+        FormulaSubscript::Index(upper) => {
+            extent_of_subscript(&FormulaSubscript::Section(Some(build::integer(1)), Some(upper.clone()), None))
         }
-        Subscript::Section(..) => extent_of_subscript(bounds),
+        FormulaSubscript::Section(..) => extent_of_subscript(bounds),
     }
 }

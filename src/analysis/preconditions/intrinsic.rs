@@ -2,8 +2,8 @@
 
 use super::build::{arithmetic, compare, integer, logical, merge, number, real, text};
 use super::connect::{all, any};
-use super::formula::{Formula, Kind, Operator, Subscript, Type};
-use super::relation::Relation;
+use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type};
+use super::relation::RelationalOperator;
 use super::substitute::substitute;
 
 /// Arrays with more elements are not written out.
@@ -134,7 +134,7 @@ fn size(array: &Formula) -> Option<Formula> {
         Kind::Element(_, subscripts) => {
             let mut product = integer(1);
             for subscript in subscripts {
-                product = arithmetic(Operator::Multiply, product, extent_of_subscript(subscript)?);
+                product = arithmetic(FormulaOperator::Multiply, product, extent_of_subscript(subscript)?);
             }
             Some(product)
         }
@@ -146,9 +146,9 @@ fn extent(array: &Formula, dimension: i64) -> Option<Formula> {
     let at = usize::try_from(dimension).ok()?.checked_sub(1)?;
     match array.kind() {
         Kind::Element(_, subscripts) => {
-            let ranked = |subscript: &&Subscript| match subscript {
-                Subscript::Index(index) => index.rank() > 0,
-                Subscript::Section(..) => true,
+            let ranked = |subscript: &&FormulaSubscript| match subscript {
+                FormulaSubscript::Index(index) => index.rank() > 0,
+                FormulaSubscript::Section(..) => true,
             };
             extent_of_subscript(subscripts.iter().filter(ranked).nth(at)?)
         }
@@ -160,16 +160,16 @@ fn extent(array: &Formula, dimension: i64) -> Option<Formula> {
 }
 
 /// How many indices a subscript has.
-pub fn extent_of_subscript(subscript: &Subscript) -> Option<Formula> {
+pub fn extent_of_subscript(subscript: &FormulaSubscript) -> Option<Formula> {
     match subscript {
-        Subscript::Index(index) if index.rank() == 0 => Some(integer(1)),
-        Subscript::Index(index) => size(index),
-        Subscript::Section(Some(first), Some(last), None) => {
-            let length = arithmetic(Operator::Subtract, last.clone(), first.clone());
-            let length = arithmetic(Operator::Add, length, integer(1));
-            let runs = compare(Relation::GreaterEqual, length.clone(), integer(0));
+        FormulaSubscript::Index(index) if index.rank() == 0 => Some(integer(1)),
+        FormulaSubscript::Index(index) => size(index),
+        FormulaSubscript::Section(Some(first), Some(last), None) => {
+            let length = arithmetic(FormulaOperator::Subtract, last.clone(), first.clone());
+            let length = arithmetic(FormulaOperator::Add, length, integer(1));
+            let runs = compare(RelationalOperator::GreaterEqual, length.clone(), integer(0));
             Some(if runs == logical(true) { length } else { super::build::call("max", vec![length, integer(0)]) })
         }
-        Subscript::Section(..) => None,
+        FormulaSubscript::Section(..) => None,
     }
 }

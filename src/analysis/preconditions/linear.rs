@@ -1,7 +1,7 @@
 //! Integer expressions as sums.
 
 use super::build::{arithmetic, integer, negative};
-use super::formula::{Formula, Kind, Operator, Type};
+use super::formula::{Formula, FormulaOperator, Kind, Type};
 
 /// A sum of expressions with factors, none of them 0, and a number. The order is that of the text.
 #[derive(Clone, Debug, PartialEq)]
@@ -37,16 +37,16 @@ impl Linear {
             Kind::Integer(value) => {
                 self.constant = self.constant.checked_add(value.checked_mul(factor)?)?;
             }
-            Kind::Arithmetic(Operator::Add, left, right) => {
+            Kind::Arithmetic(FormulaOperator::Add, left, right) => {
                 self.add(left, factor)?;
                 self.add(right, factor)?;
             }
-            Kind::Arithmetic(Operator::Subtract, left, right) => {
+            Kind::Arithmetic(FormulaOperator::Subtract, left, right) => {
                 self.add(left, factor)?;
                 self.add(right, factor.checked_neg()?)?;
             }
             Kind::Negative(operand) => self.add(operand, factor.checked_neg()?)?,
-            Kind::Arithmetic(Operator::Multiply, left, right) => match (left.as_integer(), right.as_integer()) {
+            Kind::Arithmetic(FormulaOperator::Multiply, left, right) => match (left.as_integer(), right.as_integer()) {
                 (Some(number), _) => self.add(right, factor.checked_mul(number)?)?,
                 (_, Some(number)) => self.add(left, factor.checked_mul(number)?)?,
                 _ => self.add_atom(formula, factor)?,
@@ -80,31 +80,31 @@ impl Linear {
         let (positive, negative_terms): (Vec<_>, Vec<_>) = self.terms.iter().partition(|(_, factor)| *factor > 0);
         for (atom, factor) in positive {
             let term = scaled(atom, *factor);
-            made = Some(made.map_or(term.clone(), |sum| raw(Operator::Add, sum, term)));
+            made = Some(made.map_or(term.clone(), |sum| raw(FormulaOperator::Add, sum, term)));
         }
         if made.is_none() && self.constant != 0 && !negative_terms.is_empty() {
             made = Some(integer(self.constant));
             for (atom, factor) in negative_terms {
-                made = made.map(|sum| raw(Operator::Subtract, sum, scaled(atom, -factor)));
+                made = made.map(|sum| raw(FormulaOperator::Subtract, sum, scaled(atom, -factor)));
             }
             return made.unwrap_or_else(|| integer(self.constant));
         }
         for (atom, factor) in negative_terms {
             let term = scaled(atom, factor.saturating_neg());
             made = Some(match made {
-                Some(sum) => raw(Operator::Subtract, sum, term),
+                Some(sum) => raw(FormulaOperator::Subtract, sum, term),
                 None => negative(term),
             });
         }
         match (made, self.constant) {
             (None, constant) => integer(constant),
             (Some(sum), 0) => sum,
-            (Some(sum), constant) if constant > 0 => raw(Operator::Add, sum, integer(constant)),
-            (Some(sum), constant) => raw(Operator::Subtract, sum, integer(constant.saturating_neg())),
+            (Some(sum), constant) if constant > 0 => raw(FormulaOperator::Add, sum, integer(constant)),
+            (Some(sum), constant) => raw(FormulaOperator::Subtract, sum, integer(constant.saturating_neg())),
         }
     }
 }
 
 fn scaled(atom: &Formula, factor: i64) -> Formula {
-    if factor == 1 { atom.clone() } else { arithmetic(Operator::Multiply, integer(factor), atom.clone()) }
+    if factor == 1 { atom.clone() } else { arithmetic(FormulaOperator::Multiply, integer(factor), atom.clone()) }
 }

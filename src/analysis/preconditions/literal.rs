@@ -2,10 +2,10 @@
 
 use super::build;
 use super::formula::Formula;
-use super::unit::UnitContext;
+use super::unit::PreconditionContext;
 use crate::syntax::{Literal, LiteralKind, StatementId};
 
-impl UnitContext<'_> {
+impl PreconditionContext<'_> {
     /// The value of a literal; `None` if it is none that is known here.
     pub fn literal(&self, statement: StatementId, literal: &Literal) -> Option<Formula> {
         let text = self.tree.names.text(literal.text);

@@ -5,9 +5,9 @@ use oxc_index::{IndexVec, index_vec};
 
 use super::build;
 use super::effects::base;
-use super::formula::{Formula, Kind, Operator, Root};
+use super::formula::{Formula, FormulaOperator, Kind, VariableRoot};
 use super::linear::Linear;
-use super::unit::UnitContext;
+use super::unit::PreconditionContext;
 use crate::flow::{BlockId, ControlFlow, FlowPosition, canonical};
 use crate::names::SymbolId;
 use crate::syntax::{DoControl, StatementId, StatementKind};
@@ -120,15 +120,15 @@ impl Counting {
     /// How many iterations there are, counted from 0, before the one in which the variable has its value.
     pub fn before(&self) -> Option<Formula> {
         let [first, _, step] = &self.range;
-        let distance = build::arithmetic(Operator::Subtract, self.variable.clone(), first.clone());
+        let distance = build::arithmetic(FormulaOperator::Subtract, self.variable.clone(), first.clone());
         steps(distance, step)
     }
 
     /// How many iterations there are.
     pub fn iterations(&self) -> Option<Formula> {
         let [first, last, step] = &self.range;
-        let distance = build::arithmetic(Operator::Subtract, last.clone(), first.clone());
-        let distance = build::arithmetic(Operator::Add, distance, step.clone());
+        let distance = build::arithmetic(FormulaOperator::Subtract, last.clone(), first.clone());
+        let distance = build::arithmetic(FormulaOperator::Add, distance, step.clone());
         let count = steps(distance, step)?;
         Some(match count.as_integer() {
             Some(count) => build::integer(count.max(0)),
@@ -139,8 +139,8 @@ impl Counting {
     /// The value of the variable behind the loop.
     pub fn value_behind(&self) -> Option<Formula> {
         let [first, _, step] = &self.range;
-        let way = build::arithmetic(Operator::Multiply, step.clone(), self.iterations()?);
-        Some(build::arithmetic(Operator::Add, first.clone(), way))
+        let way = build::arithmetic(FormulaOperator::Multiply, step.clone(), self.iterations()?);
+        Some(build::arithmetic(FormulaOperator::Add, first.clone(), way))
     }
 }
 
@@ -149,11 +149,11 @@ fn steps(distance: Formula, step: &Formula) -> Option<Formula> {
     match step.as_integer()? {
         1 => Some(distance),
         -1 => Some(build::negative(distance)),
-        _ => Some(build::arithmetic(Operator::Divide, distance, step.clone())),
+        _ => Some(build::arithmetic(FormulaOperator::Divide, distance, step.clone())),
     }
 }
 
-impl UnitContext<'_> {
+impl PreconditionContext<'_> {
     /// The DO loop that a block heads, if it counts an integer that is a variable by itself.
     pub fn counting(&self, header: BlockId) -> Option<Counting> {
         let statement = self.flow.statements[self.flow.control.blocks[header].last];
@@ -202,7 +202,13 @@ impl UnitContext<'_> {
     }
 
     /// What each iteration of a loop adds to a scalar: one assignment does so, in each iteration once.
-    pub fn increment(&self, loops: &Loops, header: BlockId, root: &Root, changed: &[Root]) -> Option<Formula> {
+    pub fn increment(
+        &self,
+        loops: &Loops,
+        header: BlockId,
+        root: &VariableRoot,
+        changed: &[VariableRoot],
+    ) -> Option<Formula> {
         let symbol = self.symbol_of(root)?;
         let blocks = loops.blocks(header)?;
         let positions = blocks.ones().flat_map(|block| {

@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use super::build;
 use super::connect::{all, any, equivalent, not};
-use super::formula::{Formula, Kind, Member, Operator, Subscript, Type};
+use super::formula::{ComponentReference, Formula, FormulaOperator, FormulaSubscript, Kind, Type};
 use super::inquiries::with_subscripts;
-use super::relation::Relation;
-use super::unit::{UnitContext, type_of};
+use super::relation::RelationalOperator;
+use super::unit::{PreconditionContext, type_of};
 use crate::flow::{canonical, selector_of};
-use crate::intrinsics::{self, Class, Intrinsic};
+use crate::intrinsics::{self, Intrinsic, IntrinsicClass};
 use crate::names::{PartClass, SymbolId, SymbolKind};
 use crate::syntax::{
     Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Operations, Part, Reference,
@@ -23,7 +23,7 @@ const MOST_ASSOCIATIONS: u8 = 16;
 const BY_KIND: [&str; 9] =
     ["dshiftl", "dshiftr", "ishftc", "leadz", "popcnt", "poppar", "sizeof", "storage_size", "trailz"];
 
-impl UnitContext<'_> {
+impl PreconditionContext<'_> {
     /// An expression where it stands; what is not followed in it is unknown.
     pub fn lower(&self, statement: StatementId, expression: &Expression) -> Formula {
         if let Some(known) = self.lowered(statement, expression) {
@@ -93,7 +93,7 @@ impl UnitContext<'_> {
             // They associate to the right.
             let mut made = operands.pop()?;
             while let Some(base) = operands.pop() {
-                made = build::arithmetic(Operator::Power, base, made);
+                made = build::arithmetic(FormulaOperator::Power, base, made);
             }
             return Some(made);
         }
@@ -138,7 +138,7 @@ impl UnitContext<'_> {
                     return None;
                 }
                 type_ = component.type_;
-                let member = Member {
+                let member = ComponentReference {
                     is_allocatable: component.properties.allocatable,
                     name: Arc::from(name),
                     type_: component.type_.map_or(Type::Other, type_of),
@@ -233,13 +233,13 @@ impl UnitContext<'_> {
         lists.next().is_none().then_some(made)
     }
 
-    fn subscripts(&self, statement: StatementId, list: &ArgumentList, depth: u8) -> Option<Vec<Subscript>> {
+    fn subscripts(&self, statement: StatementId, list: &ArgumentList, depth: u8) -> Option<Vec<FormulaSubscript>> {
         let lower = |expression: &Expression| self.lower_within(statement, expression, depth);
         let boxed = |expression: &Option<Box<Expression>>| expression.as_ref().map(|expression| lower(expression));
         let subscript = |argument: &Argument| match &argument.value {
-            ArgumentValue::Expression(expression) => Some(Subscript::Index(lower(expression))),
+            ArgumentValue::Expression(expression) => Some(FormulaSubscript::Index(lower(expression))),
             ArgumentValue::Section(section) => {
-                Some(Subscript::Section(boxed(&section.lower), boxed(&section.upper), boxed(&section.stride)))
+                Some(FormulaSubscript::Section(boxed(&section.lower), boxed(&section.upper), boxed(&section.stride)))
             }
             ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => None,
         };
@@ -254,7 +254,7 @@ impl UnitContext<'_> {
         if list.items.iter().filter_map(Argument::expression).any(|it| self.tree.ends_with_blank(it)) {
             return None;
         }
-        if row.class == Class::TypeInquiry {
+        if row.class == IntrinsicClass::TypeInquiry {
             return self.type_inquiry(statement, row, list, depth);
         }
         // `a(:)` is `a` in a formula, but has other bounds.
@@ -262,7 +262,7 @@ impl UnitContext<'_> {
             Some(ExpressionKind::Reference(array)) => array.parts.last().is_some_and(|part| !part.lists.is_empty()),
             _ => true,
         };
-        if row.class == Class::Impure
+        if row.class == IntrinsicClass::Impure
             || BY_KIND.contains(&row.name)
             || matches!(row.name, "lbound" | "ubound") && is_of_section()
         {
@@ -380,12 +380,12 @@ impl UnitContext<'_> {
     }
 
     /// The symbol of a variable of this unit.
-    pub fn symbol_of(&self, root: &super::formula::Root) -> Option<SymbolId> {
-        use super::formula::Root;
+    pub fn symbol_of(&self, root: &super::formula::VariableRoot) -> Option<SymbolId> {
+        use super::formula::VariableRoot;
         match root {
-            Root::Dummy(at) => *self.dummies.get(*at as usize)?,
-            Root::Local(symbol) => Some(SymbolId::from_raw(*symbol)),
-            Root::Global(_) | Root::Host(..) => None,
+            VariableRoot::Dummy(at) => *self.dummies.get(*at as usize)?,
+            VariableRoot::Local(symbol) => Some(SymbolId::from_raw(*symbol)),
+            VariableRoot::Global(_) | VariableRoot::Host(..) => None,
         }
     }
 
@@ -394,7 +394,7 @@ impl UnitContext<'_> {
         let callee = self.callees.callee(statement, reference)?;
         let procedure = callee.procedure.clone()?;
         let result = procedure.result.as_ref()?;
-        let binding = super::bind::Binding::new(self, statement, reference, &callee, &procedure);
+        let binding = super::bind::ArgumentAssociation::new(self, statement, reference, &callee, &procedure);
         let made = binding.formula(result);
         // It speaks of the values before the call, and stands in a formula of those behind it.
         let is_stable =
@@ -406,20 +406,21 @@ impl UnitContext<'_> {
 
 /// An operation on two operands.
 fn binary(operator: BinaryOperator, left: Formula, right: Formula) -> Option<Formula> {
-    let compare = |relation: Relation, left: Formula, right: Formula| Some(build::compare(relation, left, right));
+    let compare =
+        |relation: RelationalOperator, left: Formula, right: Formula| Some(build::compare(relation, left, right));
     match operator {
-        BinaryOperator::Power => Some(build::arithmetic(Operator::Power, left, right)),
-        BinaryOperator::Multiply => Some(build::arithmetic(Operator::Multiply, left, right)),
-        BinaryOperator::Divide => Some(build::arithmetic(Operator::Divide, left, right)),
-        BinaryOperator::Add => Some(build::arithmetic(Operator::Add, left, right)),
-        BinaryOperator::Subtract => Some(build::arithmetic(Operator::Subtract, left, right)),
-        BinaryOperator::Concatenate => Some(build::arithmetic(Operator::Concatenate, left, right)),
-        BinaryOperator::Equal => compare(Relation::Equal, left, right),
-        BinaryOperator::NotEqual => compare(Relation::NotEqual, left, right),
-        BinaryOperator::Less => compare(Relation::Less, left, right),
-        BinaryOperator::LessEqual => compare(Relation::LessEqual, left, right),
-        BinaryOperator::Greater => compare(Relation::Greater, left, right),
-        BinaryOperator::GreaterEqual => compare(Relation::GreaterEqual, left, right),
+        BinaryOperator::Power => Some(build::arithmetic(FormulaOperator::Power, left, right)),
+        BinaryOperator::Multiply => Some(build::arithmetic(FormulaOperator::Multiply, left, right)),
+        BinaryOperator::Divide => Some(build::arithmetic(FormulaOperator::Divide, left, right)),
+        BinaryOperator::Add => Some(build::arithmetic(FormulaOperator::Add, left, right)),
+        BinaryOperator::Subtract => Some(build::arithmetic(FormulaOperator::Subtract, left, right)),
+        BinaryOperator::Concatenate => Some(build::arithmetic(FormulaOperator::Concatenate, left, right)),
+        BinaryOperator::Equal => compare(RelationalOperator::Equal, left, right),
+        BinaryOperator::NotEqual => compare(RelationalOperator::NotEqual, left, right),
+        BinaryOperator::Less => compare(RelationalOperator::Less, left, right),
+        BinaryOperator::LessEqual => compare(RelationalOperator::LessEqual, left, right),
+        BinaryOperator::Greater => compare(RelationalOperator::Greater, left, right),
+        BinaryOperator::GreaterEqual => compare(RelationalOperator::GreaterEqual, left, right),
         BinaryOperator::And => Some(all([left, right])),
         BinaryOperator::Or => Some(any([left, right])),
         BinaryOperator::Equivalent => Some(equivalent(&left, &right)),

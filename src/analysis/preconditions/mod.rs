@@ -45,22 +45,23 @@ mod through_loops;
 mod typing;
 mod unit;
 
-pub use backward::{Backward, Need, Question};
-pub use bind::Binding;
+pub use backward::{BackwardAnalysis, Goal, Precondition};
+pub use bind::ArgumentAssociation;
 pub use called::asks;
 pub use connect::{all, any, equivalent, for_all, implies, not};
 pub use decide::Decider;
 pub use effects::base;
 pub use failure::{Failure, Failures};
-pub use file::{FileConditions, FileSummary, Options};
+pub use file::{FileConditions, Options, PreconditionSummary};
 pub use formula::{
-    Counter, Formula, Input, Kind, Member, Operator, Place, Real, Root, Subscript, Type, Unknown, Variable,
+    ComponentReference, Formula, FormulaOperator, FormulaSubscript, FormulaVariable, Kind, NamelistInput,
+    QuantifiedRange, Real, SourceLocation, Type, Unknown, VariableRoot,
 };
 pub use initial::InitialValues;
 pub use options::{FailureOptions, FatalArgument, FatalProcedure};
-pub use procedure::{Dummy, Ends, GivenUp, Procedure, Requirement, Undecided};
-pub use relation::{Comparison, Relation};
+pub use procedure::{CalleeDummy, Ends, GivenUp, ProcedureContract, Requirement, Undecided};
+pub use relation::{RelationalOperator, SignedRelation};
 pub use sections::as_section;
 pub use substitute::{replace, substitute};
-pub use summary::{FailingCall, UnitOutcome};
-pub use unit::{Callee, Callees, UnitContext, type_of};
+pub use summary::{FailingCall, UnitRequirements};
+pub use unit::{Callee, CalleeLookup, PreconditionContext, type_of};

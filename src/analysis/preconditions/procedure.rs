@@ -3,17 +3,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::formula::{Formula, Place, Root, Type};
+use super::formula::{Formula, SourceLocation, Type, VariableRoot};
 use super::passed::ExternalArgument;
 use crate::syntax::Intent;
 
 /// A procedure, told without spans into trees.
 #[derive(Clone, Debug, Default)]
-pub struct Procedure {
+pub struct ProcedureContract {
     /// Its name, lower case.
     pub name: String,
     /// Its dummy arguments.
-    pub dummies: Vec<Dummy>,
+    pub dummies: Vec<CalleeDummy>,
     /// What it needs, in the order of the failing statements.
     pub requirements: Vec<Requirement>,
     /// Where it may fail under conditions that are not found out.
@@ -23,7 +23,7 @@ pub struct Procedure {
     /// Under what it ends the program without a failure.
     pub ends: Ends,
     /// What it may change beside its arguments.
-    pub changes: BTreeSet<Root>,
+    pub changes: BTreeSet<VariableRoot>,
     /// Whether it may change anything that is not local.
     pub changes_anything: bool,
     /// The values that it gives back: of arguments, and of variables that are not its own.
@@ -48,18 +48,18 @@ pub enum Ends {
     Perhaps,
 }
 
-impl Procedure {
+impl ProcedureContract {
     /// What is known of a procedure that is one of several: it changes what any of them changes.
-    pub fn one_of(several: &[Arc<Procedure>]) -> Option<Procedure> {
+    pub fn one_of(several: &[Arc<ProcedureContract>]) -> Option<ProcedureContract> {
         let (first, others) = several.split_first()?;
-        let mut made = Procedure {
+        let mut made = ProcedureContract {
             name: first.name.clone(),
             dummies: first.dummies.clone(),
             changes: first.changes.clone(),
             changes_anything: first.changes_anything,
             is_one_of_several: true,
             ends: if several.iter().all(|one| matches!(one.ends, Ends::Never)) { Ends::Never } else { Ends::Perhaps },
-            ..Procedure::default()
+            ..ProcedureContract::default()
         };
         for other in others {
             if other.dummies.len() != made.dummies.len() {
@@ -80,10 +80,10 @@ impl Procedure {
     }
 }
 
-impl Dummy {
+impl CalleeDummy {
     /// It may be changed where another one may.
-    fn add_change(&mut self, other: &Dummy) {
-        let is_certain = |dummy: &Dummy| dummy.is_changed && dummy.passed_to.is_none();
+    fn add_change(&mut self, other: &CalleeDummy) {
+        let is_certain = |dummy: &CalleeDummy| dummy.is_changed && dummy.passed_to.is_none();
         let is_any_certain = is_certain(self) || is_certain(other);
         self.passed_to = match (self.passed_to.take(), &other.passed_to) {
             _ if is_any_certain => None,
@@ -99,7 +99,7 @@ impl Dummy {
 
 /// A dummy argument.
 #[derive(Clone, Debug)]
-pub struct Dummy {
+pub struct CalleeDummy {
     /// Its name, lower case; `*` of an alternate return.
     pub name: String,
     /// Its type.
@@ -125,11 +125,11 @@ pub struct Dummy {
 #[derive(Clone, Debug)]
 pub struct Undecided {
     /// The failing place.
-    pub at: Place,
+    pub at: SourceLocation,
     /// The text that it reports.
     pub message: Option<String>,
     /// The calls that lead there, the outermost first.
-    pub via: Vec<Place>,
+    pub via: Vec<SourceLocation>,
     /// Why.
     pub reason: GivenUp,
 }
@@ -165,11 +165,11 @@ pub struct Requirement {
     /// The condition, over the values on entry.
     pub condition: Formula,
     /// The failing place.
-    pub at: Place,
+    pub at: SourceLocation,
     /// The text that it reports.
     pub message: Option<String>,
     /// The calls that lead there, the outermost first.
-    pub via: Vec<Place>,
+    pub via: Vec<SourceLocation>,
     /// Whether it rests on one of several procedures of a name, so that perhaps another one is called.
     pub is_one_of_several: bool,
 }

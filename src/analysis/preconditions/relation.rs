@@ -4,9 +4,9 @@ use std::cmp::Ordering;
 
 /// A relation, perhaps negated: of reals, not every comparison that does not hold has a relation for it (NaN).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Comparison {
+pub struct SignedRelation {
     /// The relation.
-    pub relation: Relation,
+    pub relation: RelationalOperator,
     /// Whether it does not hold.
     pub is_negated: bool,
 }
@@ -14,7 +14,7 @@ pub struct Comparison {
 /// The relations.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[allow(missing_docs, reason = "each is named after its operator")]
-pub enum Relation {
+pub enum RelationalOperator {
     Equal,
     NotEqual,
     Less,
@@ -23,70 +23,70 @@ pub enum Relation {
     GreaterEqual,
 }
 
-impl Relation {
+impl RelationalOperator {
     /// Its operator, as it is written today.
     pub fn sign(self) -> &'static str {
         match self {
-            Relation::Equal => "==",
-            Relation::NotEqual => "/=",
-            Relation::Less => "<",
-            Relation::LessEqual => "<=",
-            Relation::Greater => ">",
-            Relation::GreaterEqual => ">=",
+            RelationalOperator::Equal => "==",
+            RelationalOperator::NotEqual => "/=",
+            RelationalOperator::Less => "<",
+            RelationalOperator::LessEqual => "<=",
+            RelationalOperator::Greater => ">",
+            RelationalOperator::GreaterEqual => ">=",
         }
     }
 
     /// What holds when this does not, NaN apart.
     pub fn complement(self) -> Self {
         match self {
-            Relation::Equal => Relation::NotEqual,
-            Relation::NotEqual => Relation::Equal,
-            Relation::Less => Relation::GreaterEqual,
-            Relation::LessEqual => Relation::Greater,
-            Relation::Greater => Relation::LessEqual,
-            Relation::GreaterEqual => Relation::Less,
+            RelationalOperator::Equal => RelationalOperator::NotEqual,
+            RelationalOperator::NotEqual => RelationalOperator::Equal,
+            RelationalOperator::Less => RelationalOperator::GreaterEqual,
+            RelationalOperator::LessEqual => RelationalOperator::Greater,
+            RelationalOperator::Greater => RelationalOperator::LessEqual,
+            RelationalOperator::GreaterEqual => RelationalOperator::Less,
         }
     }
 
     /// The relation with its sides exchanged.
     pub fn reversed(self) -> Self {
         match self {
-            Relation::Equal | Relation::NotEqual => self,
-            Relation::Less => Relation::Greater,
-            Relation::LessEqual => Relation::GreaterEqual,
-            Relation::Greater => Relation::Less,
-            Relation::GreaterEqual => Relation::LessEqual,
+            RelationalOperator::Equal | RelationalOperator::NotEqual => self,
+            RelationalOperator::Less => RelationalOperator::Greater,
+            RelationalOperator::LessEqual => RelationalOperator::GreaterEqual,
+            RelationalOperator::Greater => RelationalOperator::Less,
+            RelationalOperator::GreaterEqual => RelationalOperator::LessEqual,
         }
     }
 
     /// Whether values in this order stand in the relation; `None`: they have no order.
     pub fn holds(self, order: Option<Ordering>) -> bool {
         match (self, order) {
-            (Relation::NotEqual, None) => true,
+            (RelationalOperator::NotEqual, None) => true,
             (_, None) => false,
-            (Relation::Equal, Some(order)) => order == Ordering::Equal,
-            (Relation::NotEqual, Some(order)) => order != Ordering::Equal,
-            (Relation::Less, Some(order)) => order == Ordering::Less,
-            (Relation::LessEqual, Some(order)) => order != Ordering::Greater,
-            (Relation::Greater, Some(order)) => order == Ordering::Greater,
-            (Relation::GreaterEqual, Some(order)) => order != Ordering::Less,
+            (RelationalOperator::Equal, Some(order)) => order == Ordering::Equal,
+            (RelationalOperator::NotEqual, Some(order)) => order != Ordering::Equal,
+            (RelationalOperator::Less, Some(order)) => order == Ordering::Less,
+            (RelationalOperator::LessEqual, Some(order)) => order != Ordering::Greater,
+            (RelationalOperator::Greater, Some(order)) => order == Ordering::Greater,
+            (RelationalOperator::GreaterEqual, Some(order)) => order != Ordering::Less,
         }
     }
 
     /// Whether it asks for an order, which NaN has none of.
     pub fn is_order(self) -> bool {
-        !matches!(self, Relation::Equal | Relation::NotEqual)
+        !matches!(self, RelationalOperator::Equal | RelationalOperator::NotEqual)
     }
 }
 
-impl Comparison {
+impl SignedRelation {
     /// A relation as it is.
-    pub fn plain(relation: Relation) -> Self {
-        Comparison { relation, is_negated: false }
+    pub fn plain(relation: RelationalOperator) -> Self {
+        SignedRelation { relation, is_negated: false }
     }
 
     /// The relation that holds if it does, NaN apart.
-    pub fn without_nan(self) -> Relation {
+    pub fn without_nan(self) -> RelationalOperator {
         if self.is_negated { self.relation.complement() } else { self.relation }
     }
 

@@ -1,11 +1,11 @@
 //! A condition for all values of a counter as one on sections of arrays.
 
 use super::build::{arithmetic, element};
-use super::formula::{Counter, Formula, Kind, Operator, Subscript};
+use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, QuantifiedRange};
 use super::linear::Linear;
 
 /// The body with sections in the place of the elements that the counter runs through, if that says the same.
-pub fn as_section(counter: &Counter, body: &Formula) -> Option<Formula> {
+pub fn as_section(counter: &QuantifiedRange, body: &Formula) -> Option<Formula> {
     if counter.step.as_integer() != Some(1) {
         return None;
     }
@@ -15,7 +15,7 @@ pub fn as_section(counter: &Counter, body: &Formula) -> Option<Formula> {
 }
 
 /// An elementwise expression over sections; `None` if it is not elementwise.
-fn section(counter: &Counter, formula: &Formula) -> Option<Formula> {
+fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
     let bound = Formula::new(Kind::Bound(counter.number));
     if !formula.any_node(&mut |node| *node == bound) {
         return (formula.rank() == 0).then(|| formula.clone());
@@ -23,7 +23,7 @@ fn section(counter: &Counter, formula: &Formula) -> Option<Formula> {
     let go = |part: &Formula| section(counter, part);
     match formula.kind() {
         Kind::Element(array, subscripts) => {
-            let is_moving = |subscript: &&Subscript| {
+            let is_moving = |subscript: &&FormulaSubscript| {
                 let mut moves = false;
                 subscript.each_part(&mut |part| moves = moves || part.any_node(&mut |node| *node == bound));
                 moves
@@ -34,7 +34,7 @@ fn section(counter: &Counter, formula: &Formula) -> Option<Formula> {
             if array.any_node(&mut |node| *node == bound) {
                 return None;
             }
-            let Subscript::Index(index) = &subscripts[*at] else { return None };
+            let FormulaSubscript::Index(index) = &subscripts[*at] else { return None };
             let mut made = subscripts.clone();
             made[*at] = triplet(counter, &bound, array, *at, index)?;
             Some(element(array.clone(), made))
@@ -71,14 +71,14 @@ fn section(counter: &Counter, formula: &Formula) -> Option<Formula> {
 }
 
 /// A mask with one array, all of whose rows the counter runs through.
-fn section_of_mask(counter: &Counter, mask: &Formula) -> Option<Formula> {
+fn section_of_mask(counter: &QuantifiedRange, mask: &Formula) -> Option<Formula> {
     let bound = Formula::new(Kind::Bound(counter.number));
     let Kind::Compare(of, left, right) = mask.kind() else { return None };
     if right.rank() != 0 || right.any_node(&mut |node| *node == bound) {
         return None;
     }
     let Kind::Element(array, subscripts) = left.kind() else { return None };
-    let moving = |subscript: &Subscript| matches!(subscript, Subscript::Index(index) if *index == bound);
+    let moving = |subscript: &FormulaSubscript| matches!(subscript, FormulaSubscript::Index(index) if *index == bound);
     let at = subscripts.iter().position(moving)?;
     let mut made = subscripts.clone();
     made[at] = triplet(counter, &bound, array, at, &bound)?;
@@ -88,14 +88,20 @@ fn section_of_mask(counter: &Counter, mask: &Formula) -> Option<Formula> {
 }
 
 /// The triplet that an index runs through, if the counter moves it by one.
-fn triplet(counter: &Counter, bound: &Formula, array: &Formula, at: usize, index: &Formula) -> Option<Subscript> {
+fn triplet(
+    counter: &QuantifiedRange,
+    bound: &Formula,
+    array: &Formula,
+    at: usize,
+    index: &Formula,
+) -> Option<FormulaSubscript> {
     let sum = Linear::new(index)?;
     if sum.factor(bound) != 1 {
         return None;
     }
     let end = |value: &Formula| {
-        let distance = arithmetic(Operator::Subtract, index.clone(), bound.clone());
-        let made = arithmetic(Operator::Add, value.clone(), distance);
+        let distance = arithmetic(FormulaOperator::Subtract, index.clone(), bound.clone());
+        let made = arithmetic(FormulaOperator::Add, value.clone(), distance);
         Linear::new(&made).map_or(made, |sum| sum.formula())
     };
     let (first, last) = (end(&counter.first), end(&counter.last));
@@ -109,7 +115,7 @@ fn triplet(counter: &Counter, bound: &Formula, array: &Formula, at: usize, index
             }
     };
     if first.as_integer() == Some(1) && is_extent(&last) {
-        return Some(Subscript::Section(None, None, None));
+        return Some(FormulaSubscript::Section(None, None, None));
     }
-    Some(Subscript::Section(Some(first), Some(last), None))
+    Some(FormulaSubscript::Section(Some(first), Some(last), None))
 }

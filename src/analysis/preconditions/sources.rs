@@ -1,16 +1,16 @@
 //! Where a unit fails: STOP and ERROR STOP, calls that end the program, calls of procedures that may fail.
 
-use super::backward::Backward;
-use super::bind::Binding;
+use super::backward::BackwardAnalysis;
+use super::bind::ArgumentAssociation;
 use super::build;
 use super::connect::any;
 use super::ends::normal_ends;
 use super::failure::{Failure, Failures};
-use super::formula::{Formula, Kind, Place, Type};
+use super::formula::{Formula, Kind, SourceLocation, Type};
 use super::options::{FailureOptions, FatalProcedure};
 use super::procedure::Requirement;
-use super::relation::Relation;
-use super::unit::UnitContext;
+use super::relation::RelationalOperator;
+use super::unit::PreconditionContext;
 use crate::flow::FlowPosition;
 use crate::names::SymbolKind;
 use crate::syntax::{
@@ -18,7 +18,7 @@ use crate::syntax::{
 };
 
 /// The failures of a unit.
-pub fn failures(unit: &UnitContext<'_>, options: &FailureOptions) -> Failures {
+pub fn failures(unit: &PreconditionContext<'_>, options: &FailureOptions) -> Failures {
     let mut found = Failures::default();
     let mut texts: Vec<Failure> = Vec::new();
     for position in unit.flow.statements.indices() {
@@ -28,7 +28,7 @@ pub fn failures(unit: &UnitContext<'_>, options: &FailureOptions) -> Failures {
             Some(action) if matches!(statement.kind, StatementKind::If { .. }) => (action, true),
             _ => (statement, false),
         };
-        let at = Site { unit, options, position, id, is_in_action };
+        let at = FailingStatement { unit, options, position, id, is_in_action };
         at.functions(&mut found);
         at.action(action, &mut found, &mut texts);
     }
@@ -44,13 +44,13 @@ pub fn failures(unit: &UnitContext<'_>, options: &FailureOptions) -> Failures {
 
 /// Whether a STOP at a position is reached under a condition only, or stands in a subprogram that does nothing but
 /// report and stop.
-fn is_governed(unit: &UnitContext<'_>, failures: &Failures, position: FlowPosition) -> bool {
+fn is_governed(unit: &PreconditionContext<'_>, failures: &Failures, position: FlowPosition) -> bool {
     if reports_only(unit) {
         return true;
     }
     let control = &unit.flow.control;
     let stop = control.block_of[position];
-    let backward = Backward::new(unit, failures);
+    let backward = BackwardAnalysis::new(unit, failures);
     let mut met = vec![false; control.blocks.len()];
     let mut pending = vec![crate::flow::BlockId::new(0)];
     while let Some(block) = pending.pop() {
@@ -72,7 +72,7 @@ fn is_governed(unit: &UnitContext<'_>, failures: &Failures, position: FlowPositi
 }
 
 /// Whether a subprogram has no statements but output and STOP.
-fn reports_only(unit: &UnitContext<'_>) -> bool {
+fn reports_only(unit: &PreconditionContext<'_>) -> bool {
     let is_subprogram = matches!(unit.tree.units[unit.unit()].kind, UnitKind::Subroutine | UnitKind::Function);
     let is_plain = |id: &StatementId| {
         let kind = &unit.tree.statements[*id].kind;
@@ -87,16 +87,16 @@ fn reports_only(unit: &UnitContext<'_>) -> bool {
 }
 
 /// A statement that may fail.
-struct Site<'u, 't> {
-    unit: &'u UnitContext<'t>,
+struct FailingStatement<'u, 't> {
+    unit: &'u PreconditionContext<'t>,
     options: &'u FailureOptions,
     position: FlowPosition,
     id: StatementId,
     is_in_action: bool,
 }
 
-impl Site<'_, '_> {
-    fn failure(&self, condition: Formula, at: Place, message: Option<String>) -> Failure {
+impl FailingStatement<'_, '_> {
+    fn failure(&self, condition: Formula, at: SourceLocation, message: Option<String>) -> Failure {
         let (position, is_in_action) = (self.position, self.is_in_action);
         Failure { position, is_in_action, condition, at, message, via: Vec::new(), is_one_of_several: false }
     }
@@ -121,15 +121,15 @@ impl Site<'_, '_> {
     }
 
     /// A failure unless a code is 0.
-    fn unless_zero(&self, code: Option<Formula>, place: Place, found: &mut Failures) {
+    fn unless_zero(&self, code: Option<Formula>, place: SourceLocation, found: &mut Failures) {
         let Some(code) = code else { return };
-        let condition = build::compare(Relation::Equal, code, build::integer(0));
+        let condition = build::compare(RelationalOperator::Equal, code, build::integer(0));
         if !condition.is_logical(true) {
             found.add(self.failure(condition, place, None));
         }
     }
 
-    fn call(&self, procedure: &Reference, place: Place, found: &mut Failures) {
+    fn call(&self, procedure: &Reference, place: SourceLocation, found: &mut Failures) {
         let unit = self.unit;
         let Some(part) = procedure.parts.last() else { return };
         let name = unit.tree.names.text(part.name.name);
@@ -202,23 +202,23 @@ impl Site<'_, '_> {
                 )?
             }
         };
-        Some(build::compare(Relation::NotEqual, actual, value))
+        Some(build::compare(RelationalOperator::NotEqual, actual, value))
     }
 
     /// What the procedure of a reference needs.
-    fn requirements(&self, reference: &Reference, place: Place, found: &mut Failures) {
+    fn requirements(&self, reference: &Reference, place: SourceLocation, found: &mut Failures) {
         for failure in self.needed(reference, &place) {
             found.add(failure);
         }
     }
 
-    fn needed(&self, reference: &Reference, place: &Place) -> Vec<Failure> {
+    fn needed(&self, reference: &Reference, place: &SourceLocation) -> Vec<Failure> {
         let Some(callee) = self.unit.callees.callee(self.id, reference) else { return Vec::new() };
         let Some(procedure) = &callee.procedure else { return Vec::new() };
         if procedure.requirements.is_empty() {
             return Vec::new();
         }
-        let binding = Binding::new(self.unit, self.id, reference, &callee, procedure);
+        let binding = ArgumentAssociation::new(self.unit, self.id, reference, &callee, procedure);
         // What is known in part only is told one call further, and not of all those who call the caller.
         let is_passed_on =
             |requirement: &&Requirement| requirement.via.is_empty() || !requirement.condition.has_unknown();
@@ -234,9 +234,9 @@ impl Site<'_, '_> {
             via: std::iter::once(place.clone()).chain(requirement.via.iter().cloned()).collect(),
             is_one_of_several: requirement.is_one_of_several,
         });
-        let is_told =
+        let is_relevant =
             |failure: &Failure| !failure.condition.is_logical(true) && !binding.speaks_of_absent(&failure.condition);
-        bound.filter(is_told).collect()
+        bound.filter(is_relevant).collect()
     }
 
     /// What the functions need to which a statement refers.
@@ -260,7 +260,7 @@ impl Site<'_, '_> {
             let place = unit.place(unit.tree.statements[self.id].span);
             let is_in_action = self.is_in_action && !in_condition.is_some_and(|condition| condition.encloses(span));
             let is_sure = is_evaluated(kind, span);
-            let site = Site { is_in_action, ..*self };
+            let site = FailingStatement { is_in_action, ..*self };
             let always = unit
                 .callees
                 .callee(self.id, reference)

@@ -1,9 +1,9 @@
 //! What is needed before a statement, if it is known what is needed behind it.
 
-use super::bind::Binding;
+use super::bind::ArgumentAssociation;
 use super::effects::base;
-use super::formula::{Formula, Kind, Root, root_bit};
-use super::unit::{Callee, UnitContext};
+use super::formula::{Formula, Kind, VariableRoot, root_bit};
+use super::unit::{Callee, PreconditionContext};
 use crate::flow::{FlowPosition, is_statement_function};
 use crate::procedures::{namelist_read, namelist_symbols};
 use crate::syntax::visit::walk_references;
@@ -31,19 +31,19 @@ impl Touched {
         self.roots |= base(designator).map_or(0, |root| root_bit(&root));
     }
 
-    fn add_roots(&mut self, roots: &[Root]) {
+    fn add_roots(&mut self, roots: &[VariableRoot]) {
         roots.iter().for_each(|root| self.roots |= root_bit(root));
     }
 
     /// Adds all that a call may change without being given it.
-    fn add_shared(&mut self, unit: &UnitContext<'_>) {
+    fn add_shared(&mut self, unit: &PreconditionContext<'_>) {
         self.shared = true;
         self.add_roots(&unit.exposed);
     }
 }
 
-impl UnitContext<'_> {
-    /// What [`UnitContext::before`] may change formulas in.
+impl PreconditionContext<'_> {
+    /// What [`PreconditionContext::before`] may change formulas in.
     pub fn touched(&self, position: FlowPosition, kind: &StatementKind) -> Touched {
         let id = self.flow.statements[position];
         let called = match kind {
@@ -95,7 +95,7 @@ impl UnitContext<'_> {
             touched.add_shared(self);
             return touched;
         };
-        let binding = Binding::new(self, id, reference, callee, procedure);
+        let binding = ArgumentAssociation::new(self, id, reference, callee, procedure);
         for at in (0..procedure.dummies.len()).filter(|&at| procedure.dummies[at].is_changed) {
             binding.actual(at).into_iter().for_each(|actual| touched.add(actual));
         }
@@ -104,9 +104,9 @@ impl UnitContext<'_> {
         }
         for root in &procedure.changes {
             match root {
-                Root::Global(_) => touched.roots |= root_bit(root),
+                VariableRoot::Global(_) => touched.roots |= root_bit(root),
                 // It may be a variable of this unit.
-                Root::Host(..) | Root::Dummy(_) | Root::Local(_) => return Touched::ANYTHING,
+                VariableRoot::Host(..) | VariableRoot::Dummy(_) | VariableRoot::Local(_) => return Touched::ANYTHING,
             }
         }
         if procedure.changes_anything {
@@ -244,10 +244,10 @@ impl UnitContext<'_> {
         let place = self.place_of(id);
         let group_name: std::sync::Arc<str> = std::sync::Arc::from(self.tree.names.text(group));
         let mut made = after.clone();
-        let mut roots: Vec<Root> = Vec::new();
+        let mut roots: Vec<VariableRoot> = Vec::new();
         for item in self.namelist_variables(id, group) {
             let Some(root) = base(&item) else { continue };
-            let input = super::formula::Input {
+            let input = super::formula::NamelistInput {
                 place: place.clone(),
                 variable: item.clone(),
                 group: group_name.clone(),

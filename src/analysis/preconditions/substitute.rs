@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::build::{arithmetic, call, comparison, component, element, merge, negative};
 use super::connect::{all, any, equivalent, not};
-use super::formula::{Counter, Formula, Input, Kind, Subscript};
+use super::formula::{Formula, FormulaSubscript, Kind, NamelistInput, QuantifiedRange};
 
 /// The expression with other expressions in it, which `change` gives for whole nodes; what it gives is not looked into
 /// again. The rest is made anew of its parts, so that it is simplified.
@@ -23,7 +23,7 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
         | Kind::Bound(_) => formula.clone(),
         Kind::Input(input) => {
             let before = go(&input.before);
-            Formula::new(Kind::Input(Arc::new(Input { before, ..(**input).clone() })))
+            Formula::new(Kind::Input(Arc::new(NamelistInput { before, ..(**input).clone() })))
         }
         Kind::Component(object, member) => {
             unless_same(formula, object, go(object), |object| component(object, member.clone()))
@@ -90,19 +90,19 @@ fn unless_same(formula: &Formula, part: &Formula, made: Formula, make: impl FnOn
 }
 
 /// A quantifier over other parts.
-fn again(counter: &Arc<Counter>, range: [Formula; 3], body: Formula) -> Formula {
+fn again(counter: &Arc<QuantifiedRange>, range: [Formula; 3], body: Formula) -> Formula {
     let variable = Formula::new(Kind::Bound(counter.number));
     super::connect::for_all(&variable, &counter.name, range, &body)
 }
 
-impl Subscript {
+impl FormulaSubscript {
     /// The subscript with its parts changed.
-    pub fn map(&self, change: &mut dyn FnMut(&Formula) -> Formula) -> Subscript {
+    pub fn map(&self, change: &mut dyn FnMut(&Formula) -> Formula) -> FormulaSubscript {
         match self {
-            Subscript::Index(index) => Subscript::Index(change(index)),
-            Subscript::Section(first, last, step) => {
+            FormulaSubscript::Index(index) => FormulaSubscript::Index(change(index)),
+            FormulaSubscript::Section(first, last, step) => {
                 let mut part = |part: &Option<Formula>| part.as_ref().map(&mut *change);
-                Subscript::Section(part(first), part(last), part(step))
+                FormulaSubscript::Section(part(first), part(last), part(step))
             }
         }
     }

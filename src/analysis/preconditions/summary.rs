@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 
-use super::backward::{Backward, Need, Question};
+use super::backward::{BackwardAnalysis, Goal, Precondition};
 use super::build;
 use super::characters::with_characters;
 use super::connect::{all, any, not};
@@ -13,20 +13,20 @@ use super::context::without_undecisive;
 use super::decide::Decider;
 use super::effects::base;
 use super::failure::Failures;
-use super::formula::{Formula, Kind, Place, Root, Type};
+use super::formula::{Formula, Kind, SourceLocation, Type, VariableRoot};
 use super::given_back::{is_known_in_part, known_choices};
 use super::inquiries::substitute_values;
-use super::procedure::{Dummy, Ends, GivenUp, Procedure, Requirement, Undecided};
-use super::unit::UnitContext;
+use super::procedure::{CalleeDummy, Ends, GivenUp, ProcedureContract, Requirement, Undecided};
+use super::unit::PreconditionContext;
 use crate::flow::FlowPosition;
 use crate::names::{SymbolId, SymbolKind};
 use crate::syntax::{DimensionSpec, DummyArgument, Intent, StatementKind, Subprogram, UnitKind};
 
 /// What came of a unit.
 #[derive(Clone, Debug)]
-pub struct UnitOutcome {
+pub struct UnitRequirements {
     /// What callers must know.
-    pub procedure: Arc<Procedure>,
+    pub procedure: Arc<ProcedureContract>,
     /// Calls that fail whenever they are reached.
     pub failing_calls: Vec<FailingCall>,
     /// Whether no values let it return, though not each way through it fails.
@@ -64,16 +64,16 @@ const MOST_FAILURES: usize = 400;
 /// `recursive` are the statements that may lead to a call of the unit itself: what it needs then is not followed. Where
 /// it fails without having come to one of them, that does not matter.
 pub fn summarise(
-    unit: &UnitContext<'_>,
+    unit: &PreconditionContext<'_>,
     failures: &Failures,
     recursive: &[FlowPosition],
     decider: &Decider,
-) -> UnitOutcome {
+) -> UnitRequirements {
     let mut procedure = described(unit);
-    let backward = Backward::new(unit, failures);
+    let backward = BackwardAnalysis::new(unit, failures);
     let recursed = backward.at_or_behind(recursive);
     procedure.always_fails = backward.always_fails();
-    let mut met: BTreeSet<(String, Place)> = BTreeSet::new();
+    let mut met: BTreeSet<(String, SourceLocation)> = BTreeSet::new();
     let mut on_entry: Vec<Option<Formula>> = Vec::with_capacity(failures.all.len());
     for (failure, need) in failures.all.iter().zip(needs(&backward, failures)) {
         let (need, lost) = need.unwrap_or_else(|reason| {
@@ -89,7 +89,7 @@ pub fn summarise(
         // What can't happen, because of what was checked before, is not told.
         let is_exact = condition.unknown().is_none() && failures.all.len() <= MOST_FAILURES;
         let is_dead = || {
-            let strict = backward.on_entry(&Question::of(failure).counting_all_ways()).flatten();
+            let strict = backward.on_entry(&Goal::avoiding(failure).counting_all_ways()).flatten();
             strict.is_some_and(|strict| decider.is_impossible(&not(&unit.on_entry(&strict))))
         };
         if condition.is_logical(true) || is_exact && is_dead() {
@@ -136,17 +136,20 @@ pub fn summarise(
         .collect();
     let never_returns = (procedure.always_fails && !rests_on_one_of_several)
         || (!exact.is_empty() && decider.is_impossible(&all(exact)));
-    UnitOutcome { procedure: Arc::new(procedure), failing_calls, never_returns }
+    UnitRequirements { procedure: Arc::new(procedure), failing_calls, never_returns }
 }
 
 /// What each failure needs where the unit is entered. Where not all can be found out, what is known whole comes first,
 /// and what fails nearest.
-fn needs(backward: &Backward<'_, '_>, failures: &Failures) -> Vec<Result<(Need, Option<GivenUp>), GivenUp>> {
+fn needs(
+    backward: &BackwardAnalysis<'_, '_>,
+    failures: &Failures,
+) -> Vec<Result<(Precondition, Option<GivenUp>), GivenUp>> {
     let mut found = vec![Err(GivenUp::TooLarge); failures.all.len()];
     let mut order: Vec<usize> = (0..found.len()).collect();
     order.sort_by_key(|&at| (failures.all[at].condition.has_unknown(), failures.all[at].via.len()));
     for at in order {
-        found[at] = backward.on_entry_in_part(&Question::of(&failures.all[at]));
+        found[at] = backward.on_entry_in_part(&Goal::avoiding(&failures.all[at]));
     }
     found
 }
@@ -185,8 +188,8 @@ fn by_knowledge(condition: Formula) -> Vec<Formula> {
 /// The calls all of whose requirements together are certainly false where they are reached; `on_entry`: what each
 /// failure needs where the unit is entered.
 fn failing_calls(
-    unit: &UnitContext<'_>,
-    backward: &Backward<'_, '_>,
+    unit: &PreconditionContext<'_>,
+    backward: &BackwardAnalysis<'_, '_>,
     failures: &Failures,
     on_entry: &[Option<Formula>],
     decider: &Decider,
@@ -205,7 +208,7 @@ fn failing_calls(
         if first.via.is_empty() || needed.is_logical(true) {
             continue;
         }
-        let never = Question::condition(first.position, first.is_in_action, build::logical(false));
+        let never = Goal::condition(first.position, first.is_in_action, build::logical(false));
         let Some(Some(unreached)) = backward.on_entry(&never.counting_all_ways()) else { continue };
         let unreached = unit.on_entry(&unreached);
         let reached = not(&unreached);
@@ -223,10 +226,10 @@ fn failing_calls(
 }
 
 /// Under what a unit ends the program.
-pub fn ends_of(unit: &UnitContext<'_>, backward: &Backward<'_, '_>, failures: &Failures) -> Ends {
+pub fn ends_of(unit: &PreconditionContext<'_>, backward: &BackwardAnalysis<'_, '_>, failures: &Failures) -> Ends {
     let mut conditions = Vec::new();
     for end in &failures.ends {
-        let question = Question::condition(end.position, end.is_in_action, end.passes.clone()).counting_all_ways();
+        let question = Goal::condition(end.position, end.is_in_action, end.passes.clone()).counting_all_ways();
         match backward.on_entry(&question) {
             None => return Ends::Perhaps,
             Some(None) => {}
@@ -244,24 +247,25 @@ pub fn ends_of(unit: &UnitContext<'_>, backward: &Backward<'_, '_>, failures: &F
 }
 
 /// Whether a statement calls a procedure that gives nothing back.
-fn calls_report(unit: &UnitContext<'_>, statement: crate::syntax::StatementId) -> bool {
+fn calls_report(unit: &PreconditionContext<'_>, statement: crate::syntax::StatementId) -> bool {
     let StatementKind::Call { procedure } = unit.tree.statements[statement].kind.executed() else { return false };
     let callee = unit.callees.callee(statement, procedure).and_then(|callee| callee.procedure);
     callee.is_some_and(|callee| callee.gives_nothing_back)
 }
 
 /// What a declaration says of a procedure, and what it may change.
-fn described(unit: &UnitContext<'_>) -> Procedure {
-    let Some(subprogram) = subprogram(unit) else { return Procedure::default() };
+fn described(unit: &PreconditionContext<'_>) -> ProcedureContract {
+    let Some(subprogram) = subprogram(unit) else { return ProcedureContract::default() };
     let names = &unit.tree.names;
     let mut changed: BTreeSet<SymbolId> = BTreeSet::new();
     for position in unit.flow.statements.indices() {
         changed.extend(unit.changed_at(position));
     }
-    let mut procedure = Procedure { name: names.text(subprogram.name.name).to_owned(), ..Procedure::default() };
+    let mut procedure =
+        ProcedureContract { name: names.text(subprogram.name.name).to_owned(), ..ProcedureContract::default() };
     for (at, dummy) in subprogram.dummies.iter().enumerate() {
         let DummyArgument::Name(name) = dummy else {
-            procedure.dummies.push(Dummy {
+            procedure.dummies.push(CalleeDummy {
                 name: "*".to_owned(),
                 type_: Type::Other,
                 rank: 0,
@@ -280,7 +284,7 @@ fn described(unit: &UnitContext<'_>) -> Procedure {
         let intent = of.and_then(|of| of.intent);
         let is_exposed = symbol.is_some_and(|symbol| unit.exposed.contains(&unit.root(symbol)));
         let first_dimension = symbol.and_then(|symbol| unit.declared.spec(symbol)?.1.dimensions.first());
-        procedure.dummies.push(Dummy {
+        procedure.dummies.push(CalleeDummy {
             name: names.text(name.name).to_owned(),
             type_: value.as_ref().map_or(Type::Other, Formula::type_),
             rank: value.as_ref().map_or(0, Formula::rank),
@@ -302,7 +306,7 @@ fn described(unit: &UnitContext<'_>) -> Procedure {
     }
     for symbol in &changed {
         let root = unit.root(*symbol);
-        if matches!(root, Root::Global(_) | Root::Host(..)) {
+        if matches!(root, VariableRoot::Global(_) | VariableRoot::Host(..)) {
             procedure.changes.insert(root);
         } else {
             // It is not known what others call this storage.
@@ -321,14 +325,17 @@ fn described(unit: &UnitContext<'_>) -> Procedure {
 }
 
 /// What the procedures may change that a statement calls, and whether that may be anything.
-fn changed_by_callees(unit: &UnitContext<'_>, position: crate::flow::FlowPosition) -> (Vec<Root>, bool) {
+fn changed_by_callees(
+    unit: &PreconditionContext<'_>,
+    position: crate::flow::FlowPosition,
+) -> (Vec<VariableRoot>, bool) {
     let id = unit.flow.statements[position];
     let kind = &unit.tree.statements[id].kind;
     let mut changes = Vec::new();
     let mut has_unknown = false;
     let mut has_any = false;
-    let own = |root: &Root| match root {
-        Root::Host(of, _) => crate::analysis::stencil::computations::unit_path(unit.tree, unit.unit()) != **of,
+    let own = |root: &VariableRoot| match root {
+        VariableRoot::Host(of, _) => crate::analysis::stencil::computations::unit_path(unit.tree, unit.unit()) != **of,
         _ => true,
     };
     let mut note = |reference: &crate::syntax::Reference| {
@@ -350,19 +357,19 @@ fn changed_by_callees(unit: &UnitContext<'_>, position: crate::flow::FlowPositio
 }
 
 /// The statement that opens the unit, if it is a subprogram.
-pub fn subprogram<'t>(unit: &UnitContext<'t>) -> Option<&'t Subprogram> {
+pub fn subprogram<'t>(unit: &PreconditionContext<'t>) -> Option<&'t Subprogram> {
     unit.procedures.subprogram(unit.unit())
 }
 
 /// Finds out what a procedure gives back.
-fn give_back(unit: &UnitContext<'_>, backward: &Backward<'_, '_>, procedure: &mut Procedure) {
+fn give_back(unit: &PreconditionContext<'_>, backward: &BackwardAnalysis<'_, '_>, procedure: &mut ProcedureContract) {
     let is_small = unit.flow.control.blocks.len() <= MOST_BLOCKS;
     if !is_small || subprogram(unit).is_none() || procedure.always_fails {
         return;
     }
     let Some(place) = unit.flow.statements.first().map(|&id| unit.place_of(id)) else { return };
     let at_return = |value: &Formula| {
-        let made = backward.on_entry(&Question::value(value.clone())).flatten()?;
+        let made = backward.on_entry(&Goal::value(value.clone())).flatten()?;
         let unknown = unit.unknown(super::text::text(value), place.clone(), value.type_(), value.rank());
         let made = known_choices(&unit.on_entry(&made), &|_| unknown.clone());
         (made.unknown().is_none() || is_known_in_part(&made))
@@ -381,7 +388,7 @@ fn give_back(unit: &UnitContext<'_>, backward: &Backward<'_, '_>, procedure: &mu
     procedure.values = values;
 }
 
-fn result_of(unit: &UnitContext<'_>) -> Option<Formula> {
+fn result_of(unit: &PreconditionContext<'_>) -> Option<Formula> {
     let of = subprogram(unit)?;
     if unit.tree.units[unit.unit()].kind != UnitKind::Function {
         return None;
@@ -393,12 +400,12 @@ fn result_of(unit: &UnitContext<'_>) -> Option<Formula> {
 }
 
 /// The scalars that a procedure may change and that outlive it, components of objects included.
-fn given_back(unit: &UnitContext<'_>, procedure: &Procedure) -> Vec<Formula> {
+fn given_back(unit: &PreconditionContext<'_>, procedure: &ProcedureContract) -> Vec<Formula> {
     let mut found: BTreeSet<Formula> = BTreeSet::new();
-    let is_given = |root: &Root| match root {
-        Root::Dummy(at) => procedure.dummies.get(*at as usize).is_some_and(|dummy| dummy.is_changed),
-        Root::Global(_) | Root::Host(..) => procedure.changes.contains(root),
-        Root::Local(_) => false,
+    let is_given = |root: &VariableRoot| match root {
+        VariableRoot::Dummy(at) => procedure.dummies.get(*at as usize).is_some_and(|dummy| dummy.is_changed),
+        VariableRoot::Global(_) | VariableRoot::Host(..) => procedure.changes.contains(root),
+        VariableRoot::Local(_) => false,
     };
     let mut met: FxHashSet<SymbolId> = FxHashSet::default();
     for &id in &unit.flow.statements {
@@ -433,7 +440,7 @@ fn given_back(unit: &UnitContext<'_>, procedure: &Procedure) -> Vec<Formula> {
     found.into_iter().collect()
 }
 
-impl UnitContext<'_> {
+impl PreconditionContext<'_> {
     /// A formula at the entry of the unit: its own variables have their initial values, or none that is known.
     pub fn on_entry(&self, formula: &Formula) -> Formula {
         let place = self.flow.statements.first().map(|&id| self.place_of(id));
@@ -449,7 +456,7 @@ impl UnitContext<'_> {
                 _ => return None,
             };
             let symbol = self.symbol_of(&root)?;
-            if let Root::Dummy(_) = root {
+            if let VariableRoot::Dummy(_) = root {
                 let is_undefined = self.resolved.symbol(symbol).intent == Some(Intent::Out);
                 let has_default = matches!(node.kind(), Kind::Component(..));
                 return (is_undefined && !has_default).then(|| self.forgotten(&mut made, node, &place));

@@ -1,12 +1,12 @@
 //! An expression as it is written in Fortran.
 
-use super::formula::{Counter, Formula, Kind, Operator, Real, Subscript};
-use super::relation::Comparison;
+use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, QuantifiedRange, Real};
+use super::relation::SignedRelation;
 use super::sections::as_section;
 
 /// How strongly operators bind, from the weakest (clause 10.1.2).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Level {
+enum BindingStrength {
     Equivalence,
     Or,
     And,
@@ -24,47 +24,48 @@ pub fn text(formula: &Formula) -> String {
     write(formula).0
 }
 
-fn write(formula: &Formula) -> (String, Level) {
+fn write(formula: &Formula) -> (String, BindingStrength) {
     match formula.kind() {
-        Kind::Integer(value) if *value < 0 => (value.to_string(), Level::Sum),
-        Kind::Integer(value) => (value.to_string(), Level::Primary),
+        Kind::Integer(value) if *value < 0 => (value.to_string(), BindingStrength::Sum),
+        Kind::Integer(value) => (value.to_string(), BindingStrength::Primary),
         Kind::Real(value) => {
             let text = real(*value);
-            let level = if text.starts_with('-') { Level::Sum } else { Level::Primary };
+            let level = if text.starts_with('-') { BindingStrength::Sum } else { BindingStrength::Primary };
             (text, level)
         }
-        Kind::Logical(value) => ((if *value { ".true." } else { ".false." }).to_owned(), Level::Primary),
-        Kind::Text(value) => (format!("'{}'", value.replace('\'', "''")), Level::Primary),
-        Kind::Value(variable) => (variable.name.to_string(), Level::Primary),
+        Kind::Logical(value) => ((if *value { ".true." } else { ".false." }).to_owned(), BindingStrength::Primary),
+        Kind::Text(value) => (format!("'{}'", value.replace('\'', "''")), BindingStrength::Primary),
+        Kind::Value(variable) => (variable.name.to_string(), BindingStrength::Primary),
         Kind::Input(input) => write(&input.variable),
-        Kind::Unknown(unknown) => (unknown.shown.to_string(), Level::Primary),
-        Kind::Bound(number) => (format!("i{number}"), Level::Primary),
-        Kind::Component(object, member) => (format!("{}%{}", text(object), member.name), Level::Primary),
+        Kind::Unknown(unknown) => (unknown.shown.to_string(), BindingStrength::Primary),
+        Kind::Bound(number) => (format!("i{number}"), BindingStrength::Primary),
+        Kind::Component(object, member) => (format!("{}%{}", text(object), member.name), BindingStrength::Primary),
         Kind::Element(array, subscripts) => {
             let inside: Vec<String> = subscripts.iter().map(subscript).collect();
-            (format!("{}({})", text(array), inside.join(", ")), Level::Primary)
+            (format!("{}({})", text(array), inside.join(", ")), BindingStrength::Primary)
         }
         Kind::Substring(of, first, last) => {
             let bound = |bound: &Option<Formula>| bound.as_ref().map(text).unwrap_or_default();
-            (format!("{}({}:{})", text(of), bound(first), bound(last)), Level::Primary)
+            (format!("{}({}:{})", text(of), bound(first), bound(last)), BindingStrength::Primary)
         }
-        Kind::Array(parts) => (format!("[{}]", list(parts)), Level::Primary),
-        Kind::Call(name, arguments) => (format!("{name}({})", list(arguments)), Level::Primary),
+        Kind::Array(parts) => (format!("[{}]", list(parts)), BindingStrength::Primary),
+        Kind::Call(name, arguments) => (format!("{name}({})", list(arguments)), BindingStrength::Primary),
         Kind::Arithmetic(operator, left, right) => arithmetic(*operator, left, right),
-        Kind::Negative(operand) => (format!("-{}", inside(operand, Level::Product)), Level::Sum),
-        Kind::Compare(of, left, right) => (compare(*of, left, right), Level::Comparison),
-        Kind::Not(operand) => (format!(".not. {}", inside(operand, Level::Not)), Level::Not),
-        Kind::All(parts) => (joined(parts, " .and. ", Level::And), Level::And),
-        Kind::Any(parts) => (alternatives(parts), Level::Or),
-        Kind::Equivalent(left, right) => {
-            (format!("{} .eqv. {}", inside(left, Level::Or), inside(right, Level::Or)), Level::Equivalence)
-        }
-        Kind::ForAll(counter, body) => (for_all(counter, body), Level::Primary),
+        Kind::Negative(operand) => (format!("-{}", inside(operand, BindingStrength::Product)), BindingStrength::Sum),
+        Kind::Compare(of, left, right) => (compare(*of, left, right), BindingStrength::Comparison),
+        Kind::Not(operand) => (format!(".not. {}", inside(operand, BindingStrength::Not)), BindingStrength::Not),
+        Kind::All(parts) => (joined(parts, " .and. ", BindingStrength::And), BindingStrength::And),
+        Kind::Any(parts) => (alternatives(parts), BindingStrength::Or),
+        Kind::Equivalent(left, right) => (
+            format!("{} .eqv. {}", inside(left, BindingStrength::Or), inside(right, BindingStrength::Or)),
+            BindingStrength::Equivalence,
+        ),
+        Kind::ForAll(counter, body) => (for_all(counter, body), BindingStrength::Primary),
     }
 }
 
 /// The text of an operand, in brackets if its operator binds less.
-fn inside(formula: &Formula, least: Level) -> String {
+fn inside(formula: &Formula, least: BindingStrength) -> String {
     let (text, level) = write(formula);
     if level < least { format!("({text})") } else { text }
 }
@@ -73,7 +74,7 @@ fn list(parts: &[Formula]) -> String {
     parts.iter().map(text).collect::<Vec<_>>().join(", ")
 }
 
-fn joined(parts: &[Formula], operator: &str, level: Level) -> String {
+fn joined(parts: &[Formula], operator: &str, level: BindingStrength) -> String {
     parts.iter().map(|part| inside(part, level)).collect::<Vec<_>>().join(operator)
 }
 
@@ -81,15 +82,15 @@ fn joined(parts: &[Formula], operator: &str, level: Level) -> String {
 fn alternatives(parts: &[Formula]) -> String {
     let write = |part: &Formula| {
         let is_all = matches!(part.kind(), Kind::All(_));
-        if is_all { format!("({})", text(part)) } else { inside(part, Level::Or) }
+        if is_all { format!("({})", text(part)) } else { inside(part, BindingStrength::Or) }
     };
     parts.iter().map(write).collect::<Vec<_>>().join(" .or. ")
 }
 
-fn subscript(of: &Subscript) -> String {
+fn subscript(of: &FormulaSubscript) -> String {
     match of {
-        Subscript::Index(index) => tight(index),
-        Subscript::Section(first, last, step) => {
+        FormulaSubscript::Index(index) => tight(index),
+        FormulaSubscript::Section(first, last, step) => {
             let part = |part: &Option<Formula>| part.as_ref().map(tight).unwrap_or_default();
             let step = step.as_ref().map(|step| format!(":{}", tight(step))).unwrap_or_default();
             format!("{}:{}{step}", part(first), part(last))
@@ -102,22 +103,22 @@ fn tight(formula: &Formula) -> String {
     text(formula).replace(" + ", "+").replace(" - ", "-")
 }
 
-fn arithmetic(operator: Operator, left: &Formula, right: &Formula) -> (String, Level) {
+fn arithmetic(operator: FormulaOperator, left: &Formula, right: &Formula) -> (String, BindingStrength) {
     let (sign, level, right_level) = match operator {
-        Operator::Add => (" + ", Level::Sum, Level::Product),
-        Operator::Subtract => (" - ", Level::Sum, Level::Product),
-        Operator::Multiply => ("*", Level::Product, Level::Power),
-        Operator::Divide => ("/", Level::Product, Level::Power),
-        Operator::Power => ("**", Level::Power, Level::Power),
-        Operator::Concatenate => ("//", Level::Concatenation, Level::Sum),
+        FormulaOperator::Add => (" + ", BindingStrength::Sum, BindingStrength::Product),
+        FormulaOperator::Subtract => (" - ", BindingStrength::Sum, BindingStrength::Product),
+        FormulaOperator::Multiply => ("*", BindingStrength::Product, BindingStrength::Power),
+        FormulaOperator::Divide => ("/", BindingStrength::Product, BindingStrength::Power),
+        FormulaOperator::Power => ("**", BindingStrength::Power, BindingStrength::Power),
+        FormulaOperator::Concatenate => ("//", BindingStrength::Concatenation, BindingStrength::Sum),
     };
-    let left_level = if operator == Operator::Power { Level::Primary } else { level };
+    let left_level = if operator == FormulaOperator::Power { BindingStrength::Primary } else { level };
     (format!("{}{sign}{}", inside(left, left_level), inside(right, right_level)), level)
 }
 
-fn compare(of: Comparison, left: &Formula, right: &Formula) -> String {
+fn compare(of: SignedRelation, left: &Formula, right: &Formula) -> String {
     let sign = of.without_nan().sign();
-    format!("{} {sign} {}", inside(left, Level::Concatenation), inside(right, Level::Concatenation))
+    format!("{} {sign} {}", inside(left, BindingStrength::Concatenation), inside(right, BindingStrength::Concatenation))
 }
 
 /// A real number as a literal of its kind.
@@ -137,14 +138,18 @@ fn real(of: Real) -> String {
 }
 
 /// `all(…)` of sections where that says it, else of an array constructor.
-fn for_all(counter: &Counter, body: &Formula) -> String {
+fn for_all(counter: &QuantifiedRange, body: &Formula) -> String {
     if let Some(section) = as_section(counter, body) {
         return format!("all({})", text(&section));
     }
     let name = Formula::new(Kind::Unknown(std::sync::Arc::new(super::formula::Unknown {
         number: 0,
         shown: counter.name.clone(),
-        place: super::formula::Place { file: std::sync::Arc::from(std::path::Path::new("")), line: 0, column: 0 },
+        place: super::formula::SourceLocation {
+            file: std::sync::Arc::from(std::path::Path::new("")),
+            line: 0,
+            column: 0,
+        },
         type_: super::formula::Type::Integer(4),
         rank: 0,
     })));

@@ -3,20 +3,20 @@
 
 use fixedbitset::FixedBitSet;
 
-use super::backward::{Need, Way, chosen};
+use super::backward::{Precondition, Propagation, chosen};
 use super::build;
 use super::connect::{any, for_all};
 use super::effects::{base, change_variable};
-use super::formula::{Formula, Kind, Operator, Root};
+use super::formula::{Formula, FormulaOperator, Kind, VariableRoot};
 use super::loops::Counting;
 use crate::flow::{BlockId, FlowPosition};
 
 /// A loop that does not count is gone through so often.
 const MOST_ROUNDS: usize = 3;
 
-impl Way<'_, '_, '_> {
+impl Propagation<'_, '_, '_> {
     /// What is needed where a loop is entered.
-    pub(super) fn entering_loop(&mut self, header: BlockId) -> Need {
+    pub(super) fn entering_loop(&mut self, header: BlockId) -> Precondition {
         let Some(blocks) = self.of.loops.blocks(header).cloned() else { return self.block(header) };
         let is_inside = match &self.question.at {
             Some((position, ..)) => blocks.contains(self.of.unit.flow.control.block_of[*position].index()),
@@ -29,13 +29,14 @@ impl Way<'_, '_, '_> {
     }
 
     /// The variables that a loop changes and that a formula speaks of.
-    fn changed(&self, header: BlockId, blocks: &FixedBitSet, formula: &Formula) -> Vec<Root> {
+    fn changed(&self, header: BlockId, blocks: &FixedBitSet, formula: &Formula) -> Vec<VariableRoot> {
         let of_loop = self.of.changed(header, blocks);
-        let mut changed: Vec<Root> = of_loop.roots.iter().filter(|root| formula.mentions(root)).cloned().collect();
+        let mut changed: Vec<VariableRoot> =
+            of_loop.roots.iter().filter(|root| formula.mentions(root)).cloned().collect();
         if of_loop.calls && formula.has_shared() {
             formula.any_node(&mut |node| {
                 if let Kind::Value(variable) = node.kind()
-                    && matches!(variable.root, Root::Global(_) | Root::Host(..))
+                    && matches!(variable.root, VariableRoot::Global(_) | VariableRoot::Host(..))
                 {
                     changed.push(variable.root.clone());
                 }
@@ -69,7 +70,7 @@ impl Way<'_, '_, '_> {
     }
 
     /// What is needed where a loop is entered, for a statement inside.
-    fn inside_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Need {
+    fn inside_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
         let unit = self.of.unit;
         let Some(counting) = unit.counting(header) else { return self.through_loop(header, blocks) };
         let block = unit.flow.control.blocks[header];
@@ -96,22 +97,34 @@ impl Way<'_, '_, '_> {
     }
 
     /// The value of a scalar at the beginning of the iteration in which the counter has its value.
-    fn at_iteration(&self, header: BlockId, counting: &Counting, root: &Root, changed: &[Root]) -> Option<Formula> {
+    fn at_iteration(
+        &self,
+        header: BlockId,
+        counting: &Counting,
+        root: &VariableRoot,
+        changed: &[VariableRoot],
+    ) -> Option<Formula> {
         self.after_iterations(header, root, changed, counting.before()?)
     }
 
-    fn after_iterations(&self, header: BlockId, root: &Root, changed: &[Root], count: Formula) -> Option<Formula> {
+    fn after_iterations(
+        &self,
+        header: BlockId,
+        root: &VariableRoot,
+        changed: &[VariableRoot],
+        count: Formula,
+    ) -> Option<Formula> {
         let unit = self.of.unit;
         let added = unit.increment(&self.of.loops, header, root, changed)?;
         let variable = unit.variable(unit.symbol_of(root)?);
-        let way = build::arithmetic(Operator::Multiply, added, count);
-        Some(build::arithmetic(Operator::Add, variable, way))
+        let way = build::arithmetic(FormulaOperator::Multiply, added, count);
+        Some(build::arithmetic(FormulaOperator::Add, variable, way))
     }
 
     /// What is needed where a loop that does not count is entered: a formula that the loop does not change.
-    fn through_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Need {
+    fn through_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
         let unit = self.of.unit;
-        let mut assumed: Need = Some(build::logical(true));
+        let mut assumed: Precondition = Some(build::logical(true));
         for _ in 0..MOST_ROUNDS {
             blocks.ones().for_each(|block| self.known[BlockId::new(block)] = None);
             self.going_on[header] = Some(assumed.clone());
@@ -137,12 +150,12 @@ impl Way<'_, '_, '_> {
     }
 
     /// What is needed where a loop is entered, for a statement behind it.
-    fn behind_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Need {
+    fn behind_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
         let unit = self.of.unit;
         let control = &unit.flow.control;
         let counting = unit.counting(header);
         let statement = unit.flow.statements[control.blocks[header].last];
-        let mut needs: Vec<(Formula, Need)> = Vec::new();
+        let mut needs: Vec<(Formula, Precondition)> = Vec::new();
         let mut leaves_early = false;
         for block in blocks.ones().map(BlockId::new) {
             let outside: Vec<BlockId> =
@@ -178,7 +191,7 @@ impl Way<'_, '_, '_> {
     }
 
     /// What is needed before the statements of a header's block.
-    fn header_statements(&mut self, header: BlockId, need: Formula) -> Need {
+    fn header_statements(&mut self, header: BlockId, need: Formula) -> Precondition {
         let of = self.of.unit.flow.control.blocks[header];
         let mut need = Some(need);
         for position in (of.first.index()..of.last.index()).rev().map(FlowPosition::new) {

@@ -1,6 +1,6 @@
 //! Type and rank of an expression.
 
-use super::formula::{Formula, Kind, Operator, Subscript, Type};
+use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type};
 
 /// The type and the rank of an expression of this form.
 pub fn type_and_rank(kind: &Kind) -> (Type, u8) {
@@ -21,13 +21,14 @@ pub fn type_and_rank(kind: &Kind) -> (Type, u8) {
         Kind::Arithmetic(operator, left, right) => {
             let rank = left.rank().max(right.rank());
             let type_ = match operator {
-                Operator::Concatenate => Type::Character(None),
-                Operator::Power => left.type_(),
-                Operator::Add | Operator::Subtract | Operator::Multiply | Operator::Divide => {
-                    stronger(left.type_(), right.type_())
-                }
+                FormulaOperator::Concatenate => Type::Character(None),
+                FormulaOperator::Power => left.type_(),
+                FormulaOperator::Add
+                | FormulaOperator::Subtract
+                | FormulaOperator::Multiply
+                | FormulaOperator::Divide => stronger(left.type_(), right.type_()),
             };
-            (if *operator == Operator::Power { stronger(type_, right.type_()) } else { type_ }, rank)
+            (if *operator == FormulaOperator::Power { stronger(type_, right.type_()) } else { type_ }, rank)
         }
         Kind::Negative(operand) => (operand.type_(), operand.rank()),
         Kind::Not(operand) => (Type::Logical, operand.rank()),
@@ -36,12 +37,12 @@ pub fn type_and_rank(kind: &Kind) -> (Type, u8) {
     }
 }
 
-fn rank_of_element(array: &Formula, subscripts: &[Subscript]) -> u8 {
+fn rank_of_element(array: &Formula, subscripts: &[FormulaSubscript]) -> u8 {
     let own: u8 = subscripts
         .iter()
         .map(|subscript| match subscript {
-            Subscript::Index(index) => index.rank(),
-            Subscript::Section(..) => 1,
+            FormulaSubscript::Index(index) => index.rank(),
+            FormulaSubscript::Section(..) => 1,
         })
         .sum();
     // Of `a%b(i)` the object may be an array, too.

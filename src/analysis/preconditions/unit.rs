@@ -7,9 +7,9 @@ use std::sync::Arc;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::build;
-use super::formula::{Formula, Kind, Place, Root, Type, Unknown, Variable};
+use super::formula::{Formula, FormulaVariable, Kind, SourceLocation, Type, Unknown, VariableRoot};
 use super::passed::{ExternalArgument, Reasons};
-use super::procedure::Procedure;
+use super::procedure::ProcedureContract;
 use super::substitute::substitute;
 use crate::analysis::obligations::DeclaredArrays;
 use crate::flow::{FlowPosition, UnitFlow, canonical};
@@ -19,7 +19,7 @@ use crate::source::Span;
 use crate::syntax::{Expression, ExpressionKind, Reference, StatementId, StatementKind, Tree, UnitId};
 
 /// What a unit is analysed with.
-pub struct UnitContext<'t> {
+pub struct PreconditionContext<'t> {
     /// The tree.
     pub tree: &'t Tree,
     /// Its names.
@@ -35,11 +35,11 @@ pub struct UnitContext<'t> {
     /// The dummy arguments in order.
     pub dummies: Vec<Option<SymbolId>>,
     /// What is known of the procedures that it calls.
-    pub callees: &'t dyn Callees,
+    pub callees: &'t dyn CalleeLookup,
     variables: RefCell<FxHashMap<SymbolId, Formula>>,
     /// The values of named constants.
     pub(super) constants: RefCell<FxHashMap<SymbolId, Formula>>,
-    places: RefCell<FxHashMap<StatementId, Place>>,
+    places: RefCell<FxHashMap<StatementId, SourceLocation>>,
     /// Expressions by their statement and their place in memory.
     lowered: RefCell<FxHashMap<(StatementId, usize), Formula>>,
     next_unknown: Cell<u32>,
@@ -50,14 +50,14 @@ pub struct UnitContext<'t> {
     /// The statements that refer to functions of the program.
     with_functions: FxHashSet<StatementId>,
     /// Variables of the unit that pointers may point to.
-    pub targets: Vec<Root>,
+    pub targets: Vec<VariableRoot>,
     /// Those, and others of the unit that are in COMMON or that internal procedures may change: a call may change them
     /// without being given them.
-    pub exposed: Vec<Root>,
+    pub exposed: Vec<VariableRoot>,
 }
 
 /// The procedures that a unit calls.
-pub trait Callees {
+pub trait CalleeLookup {
     /// What a reference of a statement calls; `None` if it calls none of the program's procedures.
     fn callee(&self, statement: StatementId, reference: &Reference) -> Option<Callee>;
 
@@ -69,14 +69,14 @@ pub trait Callees {
 #[derive(Clone, Debug)]
 pub struct Callee {
     /// What is known of it.
-    pub procedure: Option<Arc<Procedure>>,
+    pub procedure: Option<Arc<ProcedureContract>>,
     /// Its name, lower case, if it is an external procedure of another file.
     pub external: Option<String>,
     /// The object that a type-bound procedure is passed, and the position of its dummy argument.
     pub passed: Option<(usize, Reference)>,
 }
 
-impl<'t> UnitContext<'t> {
+impl<'t> PreconditionContext<'t> {
     /// A unit with its parts.
     pub fn new(
         procedures: &'t FileProcedures<'t>,
@@ -85,13 +85,13 @@ impl<'t> UnitContext<'t> {
         initial: &'t super::initial::InitialValues<'t>,
         dummies: Vec<Option<SymbolId>>,
         changed_by_internal: &BTreeSet<SymbolId>,
-        callees: &'t dyn Callees,
+        callees: &'t dyn CalleeLookup,
     ) -> Self {
         let mut changed_at: FxHashMap<FlowPosition, Vec<SymbolId>> = FxHashMap::default();
         for &(symbol, position) in &flow.effects.changes {
             changed_at.entry(position).or_default().push(canonical(procedures.resolved, symbol));
         }
-        let mut made = UnitContext {
+        let mut made = PreconditionContext {
             tree: procedures.tree,
             resolved: procedures.resolved,
             procedures,
@@ -114,7 +114,7 @@ impl<'t> UnitContext<'t> {
         made.targets = made.found_targets();
         let by_internal =
             changed_by_internal.iter().chain(declared.in_common(flow.unit)).map(|&symbol| made.root(symbol));
-        let is_own = |root: &Root| matches!(root, Root::Dummy(_) | Root::Local(_));
+        let is_own = |root: &VariableRoot| matches!(root, VariableRoot::Dummy(_) | VariableRoot::Local(_));
         made.exposed = made.targets.iter().cloned().chain(by_internal.filter(is_own)).collect();
         for &id in &flow.statements {
             let mut has_any = false;
@@ -133,7 +133,7 @@ impl<'t> UnitContext<'t> {
     }
 
     /// Dummy arguments with TARGET, and what pointers are assigned to.
-    fn found_targets(&self) -> Vec<Root> {
+    fn found_targets(&self) -> Vec<VariableRoot> {
         let mut symbols: BTreeSet<SymbolId> = self.dummies.iter().copied().flatten().collect();
         for &id in &self.flow.statements {
             let kind = &self.tree.statements[id].kind;
@@ -175,19 +175,19 @@ impl<'t> UnitContext<'t> {
     }
 
     /// Where a span stands.
-    pub fn place(&self, span: Span) -> Place {
+    pub fn place(&self, span: Span) -> SourceLocation {
         let (path, start, _) = self.tree.source.texts.locate(span);
-        Place { file: Arc::from(path), line: start.line, column: start.column }
+        SourceLocation { file: Arc::from(path), line: start.line, column: start.column }
     }
 
     /// Where a statement stands.
-    pub fn place_of(&self, statement: StatementId) -> Place {
+    pub fn place_of(&self, statement: StatementId) -> SourceLocation {
         let new = || self.place(self.tree.statements[statement].span);
         self.places.borrow_mut().entry(statement).or_insert_with(new).clone()
     }
 
     /// A value of which nothing is known.
-    pub fn unknown(&self, shown: impl Into<Arc<str>>, place: Place, type_: Type, rank: u8) -> Formula {
+    pub fn unknown(&self, shown: impl Into<Arc<str>>, place: SourceLocation, type_: Type, rank: u8) -> Formula {
         let number = self.next_unknown.get() + 1;
         self.next_unknown.set(number);
         Formula::new(Kind::Unknown(Arc::new(Unknown { number, shown: shown.into(), place, type_, rank })))
@@ -212,7 +212,7 @@ impl<'t> UnitContext<'t> {
             return known.clone();
         }
         let of = self.resolved.symbol(symbol);
-        let variable = Variable {
+        let variable = FormulaVariable {
             root: self.root(symbol),
             name: Arc::from(self.tree.names.text(of.name)),
             type_: of.type_.map_or(Type::Other, type_of),
@@ -226,27 +226,27 @@ impl<'t> UnitContext<'t> {
     }
 
     /// What a variable is known by.
-    pub fn root(&self, symbol: SymbolId) -> Root {
+    pub fn root(&self, symbol: SymbolId) -> VariableRoot {
         let at = self.dummies.iter().position(|dummy| *dummy == Some(symbol));
         if let Some(at) = at.and_then(|at| u32::try_from(at).ok()) {
-            return Root::Dummy(at);
+            return VariableRoot::Dummy(at);
         }
         let of = self.resolved.symbol(symbol);
         let name = self.tree.names.text(of.name);
-        let local = Root::Local(symbol.raw());
+        let local = VariableRoot::Local(symbol.raw());
         if of.in_common {
-            return self.declared.common_name(symbol).map_or(local, |name| Root::Global(Arc::from(name)));
+            return self.declared.common_name(symbol).map_or(local, |name| VariableRoot::Global(Arc::from(name)));
         }
         if let Some(origin) = self.resolved.origin(self.tree, symbol) {
-            return Root::Global(Arc::from(format!("{}::{}", origin.module, origin.name)));
+            return VariableRoot::Global(Arc::from(format!("{}::{}", origin.module, origin.name)));
         }
         let ScopeKind::Unit(owner) = self.resolved.scope_kind(of.scope) else { return local };
         if of.use_associated {
             let module = crate::analysis::obligations::module_name(self.tree, owner);
-            return Root::Global(Arc::from(format!("{module}::{name}")));
+            return VariableRoot::Global(Arc::from(format!("{module}::{name}")));
         }
         if owner != self.unit() {
-            return Root::Host(
+            return VariableRoot::Host(
                 Arc::from(crate::analysis::stencil::computations::unit_path(self.tree, owner)),
                 name.into(),
             );

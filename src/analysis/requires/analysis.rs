@@ -3,15 +3,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::data_type::DataType;
-use super::entry::{Argument, ProcedureRequirements};
+use super::data_type::SchemaType;
+use super::entry::{ArgumentRecord, ProcedureRequirements};
 use super::{findings, rules};
-use crate::analysis::preconditions::{Dummy, FailureOptions, FileConditions, FileSummary, Options, UnitOutcome, asks};
+use crate::analysis::preconditions::{
+    CalleeDummy, FailureOptions, FileConditions, Options, PreconditionSummary, UnitRequirements, asks,
+};
 use crate::analysis::stencil::computations::unit_path;
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::{Allowances, Finding, Levels, Registry, Rule};
 use crate::procedures::{namelist_read, namelist_symbols};
-use crate::solve::Procedure;
+use crate::solve::DecisionProcedure;
 use crate::syntax::{Intent, StatementKind, UnitId};
 use crate::workspace::{Asks, FileView, SummaryLookup};
 
@@ -19,7 +21,7 @@ use crate::workspace::{Asks, FileView, SummaryLookup};
 #[derive(Clone, Debug)]
 pub struct RequireOptions {
     /// What decides conditions.
-    pub solver: Procedure,
+    pub solver: DecisionProcedure,
     /// What counts as a failure.
     pub failures: FailureOptions,
     /// The rules that comments can name.
@@ -50,7 +52,7 @@ impl Analysis for Requires {
     const RULES: &'static [&'static Rule] = rules::ALL;
     const ASKS: Option<Asks> = Some(asks);
     type Options = RequireOptions;
-    type Summary = FileSummary;
+    type Summary = PreconditionSummary;
     type Outcome = RequiresOutcome;
 
     fn new(options: RequireOptions) -> Self {
@@ -59,11 +61,11 @@ impl Analysis for Requires {
         Requires { options, conditions }
     }
 
-    fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, FileSummary>) -> FileSummary {
+    fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, PreconditionSummary>) -> PreconditionSummary {
         FileConditions::new(view, others, &self.conditions, None).summary()
     }
 
-    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileSummary>) -> RequiresOutcome {
+    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, PreconditionSummary>) -> RequiresOutcome {
         let known = context.summaries.of_view(view);
         let conditions = FileConditions::new(view, &context.summaries, &self.conditions, Some(&known));
         let (units, calls) = (conditions.units(), &conditions.calls);
@@ -93,26 +95,26 @@ impl Analysis for Requires {
         let is_asked = |rule: &Rule| rule.options.is_empty() || levels.is_configured(rule, view.path());
         findings.retain(|finding| is_asked(finding.rule));
         let is_judged = |rule: &Rule| rule.is_reported_by(Self::NAME) && is_asked(rule);
-        let findings = Allowances::told(&view.tree().source, *rules, levels, findings, is_judged);
+        let findings = Allowances::unsuppressed(&view.tree().source, *rules, levels, findings, is_judged);
         RequiresOutcome { findings, procedures }
     }
 }
 
 /// The arguments that a procedure is given: all but those that it only gives back.
-fn arguments(conditions: &FileConditions<'_>, unit: UnitId, outcome: &UnitOutcome) -> Vec<Argument> {
+fn arguments(conditions: &FileConditions<'_>, unit: UnitId, outcome: &UnitRequirements) -> Vec<ArgumentRecord> {
     let (tree, resolved) = (conditions.called.linked.own.tree, conditions.called.linked.own.resolved);
     let Some(&last) = conditions.called.linked.own.statements(unit).last() else { return Vec::new() };
     let given = outcome.procedure.dummies.iter().filter(|dummy| dummy.intent != Some(Intent::Out));
-    let argument = |dummy: &Dummy| {
+    let argument = |dummy: &CalleeDummy| {
         let symbol = resolved.symbol_at(last, tree.names.get(&dummy.name)?)?;
-        let type_ = DataType::of_variable(resolved, symbol);
-        Some(Argument { name: dummy.name.clone(), type_, is_optional: dummy.is_optional })
+        let type_ = SchemaType::of_variable(resolved, symbol);
+        Some(ArgumentRecord { name: dummy.name.clone(), type_, is_optional: dummy.is_optional })
     };
     given.filter_map(argument).collect()
 }
 
 /// A namelist group: its name, and its variables with their types.
-type Group = (String, Vec<(String, DataType)>);
+type Group = (String, Vec<(String, SchemaType)>);
 
 /// The namelist groups that a unit reads, or a procedure of the file that it calls.
 fn groups(conditions: &FileConditions<'_>, calls: &BTreeMap<UnitId, Vec<UnitId>>, unit: UnitId) -> Vec<Group> {
@@ -131,7 +133,7 @@ fn groups(conditions: &FileConditions<'_>, calls: &BTreeMap<UnitId, Vec<UnitId>>
             if found.iter().all(|(known, _)| *known != name) {
                 let variable = |symbol| {
                     let name = tree.names.text(resolved.symbol(symbol).name).to_owned();
-                    (name, DataType::of_variable(resolved, symbol))
+                    (name, SchemaType::of_variable(resolved, symbol))
                 };
                 found.push((name, namelist_symbols(tree, resolved, id, group).into_iter().map(variable).collect()));
             }

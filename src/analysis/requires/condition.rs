@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use crate::analysis::preconditions::text::text;
-use crate::analysis::preconditions::{Formula, Kind, Operator, Subscript};
+use crate::analysis::preconditions::{Formula, FormulaOperator, FormulaSubscript, Kind};
 
 /// A condition, or an expression in it. Each has `kind`; what it says as text stands beside it.
 #[derive(Serialize, Debug)]
@@ -91,8 +91,8 @@ fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionReco
             let subscripts = subscripts
                 .iter()
                 .map(|one| match one {
-                    Subscript::Index(index) => SubscriptRecord::Index { index: go(index) },
-                    Subscript::Section(first, last, step) => SubscriptRecord::Section {
+                    FormulaSubscript::Index(index) => SubscriptRecord::Index { index: go(index) },
+                    FormulaSubscript::Section(first, last, step) => SubscriptRecord::Section {
                         first: first.as_ref().map(&mut go),
                         last: last.as_ref().map(&mut go),
                         step: step.as_ref().map(&mut go),
@@ -140,13 +140,13 @@ fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionReco
     }
 }
 
-fn sign(operator: Operator) -> &'static str {
+fn sign(operator: FormulaOperator) -> &'static str {
     match operator {
-        Operator::Add => "+",
-        Operator::Subtract => "-",
-        Operator::Multiply => "*",
-        Operator::Divide => "/",
-        Operator::Power => "**",
-        Operator::Concatenate => "//",
+        FormulaOperator::Add => "+",
+        FormulaOperator::Subtract => "-",
+        FormulaOperator::Multiply => "*",
+        FormulaOperator::Divide => "/",
+        FormulaOperator::Power => "**",
+        FormulaOperator::Concatenate => "//",
     }
 }

@@ -16,7 +16,7 @@ pub struct RequirementCounts {
 
 impl RequirementCounts {
     /// Those of procedures.
-    pub fn of<'p>(procedures: impl IntoIterator<Item = &'p ProcedureRequirements>) -> Self {
+    pub fn from_procedures<'p>(procedures: impl IntoIterator<Item = &'p ProcedureRequirements>) -> Self {
         let mut counts = RequirementCounts::default();
         for procedure in procedures {
             let all = procedure.requirements.len();

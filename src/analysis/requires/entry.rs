@@ -3,10 +3,10 @@
 use serde::Serialize;
 
 use super::condition::ConditionRecord;
-use super::data_type::DataType;
+use super::data_type::SchemaType;
 use super::requirement_line::{RequirementLine, source_of_undecided};
 use crate::analysis::preconditions::text::text;
-use crate::analysis::preconditions::{Place, Requirement, Undecided};
+use crate::analysis::preconditions::{Requirement, SourceLocation, Undecided};
 use crate::diagnostics::render::json::{SpanRecord, path_text};
 use crate::diagnostics::{Entry, Palette};
 use crate::source::{SourceTexts, Span};
@@ -27,25 +27,25 @@ pub struct ProcedureRequirements {
     /// Where it may fail under conditions that are not found out.
     pub undecided: Vec<Undecided>,
     /// The arguments that it is given.
-    pub arguments: Vec<Argument>,
+    pub arguments: Vec<ArgumentRecord>,
     /// The namelist groups that it reads, each with its variables.
-    pub groups: Vec<(String, Vec<(String, DataType)>)>,
+    pub groups: Vec<(String, Vec<(String, SchemaType)>)>,
 }
 
 /// An argument that a procedure is given.
 #[derive(Clone, Debug)]
-pub struct Argument {
+pub struct ArgumentRecord {
     /// Its name, lower case.
     pub name: String,
     /// Its type.
-    pub type_: DataType,
+    pub type_: SchemaType,
     /// OPTIONAL.
     pub is_optional: bool,
 }
 
 /// A procedure as it is listed.
 #[derive(Clone, Copy, Debug)]
-pub struct ListedProcedure<'p> {
+pub struct RequirementsEntry<'p> {
     /// The procedure.
     pub procedure: &'p ProcedureRequirements,
     /// Whether a person sees it.
@@ -54,19 +54,19 @@ pub struct ListedProcedure<'p> {
     pub shows_undecided: bool,
 }
 
-impl<'p> ListedProcedure<'p> {
+impl<'p> RequirementsEntry<'p> {
     /// The requirements that a person sees.
-    fn told(&self) -> &'p [Requirement] {
+    fn listed_requirements(&self) -> &'p [Requirement] {
         if self.is_shown { &self.procedure.requirements } else { &[] }
     }
 
     /// What a person sees of what was given up.
-    fn told_undecided(&self) -> &'p [Undecided] {
+    fn listed_undecided(&self) -> &'p [Undecided] {
         if self.shows_undecided { &self.procedure.undecided } else { &[] }
     }
 }
 
-impl Entry for ListedProcedure<'_> {
+impl Entry for RequirementsEntry<'_> {
     const NAME: &'static str = "procedure";
 
     fn span(&self) -> Span {
@@ -79,23 +79,23 @@ impl Entry for ListedProcedure<'_> {
 
     fn lines(&self, _: &SourceTexts, palette: &Palette) -> Vec<String> {
         let Palette { faint, good, .. } = palette;
-        let told = RequirementLine::all(self.told());
-        let texts: Vec<String> = told.iter().map(RequirementLine::condition).collect();
+        let listed = RequirementLine::all(self.listed_requirements());
+        let texts: Vec<String> = listed.iter().map(RequirementLine::condition).collect();
         let width = texts.iter().map(|text| text.chars().count()).filter(|&width| width <= WIDEST).max().unwrap_or(0);
-        let line = |(text, told): (&String, &RequirementLine<'_>)| {
+        let line = |(text, one): (&String, &RequirementLine<'_>)| {
             let padding = " ".repeat(width.saturating_sub(text.chars().count()));
-            format!("{faint}={faint:#} {good}{text}{good:#}{padding}  {}", told.source())
+            format!("{faint}={faint:#} {good}{text}{good:#}{padding}  {}", one.source())
         };
         let undecided =
-            self.told_undecided().iter().map(|one| format!("{faint}={faint:#} {}", source_of_undecided(one)));
-        texts.iter().zip(&told).map(line).chain(undecided).collect()
+            self.listed_undecided().iter().map(|one| format!("{faint}={faint:#} {}", source_of_undecided(one)));
+        texts.iter().zip(&listed).map(line).chain(undecided).collect()
     }
 
     fn sentences(&self) -> Vec<(Span, String)> {
         let name = &self.procedure.name;
-        let told = RequirementLine::all(self.told());
-        let sentences = told.iter().map(|one| format!("{name} requires {}  {}", one.condition(), one.source()));
-        let undecided = self.told_undecided().iter();
+        let listed = RequirementLine::all(self.listed_requirements());
+        let sentences = listed.iter().map(|one| format!("{name} requires {}  {}", one.condition(), one.source()));
+        let undecided = self.listed_undecided().iter();
         let undecided = undecided.map(|one| format!("{name} requires what is {}", source_of_undecided(one)));
         sentences.chain(undecided).map(|sentence| (self.procedure.span, sentence)).collect()
     }
@@ -108,7 +108,7 @@ impl Entry for ListedProcedure<'_> {
             span: SpanRecord::new(texts, self.procedure.span),
             is_outermost: self.procedure.is_outermost,
             requirements: self.procedure.requirements.iter().map(RequirementRecord::new).collect(),
-            undecided: self.procedure.undecided.iter().map(UndecidedRecord::new).collect(),
+            undecided: self.procedure.undecided.iter().map(GivenUpRecord::new).collect(),
         }
     }
 }
@@ -135,7 +135,7 @@ pub struct ProcedureRecord<'p> {
     /// left out.
     requirements: Vec<RequirementRecord<'p>>,
     /// Where it may fail under conditions that were given up.
-    undecided: Vec<UndecidedRecord<'p>>,
+    undecided: Vec<GivenUpRecord<'p>>,
 }
 
 /// A requirement, for programs.
@@ -182,7 +182,7 @@ impl<'p> RequirementRecord<'p> {
 /// A failing place whose condition was given up, for programs.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct UndecidedRecord<'p> {
+struct GivenUpRecord<'p> {
     /// The failing place.
     at: PlaceRecord,
     /// The text that it reports.
@@ -194,9 +194,9 @@ struct UndecidedRecord<'p> {
     reason: &'static str,
 }
 
-impl<'p> UndecidedRecord<'p> {
+impl<'p> GivenUpRecord<'p> {
     fn new(one: &'p Undecided) -> Self {
-        UndecidedRecord {
+        GivenUpRecord {
             at: PlaceRecord::new(&one.at),
             message: one.message.as_deref(),
             via: one.via.iter().map(PlaceRecord::new).collect(),
@@ -228,7 +228,7 @@ struct PlaceRecord {
 }
 
 impl PlaceRecord {
-    fn new(of: &Place) -> Self {
+    fn new(of: &SourceLocation) -> Self {
         PlaceRecord { path: path_text(&of.file), line: of.line, column: of.column }
     }
 }

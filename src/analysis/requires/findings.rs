@@ -1,20 +1,20 @@
 //! What is reported of a unit.
 
 use super::rules;
-use crate::analysis::preconditions::{self, Kind, Place, Requirement, Root, UnitOutcome};
+use crate::analysis::preconditions::{self, Kind, Requirement, SourceLocation, UnitRequirements, VariableRoot};
 use crate::diagnostics::{Finding, Location, Mark, Note, Severity};
 use crate::source::Span;
 use crate::syntax::{Tree, UnitId};
 
 /// The findings of a unit.
-pub fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitOutcome) -> Vec<Finding> {
+pub fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Finding> {
     let mut findings = Vec::new();
     let texts = &tree.source.texts;
     for call in &outcome.failing_calls {
         if call.is_conditional && call.is_report {
             continue;
         }
-        let location = Location::of(texts, tree.statements[call.statement].span);
+        let location = Location::from_span(texts, tree.statements[call.statement].span);
         let mut finding =
             Finding::new(&rules::CALL_ALWAYS_FAILS, location.clone(), "The call always stops the program");
         finding.marks.push(Mark { location, label: "can't return".to_owned(), is_primary: true });
@@ -22,7 +22,7 @@ pub fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitOutcome) -> Vec<Finding>
         findings.push(finding);
     }
     let Some(opening) = tree.units[unit].opening else { return findings };
-    let location = Location::of(texts, tree.statements[opening].span);
+    let location = Location::from_span(texts, tree.statements[opening].span);
     if outcome.never_returns && !outcome.procedure.gives_nothing_back && outcome.failing_calls.is_empty() {
         let name = &outcome.procedure.name;
         let message = if name.is_empty() {
@@ -51,17 +51,17 @@ fn needed(requirement: &Requirement) -> String {
 }
 
 /// A place as `file:line`.
-pub fn place(at: &Place) -> String {
+pub fn place(at: &SourceLocation) -> String {
     format!("{}:{}", at.file.display(), at.line)
 }
 
 /// Dummy arguments that must have certain values, of which no comment of the procedure speaks.
-fn undocumented(tree: &Tree, unit: UnitId, outcome: &UnitOutcome) -> Vec<Finding> {
+fn undocumented(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Finding> {
     let mut findings = Vec::new();
     let Some(opening) = tree.units[unit].opening else { return findings };
     let mut comments: Option<String> = None;
     for (at, dummy) in outcome.procedure.dummies.iter().enumerate() {
-        let root = Root::Dummy(u32::try_from(at).unwrap_or(u32::MAX));
+        let root = VariableRoot::Dummy(u32::try_from(at).unwrap_or(u32::MAX));
         let of_dummy = |requirement: &&Requirement| {
             requirement.condition.unknown().is_none() && requirement.condition.mentions(&root)
         };
@@ -73,7 +73,7 @@ fn undocumented(tree: &Tree, unit: UnitId, outcome: &UnitOutcome) -> Vec<Finding
         if is_mentioned {
             continue;
         }
-        let location = Location::of(&tree.source.texts, tree.statements[opening].span);
+        let location = Location::from_span(&tree.source.texts, tree.statements[opening].span);
         let message = format!("No comment says what '{}' must be", dummy.name);
         let mut finding = Finding::new(&rules::REQUIREMENT_UNDOCUMENTED, location, message);
         finding.severity = Severity::Note;

@@ -18,6 +18,6 @@ mod tests;
 
 pub use analysis::{RequireOptions, Requires, RequiresOutcome};
 pub use counts::RequirementCounts;
-pub use entry::{Argument, ListedProcedure, ProcedureRequirements};
+pub use entry::{ArgumentRecord, ProcedureRequirements, RequirementsEntry};
 pub use rules::REQUIREMENT_UNDOCUMENTED;
 pub use schema::schema;

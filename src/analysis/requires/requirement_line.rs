@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 
 use super::findings::place;
 use crate::analysis::preconditions::text::text;
-use crate::analysis::preconditions::{Formula, Kind, Place, Requirement, Undecided};
+use crate::analysis::preconditions::{Formula, Kind, Requirement, SourceLocation, Undecided};
 
 /// Approximate conditions are told in so many characters; of several longer ones at one failing place only how many
 /// there are.
@@ -17,7 +17,7 @@ const LONGEST_ALONE: usize = 400;
 
 /// What requirements of one line have in common: whether they are exact, the condition if it is told, failing place and
 /// message.
-type Key<'p> = (bool, Option<String>, &'p Place, Option<&'p str>);
+type Key<'p> = (bool, Option<String>, &'p SourceLocation, Option<&'p str>);
 
 /// One line of a listing.
 #[derive(Debug)]
@@ -40,20 +40,21 @@ impl<'p> RequirementLine<'p> {
             let condition = format!("{}{}", text(&formula), left_out(&requirement.condition, &formula));
             let is_exact = !requirement.condition.has_unknown();
             let length = condition.chars().count();
-            let is_told = is_exact || length <= LONGEST;
+            let is_printed = is_exact || length <= LONGEST;
             let parts = parts(&formula);
-            let key = (is_exact, is_told.then(|| condition.clone()), &requirement.at, requirement.message.as_deref());
+            let key =
+                (is_exact, is_printed.then(|| condition.clone()), &requirement.at, requirement.message.as_deref());
             let at = *known.entry(key).or_insert(lines.len());
             match lines.get_mut(at) {
                 Some(line) => {
                     line.requirements.push(requirement);
                     line.parts = *line.parts.start().min(&parts)..=*line.parts.end().max(&parts);
                     // It is not alone any more.
-                    line.condition = line.condition.take().filter(|_| is_told);
+                    line.condition = line.condition.take().filter(|_| is_printed);
                 }
                 None => lines.push(RequirementLine {
                     requirements: vec![requirement],
-                    condition: Some(condition).filter(|_| is_told || length <= LONGEST_ALONE),
+                    condition: Some(condition).filter(|_| is_printed || length <= LONGEST_ALONE),
                     parts: parts..=parts,
                 }),
             }
@@ -129,7 +130,7 @@ pub fn source_of_undecided(one: &Undecided) -> String {
 }
 
 /// A failing place, its message, and the calls that lead there.
-fn failing_place(at: &Place, message: Option<&str>, via: &[Place]) -> String {
+fn failing_place(at: &SourceLocation, message: Option<&str>, via: &[SourceLocation]) -> String {
     let mut text = place(at);
     if let Some(message) = message {
         text += &format!("  \"{message}\"");

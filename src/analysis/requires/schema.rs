@@ -7,17 +7,18 @@
 
 use serde_json::{Map, Value, json};
 
-use super::data_type::{BaseType, DataType};
+use super::data_type::{ElementType, SchemaType};
 use super::entry::ProcedureRequirements;
 use crate::analysis::preconditions::text::text;
 use crate::analysis::preconditions::{
-    Comparison, Formula, Kind, Real, Relation, Requirement, Root, Subscript, Type, all, any, build, not,
+    Formula, FormulaSubscript, Kind, Real, RelationalOperator, Requirement, SignedRelation, Type, VariableRoot, all,
+    any, build, not,
 };
 
 /// A schema of a procedure; `approximate`: also of requirements that are not exact.
 pub fn schema(procedure: &ProcedureRequirements, approximate: bool) -> Value {
     let groups = &procedure.groups;
-    let names = Names { procedure };
+    let names = PropertyNames { procedure };
     let mut properties = Map::new();
     let mut required: Vec<Value> = Vec::new();
     for argument in &procedure.arguments {
@@ -38,8 +39,8 @@ pub fn schema(procedure: &ProcedureRequirements, approximate: bool) -> Value {
         properties.insert(name.clone(), json!({ "type": "object", "properties": inside }));
         required.push(name.clone().into());
     }
-    let told = procedure.requirements.iter().filter(|one| approximate || one.condition.unknown().is_none());
-    let conditions: Vec<Value> = told.map(|requirement| names.requirement(requirement)).collect();
+    let included = procedure.requirements.iter().filter(|one| approximate || one.condition.unknown().is_none());
+    let conditions: Vec<Value> = included.map(|requirement| names.requirement(requirement)).collect();
     let mut made = json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": procedure.name,
@@ -54,14 +55,14 @@ pub fn schema(procedure: &ProcedureRequirements, approximate: bool) -> Value {
 }
 
 /// What JSON has for a type.
-fn type_schema(of: &DataType) -> Value {
+fn type_schema(of: &SchemaType) -> Value {
     let mut made = match &of.base {
-        BaseType::Intrinsic(Type::Integer(_)) => json!({ "type": "integer" }),
-        BaseType::Intrinsic(Type::Real(_)) => json!({ "type": "number" }),
-        BaseType::Intrinsic(Type::Logical) => json!({ "type": "boolean" }),
-        BaseType::Intrinsic(Type::Character(_)) => json!({ "type": "string" }),
-        BaseType::Intrinsic(Type::Other) => json!({}),
-        BaseType::Object(components) => {
+        ElementType::Intrinsic(Type::Integer(_)) => json!({ "type": "integer" }),
+        ElementType::Intrinsic(Type::Real(_)) => json!({ "type": "number" }),
+        ElementType::Intrinsic(Type::Logical) => json!({ "type": "boolean" }),
+        ElementType::Intrinsic(Type::Character(_)) => json!({ "type": "string" }),
+        ElementType::Intrinsic(Type::Other) => json!({}),
+        ElementType::Object(components) => {
             let properties: Map<String, Value> =
                 components.iter().map(|(name, type_)| (name.clone(), type_schema(type_))).collect();
             json!({ "type": "object", "properties": properties })
@@ -78,7 +79,7 @@ fn type_schema(of: &DataType) -> Value {
 }
 
 /// What the variables of a procedure are called in the document.
-struct Names<'p> {
+struct PropertyNames<'p> {
     procedure: &'p ProcedureRequirements,
 }
 
@@ -90,7 +91,7 @@ struct Path {
     default: Option<Formula>,
 }
 
-impl Names<'_> {
+impl PropertyNames<'_> {
     /// A requirement as a schema.
     fn requirement(&self, requirement: &Requirement) -> Value {
         let condition = requirement.shown();
@@ -190,20 +191,20 @@ impl Names<'_> {
         Some(if said.len() == 1 { said.remove(0) } else { json!({ "anyOf": said }) })
     }
 
-    fn comparison(&self, of: Comparison, left: &Formula, right: &Formula, is_alternative: bool) -> Option<Value> {
+    fn comparison(&self, of: SignedRelation, left: &Formula, right: &Formula, is_alternative: bool) -> Option<Value> {
         let relation = of.without_nan();
         if let Kind::Call(name, arguments) = left.kind() {
             return self.comparison_of_call(relation, name, arguments, right, is_alternative);
         }
         let constant = constant(right, left.type_())?;
         let schema = match relation {
-            Relation::Equal => json!({ "const": constant }),
-            Relation::NotEqual => json!({ "not": { "const": constant } }),
+            RelationalOperator::Equal => json!({ "const": constant }),
+            RelationalOperator::NotEqual => json!({ "not": { "const": constant } }),
             _ if matches!(right.kind(), Kind::Text(_)) => return None,
-            Relation::Less => json!({ "exclusiveMaximum": constant }),
-            Relation::LessEqual => json!({ "maximum": constant }),
-            Relation::Greater => json!({ "exclusiveMinimum": constant }),
-            Relation::GreaterEqual => json!({ "minimum": constant }),
+            RelationalOperator::Less => json!({ "exclusiveMaximum": constant }),
+            RelationalOperator::LessEqual => json!({ "maximum": constant }),
+            RelationalOperator::Greater => json!({ "exclusiveMinimum": constant }),
+            RelationalOperator::GreaterEqual => json!({ "minimum": constant }),
         };
         let holds = |default: &Formula| build::comparison(of, default.clone(), right.clone()).is_logical(true);
         self.value(left, schema, is_alternative, holds)
@@ -212,7 +213,7 @@ impl Names<'_> {
     /// Comparisons of a function of one value with a number.
     fn comparison_of_call(
         &self,
-        relation: Relation,
+        relation: RelationalOperator,
         name: &str,
         arguments: &[Formula],
         right: &Formula,
@@ -222,20 +223,20 @@ impl Names<'_> {
         let compare = |relation, bound: Formula| build::compare(relation, operand.clone(), bound);
         let least = || build::negative(right.clone());
         let items = |relation| {
-            let mask = Formula::new(Kind::Compare(Comparison::plain(relation), operand.clone(), right.clone()));
+            let mask = Formula::new(Kind::Compare(SignedRelation::plain(relation), operand.clone(), right.clone()));
             self.elements(&mask)
         };
         match (name, relation) {
-            ("abs", Relation::Less | Relation::LessEqual) => {
+            ("abs", RelationalOperator::Less | RelationalOperator::LessEqual) => {
                 let other = relation.reversed();
                 self.schema(&all([compare(relation, right.clone()), compare(other, least())]), is_alternative)
             }
-            ("abs", Relation::Greater | Relation::GreaterEqual) => {
+            ("abs", RelationalOperator::Greater | RelationalOperator::GreaterEqual) => {
                 let other = relation.reversed();
                 self.schema(&any([compare(relation, right.clone()), compare(other, least())]), is_alternative)
             }
-            ("minval", Relation::Greater | Relation::GreaterEqual)
-            | ("maxval", Relation::Less | Relation::LessEqual) => items(relation),
+            ("minval", RelationalOperator::Greater | RelationalOperator::GreaterEqual)
+            | ("maxval", RelationalOperator::Less | RelationalOperator::LessEqual) => items(relation),
             ("size", _) => self.count(relation, operand, right, ["minItems", "maxItems"]),
             ("len_trim", _) => self.count(relation, operand, right, ["minLength", "maxLength"]),
             _ => None,
@@ -243,16 +244,22 @@ impl Names<'_> {
     }
 
     /// A comparison of a count with a number.
-    fn count(&self, relation: Relation, operand: &Formula, right: &Formula, keys: [&str; 2]) -> Option<Value> {
+    fn count(
+        &self,
+        relation: RelationalOperator,
+        operand: &Formula,
+        right: &Formula,
+        keys: [&str; 2],
+    ) -> Option<Value> {
         let bound = right.as_integer()?;
         let [least, most] = keys;
         let schema = match relation {
-            Relation::Equal => json!({ least: bound.max(0), most: bound.max(0) }),
-            Relation::Less => json!({ most: (bound - 1).max(0) }),
-            Relation::LessEqual => json!({ most: bound.max(0) }),
-            Relation::Greater => json!({ least: (bound + 1).max(0) }),
-            Relation::GreaterEqual => json!({ least: bound.max(0) }),
-            Relation::NotEqual => return None,
+            RelationalOperator::Equal => json!({ least: bound.max(0), most: bound.max(0) }),
+            RelationalOperator::Less => json!({ most: (bound - 1).max(0) }),
+            RelationalOperator::LessEqual => json!({ most: bound.max(0) }),
+            RelationalOperator::Greater => json!({ least: (bound + 1).max(0) }),
+            RelationalOperator::GreaterEqual => json!({ least: bound.max(0) }),
+            RelationalOperator::NotEqual => return None,
         };
         self.value(operand, schema, false, |_| false)
     }
@@ -260,7 +267,7 @@ impl Names<'_> {
     /// A condition on each element of a whole array.
     fn elements(&self, mask: &Formula) -> Option<Value> {
         let Kind::Compare(of, left, right) = mask.kind() else { return None };
-        let is_whole = |subscript: &Subscript| matches!(subscript, Subscript::Section(None, None, None));
+        let is_whole = |subscript: &FormulaSubscript| matches!(subscript, FormulaSubscript::Section(None, None, None));
         let array = match left.kind() {
             Kind::Element(array, subscripts) if subscripts.iter().all(is_whole) => array,
             _ => left,
@@ -268,17 +275,17 @@ impl Names<'_> {
         let path = self.path(array)?;
         let element = constant(right, left.type_())?;
         let mut schema = match of.without_nan() {
-            Relation::Equal => json!({ "const": element }),
-            Relation::NotEqual => json!({ "not": { "const": element } }),
-            Relation::Less => json!({ "exclusiveMaximum": element }),
-            Relation::LessEqual => json!({ "maximum": element }),
-            Relation::Greater => json!({ "exclusiveMinimum": element }),
-            Relation::GreaterEqual => json!({ "minimum": element }),
+            RelationalOperator::Equal => json!({ "const": element }),
+            RelationalOperator::NotEqual => json!({ "not": { "const": element } }),
+            RelationalOperator::Less => json!({ "exclusiveMaximum": element }),
+            RelationalOperator::LessEqual => json!({ "maximum": element }),
+            RelationalOperator::Greater => json!({ "exclusiveMinimum": element }),
+            RelationalOperator::GreaterEqual => json!({ "minimum": element }),
         };
         for _ in 0..array.rank() {
             schema = json!({ "items": schema });
         }
-        Some(at(&path.steps, schema, false))
+        Some(nested_schema(&path.steps, schema, false))
     }
 
     /// A schema of a value, in its place in the document.
@@ -291,14 +298,14 @@ impl Names<'_> {
     ) -> Option<Value> {
         let path = self.path(value)?;
         let breaks = path.default.as_ref().is_some_and(|default| !holds(default));
-        Some(at(&path.steps, schema, is_alternative && breaks))
+        Some(nested_schema(&path.steps, schema, is_alternative && breaks))
     }
 
     /// Where a variable stands in the document, if it does.
     fn path(&self, value: &Formula) -> Option<Path> {
         match value.kind() {
             Kind::Value(variable) => {
-                let Root::Dummy(_) = variable.root else { return None };
+                let VariableRoot::Dummy(_) = variable.root else { return None };
                 let is_argument = self.procedure.arguments.iter().any(|argument| *argument.name == *variable.name);
                 is_argument.then(|| Path { steps: vec![variable.name.to_string()], default: None })
             }
@@ -338,7 +345,7 @@ impl Names<'_> {
 }
 
 /// A schema at the end of a way through objects; `is_required`: the last of them must be there.
-fn at(steps: &[String], schema: Value, is_required: bool) -> Value {
+fn nested_schema(steps: &[String], schema: Value, is_required: bool) -> Value {
     let mut made = schema;
     for (number, step) in steps.iter().enumerate().rev() {
         let mut object = json!({ "properties": { step: made } });
@@ -353,7 +360,9 @@ fn at(steps: &[String], schema: Value, is_required: bool) -> Value {
 /// The value of which a condition says that it is a certain text or number.
 fn equal_constant(condition: &Formula) -> Option<&Formula> {
     match condition.kind() {
-        Kind::Compare(of, left, right) if of.without_nan() == Relation::Equal && build::is_constant(right) => {
+        Kind::Compare(of, left, right)
+            if of.without_nan() == RelationalOperator::Equal && build::is_constant(right) =>
+        {
             Some(left)
         }
         _ => None,

@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use super::file::{Asked, FileShapes, asks};
+use super::file::{FileRequest, FileShapes, asks};
 use super::kept::ShapesOfFile;
 use super::listed::ListedProcedure;
 use super::rules;
-use crate::analysis::obligations::Counts;
+use crate::analysis::obligations::VerdictCounts;
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::{Allowances, Finding, Levels, Registry, Rule};
-use crate::solve::Procedure;
+use crate::solve::DecisionProcedure;
 use crate::solve::conditions::SharedAnswers;
 use crate::workspace::{Asks, FileView, SummaryLookup};
 
@@ -17,7 +17,7 @@ use crate::workspace::{Asks, FileView, SummaryLookup};
 #[derive(Clone, Debug)]
 pub struct ShapeOptions {
     /// What decides conditions.
-    pub solver: Procedure,
+    pub solver: DecisionProcedure,
     /// Whether to tell also what fails for some values.
     pub possible: bool,
     /// The rules that comments can name.
@@ -32,7 +32,7 @@ pub struct ShapesOutcome {
     /// What is found, in order of place.
     pub findings: Vec<Finding>,
     /// What became of the demands.
-    pub counts: Counts,
+    pub counts: VerdictCounts,
     /// The procedures that take something for granted, or of which something is not decided, in their order.
     pub procedures: Vec<ListedProcedure>,
 }
@@ -59,7 +59,8 @@ impl Analysis for Shapes {
 
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, ShapesOfFile>) -> ShapesOfFile {
         let ShapeOptions { solver, possible, .. } = self.options;
-        FileShapes::new(view, others, Asked { solver, answers: self.answers.clone(), possible, dump: false }).kept()
+        FileShapes::new(view, others, FileRequest { solver, answers: self.answers.clone(), possible, dump: false })
+            .kept()
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, ShapesOfFile>) -> ShapesOutcome {
@@ -69,7 +70,7 @@ impl Analysis for Shapes {
         findings.extend(of_file.findings(view));
         let ShapeOptions { rules, levels, possible, .. } = &self.options;
         let is_judged = |rule: &Rule| rule.is_reported_by(Self::NAME) && (rule.options.is_empty() || *possible);
-        let findings = Allowances::told(&view.tree().source, *rules, levels, findings, is_judged);
+        let findings = Allowances::unsuppressed(&view.tree().source, *rules, levels, findings, is_judged);
         ShapesOutcome { findings, counts, procedures }
     }
 }

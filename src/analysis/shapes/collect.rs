@@ -1,8 +1,8 @@
 //! What expressions demand of shapes and bounds, and the shapes that they have.
 
 use crate::analysis::obligations::{
-    Demand, Demands, Dimension, Dimensions, NamedArray, Oddity, Point, RegionId, Subject, Subscript, extent_between,
-    result_shape, step_of,
+    BoundedSubscript, Demand, Demands, DimensionBounds, Dimensions, LoopRegionId, NamedArray, Oddity, Point, Subject,
+    extent_between, result_shape, step_of,
 };
 use crate::diagnostics::Rule;
 use crate::flow::selector_of;
@@ -17,20 +17,20 @@ use crate::syntax::{
 use super::rules;
 
 /// The extents of an expression: none of a scalar, nothing if they are not known.
-pub type Shape = Option<Vec<Term>>;
+pub type Extents = Option<Vec<Term>>;
 
 /// What is collected of one statement.
 #[derive(Default)]
-pub struct Collector {
+pub struct DemandCollector {
     /// What is found.
     pub found: Demands,
     /// Under what the part is executed that is looked at.
     guard: Vec<Condition>,
     /// The loops inside the statement around it.
-    regions: Vec<RegionId>,
+    regions: Vec<LoopRegionId>,
 }
 
-impl Collector {
+impl DemandCollector {
     /// Adds what must hold.
     pub fn demand(&mut self, rule: &'static Rule, span: Span, condition: Option<Condition>, subject: Subject) {
         let Some(condition) = condition else { return };
@@ -53,7 +53,7 @@ impl Collector {
     pub fn inside<R>(
         &mut self,
         point: &mut Point<'_, '_>,
-        look: impl FnOnce(&mut Self, &mut Point<'_, '_>, RegionId) -> R,
+        look: impl FnOnce(&mut Self, &mut Point<'_, '_>, LoopRegionId) -> R,
     ) -> R {
         let region = point.unit.local_region(point.region());
         point.chain.push(region);
@@ -80,7 +80,7 @@ impl Collector {
     }
 
     /// The shape of an expression, all of whose parts are looked at.
-    pub fn shape(&mut self, point: &mut Point<'_, '_>, expression: &Expression) -> Shape {
+    pub fn shape(&mut self, point: &mut Point<'_, '_>, expression: &Expression) -> Extents {
         match &expression.kind {
             ExpressionKind::Literal(_) | ExpressionKind::Complex(_) => Some(Vec::new()),
             ExpressionKind::Parenthesised(inner) => self.shape(point, inner),
@@ -121,7 +121,7 @@ impl Collector {
     }
 
     /// Looks at an argument; its shape.
-    pub fn argument(&mut self, point: &mut Point<'_, '_>, argument: &Argument) -> Shape {
+    pub fn argument(&mut self, point: &mut Point<'_, '_>, argument: &Argument) -> Extents {
         match &argument.value {
             ArgumentValue::Expression(expression) => self.shape(point, expression),
             ArgumentValue::Section(section) => {
@@ -134,7 +134,7 @@ impl Collector {
         }
     }
 
-    fn operations(&mut self, point: &mut Point<'_, '_>, operations: &Operations) -> Shape {
+    fn operations(&mut self, point: &mut Point<'_, '_>, operations: &Operations) -> Extents {
         // Operators between values of derived types are defined by procedures, too; `//` of arrays mostly is.
         let is_defined = operations
             .rest
@@ -179,13 +179,18 @@ impl Collector {
     }
 
     /// The shape of what works element by element on some operands.
-    pub fn elementwise(&mut self, point: &Point<'_, '_>, operands: impl Iterator<Item = (Shape, Span)>) -> Shape {
+    pub fn elementwise(&mut self, point: &Point<'_, '_>, operands: impl Iterator<Item = (Extents, Span)>) -> Extents {
         operands.reduce(|before, operand| self.with_operand(point, before, operand)).map_or(Some(Vec::new()), |it| it.0)
     }
 
     /// The same with one more operand, and where the one stands that has given the shape: the first array.
-    fn with_operand(&mut self, point: &Point<'_, '_>, before: (Shape, Span), operand: (Shape, Span)) -> (Shape, Span) {
-        let is_array = |shape: &Shape| shape.as_ref().is_some_and(|shape| !shape.is_empty());
+    fn with_operand(
+        &mut self,
+        point: &Point<'_, '_>,
+        before: (Extents, Span),
+        operand: (Extents, Span),
+    ) -> (Extents, Span) {
+        let is_array = |shape: &Extents| shape.as_ref().is_some_and(|shape| !shape.is_empty());
         let shaped = if is_array(&before.0) { before.1 } else { operand.1 };
         let are_arrays = is_array(&before.0) && is_array(&operand.0);
         let named = |(shape, span)| (shape, if are_arrays { point.text(span) } else { String::new() });
@@ -197,9 +202,9 @@ impl Collector {
         &mut self,
         rule: &'static Rule,
         span: Span,
-        (left, left_text): (Shape, String),
-        (right, right_text): (Shape, String),
-    ) -> Shape {
+        (left, left_text): (Extents, String),
+        (right, right_text): (Extents, String),
+    ) -> Extents {
         let (left, right) = match (left, right) {
             (Some(left), Some(right)) => (left, right),
             // What is not known may be an array.
@@ -224,7 +229,7 @@ impl Collector {
         Some(left)
     }
 
-    fn reference(&mut self, point: &mut Point<'_, '_>, reference: &Reference, span: Span) -> Shape {
+    fn reference(&mut self, point: &mut Point<'_, '_>, reference: &Reference, span: Span) -> Extents {
         if let Some(name) = reference.as_name()
             && point.bound.iter().any(|(bound, _)| *bound == name.name)
         {
@@ -236,7 +241,7 @@ impl Collector {
         {
             return self.intrinsic(point, function, list, span);
         }
-        let mut shape: Shape = Some(Vec::new());
+        let mut shape: Extents = Some(Vec::new());
         for (at, (part, class)) in reference.parts.iter().zip(&classes).enumerate() {
             let of_part = match class {
                 PartClass::Array { rank: 1.. } => self.array_part(point, reference, at, span),
@@ -267,7 +272,7 @@ impl Collector {
     }
 
     /// A function of the program.
-    fn function(&mut self, point: &mut Point<'_, '_>, reference: &Reference, part: &Part) -> Shape {
+    fn function(&mut self, point: &mut Point<'_, '_>, reference: &Reference, part: &Part) -> Extents {
         let mut shapes = Vec::new();
         for item in part.lists.iter().flat_map(|list| &list.items) {
             let shape = self.argument(point, item);
@@ -288,7 +293,7 @@ impl Collector {
     }
 
     /// A part of a reference that is an array: its subscripts are held against its bounds.
-    fn array_part(&mut self, point: &mut Point<'_, '_>, reference: &Reference, at: usize, span: Span) -> Shape {
+    fn array_part(&mut self, point: &mut Point<'_, '_>, reference: &Reference, at: usize, span: Span) -> Extents {
         let part = &reference.parts[at];
         let shortened = (at + 1 < reference.parts.len())
             .then(|| Reference { parts: reference.parts[..=at].iter().cloned().collect() });
@@ -297,7 +302,7 @@ impl Collector {
         let Some(list) = part.lists.first() else {
             let dimensions = dimensions?;
             self.name_array(point, prefix, &dimensions);
-            let extents: Shape = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
+            let extents: Extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
             return extents;
         };
         part.lists.iter().skip(1).for_each(|list| self.list(point, list));
@@ -331,7 +336,7 @@ impl Collector {
     }
 
     /// Notes an array, of whose extents an equality may be told.
-    fn name_array(&mut self, point: &Point<'_, '_>, array: &Reference, dimensions: &[Dimension]) {
+    fn name_array(&mut self, point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) {
         let names = &point.unit.tree.names;
         let name = array.parts.iter().map(|part| names.text(part.name.name)).collect::<Vec<_>>().join("%");
         let extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
@@ -345,7 +350,7 @@ impl Collector {
         &mut self,
         point: &mut Point<'_, '_>,
         index: &Expression,
-        dimension: Option<&Dimension>,
+        dimension: Option<&DimensionBounds>,
         about: &About<'_>,
     ) -> Option<Option<Term>> {
         let shape = self.shape(point, index);
@@ -357,7 +362,7 @@ impl Collector {
             None if is_scalar(point, index) => {}
             None => return None,
         }
-        if let Some(Dimension { lower, upper, .. }) = dimension
+        if let Some(DimensionBounds { lower, upper, .. }) = dimension
             && point.is_integer(index)
         {
             let value = point.integer(index);
@@ -373,7 +378,7 @@ impl Collector {
         &mut self,
         point: &mut Point<'_, '_>,
         section: &Section,
-        dimension: Option<&Dimension>,
+        dimension: Option<&DimensionBounds>,
         about: &About<'_>,
     ) -> Option<Term> {
         for bound in [&section.lower, &section.upper, &section.stride].into_iter().flatten() {
@@ -395,7 +400,7 @@ impl Collector {
         let last = upper.or_else(|| dimension?.upper.clone())?;
         let extent = section_extent(&first, &last, stride)?;
         self.found.operands.push(extent.clone());
-        if let Some(Dimension { lower: least, upper: most, .. }) = dimension {
+        if let Some(DimensionBounds { lower: least, upper: most, .. }) = dimension {
             let is_not_empty =
                 if stride > 0 { Condition::at_most(&first, &last)? } else { Condition::at_most(&last, &first)? };
             let reached = if stride.abs() == 1 { Some(last.clone()) } else { last_reached(&first, &last, stride) };
@@ -413,7 +418,7 @@ impl Collector {
     }
 
     /// An array constructor: the number of its elements.
-    fn constructor(&mut self, point: &mut Point<'_, '_>, values: &[Expression]) -> Shape {
+    fn constructor(&mut self, point: &mut Point<'_, '_>, values: &[Expression]) -> Extents {
         let mut count = Some(constant(0));
         for value in values {
             let of_value = self.element_count(point, value);
@@ -465,12 +470,12 @@ impl Collector {
 
 /// Whether an array is declared with no elements, or with the element 0 only (`0:maxnests`): a program that has such
 /// arrays does without what would be in them, as it is set up.
-fn is_unused(point: &Point<'_, '_>, array: &Reference, dimensions: &[Dimension]) -> bool {
+fn is_unused(point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) -> bool {
     let is_declared = point.symbol(array).is_some_and(|symbol| {
         let of = point.unit.resolved.symbol(symbol);
         !of.is_allocatable && !of.is_pointer && array.parts.len() == 1
     });
-    let is_without = |of: &Dimension| {
+    let is_without = |of: &DimensionBounds| {
         let extent = of.extent.as_ref().and_then(Term::as_constant);
         extent == Some(0) || extent == Some(1) && of.lower.as_constant() == Some(0)
     };
@@ -501,12 +506,12 @@ fn may_be_substring(point: &Point<'_, '_>, array: &Reference, list: &ArgumentLis
 }
 
 /// The region that a place belongs to.
-fn place_regions(point: &Point<'_, '_>, place: &crate::symbolic::Place) -> RegionId {
+fn place_regions(point: &Point<'_, '_>, place: &crate::symbolic::Place) -> LoopRegionId {
     point.unit.places.info(*place).region
 }
 
 /// Whether a region is one inside the statement.
-fn place_is_new(region: &RegionId, point: &Point<'_, '_>) -> bool {
+fn place_is_new(region: &LoopRegionId, point: &Point<'_, '_>) -> bool {
     let of = &point.unit.regions[*region];
     of.first > of.end && !point.chain.contains(region)
 }
@@ -537,7 +542,7 @@ impl About<'_> {
     fn subject(&self, point: &Point<'_, '_>, value: Term, lower: &Term, upper: Option<&Term>) -> Subject {
         let names = &point.unit.tree.names;
         let array = self.array.parts.iter().map(|part| names.text(part.name.name)).collect::<Vec<_>>().join("%");
-        Subject::Subscript(Subscript {
+        Subject::Subscript(BoundedSubscript {
             reference: point.text(self.reference),
             array,
             dimension: self.dimension,

@@ -161,7 +161,7 @@ fn is_within_bounds(judged: &Judged, array: &str) -> bool {
 }
 
 fn finding(tree: &Tree, crossing: &Crossing) -> Finding {
-    let at = |span| Location::of(&tree.source.texts, span);
+    let at = |span| Location::from_span(&tree.source.texts, span);
     let (array, [first, last]) = (&crossing.array, crossing.dimensions.map(|dimension| dimension + 1));
     let rule = if crossing.is_evident { &rules::CROSSED_SUBSCRIPTS } else { &rules::UNUSUAL_SUBSCRIPTS };
     let witness = at(crossing.witness);

@@ -6,22 +6,22 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use crate::analysis::obligations::{
-    Callees, Counts, DeclaredArrays, Demands, Judged, NotAnalysed, Point, Procedure, Source, Unit, UnitParts, Verdict,
-    Visitor, may_mean, note_equalities, regions,
+    Callees, DeclaredArrays, DemandSource, Demands, Judged, NotAnalysed, Point, PointVisitor, ProcedureSummary,
+    SymbolicUnit, UnitParts, Verdict, VerdictCounts, may_mean, note_equalities, regions,
 };
 use crate::analysis::stencil::computations::unit_path;
 use crate::diagnostics::Finding;
 use crate::flow::{canonical, unit_flow};
 use crate::names::{Resolved, SymbolId};
-use crate::procedures::{Location, References, Summaries};
-use crate::solve::Procedure as Solver;
+use crate::procedures::{Dependencies, ProcedureLocation, Summaries};
+use crate::solve::DecisionProcedure;
 use crate::solve::conditions::{ConditionSolver, SharedAnswers};
 use crate::symbolic::Term;
 use crate::syntax::visit::walk_references;
-use crate::syntax::{DummyArgument as SyntaxDummy, Expression, Reference, StatementId, Tree, UnitId};
+use crate::syntax::{DummyArgument, Expression, Reference, StatementId, Tree, UnitId};
 use crate::workspace::{FileView, LinkedProcedures, PublicProcedures, SummaryLookup};
 
-use super::collect::Collector;
+use super::collect::DemandCollector;
 use super::crossed::{self, Crossing};
 use super::kept::{Leaving, ShapesOfFile};
 use super::listed::{ListedProcedure, UndecidedStatement};
@@ -30,23 +30,23 @@ use super::{rules, statement, text};
 /// What statements demand of shapes.
 struct ShapeSource;
 
-impl Source for ShapeSource {
+impl DemandSource for ShapeSource {
     fn demands(&self, point: &mut Point<'_, '_>) -> Demands {
         statement::demands(point)
     }
 
     fn shape(&self, point: &mut Point<'_, '_>, expression: &Expression) -> Option<Vec<Term>> {
-        Collector::default().shape(point, expression)
+        DemandCollector::default().shape(point, expression)
     }
 }
 
 /// What came of one unit.
 #[derive(Default)]
-struct UnitOutcome {
+struct UnitShapes {
     findings: Vec<Finding>,
     /// Those that tell of an equality, in the order of the statements.
     equalities: Vec<Finding>,
-    counts: Counts,
+    counts: VerdictCounts,
     undecided: Vec<UndecidedStatement>,
     leaving: Vec<Leaving>,
     dump: String,
@@ -54,9 +54,9 @@ struct UnitOutcome {
 
 /// What is asked of a file.
 #[derive(Clone)]
-pub struct Asked {
+pub struct FileRequest {
     /// What decides conditions.
-    pub solver: Solver,
+    pub solver: DecisionProcedure,
     /// What was decided in other files.
     pub answers: Arc<SharedAnswers>,
     /// With examples of what fails for some values.
@@ -68,19 +68,19 @@ pub struct Asked {
 /// A file under analysis, and what came of its units.
 pub struct FileShapes<'v> {
     tree: &'v Tree,
-    outcomes: BTreeMap<UnitId, UnitOutcome>,
-    procedures: BTreeMap<UnitId, Arc<Procedure>>,
-    public: PublicProcedures<Arc<Procedure>>,
+    outcomes: BTreeMap<UnitId, UnitShapes>,
+    procedures: BTreeMap<UnitId, Arc<ProcedureSummary>>,
+    public: PublicProcedures<Arc<ProcedureSummary>>,
 }
 
 /// The procedures that units of a file call.
 struct FileCallees<'v> {
     file: &'v FileContext<'v>,
-    known: &'v RefCell<BTreeMap<UnitId, Arc<Procedure>>>,
+    known: &'v RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
     /// Of each procedure that is called, which of the equalities that it needs hold at all calls.
     holding: &'v RefCell<BTreeMap<UnitId, Vec<bool>>>,
     /// What names mean that are not generic, as far as that was asked.
-    meant: RefCell<BTreeMap<SymbolId, Vec<Option<Arc<Procedure>>>>>,
+    meant: RefCell<BTreeMap<SymbolId, Vec<Option<Arc<ProcedureSummary>>>>>,
 }
 
 /// What the units of a file are analysed with.
@@ -92,10 +92,10 @@ pub(super) struct FileContext<'v> {
 }
 
 impl FileCallees<'_> {
-    fn procedure(&self, location: &Location<'_>) -> Option<Arc<Procedure>> {
+    fn procedure(&self, location: &ProcedureLocation<'_>) -> Option<Arc<ProcedureSummary>> {
         match *location {
-            Location::Here(unit) => self.known.borrow().get(&unit).cloned(),
-            Location::OtherFile { file, module, name } => {
+            ProcedureLocation::Here(unit) => self.known.borrow().get(&unit).cloned(),
+            ProcedureLocation::OtherFile { file, module, name } => {
                 self.file.others.of_file(file)?.procedures.get(module, name, self.file.tree).cloned()
             }
         }
@@ -103,16 +103,21 @@ impl FileCallees<'_> {
 }
 
 impl Callees for FileCallees<'_> {
-    fn callees(&self, statement: StatementId, symbol: SymbolId, reference: &Reference) -> Vec<Option<Arc<Procedure>>> {
+    fn callees(
+        &self,
+        statement: StatementId,
+        symbol: SymbolId,
+        reference: &Reference,
+    ) -> Vec<Option<Arc<ProcedureSummary>>> {
         let procedure =
-            |location: &Option<Location<'_>>| location.as_ref().and_then(|location| self.procedure(location));
+            |location: &Option<ProcedureLocation<'_>>| location.as_ref().and_then(|location| self.procedure(location));
         let Some(specifics) = self.file.linked.specifics(statement, symbol) else {
             let find = || self.file.linked.meant(symbol).iter().map(procedure).collect();
             return self.meant.borrow_mut().entry(symbol).or_insert_with(find).clone();
         };
         let all: Vec<_> = specifics.iter().map(procedure).collect();
         let (tree, resolved) = (self.file.tree, self.file.resolved);
-        let is_meant = |specific: &&Option<Arc<Procedure>>| {
+        let is_meant = |specific: &&Option<Arc<ProcedureSummary>>| {
             specific.as_ref().is_none_or(|specific| may_mean(tree, resolved, statement, reference, specific))
         };
         let meant: Vec<_> = all.iter().filter(is_meant).cloned().collect();
@@ -121,7 +126,7 @@ impl Callees for FileCallees<'_> {
     }
 
     fn note_call(&self, symbol: SymbolId, holding: &[bool]) {
-        if let Some(Location::Here(unit)) = self.file.linked.location(symbol) {
+        if let Some(ProcedureLocation::Here(unit)) = self.file.linked.location(symbol) {
             let mut all = self.holding.borrow_mut();
             let known = all.entry(unit).or_insert_with(|| holding.to_vec());
             known.iter_mut().zip(holding).for_each(|(known, holds)| *known &= holds);
@@ -131,7 +136,7 @@ impl Callees for FileCallees<'_> {
 
 impl<'v> FileShapes<'v> {
     /// Analyses a file.
-    pub fn new(view: &'v FileView<'_>, others: &'v SummaryLookup<'v, ShapesOfFile>, asked: Asked) -> Self {
+    pub fn new(view: &'v FileView<'_>, others: &'v SummaryLookup<'v, ShapesOfFile>, asked: FileRequest) -> Self {
         let (tree, resolved) = (view.tree(), view.names());
         let linked = LinkedProcedures::new(view);
         let procedures = &linked.own;
@@ -139,7 +144,7 @@ impl<'v> FileShapes<'v> {
         let internal = procedures.internal_effects();
         let changed_by_internal = procedures.changed_by_internal(&internal);
         let known = RefCell::new(BTreeMap::new());
-        let outcomes: RefCell<BTreeMap<UnitId, UnitOutcome>> = RefCell::new(BTreeMap::new());
+        let outcomes: RefCell<BTreeMap<UnitId, UnitShapes>> = RefCell::new(BTreeMap::new());
         let holding = RefCell::new(BTreeMap::new());
         let units = tree.executable_units();
         let context = FileContext { tree, resolved, linked: &linked, others };
@@ -160,7 +165,7 @@ impl<'v> FileShapes<'v> {
             let outcome = analysis.unit(unit, !callers.contains(&unit));
             outcomes.borrow_mut().insert(unit, outcome);
         };
-        let references = |unit: UnitId| References::To(called.get(&unit).cloned().unwrap_or_default());
+        let references = |unit: UnitId| Dependencies::To(called.get(&unit).cloned().unwrap_or_default());
         let ring = |ring: &[UnitId]| {
             analysis.expect_ring(ring);
             ring.iter().copied().for_each(analyse);
@@ -172,9 +177,9 @@ impl<'v> FileShapes<'v> {
         let holding = holding.into_inner();
         for (unit, outcome) in &mut outcomes {
             let holding = holding.get(unit).map_or(&[][..], Vec::as_slice);
-            let told = std::mem::take(&mut outcome.equalities).into_iter().enumerate();
-            let told = told.filter(|(number, _)| holding.get(*number) != Some(&true));
-            outcome.findings.extend(told.map(|(_, finding)| finding));
+            let needed = std::mem::take(&mut outcome.equalities).into_iter().enumerate();
+            let needed = needed.filter(|(number, _)| holding.get(*number) != Some(&true));
+            outcome.findings.extend(needed.map(|(_, finding)| finding));
         }
         let procedures = known.into_inner();
         let public = PublicProcedures::new(&linked.own, |unit| procedures.get(&unit).cloned());
@@ -202,7 +207,7 @@ pub fn asks(view: &FileView<'_>) -> Vec<PathBuf> {
     let linked = LinkedProcedures::new(view);
     let mut files = BTreeSet::new();
     for (_, location) in references(&linked, &view.tree().executable_units()) {
-        if let Location::OtherFile { file, .. } = location {
+        if let ProcedureLocation::OtherFile { file, .. } = location {
             files.insert(file.to_path_buf());
         }
     }
@@ -210,15 +215,16 @@ pub fn asks(view: &FileView<'_>) -> Vec<PathBuf> {
 }
 
 /// The demands of a file with their verdicts, as text.
-pub fn dump(view: &FileView<'_>, others: &SummaryLookup<'_, ShapesOfFile>, solver: Solver) -> String {
-    let shapes = FileShapes::new(view, others, Asked { solver, answers: Arc::default(), possible: false, dump: true });
+pub fn dump(view: &FileView<'_>, others: &SummaryLookup<'_, ShapesOfFile>, solver: DecisionProcedure) -> String {
+    let shapes =
+        FileShapes::new(view, others, FileRequest { solver, answers: Arc::default(), possible: false, dump: true });
     let texts =
         shapes.outcomes.iter().map(|(&unit, outcome)| format!("{}\n{}", unit_path(shapes.tree, unit), outcome.dump));
     texts.collect::<Vec<_>>().join("\n")
 }
 
 /// The procedures that units refer to.
-fn references<'a>(linked: &'a LinkedProcedures<'_>, units: &[UnitId]) -> Vec<(UnitId, Location<'a>)> {
+fn references<'a>(linked: &'a LinkedProcedures<'_>, units: &[UnitId]) -> Vec<(UnitId, ProcedureLocation<'a>)> {
     let (tree, resolved) = (linked.own.tree, linked.own.resolved);
     let mut found = Vec::new();
     for &unit in units {
@@ -240,7 +246,7 @@ fn references<'a>(linked: &'a LinkedProcedures<'_>, units: &[UnitId]) -> Vec<(Un
 fn calls(linked: &LinkedProcedures<'_>, units: &[UnitId]) -> BTreeMap<UnitId, Vec<UnitId>> {
     let mut found: BTreeMap<UnitId, BTreeSet<UnitId>> = BTreeMap::new();
     for (unit, location) in references(linked, units) {
-        if let Location::Here(callee) = location {
+        if let ProcedureLocation::Here(callee) = location {
             found.entry(unit).or_default().insert(callee);
         }
     }
@@ -253,9 +259,9 @@ pub(super) struct UnitAnalysis<'v> {
     pub(super) declared: &'v DeclaredArrays<'v>,
     changed_by_internal: &'v BTreeSet<SymbolId>,
     crossings: BTreeMap<UnitId, Vec<Crossing>>,
-    asked: Asked,
+    asked: FileRequest,
     pub(super) path: &'v Path,
-    pub(super) known: &'v RefCell<BTreeMap<UnitId, Arc<Procedure>>>,
+    pub(super) known: &'v RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
     holding: &'v RefCell<BTreeMap<UnitId, Vec<bool>>>,
 }
 
@@ -265,36 +271,40 @@ struct Judging {
     judged: Vec<Judged>,
 }
 
-impl Visitor for Judging {
+impl PointVisitor for Judging {
     fn statement(&mut self, point: &mut Point<'_, '_>) {
         let source = point.unit.source;
         let demands = source.demands(point);
-        self.judged.extend(Unit::judge(point, demands, self.possible));
+        self.judged.extend(SymbolicUnit::judge(point, demands, self.possible));
         note_equalities(point);
     }
 }
 
 impl UnitAnalysis<'_> {
-    fn unit(&self, unit: UnitId, is_outermost: bool) -> UnitOutcome {
+    fn unit(&self, unit: UnitId, is_outermost: bool) -> UnitShapes {
         self.with_unit(unit, |analysed| self.outcome(analysed, unit, is_outermost))
             .unwrap_or_else(|why| self.given_up(unit, why))
     }
 
     /// What is said of a unit that can't be analysed: all that it demands is one obligation that is not decided.
-    fn given_up(&self, unit: UnitId, why: NotAnalysed) -> UnitOutcome {
+    fn given_up(&self, unit: UnitId, why: NotAnalysed) -> UnitShapes {
         let tree = self.context.tree;
-        let Some(&first) = self.context.linked.own.statements(unit).first() else { return UnitOutcome::default() };
+        let Some(&first) = self.context.linked.own.statements(unit).first() else { return UnitShapes::default() };
         let undecided = UndecidedStatement {
             line: tree.source.texts.locate(tree.statements[first].span).1.line,
             demands: vec![(&rules::OUT_OF_BOUNDS, "all that its statements demand".to_owned())],
             why: why.to_string(),
         };
-        let counts = Counts { demands: 1, undecided: 1, ..Counts::default() };
-        UnitOutcome { counts, undecided: vec![undecided], ..UnitOutcome::default() }
+        let counts = VerdictCounts { demands: 1, undecided: 1, ..VerdictCounts::default() };
+        UnitShapes { counts, undecided: vec![undecided], ..UnitShapes::default() }
     }
 
     /// Does something with a unit of which nothing is known yet, if it can be analysed.
-    pub(super) fn with_unit<R>(&self, unit: UnitId, act: impl FnOnce(&mut Unit<'_>) -> R) -> Result<R, NotAnalysed> {
+    pub(super) fn with_unit<R>(
+        &self,
+        unit: UnitId,
+        act: impl FnOnce(&mut SymbolicUnit<'_>) -> R,
+    ) -> Result<R, NotAnalysed> {
         let (tree, resolved) = (self.context.tree, self.context.resolved);
         let procedures = &self.context.linked.own;
         let statements = procedures.statements(unit).to_vec();
@@ -305,11 +315,11 @@ impl UnitAnalysis<'_> {
         let dummies: Vec<Option<SymbolId>> = procedures
             .subprogram(unit)
             .map(|subprogram| {
-                let symbol = |dummy: &SyntaxDummy| match dummy {
-                    SyntaxDummy::Name(name) => {
+                let symbol = |dummy: &DummyArgument| match dummy {
+                    DummyArgument::Name(name) => {
                         resolved.symbol_at(last, name.name).map(|symbol| canonical(resolved, symbol))
                     }
-                    SyntaxDummy::Star => None,
+                    DummyArgument::Star => None,
                 };
                 subprogram.dummies.iter().map(symbol).collect()
             })
@@ -327,14 +337,14 @@ impl UnitAnalysis<'_> {
             changed_by_internal: self.changed_by_internal,
         };
         let solver = ConditionSolver::new(self.asked.solver, self.asked.answers.clone());
-        Ok(act(&mut Unit::new(parts, regions, solver)))
+        Ok(act(&mut SymbolicUnit::new(parts, regions, solver)))
     }
 
-    fn outcome(&self, analysed: &mut Unit<'_>, unit: UnitId, is_outermost: bool) -> UnitOutcome {
+    fn outcome(&self, analysed: &mut SymbolicUnit<'_>, unit: UnitId, is_outermost: bool) -> UnitShapes {
         let mut judging = Judging { possible: self.asked.possible && is_outermost, judged: Vec::new() };
         analysed.walk(&mut judging);
         let judged = judging.judged;
-        let mut outcome = UnitOutcome::default();
+        let mut outcome = UnitShapes::default();
         for of in &judged {
             outcome.counts.note(of);
             let finding = text::finding(analysed, of, is_outermost);

@@ -7,18 +7,18 @@ use crate::source::Span;
 use crate::symbolic::{Condition, Term, constant, maximum, product};
 use crate::syntax::{ArgumentList, Expression, ExpressionKind, NameTable};
 
-use super::collect::{Collector, Shape};
+use super::collect::{DemandCollector, Extents};
 use super::rules;
 
 /// The arguments of a call of an intrinsic function, each looked at once.
-struct Arguments<'a> {
+struct IntrinsicArguments<'a> {
     function: &'a Intrinsic,
     list: &'a ArgumentList,
     names: &'a NameTable,
-    shapes: Vec<Shape>,
+    shapes: Vec<Extents>,
 }
 
-impl Collector {
+impl DemandCollector {
     /// The shape of the result of an intrinsic function.
     pub fn intrinsic(
         &mut self,
@@ -26,14 +26,14 @@ impl Collector {
         function: &Intrinsic,
         list: &ArgumentList,
         span: Span,
-    ) -> Shape {
+    ) -> Extents {
         // What is asked about is not read.
         if function.is_inquiry() && function.shape == ResultShape::Scalar {
             return Some(Vec::new());
         }
-        let shapes: Vec<Shape> = list.items.iter().map(|item| self.argument(point, item)).collect();
+        let shapes: Vec<Extents> = list.items.iter().map(|item| self.argument(point, item)).collect();
         let names = &point.unit.tree.names;
-        let arguments = Arguments { function, list, names, shapes };
+        let arguments = IntrinsicArguments { function, list, names, shapes };
         match function.shape {
             ResultShape::Sequence if list.items.len() > 2 => None,
             ResultShape::Elemental | ResultShape::Sequence => self.elemental(point, &arguments),
@@ -67,7 +67,7 @@ impl Collector {
         }
     }
 
-    fn elemental(&mut self, point: &mut Point<'_, '_>, arguments: &Arguments<'_>) -> Shape {
+    fn elemental(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>) -> Extents {
         let spans = arguments.list.items.iter().map(|item| item.span);
         self.elementwise(point, arguments.shapes.iter().cloned().zip(spans))
     }
@@ -75,7 +75,7 @@ impl Collector {
     fn equal_extents(
         &mut self,
         point: &Point<'_, '_>,
-        arguments: &Arguments<'_>,
+        arguments: &IntrinsicArguments<'_>,
         span: Span,
         (left, left_dimension, left_extent): (usize, usize, Term),
         (right, right_dimension, right_extent): (usize, usize, Term),
@@ -109,7 +109,7 @@ impl Collector {
     }
 
     /// SUM and the like, MAXLOC and the like.
-    fn reduction(&mut self, point: &mut Point<'_, '_>, arguments: &Arguments<'_>, span: Span) -> Shape {
+    fn reduction(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let (dim, mask) = arguments.dimension_and_mask(point);
         let array = arguments.first_shape().map(<[Term]>::to_vec);
         if let (Some(array), Some(mask)) = (&array, mask)
@@ -137,7 +137,7 @@ impl Collector {
     }
 
     /// CSHIFT and EOSHIFT.
-    fn shifted(&mut self, point: &mut Point<'_, '_>, arguments: &Arguments<'_>, span: Span) -> Shape {
+    fn shifted(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let array = arguments.first_shape()?.to_vec();
         let at = match arguments.expression("dim") {
             Some(dim) => self.dimension(point, dim, array.len(), span),
@@ -154,7 +154,7 @@ impl Collector {
         Some(array)
     }
 
-    fn spread(&mut self, point: &mut Point<'_, '_>, arguments: &Arguments<'_>, span: Span) -> Shape {
+    fn spread(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let mut array = arguments.first_shape()?.to_vec();
         let dim = arguments.expression("dim")?;
         let at = self.dimension(point, dim, array.len() + 1, span)?;
@@ -163,7 +163,7 @@ impl Collector {
         Some(array)
     }
 
-    fn reshaped(&mut self, point: &mut Point<'_, '_>, arguments: &Arguments<'_>, span: Span) -> Shape {
+    fn reshaped(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let wanted = arguments.expression("shape")?;
         let extents = match &wanted.kind {
             ExpressionKind::ArrayConstructor { values, .. } => {
@@ -213,7 +213,7 @@ impl Collector {
         extents.into_iter().map(|extent| maximum(vec![constant(0), extent])).collect()
     }
 
-    fn matrix_product(&mut self, point: &mut Point<'_, '_>, arguments: &Arguments<'_>, span: Span) -> Shape {
+    fn matrix_product(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         self.mark_contracts(point, arguments);
         let left = arguments.shape_at(0)?.to_vec();
         let right = arguments.shape_at(1)?.to_vec();
@@ -224,7 +224,7 @@ impl Collector {
     }
 
     /// Arrays of any shape that are multiplied as they are: that they fit is for the caller to see to.
-    fn mark_contracts(&mut self, point: &Point<'_, '_>, arguments: &Arguments<'_>) {
+    fn mark_contracts(&mut self, point: &Point<'_, '_>, arguments: &IntrinsicArguments<'_>) {
         for item in &arguments.list.items {
             let Some(ExpressionKind::Reference(reference)) = item.expression().map(|of| &of.kind) else { continue };
             let Some(symbol) = reference.as_name().and_then(|_| point.symbol(reference)) else { continue };
@@ -238,7 +238,7 @@ impl Collector {
         }
     }
 
-    fn packed(&mut self, point: &mut Point<'_, '_>, arguments: &Arguments<'_>, span: Span) -> Shape {
+    fn packed(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let mask = arguments.shape_named("mask");
         if let Some(mask) = mask.filter(|mask| !mask.is_empty()) {
             let text = |name: &str| arguments.expression(name).map(|of| point.text(of.span)).unwrap_or_default();
@@ -257,7 +257,7 @@ impl Collector {
         Some(vec![count])
     }
 
-    fn unpacked(&mut self, point: &mut Point<'_, '_>, arguments: &Arguments<'_>, span: Span) -> Shape {
+    fn unpacked(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let mask = arguments.shape_named("mask")?;
         if let Some(field) = arguments.shape_named("field").filter(|field| !field.is_empty()) {
             let text = |name: &str| arguments.expression(name).map(|of| point.text(of.span)).unwrap_or_default();
@@ -268,7 +268,7 @@ impl Collector {
     }
 }
 
-impl<'a> Arguments<'a> {
+impl<'a> IntrinsicArguments<'a> {
     fn first_shape(&self) -> Option<&[Term]> {
         self.shape_at(0)
     }
@@ -292,13 +292,13 @@ impl<'a> Arguments<'a> {
     }
 
     /// The shape of an argument that was looked at.
-    fn shape_of(&self, expression: &Expression) -> Shape {
+    fn shape_of(&self, expression: &Expression) -> Extents {
         let at =
             self.list.items.iter().position(|item| item.expression().is_some_and(|of| std::ptr::eq(of, expression)))?;
         self.shapes[at].clone()
     }
 
-    fn shape_named(&self, keyword: &str) -> Shape {
+    fn shape_named(&self, keyword: &str) -> Extents {
         self.shape_at(self.function.position(keyword)?).map(<[Term]>::to_vec)
     }
 

@@ -5,7 +5,7 @@ use std::cell::LazyCell;
 use std::sync::Arc;
 
 use crate::analysis::analyse;
-use crate::analysis::obligations::{Counts, Procedure};
+use crate::analysis::obligations::{ProcedureSummary, VerdictCounts};
 use crate::analysis::stencil::infer::Inference;
 use crate::analysis::stencil::{Infer, InferOptions};
 use crate::diagnostics::{Finding, Note};
@@ -18,11 +18,11 @@ use super::listed::ListedProcedure;
 #[derive(Debug, Default)]
 pub struct ShapesOfFile {
     /// Its procedures.
-    pub procedures: PublicProcedures<Arc<Procedure>>,
+    pub procedures: PublicProcedures<Arc<ProcedureSummary>>,
     /// What is found in each unit, and which of it are subscripts that leave bounds.
     pub findings: Vec<(Vec<Finding>, Vec<Leaving>)>,
     /// What became of the demands.
-    pub counts: Counts,
+    pub counts: VerdictCounts,
     /// Its procedures in their order: those that take something for granted, or of which something is not decided.
     pub listed: Vec<ListedProcedure>,
 }

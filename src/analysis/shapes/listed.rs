@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use crate::analysis::obligations::{Assumption, Procedure};
+use crate::analysis::obligations::{Assumption, ProcedureSummary};
 use crate::analysis::stencil::computations::unit_path;
 use crate::diagnostics::render::json::path_text;
 use crate::diagnostics::{Entry, Palette, Rule};
@@ -47,7 +47,7 @@ pub struct ListedProcedure {
     /// The statement that opens it.
     span: Span,
     /// What it takes for granted; nothing of a main program.
-    procedure: Option<Arc<Procedure>>,
+    procedure: Option<Arc<ProcedureSummary>>,
     undecided: Vec<UndecidedStatement>,
     /// What a person sees of it.
     pub shown: Shown,
@@ -58,7 +58,7 @@ impl ListedProcedure {
     pub fn new(
         tree: &Tree,
         unit: UnitId,
-        procedure: Option<Arc<Procedure>>,
+        procedure: Option<Arc<ProcedureSummary>>,
         undecided: Vec<UndecidedStatement>,
     ) -> Self {
         let of = &tree.units[unit];

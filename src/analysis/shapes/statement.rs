@@ -12,12 +12,12 @@ use crate::syntax::{
     Reference, StatementId, StatementKind,
 };
 
-use super::collect::{Collector, Shape, is_derived};
+use super::collect::{DemandCollector, Extents, is_derived};
 use super::rules;
 
 /// What the statement at a point demands.
 pub fn demands(point: &mut Point<'_, '_>) -> Demands {
-    let mut collector = Collector::default();
+    let mut collector = DemandCollector::default();
     let tree = point.unit.tree;
     let kind = &tree.statements[point.statement].kind;
     if !tree.hides(point.statement) {
@@ -49,7 +49,7 @@ fn forall_headers<'t>(point: &Point<'_, 't>) -> Vec<&'t ConcurrentHeader> {
     headers
 }
 
-impl Collector {
+impl DemandCollector {
     fn within_foralls(&mut self, point: &mut Point<'_, '_>, headers: &[&ConcurrentHeader], kind: &StatementKind) {
         let Some((header, rest)) = headers.split_first() else { return self.statement(point, kind) };
         self.forall(point, header, |collector, point| collector.within_foralls(point, rest, kind));
@@ -185,7 +185,13 @@ impl Collector {
     }
 
     /// The masks of the WHERE constructs around an assignment.
-    fn masked_by_construct(&mut self, point: &mut Point<'_, '_>, shape: &Shape, text: &str, span: crate::source::Span) {
+    fn masked_by_construct(
+        &mut self,
+        point: &mut Point<'_, '_>,
+        shape: &Extents,
+        text: &str,
+        span: crate::source::Span,
+    ) {
         let tree = point.unit.tree;
         let Some(header) = where_header(point, point.statement) else { return };
         let StatementKind::WhereConstruct(mask) = &tree.statements[header].kind else { return };

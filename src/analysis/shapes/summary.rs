@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::analysis::obligations::{DummyArgument, Judged, Procedure, SharedChanges, SummaryParts, Unit, summarise};
+use crate::analysis::obligations::{
+    DummySummary, Judged, ProcedureSummary, SharedChanges, SummaryParts, SymbolicUnit, summarise,
+};
 use crate::flow::FlowPosition;
 use crate::names::{Symbol, SymbolId, SymbolKind};
 use crate::symbolic::Term;
@@ -16,7 +18,12 @@ use super::text;
 
 impl UnitAnalysis<'_> {
     /// What callers must know of a procedure.
-    pub(super) fn summary(&self, unit: &mut Unit<'_>, id: UnitId, judged: &[Judged]) -> Option<Procedure> {
+    pub(super) fn summary(
+        &self,
+        unit: &mut SymbolicUnit<'_>,
+        id: UnitId,
+        judged: &[Judged],
+    ) -> Option<ProcedureSummary> {
         let tree = self.context.tree;
         let subprogram = self.context.linked.own.subprogram(id)?;
         let last = *unit.flow.statements.last()?;
@@ -27,11 +34,11 @@ impl UnitAnalysis<'_> {
             has_stop: !unit.stopping_calls.is_empty() || unit.flow.statements.iter().any(|&id| stops(unit, id)),
             ..self.declared_parts(unit, subprogram, is_changed)
         };
-        let line = |unit: &Unit<'_>, of: &Judged| {
+        let line = |unit: &SymbolicUnit<'_>, of: &Judged| {
             let line = text::line_of(unit, tree.statements[of.statement].span);
             (self.path.to_path_buf(), line)
         };
-        let text = |unit: &Unit<'_>, of: &Judged, number: usize| text::demand_text(unit, &of.demands[number]);
+        let text = |unit: &SymbolicUnit<'_>, of: &Judged, number: usize| text::demand_text(unit, &of.demands[number]);
         Some(summarise(unit, parts, judged, &text, &line))
     }
 
@@ -39,10 +46,10 @@ impl UnitAnalysis<'_> {
     /// changes, or what they call besides, and all that it may change of its arguments.
     pub(super) fn expect_ring(&self, ring: &[UnitId]) {
         let expected = ring.iter().filter_map(|&unit| Some((unit, self.expected(unit)?)));
-        let expected: Vec<(UnitId, Procedure)> = expected.collect();
+        let expected: Vec<(UnitId, ProcedureSummary)> = expected.collect();
         let expect = |changes: &SharedChanges| {
             let all = expected.iter().map(|(unit, procedure)| {
-                (*unit, Arc::new(Procedure { shared_changes: changes.clone(), ..procedure.clone() }))
+                (*unit, Arc::new(ProcedureSummary { shared_changes: changes.clone(), ..procedure.clone() }))
             });
             self.known.borrow_mut().extend(all);
         };
@@ -55,21 +62,21 @@ impl UnitAnalysis<'_> {
     }
 
     /// What is known of a procedure beforehand, apart from what it changes besides its arguments.
-    fn expected(&self, id: UnitId) -> Option<Procedure> {
+    fn expected(&self, id: UnitId) -> Option<ProcedureSummary> {
         let subprogram = self.context.linked.own.subprogram(id)?;
         let mut parts = self.with_unit(id, |unit| self.declared_parts(unit, subprogram, may_be_changed)).ok()?;
         for dummy in &mut parts.dummies {
             (dummy.is_explicit, dummy.dimensions) = (false, None);
         }
-        Some(Procedure::expected(parts))
+        Some(ProcedureSummary::expected(parts))
     }
 
     /// What the declarations of a procedure say; it may end the program, and changes nothing but its arguments.
     fn declared_parts(
         &self,
-        unit: &mut Unit<'_>,
+        unit: &mut SymbolicUnit<'_>,
         subprogram: &Subprogram,
-        is_changed: impl Fn(&Unit<'_>, SymbolId) -> bool,
+        is_changed: impl Fn(&SymbolicUnit<'_>, SymbolId) -> bool,
     ) -> SummaryParts {
         SummaryParts {
             name: self.context.tree.names.text(subprogram.name.name).to_owned(),
@@ -86,15 +93,15 @@ impl UnitAnalysis<'_> {
     /// The dummy arguments of a procedure.
     fn dummies(
         &self,
-        unit: &mut Unit<'_>,
+        unit: &mut SymbolicUnit<'_>,
         subprogram: &Subprogram,
-        is_changed: impl Fn(&Unit<'_>, SymbolId) -> bool,
-    ) -> Vec<DummyArgument> {
+        is_changed: impl Fn(&SymbolicUnit<'_>, SymbolId) -> bool,
+    ) -> Vec<DummySummary> {
         let (resolved, names) = (self.context.resolved, &self.context.tree.names);
         let mut dummies = Vec::new();
         for (dummy, symbol) in subprogram.dummies.iter().zip(unit.dummies.clone()) {
             let SyntaxDummy::Name(name) = dummy else {
-                dummies.push(DummyArgument {
+                dummies.push(DummySummary {
                     name: "*".to_owned(),
                     is_changed: true,
                     type_: None,
@@ -125,7 +132,7 @@ impl UnitAnalysis<'_> {
                 Some(shape) => Some(shape.rank),
                 None => Some(0),
             });
-            dummies.push(DummyArgument {
+            dummies.push(DummySummary {
                 name: names.text(name.name).to_owned(),
                 is_changed,
                 type_: type_.filter(|_| !is_structure),
@@ -141,7 +148,7 @@ impl UnitAnalysis<'_> {
 }
 
 /// The extents of the result of a function; none of a scalar.
-fn result_extents(unit: &mut Unit<'_>, last: StatementId, subprogram: &Subprogram) -> Option<Vec<Term>> {
+fn result_extents(unit: &mut SymbolicUnit<'_>, last: StatementId, subprogram: &Subprogram) -> Option<Vec<Term>> {
     let name = subprogram.suffix.result.unwrap_or(subprogram.name);
     let symbol = unit.resolved.symbol_at(last, name.name)?;
     let of = unit.resolved.symbol(symbol);
@@ -159,14 +166,14 @@ fn result_extents(unit: &mut Unit<'_>, last: StatementId, subprogram: &Subprogra
 }
 
 /// Whether the declaration of a dummy argument lets its procedure give it another value.
-fn may_be_changed(unit: &Unit<'_>, symbol: SymbolId) -> bool {
+fn may_be_changed(unit: &SymbolicUnit<'_>, symbol: SymbolId) -> bool {
     let of = unit.resolved.symbol(symbol);
     // What has VALUE is another variable than the argument (C859, 15.5.2.4).
     !of.is_value && (of.intent != Some(Intent::In) || of.is_pointer)
 }
 
 /// Whether a procedure may give a dummy argument another value.
-fn is_changed(unit: &Unit<'_>, symbol: SymbolId) -> bool {
+fn is_changed(unit: &SymbolicUnit<'_>, symbol: SymbolId) -> bool {
     if !may_be_changed(unit, symbol) {
         return false;
     }
@@ -188,7 +195,7 @@ fn is_changed(unit: &Unit<'_>, symbol: SymbolId) -> bool {
 }
 
 /// What a procedure may change that is not its own, other than by its arguments.
-fn shared_changes(unit: &Unit<'_>) -> SharedChanges {
+fn shared_changes(unit: &SymbolicUnit<'_>) -> SharedChanges {
     let mut found = SharedChanges::default();
     for &(symbol, _) in &unit.flow.effects.changes {
         let of = unit.resolved.symbol(symbol);
@@ -211,7 +218,7 @@ fn shared_changes(unit: &Unit<'_>) -> SharedChanges {
 }
 
 /// Whether a procedure may end the program.
-fn may_stop(unit: &Unit<'_>) -> bool {
+fn may_stop(unit: &SymbolicUnit<'_>) -> bool {
     unit.flow.statements.iter().any(|&id| match unit.tree.statements[id].kind.executed() {
         StatementKind::Stop { .. } | StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => true,
         StatementKind::Call { .. } => unit.calls(id).may_stop(),
@@ -220,6 +227,6 @@ fn may_stop(unit: &Unit<'_>) -> bool {
 }
 
 /// Whether a statement, or its action, is a STOP.
-fn stops(unit: &Unit<'_>, id: StatementId) -> bool {
+fn stops(unit: &SymbolicUnit<'_>, id: StatementId) -> bool {
     matches!(unit.tree.statements[id].kind.executed(), StatementKind::Stop { .. })
 }

@@ -1,7 +1,7 @@
 //! The words of findings.
 
 use crate::analysis::obligations::{
-    Demand, Equality, Instance, Judged, Subject, Subscript, Unit, Verdict, is_of_callee,
+    BoundedSubscript, Demand, Equality, Instance, Judged, Subject, SymbolicUnit, Verdict, is_of_callee,
 };
 use crate::diagnostics::{Finding, Location, Mark, Severity};
 use crate::solve::conditions::Model;
@@ -12,7 +12,7 @@ use super::listed::UndecidedStatement;
 use super::rules;
 
 /// The finding of a statement, if its verdict is one.
-pub fn finding(unit: &mut Unit<'_>, judged: &Judged, is_outermost: bool) -> Option<Finding> {
+pub fn finding(unit: &mut SymbolicUnit<'_>, judged: &Judged, is_outermost: bool) -> Option<Finding> {
     match &judged.verdict {
         Verdict::Holds | Verdict::Unreachable | Verdict::Undecided(_) => None,
         Verdict::Fails(number, instance) => Some(failing(unit, judged, *number, instance.as_ref())),
@@ -26,7 +26,7 @@ pub fn finding(unit: &mut Unit<'_>, judged: &Judged, is_outermost: bool) -> Opti
 }
 
 /// A statement of which it is not known whether it is certain to fail, if it is one.
-pub fn undecided(unit: &Unit<'_>, judged: &Judged) -> Option<UndecidedStatement> {
+pub fn undecided(unit: &SymbolicUnit<'_>, judged: &Judged) -> Option<UndecidedStatement> {
     let Verdict::Undecided(gap) = judged.verdict else { return None };
     let open = judged.open.iter().map(|&number| &judged.demands[number]);
     Some(UndecidedStatement {
@@ -37,7 +37,7 @@ pub fn undecided(unit: &Unit<'_>, judged: &Judged) -> Option<UndecidedStatement>
 }
 
 /// The findings of what a statement does that is not meant.
-pub fn oddities(unit: &Unit<'_>, judged: &Judged) -> Vec<Finding> {
+pub fn oddities(unit: &SymbolicUnit<'_>, judged: &Judged) -> Vec<Finding> {
     let texts = &unit.tree.source.texts;
     let made = judged.oddities.iter().map(|oddity| {
         let mut finding = Finding::new(oddity.rule, location(unit, judged), oddity.message.clone());
@@ -47,20 +47,20 @@ pub fn oddities(unit: &Unit<'_>, judged: &Judged) -> Vec<Finding> {
     made.collect()
 }
 
-fn location(unit: &Unit<'_>, judged: &Judged) -> Location {
-    Location::of(&unit.tree.source.texts, unit.tree.statements[judged.statement].span)
+fn location(unit: &SymbolicUnit<'_>, judged: &Judged) -> Location {
+    Location::from_span(&unit.tree.source.texts, unit.tree.statements[judged.statement].span)
 }
 
 fn mark(texts: &crate::source::SourceTexts, span: Span, label: &str) -> Mark {
-    Mark { location: Location::of(texts, span), label: label.to_owned(), is_primary: true }
+    Mark { location: Location::from_span(texts, span), label: label.to_owned(), is_primary: true }
 }
 
 /// The line of a statement.
-pub fn line_of(unit: &Unit<'_>, span: Span) -> u32 {
+pub fn line_of(unit: &SymbolicUnit<'_>, span: Span) -> u32 {
     unit.tree.source.texts.locate(span).1.line
 }
 
-fn failing(unit: &mut Unit<'_>, judged: &Judged, number: usize, instance: Option<&Instance>) -> Finding {
+fn failing(unit: &mut SymbolicUnit<'_>, judged: &Judged, number: usize, instance: Option<&Instance>) -> Finding {
     let demand = &judged.demands[number];
     let texts = &unit.tree.source.texts;
     let message = described(unit, demand, instance);
@@ -75,7 +75,7 @@ fn failing(unit: &mut Unit<'_>, judged: &Judged, number: usize, instance: Option
 
 /// The values that what is named can only have where the statement fails.
 fn known_values(
-    unit: &mut Unit<'_>,
+    unit: &mut SymbolicUnit<'_>,
     judged: &Judged,
     demand: &Demand,
     instance: Option<&Instance>,
@@ -104,7 +104,7 @@ fn known_values(
 }
 
 /// A demand as it fails, in one iteration if that is known.
-fn described(unit: &Unit<'_>, demand: &Demand, instance: Option<&Instance>) -> String {
+fn described(unit: &SymbolicUnit<'_>, demand: &Demand, instance: Option<&Instance>) -> String {
     let places = &unit.places;
     let at = instance.map_or(String::new(), |instance| iteration_text(unit, instance));
     match &demand.subject {
@@ -146,13 +146,13 @@ fn capitalised(text: &str) -> String {
     letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
 }
 
-fn bounds_text(unit: &Unit<'_>, of: &Subscript) -> String {
+fn bounds_text(unit: &SymbolicUnit<'_>, of: &BoundedSubscript) -> String {
     let upper = of.upper.as_ref().map_or("*".to_owned(), |upper| unit.places.text(upper));
     format!("{}:{upper}", unit.places.text(&of.lower))
 }
 
 /// A term in the iterations of an instance.
-fn in_iteration(unit: &Unit<'_>, term: &Term, instance: Option<&Instance>) -> Term {
+fn in_iteration(unit: &SymbolicUnit<'_>, term: &Term, instance: Option<&Instance>) -> Term {
     let Some(instance) = instance else { return term.clone() };
     let replace = |place: Place| {
         instance.iterations.iter().find_map(|iteration| {
@@ -164,7 +164,7 @@ fn in_iteration(unit: &Unit<'_>, term: &Term, instance: Option<&Instance>) -> Te
 }
 
 /// ` at i = 1`: the iterations of an instance whose counters are told.
-fn iteration_text(unit: &Unit<'_>, instance: &Instance) -> String {
+fn iteration_text(unit: &SymbolicUnit<'_>, instance: &Instance) -> String {
     let mut parts = Vec::new();
     for iteration in &instance.iterations {
         for counter in &unit.regions[iteration.region].counters {
@@ -176,7 +176,7 @@ fn iteration_text(unit: &Unit<'_>, instance: &Instance) -> String {
 }
 
 /// Where the loops begin and end whose iteration fails.
-fn iteration_notes(unit: &Unit<'_>, instance: &Instance, demand: &Demand, finding: &mut Finding) {
+fn iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, demand: &Demand, finding: &mut Finding) {
     for iteration in &instance.iterations {
         let region = &unit.regions[iteration.region];
         let Some(id) = region.of_loop.filter(|_| iteration.shift == 0) else { continue };
@@ -197,8 +197,8 @@ fn iteration_notes(unit: &Unit<'_>, instance: &Instance, demand: &Demand, findin
 
 /// What one change would make right: another first or last iteration, or a wider bound.
 fn hint(
-    unit: &Unit<'_>,
-    of: &Subscript,
+    unit: &SymbolicUnit<'_>,
+    of: &BoundedSubscript,
     counter: &crate::analysis::obligations::Counter,
     is_last: bool,
     instance: &Instance,
@@ -222,7 +222,7 @@ fn hint(
     Some(format!("{word} {better} it stays within the bounds; with the {side} bound {wider} it would, too"))
 }
 
-fn contradiction(unit: &Unit<'_>, judged: &Judged, with_earlier: bool) -> Finding {
+fn contradiction(unit: &SymbolicUnit<'_>, judged: &Judged, with_earlier: bool) -> Finding {
     let message = match with_earlier {
         true => "What this statement demands of sizes contradicts what statements before it demand",
         false => "What this statement demands of sizes can't all be",
@@ -236,7 +236,7 @@ fn contradiction(unit: &Unit<'_>, judged: &Judged, with_earlier: bool) -> Findin
 }
 
 /// What is demanded, as a clause.
-pub fn demand_text(unit: &Unit<'_>, demand: &Demand) -> String {
+pub fn demand_text(unit: &SymbolicUnit<'_>, demand: &Demand) -> String {
     let places = &unit.places;
     match &demand.subject {
         Subject::Subscript(of) => {
@@ -253,7 +253,7 @@ pub fn demand_text(unit: &Unit<'_>, demand: &Demand) -> String {
     }
 }
 
-fn only_if(unit: &Unit<'_>, judged: &Judged, equality: &Equality) -> Finding {
+fn only_if(unit: &SymbolicUnit<'_>, judged: &Judged, equality: &Equality) -> Finding {
     let places = &unit.places;
     let Equality { array, left, right, slack } = equality;
     let of_callee = is_of_callee(judged, &rules::CALL_BREAKS_ASSUMPTION);
@@ -289,7 +289,7 @@ fn only_if(unit: &Unit<'_>, judged: &Judged, equality: &Equality) -> Finding {
     finding
 }
 
-fn may_fail(unit: &Unit<'_>, judged: &Judged, number: usize, model: &Model) -> Finding {
+fn may_fail(unit: &SymbolicUnit<'_>, judged: &Judged, number: usize, model: &Model) -> Finding {
     let demand = &judged.demands[number];
     let value = |place: Place| model.get(&place).copied().unwrap_or(0);
     let mut values: Vec<String> = Vec::new();

@@ -15,7 +15,7 @@ use super::{Depth, Stencils, attach, summarise};
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::edit::{LineInsertion, wrapped};
 use crate::diagnostics::{Finding, Location, Rule};
-use crate::region::Place;
+use crate::region::DecodedIndex;
 use crate::source::{SourceForm, SourceTexts, Span};
 use crate::syntax::{Tree, UnitId, UnitKind};
 use crate::workspace::{FileView, SummaryLookup};
@@ -210,9 +210,9 @@ fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineIns
 
 /// The offset that an index is.
 fn offset(index: i64) -> Option<i64> {
-    match Place::of(index) {
-        Place::Offset(_, offset) => Some(offset),
-        Place::Fixed(_) | Place::Named(_) | Place::SomeFixed => None,
+    match DecodedIndex::decode(index) {
+        DecodedIndex::Offset(_, offset) => Some(offset),
+        DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed => None,
     }
 }
 
@@ -234,7 +234,7 @@ fn arrays(
         Ok(access) => {
             let access: &super::computations::ArrayAccess = access;
             let reads = access.reads.iter().map(|read| AssistedRead {
-                location: Location::of(texts, read.span),
+                location: Location::from_span(texts, read.span),
                 offsets: read.offsets.iter().map(|index| index.and_then(offset)).collect(),
                 text: offsets(&read.offsets),
             });
@@ -265,7 +265,7 @@ fn written(input: CheckInput<'_>, attached: &Attached) -> Option<WrittenSpecific
     let texts = &input.scopes.tree.source.texts;
     let span = whole_span(&attached.text);
     texts.in_root(span).then(|| WrittenSpecification {
-        location: Location::of(texts, span),
+        location: Location::from_span(texts, span),
         text: one_line(&attached.text),
         statement: input.place_of(attached.statement),
         arrays: attached.specification.variables.iter().map(super::spec::SpelledName::key).collect(),
@@ -293,7 +293,7 @@ fn region_mentions(
     for (declared, _) in specifications.regions.all() {
         let place = (&declared.text, declared.unit, declared.order);
         uses(scopes, context, &declared.declaration.region, place, &mut found);
-        let location = Location::of(texts, declared.name_span());
+        let location = Location::from_span(texts, declared.name_span());
         let variable = own_variable(scopes.tree, declared);
         found.push(RegionMention { variable, file: location.path.clone(), location, is_declaration: true });
     }
@@ -316,7 +316,7 @@ fn uses(
         let key = name.key();
         let declared = match sources.get(&key) {
             Some(RegionSource::Here(declared)) => {
-                let file = Location::of(texts, declared.name_span()).path;
+                let file = Location::from_span(texts, declared.name_span()).path;
                 Some((own_variable(scopes.tree, declared), file))
             }
             Some(RegionSource::Module(module)) => {
@@ -326,7 +326,7 @@ fn uses(
             None => None,
         };
         if let Some((variable, file)) = declared {
-            let location = Location::of(texts, span_of(text, name.offset, name.text.len()));
+            let location = Location::from_span(texts, span_of(text, name.offset, name.text.len()));
             found.push(RegionMention { variable, location, is_declaration: false, file });
         }
     });
@@ -338,7 +338,7 @@ fn own_variable(tree: &Tree, declared: &attach::DeclaredRegion) -> RegionVariabl
     let scope = match of_module {
         Some(unit) => unit_path(tree, unit).to_ascii_lowercase(),
         None => {
-            let Location { path, start, .. } = Location::of(&tree.source.texts, declared.name_span());
+            let Location { path, start, .. } = Location::from_span(&tree.source.texts, declared.name_span());
             format!("{}:{}:{}", path.display(), start.line, start.column)
         }
     };

@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use super::attach::{self, KnownRegions, ModuleRegions, RegionScopes, Specifications};
+use super::attach::{self, ModuleRegions, RegionScopes, RegionsByFile, Specifications};
 use super::check::CheckInput;
 use super::computations::{self, Computation, FileFunctions, Library};
 use super::infer::{self, Inference, InferenceOptions, Language};
 use super::rules;
 use crate::analysis::Context;
 use crate::diagnostics::{self, Levels, Registry};
-use crate::solve::{Memo, Procedure, Solver};
+use crate::solve::{DecisionProcedure, Memo, Solver};
 use crate::workspace::{FileView, SummaryLookup};
 
 /// What every analysis of stencils can be asked.
@@ -27,7 +27,7 @@ pub struct StencilOptions {
     /// Whether the reads of every computation are listed.
     pub lists_reads: bool,
     /// What decides whether code and specification agree.
-    pub solver: Procedure,
+    pub solver: DecisionProcedure,
     /// The rules that comments can name.
     pub rules: Registry,
     /// The severities of the rules.
@@ -37,7 +37,7 @@ pub struct StencilOptions {
 impl Default for StencilOptions {
     fn default() -> Self {
         let rules = Registry::new(&[diagnostics::rules::ALL, rules::ALL]);
-        let (solver, levels) = (Procedure::default(), Levels::default());
+        let (solver, levels) = (DecisionProcedure::default(), Levels::default());
         StencilOptions {
             paper: false,
             nontrivial: false,
@@ -79,7 +79,7 @@ pub struct Stencils {
     /// What it was asked.
     pub options: StencilOptions,
     decided: Memo,
-    regions: KnownRegions,
+    regions: RegionsByFile,
 }
 
 /// What others must know of a file: what its functions read.
@@ -97,7 +97,7 @@ pub fn summarise(view: &FileView<'_>, others: &SummaryLookup<'_, FileFunctions>)
 impl Stencils {
     /// Nothing is known yet.
     pub fn new(options: StencilOptions) -> Self {
-        Stencils { options, decided: Memo::default(), regions: KnownRegions::default() }
+        Stencils { options, decided: Memo::default(), regions: RegionsByFile::default() }
     }
 
     /// A solver that asks what was not decided yet.

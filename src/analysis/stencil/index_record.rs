@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::computations::{ConstantNames, Offsets};
-use crate::region::{Component, Direction, Interval, IntervalScheme, Place, SOME_FIXED};
+use crate::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, SOME_FIXED};
 
 /// What a subscript is relative to the left side: an offset from the variable that is expected there; one from another
 /// variable; one from a variable that the left side has not; a fixed index; or `null`, as good as any.
@@ -65,18 +65,18 @@ pub fn index_records(offsets: &Offsets, names: &ConstantNames) -> Vec<IndexRecor
 
 /// The index at a place on the line, in a dimension counted from 0.
 pub fn index_record(dimension: usize, code: i64, names: &ConstantNames) -> IndexRecord {
-    match Place::of(code) {
-        Place::Offset(Direction::Usual, offset) => IndexRecord::Offset(offset),
-        Place::Offset(Direction::Along(along), offset) => IndexRecord::Along { offset, along },
-        Place::Offset(Direction::Free, offset) => IndexRecord::Free { offset, free: true },
+    match DecodedIndex::decode(code) {
+        DecodedIndex::Offset(Direction::Usual, offset) => IndexRecord::Offset(offset),
+        DecodedIndex::Offset(Direction::Along(along), offset) => IndexRecord::Along { offset, along },
+        DecodedIndex::Offset(Direction::Free, offset) => IndexRecord::Free { offset, free: true },
         _ => IndexRecord::Fixed { fixed: fixed_record(dimension, code, names) },
     }
 }
 
 fn fixed_record(dimension: usize, code: i64, names: &ConstantNames) -> FixedRecord {
-    match (names.get(&(dimension, code)), Place::of(code)) {
+    match (names.get(&(dimension, code)), DecodedIndex::decode(code)) {
         (Some(name), _) => FixedRecord::Name(name.to_string()),
-        (None, Place::Fixed(value)) => FixedRecord::Value(value),
+        (None, DecodedIndex::Fixed(value)) => FixedRecord::Value(value),
         (None, _) => FixedRecord::Some(()),
     }
 }
@@ -97,7 +97,7 @@ fn range_record(dimension: usize, interval: &Interval, names: &ConstantNames) ->
         Some(Direction::Along(along)) => RangeRecord::Along { offsets, along },
         Some(Direction::Free) => RangeRecord::Free { offsets, free: true },
         None => {
-            let code = interval.fixed().and_then(Place::code).unwrap_or(SOME_FIXED);
+            let code = interval.fixed().and_then(DecodedIndex::code).unwrap_or(SOME_FIXED);
             RangeRecord::Fixed { fixed: fixed_record(dimension, code, names) }
         }
     }

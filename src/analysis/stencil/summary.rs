@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use super::infer::{Inference, Reason, Unspecified};
-use crate::analysis::obligations::Counts;
+use crate::analysis::obligations::VerdictCounts;
 use crate::analysis::requires::RequirementCounts;
 use crate::diagnostics::counts::{counted, table};
 use crate::diagnostics::{FileSummary, FindingCounts};
@@ -41,7 +41,7 @@ pub struct Summary {
     /// Lines that were inserted, or would be.
     pub insertions: usize,
     /// What became of what statements demand.
-    pub obligations: Counts,
+    pub obligations: VerdictCounts,
     /// What procedures require.
     pub requirements: RequirementCounts,
     /// Findings that could be removed by other fixes than those that were asked for.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::class::{Category, LeftClass, Relation, Reuse, RightClass};
-use super::pattern::{self, Point};
+use super::pattern::{self, OffsetVector};
 use crate::analysis::stencil::computations::{Axis, FormedRead, IndexForm};
 
 /// What an index moves along: an induction variable or section, and the factor before it. Two sides that scan with
@@ -170,7 +170,7 @@ fn shifts_of(left: &[IndexForm]) -> Option<BTreeMap<Scan, i64>> {
 }
 
 /// The offsets of the reads, relative to those on the left.
-fn points(reads: &[FormedRead], shifts: &BTreeMap<Scan, i64>) -> BTreeSet<Point> {
+fn points(reads: &[FormedRead], shifts: &BTreeMap<Scan, i64>) -> BTreeSet<OffsetVector> {
     let component = |index: &IndexForm| {
         let (scan, offset) = scan(index)?;
         Some(offset.saturating_sub(shifts.get(&scan).copied().unwrap_or(0)))

@@ -28,11 +28,11 @@ pub use analysis::{Survey, SurveyOptions};
 pub use class::{Action, Bound, Category, Contiguity, LeftClass, Position, Relation, Reuse, RightClass};
 pub use counts::{Counts, Histogram, Study};
 pub use outcome::{SpecificationClass, SpecificationOutcome};
-pub use pattern::{MOST_POINTS, Point, points};
+pub use pattern::{MOST_POINTS, OffsetVector, points};
 pub use size::Sizes;
 
 use super::stencil::computations::{FormedComputation, Reason, unit_path};
-use super::stencil::infer::{Language, Places};
+use super::stencil::infer::{InsertionPoints, Language};
 use crate::syntax::Tree;
 
 /// What the study holds of one file.
@@ -82,14 +82,14 @@ pub struct ArrayRow {
 
 /// Classifies the computations of one file, which were found as the paper and CamFort do or not.
 pub fn survey(tree: &Tree, bytes: &[u8], computations: &[FormedComputation], paper: bool) -> FileSurvey {
-    let places = Places::new(tree, computations.iter().map(|formed| &formed.computation));
+    let places = InsertionPoints::new(tree, computations.iter().map(|formed| &formed.computation));
     FileSurvey {
         sizes: Sizes::of_file(bytes, tree),
         assignments: computations.iter().map(|formed| assignment(tree, formed, &places, paper)).collect(),
     }
 }
 
-fn assignment(tree: &Tree, formed: &FormedComputation, places: &Places<'_>, paper: bool) -> Assignment {
+fn assignment(tree: &Tree, formed: &FormedComputation, places: &InsertionPoints<'_>, paper: bool) -> Assignment {
     let computation = &formed.computation;
     let (_, start, _) = tree.source.texts.locate(tree.statements[computation.statement].span);
     let arrays = computation.arrays.iter().zip(&formed.reads).map(|(array, reads)| {

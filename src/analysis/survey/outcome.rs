@@ -6,7 +6,7 @@ use super::class::{Action, Bound};
 use crate::analysis::stencil::computations::{ArrayAccess, Reason};
 use crate::analysis::stencil::infer::{Approximation, ComputationKind, Language, regions_of};
 use crate::analysis::stencil::spec::{Region, convert};
-use crate::region::Shape;
+use crate::region::IntervalKind;
 
 /// What came of one array in one computation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
@@ -149,9 +149,10 @@ impl Operators {
     fn add(&mut self, region: &Region) {
         match region {
             Region::Constant(constant) => {
-                self.actions += u32::from(!matches!(constant.interval().shape(), Shape::Pointed | Shape::Fixed));
+                self.actions +=
+                    u32::from(!matches!(constant.interval().shape(), IntervalKind::Pointed | IntervalKind::Fixed));
                 let interval = constant.interval();
-                self.has_hole |= interval.shape() != Shape::Fixed && !interval.contains_zero();
+                self.has_hole |= interval.shape() != IntervalKind::Fixed && !interval.contains_zero();
             }
             Region::Variable(_) => {}
             Region::Sum(operands) => {

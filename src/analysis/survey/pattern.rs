@@ -7,14 +7,14 @@ use std::collections::{BTreeSet, VecDeque};
 use super::class::{Contiguity, Position};
 
 /// What is read: an offset for each dimension, or everything.
-pub type Point = Vec<Option<i64>>;
+pub type OffsetVector = Vec<Option<i64>>;
 
 /// Patterns of more points than this are told by their number of dimensions only.
 pub const MOST_POINTS: usize = 125;
 
 /// Whether the points hang together by steps of one in one dimension. The origin may serve as a stepping stone, whether
 /// it is read or not: `a(i-1) + a(i+1)` is what `centered(…, nonpointed)` denotes.
-pub fn contiguity(points: &BTreeSet<Point>) -> Contiguity {
+pub fn contiguity(points: &BTreeSet<OffsetVector>) -> Contiguity {
     let mut with_origin = points.clone();
     if let Some(first) = points.first() {
         with_origin.insert(vec![Some(0); first.len()]);
@@ -25,19 +25,19 @@ pub fn contiguity(points: &BTreeSet<Point>) -> Contiguity {
     }
 }
 
-fn is_connected(points: &BTreeSet<Point>) -> bool {
-    let mut pending: BTreeSet<&Point> = points.iter().collect();
-    let mut reached: VecDeque<&Point> = pending.pop_first().into_iter().collect();
+fn is_connected(points: &BTreeSet<OffsetVector>) -> bool {
+    let mut pending: BTreeSet<&OffsetVector> = points.iter().collect();
+    let mut reached: VecDeque<&OffsetVector> = pending.pop_first().into_iter().collect();
     while let Some(point) = reached.pop_front() {
         let (near, far) = pending.into_iter().partition(|other| are_neighbours(point, other));
         pending = far;
-        reached.extend::<BTreeSet<&Point>>(near);
+        reached.extend::<BTreeSet<&OffsetVector>>(near);
     }
     pending.is_empty()
 }
 
 /// Whether two points are at most one step apart. Everything is at no distance from anything.
-fn are_neighbours(left: &Point, right: &Point) -> bool {
+fn are_neighbours(left: &OffsetVector, right: &OffsetVector) -> bool {
     let apart = |(left, right): (&Option<i64>, &Option<i64>)| match (left, right) {
         (Some(left), Some(right)) => left.abs_diff(*right),
         _ => 0,
@@ -46,8 +46,8 @@ fn are_neighbours(left: &Point, right: &Point) -> bool {
 }
 
 /// Where the point lies that is nearest to the origin.
-pub fn position(points: &BTreeSet<Point>) -> Position {
-    let distance = |point: &Point| point.iter().flatten().map(|offset| offset.unsigned_abs()).max().unwrap_or(0);
+pub fn position(points: &BTreeSet<OffsetVector>) -> Position {
+    let distance = |point: &OffsetVector| point.iter().flatten().map(|offset| offset.unsigned_abs()).max().unwrap_or(0);
     match points.iter().map(distance).min() {
         Some(0) | None => Position::Origin,
         Some(1) => Position::Straddle,
@@ -56,23 +56,23 @@ pub fn position(points: &BTreeSet<Point>) -> Position {
 }
 
 /// The canonical text of a pattern: `(-1,0) (0,*) (1,0)`.
-pub fn text(points: &BTreeSet<Point>) -> String {
+pub fn text(points: &BTreeSet<OffsetVector>) -> String {
     if points.len() > MOST_POINTS {
         let rank = points.first().map_or(0, Vec::len);
         return format!("more than {MOST_POINTS} points in {rank}D");
     }
     let component = |component: &Option<i64>| component.map_or("*".to_owned(), |offset| offset.to_string());
-    let one = |point: &Point| format!("({})", point.iter().map(component).collect::<Vec<_>>().join(","));
+    let one = |point: &OffsetVector| format!("({})", point.iter().map(component).collect::<Vec<_>>().join(","));
     points.iter().map(one).collect::<Vec<_>>().join(" ")
 }
 
 /// The points that a canonical text stands for; `None` if it is none, or tells too many points to list them.
-pub fn points(text: &str) -> Option<BTreeSet<Point>> {
+pub fn points(text: &str) -> Option<BTreeSet<OffsetVector>> {
     let component = |text: &str| match text {
         "*" => Some(None),
         _ => text.parse().ok().map(Some),
     };
-    let one = |text: &str| -> Option<Point> {
+    let one = |text: &str| -> Option<OffsetVector> {
         text.strip_prefix('(')?.strip_suffix(')')?.split(',').map(component).collect()
     };
     text.split(' ').map(one).collect()
@@ -82,7 +82,7 @@ pub fn points(text: &str) -> Option<BTreeSet<Point>> {
 mod tests {
     use super::*;
 
-    fn set(points: &[&[i64]]) -> BTreeSet<Point> {
+    fn set(points: &[&[i64]]) -> BTreeSet<OffsetVector> {
         points.iter().map(|point| point.iter().map(|&offset| Some(offset)).collect()).collect()
     }
 
@@ -129,7 +129,7 @@ mod tests {
         let pattern = BTreeSet::from([vec![Some(-1), None], vec![Some(0), Some(12)]]);
         assert_eq!(text(&pattern), "(-1,*) (0,12)");
         assert_eq!(points(&text(&pattern)), Some(pattern));
-        let many: BTreeSet<Point> = (0..200).map(|offset| vec![Some(offset)]).collect();
+        let many: BTreeSet<OffsetVector> = (0..200).map(|offset| vec![Some(offset)]).collect();
         assert_eq!(points(&text(&many)), None);
     }
 }

@@ -11,7 +11,7 @@ const KEPT: usize = 3;
 
 /// One array computation and where it stands. They are ordered by their places.
 #[derive(Clone, Debug)]
-pub struct Place {
+pub struct Occurrence {
     /// The file.
     pub file: FileName,
     /// The assignment, with this array alone.
@@ -20,7 +20,7 @@ pub struct Place {
     pub arrays: u32,
 }
 
-impl Place {
+impl Occurrence {
     /// The array.
     pub fn array(&self) -> &ArrayRow {
         &self.assignment.arrays[0]
@@ -33,18 +33,18 @@ impl Place {
     }
 
     /// What it is counted as.
-    fn classes(&self) -> Vec<Class> {
+    fn classes(&self) -> Vec<CountClass> {
         let array = self.array();
         let mut classes = vec![
-            Class::Category(array.category),
-            Class::Outcome(array.outcome),
-            Class::Dimensionality(array.dimensionality),
-            Class::Subscripts(array.subscripts),
-            Class::Arrays(self.arrays),
-            Class::FlowLength(self.assignment.flow_length),
+            CountClass::Category(array.category),
+            CountClass::Outcome(array.outcome),
+            CountClass::Dimensionality(array.dimensionality),
+            CountClass::Subscripts(array.subscripts),
+            CountClass::Arrays(self.arrays),
+            CountClass::FlowLength(self.assignment.flow_length),
         ];
-        classes.extend(array.shape.clone().map(Class::Shape));
-        classes.extend(array.specifications.iter().copied().map(Class::Specification));
+        classes.extend(array.shape.clone().map(CountClass::Shape));
+        classes.extend(array.specifications.iter().copied().map(CountClass::Specification));
         classes
     }
 
@@ -55,7 +55,7 @@ impl Place {
 
 /// What [`Counts`] count by.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum Class {
+enum CountClass {
     Category(Category),
     Outcome(SpecificationOutcome),
     Dimensionality(u32),
@@ -68,11 +68,11 @@ enum Class {
 
 /// The first computations of each class, in the order of their places, whatever the order in which files are added.
 #[derive(Clone, Debug, Default)]
-pub struct Places {
-    packages: BTreeMap<String, BTreeMap<Class, Vec<Place>>>,
+pub struct FirstOccurrences {
+    packages: BTreeMap<String, BTreeMap<CountClass, Vec<Occurrence>>>,
 }
 
-impl Places {
+impl FirstOccurrences {
     /// Adds the computations of a file.
     pub fn add(&mut self, file: &FileName, survey: &FileSurvey) {
         let package = self.packages.entry(file.package.clone()).or_default();
@@ -80,7 +80,7 @@ impl Places {
             for array in &assignment.arrays {
                 let alone = Assignment { arrays: vec![array.clone()], unit: assignment.unit.clone(), ..*assignment };
                 let arrays = assignment.arrays.len() as u32;
-                let place = Place { file: file.clone(), assignment: alone, arrays };
+                let place = Occurrence { file: file.clone(), assignment: alone, arrays };
                 for class in place.classes() {
                     let kept = package.entry(class).or_default();
                     let at = kept.partition_point(|other| other.order() <= place.order());
@@ -94,10 +94,10 @@ impl Places {
     }
 
     /// Each place once, in order.
-    pub fn all(&self) -> Vec<&Place> {
+    pub fn all(&self) -> Vec<&Occurrence> {
         let mut known = BTreeSet::new();
         let places = self.packages.values().flat_map(BTreeMap::values).flatten();
-        let mut all: Vec<&Place> = places.filter(|place| known.insert(place.order())).collect();
+        let mut all: Vec<&Occurrence> = places.filter(|place| known.insert(place.order())).collect();
         all.sort_by_key(|place| place.order());
         all
     }

@@ -23,12 +23,12 @@ use crate::analysis::Session;
 use crate::analysis::survey::packages::{self, Package};
 use crate::analysis::survey::partial::{Digest, FileCounts, FileName, PartialHeader};
 use crate::analysis::survey::partial_file::{self, PartialFile};
-use crate::analysis::survey::places::Places;
+use crate::analysis::survey::places::FirstOccurrences;
 use crate::analysis::survey::render::SurveyFormat;
 #[cfg(feature = "parquet")]
 use crate::analysis::survey::render::parquet::ParquetRows;
 use crate::analysis::survey::render::rows::{CsvRows, Rows};
-use crate::analysis::survey::render::{Extent, Heading, render};
+use crate::analysis::survey::render::{Heading, LevelOfDetail, render};
 use crate::analysis::survey::{Counts, FileSurvey, Study, Survey, SurveyOptions};
 use crate::diagnostics::counts::counted;
 use crate::diagnostics::edit::{NewFile, write_new};
@@ -44,7 +44,7 @@ pub fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyhow::Resu
     let config = config::find(&arguments.paths, &arguments.source.config)?;
     let flags = Flags { exclude: arguments.exclude.globs.clone(), ..arguments.source.flags() };
     let settings = Settings::new(&arguments.paths, flags, config.as_ref())?;
-    settings.tell_refused(terminal);
+    settings.report_refused(terminal);
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None, settings.source.roots.clone())?;
     let found = packages::find(&arguments.paths, arguments.packages, &exclusions)?;
     let driver = Driver::new(arguments.jobs)?;
@@ -64,13 +64,13 @@ pub fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyhow::Resu
     if file_count == 0 && found.unreadable.is_empty() {
         terminal.note("warning: no Fortran file found");
     }
-    let mut run = Run {
+    let mut run = SurveyRun {
         source: settings.source,
         analysis,
         driver,
         share: arguments.share,
         rows,
-        places: Places::default(),
+        places: FirstOccurrences::default(),
         keeps: arguments.output.format.is_rows() || arguments.output.format == SurveyFormat::Html,
         results: Mutex::new(Results { partial, ..Results::default() }),
         progress: Progress::new(2 * file_count, !arguments.quiet),
@@ -154,11 +154,16 @@ fn merge(arguments: &MergeArguments, terminal: &mut Terminal) -> anyhow::Result<
 }
 
 /// Prints a study, or writes it to a file.
-fn print(study: &Study, output: &SurveyOutput, places: Option<&Places>, terminal: &mut Terminal) -> anyhow::Result<()> {
+fn print(
+    study: &Study,
+    output: &SurveyOutput,
+    places: Option<&FirstOccurrences>,
+    terminal: &mut Terminal,
+) -> anyhow::Result<()> {
     let extent = match (output.summary, output.each) {
-        (true, _) => Extent::Summary,
-        (false, true) => Extent::Each,
-        (false, false) => Extent::Whole,
+        (true, _) => LevelOfDetail::Summary,
+        (false, true) => LevelOfDetail::Each,
+        (false, false) => LevelOfDetail::Whole,
     };
     let heading = Heading { date: Utc::now().format("%Y-%m-%d").to_string(), command: command_text() };
     let text = render(study, output.format, extent, &heading, places);
@@ -193,7 +198,7 @@ fn options_text(options: &SourceOptions, analysis: SurveyOptions) -> String {
 }
 
 /// A run under way.
-struct Run {
+struct SurveyRun {
     source: SourceOptions,
     analysis: SurveyOptions,
     driver: Driver,
@@ -201,7 +206,7 @@ struct Run {
     rows: Option<Box<dyn Rows + Send>>,
     /// Whether computations are wanted, for rows or places; else only their counts.
     keeps: bool,
-    places: Places,
+    places: FirstOccurrences,
     results: Mutex<Results>,
     progress: Progress,
     file_count: usize,
@@ -220,15 +225,15 @@ struct Results {
     failures: Vec<String>,
 }
 
-impl Run {
+impl SurveyRun {
     /// Classifies the computations of a package's files.
     fn package(&mut self, package: &Package) -> anyhow::Result<()> {
-        let Run { driver, results, progress, share, rows, places, keeps, file_count, .. } = self;
+        let SurveyRun { driver, results, progress, share, rows, places, keeps, file_count, .. } = self;
         let results = &*results;
         let mut advance = || {
             progress.advance(1);
             let results = results.lock().unwrap_or_else(PoisonError::into_inner);
-            progress.tell(|| format!(", {} of {file_count} files, {} lines", results.files, results.lines));
+            progress.describe(|| format!(", {} of {file_count} files, {} lines", results.files, results.lines));
         };
         let project = driver.project(&package.files, &package.files, self.source.clone(), Vec::new, &mut advance);
         let session: Session<'_, Survey> = Session::new(&project, self.analysis);

@@ -32,7 +32,7 @@ pub fn remove_all() {
 #[derive(Debug)]
 pub struct Temporary {
     file: NamedTempFile,
-    _entry: Entry,
+    _entry: Registration,
 }
 
 impl Temporary {
@@ -47,7 +47,7 @@ impl Temporary {
         let file = builder.tempfile_in(directory)?;
         let path = file.path().to_path_buf();
         existing.insert(path.clone());
-        Ok(Temporary { file, _entry: Entry(path) })
+        Ok(Temporary { file, _entry: Registration(path) })
     }
 
     /// The file.
@@ -74,9 +74,9 @@ impl Write for Temporary {
 
 /// An entry of [`EXISTING`], as long as the file exists under that name.
 #[derive(Debug)]
-struct Entry(PathBuf);
+struct Registration(PathBuf);
 
-impl Drop for Entry {
+impl Drop for Registration {
     fn drop(&mut self) {
         existing().remove(&self.0);
     }

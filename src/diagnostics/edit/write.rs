@@ -85,20 +85,20 @@ pub fn write_atomically(path: &Path, original: &[u8], new: &[u8]) -> Result<(), 
 pub struct NewFile {
     /// The place, with symbolic links followed.
     path: PathBuf,
-    output: BufWriter<Output>,
+    output: BufWriter<Sink>,
 }
 
 #[derive(Debug)]
-enum Output {
+enum Sink {
     Temporary(Temporary),
     Direct(File),
 }
 
-impl Output {
+impl Sink {
     fn file(&self) -> &File {
         match self {
-            Output::Temporary(temporary) => temporary.as_file(),
-            Output::Direct(file) => file,
+            Sink::Temporary(temporary) => temporary.as_file(),
+            Sink::Direct(file) => file,
         }
     }
 }
@@ -113,13 +113,13 @@ impl NewFile {
         let metadata = fs::metadata(path).ok();
         if metadata.as_ref().is_some_and(|metadata| !metadata.is_file()) {
             let file = OpenOptions::new().write(true).open(path)?;
-            return Ok(NewFile { path: path.to_path_buf(), output: BufWriter::new(Output::Direct(file)) });
+            return Ok(NewFile { path: path.to_path_buf(), output: BufWriter::new(Sink::Direct(file)) });
         }
         let path = fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
         let folder = path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
         let permissions = metadata.map(|metadata| metadata.permissions()).or_else(usual_permissions);
         let temporary = Temporary::new_in(folder, permissions)?;
-        Ok(NewFile { path, output: BufWriter::new(Output::Temporary(temporary)) })
+        Ok(NewFile { path, output: BufWriter::new(Sink::Temporary(temporary)) })
     }
 
     /// Another way to write to it, for who wants to own what it writes to.
@@ -138,8 +138,8 @@ impl NewFile {
     /// When the system refuses to; what was there before still is.
     pub fn finish(self) -> io::Result<()> {
         match self.output.into_inner().map_err(|error| error.into_error())? {
-            Output::Temporary(temporary) => temporary.persist(&self.path),
-            Output::Direct(_) => Ok(()),
+            Sink::Temporary(temporary) => temporary.persist(&self.path),
+            Sink::Direct(_) => Ok(()),
         }
     }
 }
@@ -165,7 +165,7 @@ impl Write for NewFile {
     }
 }
 
-impl Write for Output {
+impl Write for Sink {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         self.file().write(bytes)
     }

@@ -14,7 +14,7 @@ pub fn render<E: Entry>(report: &Report<'_, E>, selected: &[usize]) -> Vec<Piece
     }
     if let (Some(texts), Some((_, entries))) = (report.texts, &report.listing) {
         for (span, sentence) in entries.iter().flat_map(Entry::sentences) {
-            let location = Location::of(texts, span);
+            let location = Location::from_span(texts, span);
             let text = format!("{}: {sentence}\n", place(&location.path, location.start));
             lines.push((location, Piece::of_listing(text)));
         }

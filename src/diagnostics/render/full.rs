@@ -190,7 +190,7 @@ fn render_entry<E: Entry>(texts: &SourceTexts, entry: &E, palette: &Palette) -> 
     if conclusions.is_empty() {
         return String::new();
     }
-    let location = Location::of(texts, entry.span());
+    let location = Location::from_span(texts, entry.span());
     let Palette { strong, faint, .. } = palette;
     let mut text = format!("{strong}{}{strong:#}", place(&location.path, location.start));
     if !entry.unit().is_empty() {

@@ -24,11 +24,11 @@ struct Issue {
 #[derive(Serialize)]
 struct IssueLocation {
     path: String,
-    lines: Lines,
+    lines: LinesRecord,
 }
 
 #[derive(Serialize)]
-struct Lines {
+struct LinesRecord {
     begin: u32,
     end: u32,
 }
@@ -47,7 +47,7 @@ pub fn issue(root: &Path, finding: &Finding, fingerprint: String) -> String {
         },
         location: IssueLocation {
             path: paths::relative_text(root, &location.path),
-            lines: Lines { begin: location.start.line, end: location.end.line },
+            lines: LinesRecord { begin: location.start.line, end: location.end.line },
         },
     })
 }

@@ -25,19 +25,24 @@ pub const VERSION: u32 = 1;
 /// The document, one record on each line: a person can read it, and `diff` and `grep` can. Its first list is printed as
 /// it grows, the others wait for the end.
 #[derive(Debug)]
-pub struct Document {
+pub struct JsonDocument {
     contents: Contents,
-    files: List,
-    entries: List,
-    findings: List,
+    files: JsonList,
+    entries: JsonList,
+    findings: JsonList,
 }
 
-impl Document {
+impl JsonDocument {
     /// An empty document.
     pub fn new(contents: Contents) -> Self {
         let findings_alone = contents == Contents::Findings;
-        let [files, entries] = [List::default(), List::spooled()];
-        Document { contents, files, entries, findings: if findings_alone { List::default() } else { List::spooled() } }
+        let [files, entries] = [JsonList::default(), JsonList::spooled()];
+        JsonDocument {
+            contents,
+            files,
+            entries,
+            findings: if findings_alone { JsonList::default() } else { JsonList::spooled() },
+        }
     }
 
     /// What stands before the first file.
@@ -81,15 +86,15 @@ impl Document {
 
 /// A list of the document, each element on its own line.
 #[derive(Debug, Default)]
-struct List {
+struct JsonList {
     has_elements: bool,
     /// Where it waits, if other lists stand before it.
     waiting: Option<Spool>,
 }
 
-impl List {
+impl JsonList {
     fn spooled() -> Self {
-        List { waiting: Some(Spool::default()), ..List::default() }
+        JsonList { waiting: Some(Spool::default()), ..JsonList::default() }
     }
 
     /// Adds a record; to `text` if it can be printed at once.
@@ -200,7 +205,7 @@ pub struct SpanRecord {
 impl SpanRecord {
     /// A span in a record of the file whose texts these are.
     pub fn new(texts: &SourceTexts, span: Span) -> Self {
-        SpanRecord::within(&texts.root().path, &Location::of(texts, span))
+        SpanRecord::within(&texts.root().path, &Location::from_span(texts, span))
     }
 
     /// A location in a record of a file.

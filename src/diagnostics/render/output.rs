@@ -90,18 +90,18 @@ type Cause = (&'static Rule, String);
 pub struct Causes(Arc<Mutex<BTreeMap<Cause, (usize, String)>>>);
 
 impl Causes {
-    fn with<T>(&self, act: impl FnOnce(&mut BTreeMap<Cause, (usize, String)>) -> T) -> T {
+    fn with_lock<T>(&self, act: impl FnOnce(&mut BTreeMap<Cause, (usize, String)>) -> T) -> T {
         act(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
     /// Whether the cause of a finding was reported of another file.
     fn were_reported(&self, finding: &Finding) -> bool {
-        cause(finding).is_some_and(|cause| self.with(|reported| reported.contains_key(&cause)))
+        cause(finding).is_some_and(|cause| self.with_lock(|reported| reported.contains_key(&cause)))
     }
 
     /// Counts a finding with this cause, and says whether it is the first.
     fn is_first(&self, cause: Cause, message: String) -> bool {
-        self.with(|reported| {
+        self.with_lock(|reported| {
             let (count, _) = reported.entry(cause).or_insert((0, message));
             *count += 1;
             *count == 1
@@ -111,7 +111,7 @@ impl Causes {
     /// What was found again, most often first.
     fn render(&self) -> String {
         let mut again: Vec<(usize, String)> =
-            self.with(|reported| reported.values().filter(|(count, _)| *count > 1).cloned().collect());
+            self.with_lock(|reported| reported.values().filter(|(count, _)| *count > 1).cloned().collect());
         again.sort_by(|(left, _), (right, _)| right.cmp(left));
         let mut text = String::new();
         if !again.is_empty() {
@@ -139,7 +139,7 @@ pub struct Rendered {
     findings: Vec<Reported>,
     /// The numbers of those whose cause is reported once, with their messages.
     causes: Vec<(usize, Cause, String)>,
-    content: Content,
+    content: DocumentContent,
 }
 
 /// What is left of a finding that was rendered.
@@ -166,7 +166,7 @@ impl Reported {
 }
 
 #[derive(Debug)]
-enum Content {
+enum DocumentContent {
     /// Texts in their order.
     Pieces(Vec<Piece>),
     /// Records of the JSON document.
@@ -175,9 +175,9 @@ enum Content {
     Suite(String, Vec<(usize, TestCase)>),
 }
 
-impl Default for Content {
+impl Default for DocumentContent {
     fn default() -> Self {
-        Content::Pieces(Vec::new())
+        DocumentContent::Pieces(Vec::new())
     }
 }
 
@@ -199,14 +199,16 @@ impl Output {
         }
         let each = |render: &mut dyn FnMut(&Finding) -> String| {
             let piece = |&number: &usize| Piece::of_finding(number, render(&findings[number]));
-            Content::Pieces(selected.iter().map(piece).collect())
+            DocumentContent::Pieces(selected.iter().map(piece).collect())
         };
         let mut fingerprints = Fingerprints::new(&self.root, report.texts);
         let content = match self.format {
-            Format::Full => Content::Pieces(full::render(&report, &selected, &self.palette, self.rule_url.as_deref())),
-            Format::Concise => Content::Pieces(concise::render(&report, &selected)),
-            Format::Json => Content::Records(Records::new(&report, Tags::None)),
-            Format::Jsonl => Content::Pieces(jsonl::render(&report)),
+            Format::Full => {
+                DocumentContent::Pieces(full::render(&report, &selected, &self.palette, self.rule_url.as_deref()))
+            }
+            Format::Concise => DocumentContent::Pieces(concise::render(&report, &selected)),
+            Format::Json => DocumentContent::Records(Records::new(&report, Tags::None)),
+            Format::Jsonl => DocumentContent::Pieces(jsonl::render(&report)),
             Format::Sarif => each(&mut |finding| {
                 let fingerprint = fingerprints.of_next(finding);
                 sarif::result(self.registry, &self.root, report.texts, finding, fingerprint)
@@ -216,7 +218,7 @@ impl Output {
             Format::Rdjsonl => each(&mut |finding| rdjsonl::diagnostic(&self.root, report.texts, finding)),
             Format::Junit => {
                 let cases = selected.iter().map(|&number| (number, junit::case(&self.root, &findings[number])));
-                Content::Suite(junit::name(&self.root, report.path), cases.collect())
+                DocumentContent::Suite(junit::name(&self.root, report.path), cases.collect())
             }
         };
         Rendered { findings: findings.iter().map(|finding| Reported::new(self, finding)).collect(), causes, content }
@@ -228,7 +230,7 @@ impl Output {
 pub struct Document {
     format: Format,
     registry: Registry,
-    records: json::Document,
+    records: json::JsonDocument,
     suites: Vec<TestSuite>,
     has_pieces: bool,
     /// The identities of the findings so far.
@@ -251,7 +253,7 @@ impl Document {
         Document {
             format: output.format,
             registry: output.registry,
-            records: json::Document::new(contents),
+            records: json::JsonDocument::new(contents),
             suites: Vec::new(),
             has_pieces: false,
             emitted: HashSet::new(),
@@ -299,7 +301,7 @@ impl Document {
         let passes = |piece: &Piece| piece.finding.is_none_or(|number| is_shown[number]);
         let mut text = String::new();
         match content {
-            Content::Pieces(pieces) => {
+            DocumentContent::Pieces(pieces) => {
                 for piece in pieces.into_iter().filter(passes) {
                     if std::mem::replace(&mut self.has_pieces, true) {
                         text.push_str(self.separator());
@@ -307,8 +309,8 @@ impl Document {
                     text.push_str(&piece.text);
                 }
             }
-            Content::Records(records) => text = self.records.add(records, passes)?,
-            Content::Suite(name, cases) => {
+            DocumentContent::Records(records) => text = self.records.add(records, passes)?,
+            DocumentContent::Suite(name, cases) => {
                 let cases = cases.into_iter().filter(|(number, _)| is_shown[*number]).map(|(_, case)| case);
                 self.suites.push(junit::suite(&name, cases.collect()));
             }

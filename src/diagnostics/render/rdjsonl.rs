@@ -14,20 +14,20 @@ struct Diagnostic {
     message: String,
     location: DiagnosticLocation,
     severity: &'static str,
-    source: Source,
+    source: SourceRecord,
     code: Code,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    suggestions: Vec<Suggestion>,
+    suggestions: Vec<SuggestionRecord>,
 }
 
 #[derive(Serialize)]
 struct DiagnosticLocation {
     path: String,
-    range: Range,
+    range: TextRange,
 }
 
 #[derive(Serialize)]
-struct Source {
+struct SourceRecord {
     name: &'static str,
 }
 
@@ -38,7 +38,7 @@ struct Code {
 
 /// From a position up to the one behind.
 #[derive(Serialize)]
-struct Range {
+struct TextRange {
     start: Position,
     end: Position,
 }
@@ -51,8 +51,8 @@ struct Position {
 }
 
 #[derive(Serialize)]
-struct Suggestion {
-    range: Range,
+struct SuggestionRecord {
+    range: TextRange,
     text: String,
 }
 
@@ -65,14 +65,14 @@ pub fn diagnostic(root: &Path, texts: Option<&SourceTexts>, finding: &Finding) -
         message: finding.text(),
         location: DiagnosticLocation {
             path: paths::relative_text(root, path),
-            range: Range { start: position(start), end: position(end) },
+            range: TextRange { start: position(start), end: position(end) },
         },
         severity: match finding.severity {
             Severity::Error => "ERROR",
             Severity::Warning => "WARNING",
             Severity::Note => "INFO",
         },
-        source: Source { name: "camfort-rs" },
+        source: SourceRecord { name: "camfort-rs" },
         code: Code { value: finding.rule.code },
         suggestions: finding.fix.iter().flat_map(|fix| &fix.changes).filter_map(suggestion).collect(),
     });
@@ -88,8 +88,9 @@ fn byte_column(text: Option<&SourceText>, at: LineColumn) -> u32 {
 }
 
 /// A change of whole lines; `None` when the new ones aren't Unicode.
-fn suggestion(change: &LineChange) -> Option<Suggestion> {
+fn suggestion(change: &LineChange) -> Option<SuggestionRecord> {
     let line_start = |line| Position { line, column: 1 };
-    let range = Range { start: line_start(change.first_line), end: line_start(change.first_line + change.line_count) };
-    Some(Suggestion { range, text: change.unicode_lines()?.iter().flat_map(|line| [*line, "\n"]).collect() })
+    let range =
+        TextRange { start: line_start(change.first_line), end: line_start(change.first_line + change.line_count) };
+    Some(SuggestionRecord { range, text: change.unicode_lines()?.iter().flat_map(|line| [*line, "\n"]).collect() })
 }

@@ -97,7 +97,7 @@ struct SarifLocation {
 #[serde(rename_all = "camelCase")]
 struct PhysicalLocation {
     artifact_location: ArtifactLocation,
-    region: Region,
+    region: TextRegion,
 }
 
 /// 3.4
@@ -109,7 +109,7 @@ struct ArtifactLocation {
 /// 3.30, a text region of line and column
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-struct Region {
+struct TextRegion {
     start_line: u32,
     start_column: u32,
     end_line: u32,
@@ -129,14 +129,14 @@ struct SarifFix {
 #[serde(rename_all = "camelCase")]
 struct ArtifactChange {
     artifact_location: ArtifactLocation,
-    replacements: Vec<Replacement>,
+    replacements: Vec<ReplacementRecord>,
 }
 
 /// 3.57
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-struct Replacement {
-    deleted_region: Region,
+struct ReplacementRecord {
+    deleted_region: TextRegion,
     inserted_content: ArtifactContent,
 }
 
@@ -218,8 +218,8 @@ fn location(root: &Path, at: &Location) -> SarifLocation {
     SarifLocation { id: None, physical_location, message: None }
 }
 
-fn region(start: LineColumn, end: LineColumn) -> Region {
-    Region { start_line: start.line, start_column: start.column, end_line: end.line, end_column: end.column }
+fn region(start: LineColumn, end: LineColumn) -> TextRegion {
+    TextRegion { start_line: start.line, start_column: start.column, end_line: end.line, end_column: end.column }
 }
 
 /// A fix of whole lines, with the line ends of the file; `None` when the lines aren't Unicode.
@@ -230,7 +230,7 @@ fn sarif_fix(root: &Path, texts: Option<&SourceTexts>, path: &Path, fix: &Fix) -
     Some(SarifFix { description: message(fix.description.to_owned()), artifact_changes: [changes] })
 }
 
-fn replacement(text: Option<&SourceText>, change: &LineChange) -> Option<Replacement> {
+fn replacement(text: Option<&SourceText>, change: &LineChange) -> Option<ReplacementRecord> {
     let LineChange { first_line, line_count, .. } = change;
     let replaced = text.map_or(&b""[..], |text| &text.bytes[..text.line_start(first_line + 1) as usize]);
     let line_end = match replaced {
@@ -240,7 +240,7 @@ fn replacement(text: Option<&SourceText>, change: &LineChange) -> Option<Replace
     };
     let lines = change.unicode_lines()?;
     let line_start = |line| LineColumn { line, column: 1 };
-    Some(Replacement {
+    Some(ReplacementRecord {
         deleted_region: region(line_start(*first_line), line_start(first_line + line_count)),
         inserted_content: ArtifactContent { text: lines.iter().flat_map(|line| [*line, line_end]).collect() },
     })

@@ -5,14 +5,14 @@ use std::fs::File;
 use std::io::{self, BufRead, BufReader, Cursor, Read, Seek, SeekFrom, Write};
 
 /// Bytes that are held in memory, and about as many that are read back at once.
-const HELD: usize = 4 << 20;
+const BUFFERED: usize = 4 << 20;
 const CHUNK: usize = 64 << 10;
 
 /// Lines that are written once and then read once.
 #[derive(Debug, Default)]
 pub struct Spool {
     /// What is not in the file yet.
-    held: Vec<u8>,
+    buffer: Vec<u8>,
     file: Option<File>,
     /// No temporary file can be made here: everything stays in memory.
     is_confined: bool,
@@ -25,8 +25,8 @@ impl Spool {
     ///
     /// When there is a temporary file that can't take it: a full disk.
     pub fn push(&mut self, text: &str) -> io::Result<()> {
-        self.held.extend_from_slice(text.as_bytes());
-        if self.held.len() < HELD || self.is_confined {
+        self.buffer.extend_from_slice(text.as_bytes());
+        if self.buffer.len() < BUFFERED || self.is_confined {
             return Ok(());
         }
         if self.file.is_none() {
@@ -35,8 +35,8 @@ impl Spool {
         match &mut self.file {
             None => self.is_confined = true,
             Some(file) => {
-                file.write_all(&self.held)?;
-                self.held.clear();
+                file.write_all(&self.buffer)?;
+                self.buffer.clear();
             }
         }
         Ok(())
@@ -48,7 +48,7 @@ impl Spool {
     ///
     /// Those of `print`, and when the temporary file can't be read.
     pub fn replay<E: From<io::Error>>(self, mut print: impl FnMut(&str) -> Result<(), E>) -> Result<(), E> {
-        let Spool { held, file, .. } = self;
+        let Spool { buffer, file, .. } = self;
         let written: Box<dyn Read> = match file {
             None => Box::new(io::empty()),
             Some(mut file) => {
@@ -56,7 +56,7 @@ impl Spool {
                 Box::new(file)
             }
         };
-        let mut lines = BufReader::new(written.chain(Cursor::new(held)));
+        let mut lines = BufReader::new(written.chain(Cursor::new(buffer)));
         let mut text = String::new();
         while lines.read_line(&mut text)? > 0 {
             if text.len() >= CHUNK {
@@ -95,11 +95,11 @@ mod tests {
     #[test]
     fn without_a_temporary_file_everything_stays_in_memory() -> io::Result<()> {
         let mut spool = Spool { is_confined: true, ..Spool::default() };
-        let line = "x".repeat(HELD) + "\n";
+        let line = "x".repeat(BUFFERED) + "\n";
         spool.push(&line)?;
         spool.push(&line)?;
         assert!(spool.file.is_none());
-        assert_eq!(spool.held.len(), 2 * line.len());
+        assert_eq!(spool.buffer.len(), 2 * line.len());
         Ok(())
     }
 }

@@ -1,28 +1,28 @@
 //! The extended language: offsets away from the origin and with gaps, along several directions, and fixed indices.
 
 use super::{read, text};
-use crate::region::Place::{Fixed, Offset, SomeFixed};
+use crate::region::DecodedIndex::{Fixed, Offset, SomeFixed};
 use crate::region::{
-    Budget, Component, Direction, Extent, HIGHEST_DIMENSION, Inferred, Interval, IntervalScheme, Place, REACH,
+    Budget, Component, DecodedIndex, Direction, Extent, HIGHEST_DIMENSION, Inferred, Interval, IntervalScheme, REACH,
     RegionLanguage, Scheme, SubscriptScheme, Unf, coalesce, infer_regions, join, shortest, split,
 };
 use proptest::prelude::*;
 use std::time::{Duration, Instant};
 
-fn usual(offset: i64) -> Option<Place> {
+fn usual(offset: i64) -> Option<DecodedIndex> {
     Some(Offset(Direction::Usual, offset))
 }
 
-fn along(dimension: usize, offset: i64) -> Option<Place> {
+fn along(dimension: usize, offset: i64) -> Option<DecodedIndex> {
     Some(Offset(Direction::Along(dimension), offset))
 }
 
-fn free(offset: i64) -> Option<Place> {
+fn free(offset: i64) -> Option<DecodedIndex> {
     Some(Offset(Direction::Free, offset))
 }
 
-fn places(reads: &[&[Option<Place>]]) -> Vec<SubscriptScheme> {
-    let code = |place: &Option<Place>| place.map(|place| place.code().expect("it has an integer"));
+fn places(reads: &[&[Option<DecodedIndex>]]) -> Vec<SubscriptScheme> {
+    let code = |place: &Option<DecodedIndex>| place.map(|place| place.code().expect("it has an integer"));
     reads.iter().map(|places| read(&places.iter().map(code).collect::<Vec<_>>())).collect()
 }
 
@@ -89,10 +89,10 @@ fn what_needs_too_many_constants_lies_between_bounds() {
     let both: Vec<i64> = irregular.iter().flat_map(|offset| [*offset, -offset]).collect();
     assert_eq!(offsets(&both), format!("C1 <= C{}", 29 * 29));
     let turned: Vec<_> = irregular.iter().map(|offset| [along(2, *offset)]).chain([[usual(-1)]]).collect();
-    let turned: Vec<&[Option<Place>]> = turned.iter().map(|read| read.as_slice()).collect();
+    let turned: Vec<&[Option<DecodedIndex>]> = turned.iter().map(|read| read.as_slice()).collect();
     assert_eq!(inferred(&places(&turned)), format!("B1o + F1>2 <= B1o + F{}>2", 29 * 29));
     let fixed: Vec<_> = irregular.iter().map(|index| [Some(Fixed(*index))]).chain([[usual(-1)]]).collect();
-    let fixed: Vec<&[Option<Place>]> = fixed.iter().map(|read| read.as_slice()).collect();
+    let fixed: Vec<&[Option<DecodedIndex>]> = fixed.iter().map(|read| read.as_slice()).collect();
     assert_eq!(inferred(&places(&fixed)), "B1o <= B1o + X?");
     assert_eq!(inferred(&places(&fixed[..24])).split(" + ").count(), 24);
 }
@@ -140,7 +140,7 @@ fn irregular_reads_take_bounded_time() {
 }
 
 /// The places that tests read at.
-fn place() -> impl Strategy<Value = Option<Place>> {
+fn place() -> impl Strategy<Value = Option<DecodedIndex>> {
     prop_oneof![
         1 => Just(None),
         12 => (-3i64..=3).prop_map(usual),
@@ -159,7 +159,7 @@ fn reads(rank: usize, most: usize) -> impl Strategy<Value = Vec<SubscriptScheme>
 /// The integers at which sets of these places can differ.
 fn window(rank: usize) -> Vec<Vec<i64>> {
     let offsets = (-4..=4).map(usual).chain((-3..=3).map(|offset| along(2, offset))).chain((-1..=1).map(free));
-    let fixed = [Fixed(1), Fixed(2), Place::named("wall"), SomeFixed].map(Some);
+    let fixed = [Fixed(1), Fixed(2), DecodedIndex::named("wall"), SomeFixed].map(Some);
     let codes: Vec<i64> = offsets.chain(fixed).filter_map(|place| place?.code()).collect();
     let mut points = vec![Vec::new()];
     for _ in 0..rank {
@@ -184,7 +184,7 @@ fn printable_intervals() -> Vec<Interval> {
     let offsets: Vec<Interval> = touching.chain(shifted).flatten().collect();
     let directions = [Direction::Usual, Direction::Along(2), Direction::Free];
     let directed = directions.iter().flat_map(|direction| offsets.iter().filter_map(|one| one.along(*direction)));
-    directed.chain([Fixed(1), Fixed(2), SomeFixed].map(Interval::at)).collect()
+    directed.chain([Fixed(1), Fixed(2), SomeFixed].map(Interval::from_index)).collect()
 }
 
 fn interval() -> impl Strategy<Value = Interval> {

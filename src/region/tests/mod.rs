@@ -4,7 +4,7 @@ mod examples;
 mod extended;
 mod laws;
 
-use super::{Component, Direction, IntervalScheme, Place, Scheme, Shape, SubscriptScheme, Unf};
+use super::{Component, DecodedIndex, Direction, IntervalKind, IntervalScheme, Scheme, SubscriptScheme, Unf};
 
 /// A read from one offset per dimension; `None` is an absolute index.
 pub(crate) fn read(offsets: &[Option<i64>]) -> SubscriptScheme {
@@ -29,16 +29,16 @@ fn scheme_text(scheme: &IntervalScheme) -> String {
 fn interval_text(interval: &super::Interval) -> String {
     let hole = if interval.contains_zero() { "" } else { "o" };
     let set = match interval.shape() {
-        Shape::Pointed => "P".to_owned(),
-        Shape::Backward => format!("B{}{hole}", interval.depth()),
-        Shape::Forward => format!("F{}{hole}", interval.depth()),
-        Shape::Centered => format!("C{}{hole}", interval.depth()),
-        Shape::Asymmetric => format!("[{}..{}]{hole}", interval.lower(), interval.upper()),
-        Shape::Shifted if interval.depth() == 0 => format!("S({})", interval.amount()),
-        Shape::Shifted => format!("S({},{})", interval.amount(), interval.depth()),
-        Shape::Fixed => match interval.fixed() {
-            Some(Place::Fixed(value)) => format!("X({value})"),
-            Some(Place::SomeFixed) => "X?".to_owned(),
+        IntervalKind::Pointed => "P".to_owned(),
+        IntervalKind::Backward => format!("B{}{hole}", interval.depth()),
+        IntervalKind::Forward => format!("F{}{hole}", interval.depth()),
+        IntervalKind::Centered => format!("C{}{hole}", interval.depth()),
+        IntervalKind::Asymmetric => format!("[{}..{}]{hole}", interval.lower(), interval.upper()),
+        IntervalKind::Shifted if interval.depth() == 0 => format!("S({})", interval.amount()),
+        IntervalKind::Shifted => format!("S({},{})", interval.amount(), interval.depth()),
+        IntervalKind::Fixed => match interval.fixed() {
+            Some(DecodedIndex::Fixed(value)) => format!("X({value})"),
+            Some(DecodedIndex::SomeFixed) => "X?".to_owned(),
             other => format!("{other:?}"),
         },
     };

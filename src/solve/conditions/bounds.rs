@@ -1,10 +1,10 @@
 //! What single variables can be, as far as the rows of a conjunction say so one by one.
 
 use super::conjunction::Conjunction;
-use super::linear::{Formula, Row, Variable};
+use super::linear::{LinearFormula, Row, Variable};
 
 /// What single variables can be.
-pub struct Bounds {
+pub struct VariableBounds {
     of: Vec<(i64, i64)>,
     /// Whether some variable can be nothing.
     pub is_empty: bool,
@@ -13,10 +13,10 @@ pub struct Bounds {
 /// Bounds beyond this are none.
 const FAR: i64 = 1 << 40;
 
-impl Bounds {
+impl VariableBounds {
     /// The bounds that the rows of a conjunction give.
-    pub fn of(conjunction: &Conjunction<'_>, variable_count: usize) -> Self {
-        let mut bounds = Bounds { of: vec![(-FAR, FAR); variable_count], is_empty: false };
+    pub fn new(conjunction: &Conjunction<'_>, variable_count: usize) -> Self {
+        let mut bounds = VariableBounds { of: vec![(-FAR, FAR); variable_count], is_empty: false };
         for _ in 0..4 {
             let mut changed = false;
             for row in &conjunction.not_negative {
@@ -100,20 +100,20 @@ impl Bounds {
     }
 
     /// Whether a formula holds, if the bounds say so.
-    pub fn decide(&self, formula: &Formula) -> Option<bool> {
+    pub fn decide(&self, formula: &LinearFormula) -> Option<bool> {
         match formula {
-            Formula::NotNegative(row) => {
+            LinearFormula::NotNegative(row) => {
                 if self.is_always_negative(row, 1) {
                     return Some(false);
                 }
                 self.is_never_negative(row, 1).then_some(true)
             }
-            Formula::Zero(row) => {
+            LinearFormula::Zero(row) => {
                 let differs = self.is_always_negative(row, 1) || self.is_always_negative(row, -1);
                 let is_zero = self.is_never_negative(row, 1) && self.is_never_negative(row, -1);
                 if differs { Some(false) } else { is_zero.then_some(true) }
             }
-            Formula::All(parts) => {
+            LinearFormula::All(parts) => {
                 let mut all_hold = true;
                 for part in parts {
                     match self.decide(part) {
@@ -123,7 +123,7 @@ impl Bounds {
                 }
                 all_hold.then_some(true)
             }
-            Formula::Any(parts) => {
+            LinearFormula::Any(parts) => {
                 let mut none_holds = true;
                 for part in parts {
                     match self.decide(part) {

@@ -1,6 +1,6 @@
 //! What holds together, and the choices that are still to be made.
 
-use super::linear::{Formula, Row, Variable};
+use super::linear::{LinearFormula, Row, Variable};
 
 /// What holds together: rows that are 0, rows that are not negative, and choices that are still to be made.
 #[derive(Clone, Default)]
@@ -10,15 +10,15 @@ pub struct Conjunction<'p> {
     /// Rows that are not negative.
     pub not_negative: Vec<&'p Row>,
     /// Of each of these at least one holds.
-    pub choices: Vec<Vec<&'p Formula>>,
+    pub choices: Vec<Vec<&'p LinearFormula>>,
 }
 
 impl<'p> Conjunction<'p> {
     /// Adds a formula; `false` if it is evident that all can't hold.
-    pub fn assume(&mut self, formula: &'p Formula) -> bool {
+    pub fn assume(&mut self, formula: &'p LinearFormula) -> bool {
         match formula {
-            Formula::All(parts) => parts.iter().all(|part| self.assume(part)),
-            Formula::Any(parts) => match parts.as_slice() {
+            LinearFormula::All(parts) => parts.iter().all(|part| self.assume(part)),
+            LinearFormula::Any(parts) => match parts.as_slice() {
                 [] => false,
                 [single] => self.assume(single),
                 _ => {
@@ -26,14 +26,14 @@ impl<'p> Conjunction<'p> {
                     true
                 }
             },
-            Formula::NotNegative(row) => match row.as_constant() {
+            LinearFormula::NotNegative(row) => match row.as_constant() {
                 Some(value) => value >= 0,
                 None => {
                     self.not_negative.push(row);
                     true
                 }
             },
-            Formula::Zero(row) => match row.as_constant() {
+            LinearFormula::Zero(row) => match row.as_constant() {
                 Some(value) => value == 0,
                 None => {
                     self.zero.push(row);
@@ -103,10 +103,12 @@ impl Sets {
 }
 
 /// Puts all variables of a formula into one set, with the first one.
-fn unite_variables(sets: &mut Sets, formula: &Formula, first: &mut Option<Variable>) {
+fn unite_variables(sets: &mut Sets, formula: &LinearFormula, first: &mut Option<Variable>) {
     match formula {
-        Formula::All(parts) | Formula::Any(parts) => parts.iter().for_each(|of| unite_variables(sets, of, first)),
-        Formula::NotNegative(row) | Formula::Zero(row) => {
+        LinearFormula::All(parts) | LinearFormula::Any(parts) => {
+            parts.iter().for_each(|of| unite_variables(sets, of, first))
+        }
+        LinearFormula::NotNegative(row) | LinearFormula::Zero(row) => {
             for &variable in row.atoms() {
                 sets.unite(Some(*first.get_or_insert(variable)), variable);
             }

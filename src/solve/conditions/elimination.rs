@@ -4,7 +4,7 @@
 use super::answer::{Preference, preferred};
 use super::conjunction::Conjunction;
 use super::linear::Variable;
-use super::rows::{Sum, Sums};
+use super::rows::{SparseRow, SparseRows};
 use crate::symbolic::gcd;
 
 /// Rows of one conjunction.
@@ -22,24 +22,24 @@ pub enum Eliminated {
 }
 
 /// How a variable was eliminated.
-enum Step {
+enum EliminationStep {
     /// It is this, over variables that are eliminated later.
-    Equals(Variable, Sum),
+    Equals(Variable, SparseRow),
     /// These sums, in which it occurs, are not negative.
-    Bounded(Variable, Vec<Sum>),
+    Bounded(Variable, Vec<SparseRow>),
 }
 
 /// Eliminates all variables from the rows of a conjunction, and gives them values with which the rows hold; variables
 /// that occur in none keep theirs.
 pub fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: Preference) -> Eliminated {
-    let mut zero: Vec<Sum> = conjunction.zero.iter().map(|row| Sum::new(row)).collect();
-    let mut sums = Sums::default();
+    let mut zero: Vec<SparseRow> = conjunction.zero.iter().map(|row| SparseRow::new(row)).collect();
+    let mut sums = SparseRows::default();
     for &row in &conjunction.not_negative {
-        if sums.add(Sum::new(row)).is_none() {
+        if sums.add(SparseRow::new(row)).is_none() {
             return Eliminated::Impossible;
         }
     }
-    for &(variable, _) in zero.iter().chain(sums.iter()).flat_map(Sum::terms) {
+    for &(variable, _) in zero.iter().chain(sums.iter()).flat_map(SparseRow::terms) {
         values[variable as usize] = preferred(variable, preference);
     }
     let mut steps = Vec::new();
@@ -53,7 +53,8 @@ pub fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: 
     let mut counts = vec![(0, 0); values.len()];
     while let Some(variable) = sums.cheapest(&mut counts) {
         let with = sums.take(variable);
-        let (lower, upper): (Vec<&Sum>, Vec<&Sum>) = with.iter().partition(|sum| sum.coefficient(variable) > 0);
+        let (lower, upper): (Vec<&SparseRow>, Vec<&SparseRow>) =
+            with.iter().partition(|sum| sum.coefficient(variable) > 0);
         for below in &lower {
             for above in &upper {
                 let Some(combined) = combine(below, above, variable) else { return Eliminated::Unclear };
@@ -65,20 +66,25 @@ pub fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: 
         if sums.len() > MOST_ROWS {
             return Eliminated::Unclear;
         }
-        steps.push(Step::Bounded(variable, with));
+        steps.push(EliminationStep::Bounded(variable, with));
     }
     if give_values(&steps, values).is_some() { Eliminated::Values } else { Eliminated::Unclear }
 }
 
 /// The equality that is eliminated next: one with a coefficient of 1 or -1, if there is one.
-fn take_equality(zero: &mut Vec<Sum>) -> Option<Sum> {
-    let has_unit = |sum: &Sum| sum.terms().iter().any(|(_, factor)| factor.abs() == 1);
+fn take_equality(zero: &mut Vec<SparseRow>) -> Option<SparseRow> {
+    let has_unit = |sum: &SparseRow| sum.terms().iter().any(|(_, factor)| factor.abs() == 1);
     let at = zero.iter().position(has_unit).or(if zero.is_empty() { None } else { Some(0) })?;
     Some(zero.swap_remove(at))
 }
 
 /// Eliminates a variable of an equality; `Some(false)` if it can't hold, `None` on overflow.
-fn eliminate_equality(sum: Sum, zero: &mut [Sum], sums: &mut Sums, steps: &mut Vec<Step>) -> Option<bool> {
+fn eliminate_equality(
+    sum: SparseRow,
+    zero: &mut [SparseRow],
+    sums: &mut SparseRows,
+    steps: &mut Vec<EliminationStep>,
+) -> Option<bool> {
     if sum.terms().is_empty() {
         return Some(sum.constant() == 0);
     }
@@ -92,7 +98,7 @@ fn eliminate_equality(sum: Sum, zero: &mut [Sum], sums: &mut Sums, steps: &mut V
         return Some(sums.add(sum).is_some() && sums.add(opposite).is_some());
     };
     // With the coefficient 1 or -1 a multiple of the equality takes the variable out of another sum.
-    let without = |other: &Sum| other.combined(1, &sum, other.coefficient(variable).checked_mul(-factor)?);
+    let without = |other: &SparseRow| other.combined(1, &sum, other.coefficient(variable).checked_mul(-factor)?);
     for other in zero.iter_mut().filter(|other| other.coefficient(variable) != 0) {
         *other = without(other)?;
     }
@@ -101,26 +107,26 @@ fn eliminate_equality(sum: Sum, zero: &mut [Sum], sums: &mut Sums, steps: &mut V
             return Some(false);
         }
     }
-    steps.push(Step::Equals(variable, sum));
+    steps.push(EliminationStep::Equals(variable, sum));
     Some(true)
 }
 
 /// What two sums say together in which a variable has a positive and a negative coefficient.
-fn combine(below: &Sum, above: &Sum, variable: Variable) -> Option<Sum> {
+fn combine(below: &SparseRow, above: &SparseRow, variable: Variable) -> Option<SparseRow> {
     let (positive, negative) = (below.coefficient(variable), above.coefficient(variable).checked_neg()?);
     let divisor = i64::try_from(gcd(positive.unsigned_abs(), negative.unsigned_abs())).ok()?;
     below.combined(negative / divisor, above, positive / divisor)
 }
 
 /// Gives values to all variables, the last eliminated first; `None` if there is no integer where one is needed.
-fn give_values(steps: &[Step], values: &mut [i64]) -> Option<()> {
+fn give_values(steps: &[EliminationStep], values: &mut [i64]) -> Option<()> {
     for step in steps.iter().rev() {
         match step {
-            Step::Equals(variable, sum) => {
+            EliminationStep::Equals(variable, sum) => {
                 let rest = sum.value(values, Some(*variable))?;
                 values[*variable as usize] = rest.checked_mul(-sum.coefficient(*variable))?;
             }
-            Step::Bounded(variable, sums) => {
+            EliminationStep::Bounded(variable, sums) => {
                 let (mut least, mut most) = (i64::MIN, i64::MAX);
                 for sum in sums {
                     let (factor, rest) = (sum.coefficient(*variable), sum.value(values, Some(*variable))?);

@@ -14,23 +14,25 @@ pub type Row = Affine<Variable>;
 
 /// A formula over rows.
 #[derive(Clone, Debug)]
-pub enum Formula {
+pub enum LinearFormula {
     /// This row is not negative.
     NotNegative(Row),
     /// This row is 0.
     Zero(Row),
     /// All of these hold; nothing is true.
-    All(Vec<Formula>),
+    All(Vec<LinearFormula>),
     /// At least one of these holds; nothing is false.
-    Any(Vec<Formula>),
+    Any(Vec<LinearFormula>),
 }
 
-impl Formula {
+impl LinearFormula {
     /// A variable that it speaks of.
     pub fn first_variable(&self) -> Option<Variable> {
         match self {
-            Formula::NotNegative(row) | Formula::Zero(row) => row.atoms().next().copied(),
-            Formula::All(parts) | Formula::Any(parts) => parts.iter().find_map(Formula::first_variable),
+            LinearFormula::NotNegative(row) | LinearFormula::Zero(row) => row.atoms().next().copied(),
+            LinearFormula::All(parts) | LinearFormula::Any(parts) => {
+                parts.iter().find_map(LinearFormula::first_variable)
+            }
         }
     }
 }
@@ -39,7 +41,7 @@ impl Formula {
 #[derive(Debug)]
 pub struct Problem {
     /// All that holds: the condition, and what is known of its operations.
-    pub formulas: Vec<Formula>,
+    pub formulas: Vec<LinearFormula>,
     variables: FxHashMap<Atom, Variable>,
     /// Variables for the truth values that places stand for: 0 or 1. In order, so that the same is made of conditions
     /// that differ in the numbers of places only.
@@ -118,12 +120,12 @@ impl Problem {
             let mut number = 1_i64;
             for (_, row) in operands.iter().enumerate().filter(|(at, _)| *at != free) {
                 let value = value_of(row, values)?;
-                special.formulas.push(Formula::Zero(row.clone().checked_add_constant(value.checked_neg()?)?));
+                special.formulas.push(LinearFormula::Zero(row.clone().checked_add_constant(value.checked_neg()?)?));
                 number = number.checked_mul(value)?;
             }
             let (operand, by) = (operands.get(free)?, Row::constant(number));
             let known = match operation {
-                Operation::Product => vec![Formula::Zero(minus(result, &operand.clone().checked_mul(number)?)?)],
+                Operation::Product => vec![LinearFormula::Zero(minus(result, &operand.clone().checked_mul(number)?)?)],
                 Operation::Quotient if number != 0 => quotient(result, operand, &by)?,
                 Operation::Remainder if number != 0 => special.remainder(result, operand, &by)?,
                 Operation::Modulo if number != 0 => special.modulo(result, operand, &by)?,
@@ -144,22 +146,22 @@ impl Problem {
         for (&place, &truth) in &self.truths {
             let Some(&number) = self.variables.get(&Atom::Place(place)) else { continue };
             let (truth, number) = (Row::atom(truth), Row::atom(number));
-            let yes = Formula::All(vec![at_least(&truth, 1)?, not_zero(&number)?]);
-            let no = Formula::All(vec![at_most(&truth, 0)?, Formula::Zero(number)]);
-            self.formulas.push(Formula::Any(vec![yes, no]));
+            let yes = LinearFormula::All(vec![at_least(&truth, 1)?, not_zero(&number)?]);
+            let no = LinearFormula::All(vec![at_most(&truth, 0)?, LinearFormula::Zero(number)]);
+            self.formulas.push(LinearFormula::Any(vec![yes, no]));
         }
         Some(())
     }
 
-    fn formula(&mut self, condition: &Condition) -> Option<Formula> {
+    fn formula(&mut self, condition: &Condition) -> Option<LinearFormula> {
         Some(match condition {
-            Condition::True => Formula::All(Vec::new()),
-            Condition::False => Formula::Any(Vec::new()),
+            Condition::True => LinearFormula::All(Vec::new()),
+            Condition::False => LinearFormula::Any(Vec::new()),
             Condition::Compare(relation, term) => {
                 let row = self.row(term)?;
                 match relation {
-                    Relation::NotNegative => Formula::NotNegative(row),
-                    Relation::Zero => Formula::Zero(row),
+                    Relation::NotNegative => LinearFormula::NotNegative(row),
+                    Relation::Zero => LinearFormula::Zero(row),
                     Relation::NotZero => not_zero(&row)?,
                 }
             }
@@ -167,12 +169,12 @@ impl Problem {
                 let truth = self.truth(*place)?;
                 if *value { at_least(&truth, 1)? } else { at_most(&truth, 0)? }
             }
-            Condition::All(parts) => Formula::All(self.formulas_of(parts)?),
-            Condition::Any(parts) => Formula::Any(self.formulas_of(parts)?),
+            Condition::All(parts) => LinearFormula::All(self.formulas_of(parts)?),
+            Condition::Any(parts) => LinearFormula::Any(self.formulas_of(parts)?),
         })
     }
 
-    fn formulas_of(&mut self, parts: &[Condition]) -> Option<Vec<Formula>> {
+    fn formulas_of(&mut self, parts: &[Condition]) -> Option<Vec<LinearFormula>> {
         parts.iter().map(|part| self.formula(part)).collect()
     }
 
@@ -252,18 +254,18 @@ impl Problem {
     }
 
     /// `left - right * q` for a quotient `q` of which nothing else is asked.
-    fn remainder(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<Formula>> {
+    fn remainder(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
         let Some(divisor) = right.as_constant() else {
             let positive = at_least(right, 1)?;
             let below = not_negative(minus(right, result)?.checked_add_constant(-1)?);
-            let case = |sign: i64| -> Option<Formula> {
+            let case = |sign: i64| -> Option<LinearFormula> {
                 let (left, result) = (left.clone().checked_mul(sign)?, result.clone().checked_mul(sign)?);
                 let upper = not_negative(minus(right, &result)?.checked_add_constant(-1)?);
                 let within = not_negative(minus(&left, &result)?);
-                Some(Formula::All(vec![not_negative(left), not_negative(result), upper, within]))
+                Some(LinearFormula::All(vec![not_negative(left), not_negative(result), upper, within]))
             };
-            let known = Formula::All(vec![positive, below, Formula::Any(vec![case(1)?, case(-1)?])]);
-            return Some(vec![Formula::Any(vec![at_most(right, 0)?, known])]);
+            let known = LinearFormula::All(vec![positive, below, LinearFormula::Any(vec![case(1)?, case(-1)?])]);
+            return Some(vec![LinearFormula::Any(vec![at_most(right, 0)?, known])]);
         };
         let quotient_variable = Row::atom(self.fresh());
         let multiple = quotient_variable.checked_mul(divisor)?;
@@ -271,14 +273,17 @@ impl Problem {
         let most = i64::try_from(divisor.unsigned_abs()).ok()? - 1;
         let positive = vec![not_negative(left.clone()), not_negative(result.clone()), at_most(result, most)?];
         let negative = vec![at_most(left, 0)?, at_most(result, 0)?, at_least(result, most.checked_neg()?)?];
-        Some(vec![Formula::Zero(balance), Formula::Any(vec![Formula::All(positive), Formula::All(negative)])])
+        Some(vec![
+            LinearFormula::Zero(balance),
+            LinearFormula::Any(vec![LinearFormula::All(positive), LinearFormula::All(negative)]),
+        ])
     }
 
-    fn modulo(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<Formula>> {
+    fn modulo(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
         let Some(divisor) = right.as_constant() else {
             let below = not_negative(minus(right, result)?.checked_add_constant(-1)?);
-            let known = Formula::All(vec![at_least(right, 1)?, not_negative(result.clone()), below]);
-            return Some(vec![Formula::Any(vec![at_most(right, 0)?, known])]);
+            let known = LinearFormula::All(vec![at_least(right, 1)?, not_negative(result.clone()), below]);
+            return Some(vec![LinearFormula::Any(vec![at_most(right, 0)?, known])]);
         };
         let quotient_variable = Row::atom(self.fresh());
         let balance = minus(&minus(left, &quotient_variable.checked_mul(divisor)?)?, result)?;
@@ -287,7 +292,7 @@ impl Problem {
         } else {
             vec![at_most(result, 0)?, at_least(result, divisor.checked_add(1)?)?]
         };
-        Some(std::iter::once(Formula::Zero(balance)).chain(range).collect())
+        Some(std::iter::once(LinearFormula::Zero(balance)).chain(range).collect())
     }
 
     /// A new variable.
@@ -308,57 +313,57 @@ fn minus(left: &Row, right: &Row) -> Option<Row> {
     left.clone().checked_add_multiple(right, -1)
 }
 
-fn not_negative(row: Row) -> Formula {
-    Formula::NotNegative(row)
+fn not_negative(row: Row) -> LinearFormula {
+    LinearFormula::NotNegative(row)
 }
 
-fn not_zero(row: &Row) -> Option<Formula> {
-    Some(Formula::Any(vec![at_least(row, 1)?, at_most(row, -1)?]))
+fn not_zero(row: &Row) -> Option<LinearFormula> {
+    Some(LinearFormula::Any(vec![at_least(row, 1)?, at_most(row, -1)?]))
 }
 
-fn at_most(row: &Row, most: i64) -> Option<Formula> {
+fn at_most(row: &Row, most: i64) -> Option<LinearFormula> {
     Some(not_negative(Row::constant(most).checked_add_multiple(row, -1)?))
 }
 
-fn at_least(row: &Row, least: i64) -> Option<Formula> {
+fn at_least(row: &Row, least: i64) -> Option<LinearFormula> {
     Some(not_negative(row.clone().checked_add_constant(least.checked_neg()?)?))
 }
 
 /// The greatest (with sign 1) or least (-1) of some rows: on the right side of each, and one of them.
-fn extreme(result: &Row, operands: &[Row], sign: i64) -> Option<Vec<Formula>> {
+fn extreme(result: &Row, operands: &[Row], sign: i64) -> Option<Vec<LinearFormula>> {
     let mut known = Vec::new();
     let mut one_of = Vec::new();
     for operand in operands {
         let distance = minus(result, operand)?.checked_mul(sign)?;
-        one_of.push(Formula::Zero(distance.clone()));
+        one_of.push(LinearFormula::Zero(distance.clone()));
         known.push(not_negative(distance));
     }
-    known.push(Formula::Any(one_of));
+    known.push(LinearFormula::Any(one_of));
     Some(known)
 }
 
 /// `left / right`, truncated: exact for a constant divisor, else that it lies between 0 and what is divided.
-fn quotient(result: &Row, left: &Row, right: &Row) -> Option<Vec<Formula>> {
+fn quotient(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
     let Some(divisor) = right.as_constant() else {
         let within = not_negative(minus(left, result)?);
-        let known = Formula::All(vec![not_negative(result.clone()), within]);
-        return Some(vec![Formula::Any(vec![at_most(left, -1)?, at_most(right, 0)?, known])]);
+        let known = LinearFormula::All(vec![not_negative(result.clone()), within]);
+        return Some(vec![LinearFormula::Any(vec![at_most(left, -1)?, at_most(right, 0)?, known])]);
     };
     let rest = minus(left, &result.clone().checked_mul(divisor)?)?;
     let most = i64::try_from(divisor.unsigned_abs()).ok()? - 1;
     let positive = vec![not_negative(left.clone()), not_negative(rest.clone()), at_most(&rest, most)?];
     let negative = vec![at_most(left, 0)?, at_most(&rest, 0)?, at_least(&rest, most.checked_neg()?)?];
-    Some(vec![Formula::Any(vec![Formula::All(positive), Formula::All(negative)])])
+    Some(vec![LinearFormula::Any(vec![LinearFormula::All(positive), LinearFormula::All(negative)])])
 }
 
 /// What is said of a product: the sign, and that factors of at least 1 make it no smaller.
-fn product(result: &Row, left: &Row, right: &Row) -> Option<Vec<Formula>> {
-    let grows = |factor: &Row, other: &Row| -> Option<Formula> {
-        Some(Formula::Any(vec![at_most(factor, 0)?, at_most(other, -1)?, not_negative(minus(result, other)?)]))
+fn product(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
+    let grows = |factor: &Row, other: &Row| -> Option<LinearFormula> {
+        Some(LinearFormula::Any(vec![at_most(factor, 0)?, at_most(other, -1)?, not_negative(minus(result, other)?)]))
     };
-    let vanishes = |factor: &Row| -> Option<Formula> {
-        let both = Formula::All(vec![Formula::Zero(factor.clone()), Formula::Zero(result.clone())]);
-        Some(Formula::Any(vec![at_least(factor, 1)?, at_most(factor, -1)?, both]))
+    let vanishes = |factor: &Row| -> Option<LinearFormula> {
+        let both = LinearFormula::All(vec![LinearFormula::Zero(factor.clone()), LinearFormula::Zero(result.clone())]);
+        Some(LinearFormula::Any(vec![at_least(factor, 1)?, at_most(factor, -1)?, both]))
     };
     Some(vec![grows(left, right)?, grows(right, left)?, vanishes(left)?, vanishes(right)?])
 }

@@ -25,12 +25,12 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
 
-use super::Procedure;
+use super::DecisionProcedure;
 use crate::symbolic::Condition;
 use linear::Problem;
 use native::Decided;
-use repair::Values;
-use shared::Question;
+use repair::Valuation;
+use shared::AnswerKey;
 
 use answer::Effort;
 pub use answer::{Model, Satisfiable};
@@ -42,15 +42,15 @@ const MOST_REMEMBERED: usize = 1 << 16;
 /// A solver of conditions with a memory.
 #[derive(Debug)]
 pub struct ConditionSolver {
-    procedure: Procedure,
+    procedure: DecisionProcedure,
     shared: Arc<SharedAnswers>,
     known: FxHashMap<Condition, Satisfiable>,
     /// Whether conditions can hold, as far as that was found out with some effort.
     answered: FxHashMap<Condition, (Option<bool>, Effort)>,
     /// The values with which the last condition held that was to be refuted, and those of the last one that was to
     /// hold: the next of each kind mostly holds with nearly the same.
-    counterexample: Values,
-    example: Values,
+    counterexample: Valuation,
+    example: Valuation,
     /// How much work is left: conjunctions of the native procedure, questions to Z3 for many.
     left: u32,
 }
@@ -66,14 +66,14 @@ const MOST_VARIABLES_FOR_Z3: usize = 16;
 
 impl ConditionSolver {
     /// A solver that nothing was asked yet, and that knows what others have answered.
-    pub fn new(procedure: Procedure, shared: Arc<SharedAnswers>) -> Self {
+    pub fn new(procedure: DecisionProcedure, shared: Arc<SharedAnswers>) -> Self {
         ConditionSolver {
             procedure,
             shared,
             known: FxHashMap::default(),
             answered: FxHashMap::default(),
-            counterexample: Values::default(),
-            example: Values::default(),
+            counterexample: Valuation::default(),
+            example: Valuation::default(),
             left: MOST_WORK,
         }
     }
@@ -109,7 +109,7 @@ impl ConditionSolver {
         self.find_out(conditions, Effort::Decide)
     }
 
-    fn values(&mut self, effort: Effort) -> &mut Values {
+    fn values(&mut self, effort: Effort) -> &mut Valuation {
         if effort == Effort::Refute { &mut self.counterexample } else { &mut self.example }
     }
 
@@ -150,7 +150,7 @@ impl ConditionSolver {
         if self.is_exhausted() {
             return Satisfiable::Unknown;
         }
-        let question = Question::new(condition, effort, self.procedure);
+        let question = AnswerKey::new(condition, effort, self.procedure);
         let known = question.as_ref().and_then(|question| self.shared.get(question));
         let (answer, work) = known.unwrap_or_else(|| {
             let (answer, work) = decided(condition, effort, self.procedure);
@@ -165,14 +165,14 @@ impl ConditionSolver {
 }
 
 /// What a procedure answers, with the work that it took.
-fn decided(condition: &Condition, effort: Effort, procedure: Procedure) -> (Satisfiable, u32) {
+fn decided(condition: &Condition, effort: Effort, procedure: DecisionProcedure) -> (Satisfiable, u32) {
     let Some(problem) = Problem::new(condition) else { return (Satisfiable::Unknown, 0) };
     let Decided { answer: native, is_relaxed, work } = native::decide(&problem, condition, effort);
     let is_open = native == Satisfiable::Unknown && !is_relaxed && problem.variable_count() <= MOST_VARIABLES_FOR_Z3;
     match procedure {
-        Procedure::Z3 if is_open => (z3::decide(&problem, condition), work + WORK_OF_Z3),
-        Procedure::Native | Procedure::Z3 => (native, work),
-        Procedure::Both => {
+        DecisionProcedure::Z3 if is_open => (z3::decide(&problem, condition), work + WORK_OF_Z3),
+        DecisionProcedure::Native | DecisionProcedure::Z3 => (native, work),
+        DecisionProcedure::Both => {
             let agreed = match (native, z3::decide(&problem, condition)) {
                 (Satisfiable::No, Satisfiable::No) => Satisfiable::No,
                 (model @ Satisfiable::Model(_), Satisfiable::Model(_)) => model,

@@ -2,10 +2,10 @@
 //! a choice, its cases are tried.
 
 use super::answer::{Effort, Model, Preference, Satisfiable, model, preferred};
-use super::bounds::Bounds;
+use super::bounds::VariableBounds;
 use super::conjunction::Conjunction;
 use super::elimination::{Eliminated, eliminate};
-use super::linear::{Formula, Problem, Variable, value_of};
+use super::linear::{LinearFormula, Problem, Variable, value_of};
 use crate::symbolic::Condition;
 
 /// Conjunctions looked at for one question.
@@ -37,22 +37,22 @@ pub fn decide(problem: &Problem, condition: &Condition, effort: Effort) -> Decid
         Effort::Decide | Effort::FindSmall => MOST_CASES,
     };
     let preference = if effort == Effort::FindSmall { Preference::Small } else { Preference::Different };
-    let mut search = Search::new(problem, condition, preference, most_cases);
+    let mut search = ModelSearch::new(problem, condition, preference, most_cases);
     let outcome = search.start();
     let mut work = search.cases;
     let mut is_relaxed = false;
     let answer = match outcome {
-        Outcome::Model(found) => Satisfiable::Model(found),
-        Outcome::Impossible => Satisfiable::No,
-        Outcome::GaveUp => Satisfiable::Unknown,
-        Outcome::Values => {
+        CaseOutcome::Model(found) => Satisfiable::Model(found),
+        CaseOutcome::Impossible => Satisfiable::No,
+        CaseOutcome::GaveUp => Satisfiable::Unknown,
+        CaseOutcome::Values => {
             is_relaxed = true;
             let mut special = |first: bool| {
                 let special = problem.linearised(&search.values, first)?;
-                let mut search = Search::new(&special, condition, preference, most_cases);
+                let mut search = ModelSearch::new(&special, condition, preference, most_cases);
                 let outcome = search.start();
                 work += search.cases;
-                if let Outcome::Model(found) = outcome { Some(found) } else { None }
+                if let CaseOutcome::Model(found) = outcome { Some(found) } else { None }
             };
             special(true).or_else(|| special(false)).map_or(Satisfiable::Unknown, Satisfiable::Model)
         }
@@ -63,7 +63,7 @@ pub fn decide(problem: &Problem, condition: &Condition, effort: Effort) -> Decid
 /// Takes out of the choices what the bounds of single variables decide; `false` if all can't hold.
 fn prune(conjunction: &mut Conjunction<'_>, variable_count: usize) -> bool {
     loop {
-        let bounds = Bounds::of(conjunction, variable_count);
+        let bounds = VariableBounds::new(conjunction, variable_count);
         if bounds.is_empty {
             return false;
         }
@@ -92,7 +92,7 @@ fn prune(conjunction: &mut Conjunction<'_>, variable_count: usize) -> bool {
 
 /// A search for values. What a conjunction says falls apart where its parts have no variable in common: each part is
 /// looked at by itself, so that choices of one are not tried with each choice of another.
-struct Search<'p> {
+struct ModelSearch<'p> {
     problem: &'p Problem,
     condition: &'p Condition,
     preference: Preference,
@@ -103,7 +103,7 @@ struct Search<'p> {
 }
 
 /// What came of a conjunction.
-enum Outcome {
+enum CaseOutcome {
     /// The condition holds with this.
     Model(Model),
     /// It holds with the values that its variables have now.
@@ -114,20 +114,20 @@ enum Outcome {
     GaveUp,
 }
 
-impl<'p> Search<'p> {
+impl<'p> ModelSearch<'p> {
     fn new(problem: &'p Problem, condition: &'p Condition, preference: Preference, most_cases: u32) -> Self {
         let values =
             (0..problem.variable_count()).map(|variable| preferred(variable as Variable, preference)).collect();
-        Search { problem, condition, preference, most_cases, cases: 0, values }
+        ModelSearch { problem, condition, preference, most_cases, cases: 0, values }
     }
 
-    fn start(&mut self) -> Outcome {
+    fn start(&mut self) -> CaseOutcome {
         let mut conjunction = Conjunction::default();
         if !self.problem.formulas.iter().all(|formula| conjunction.assume(formula)) {
-            return Outcome::Impossible;
+            return CaseOutcome::Impossible;
         }
         match self.solve(conjunction) {
-            Outcome::Values => self.model().map_or(Outcome::Values, Outcome::Model),
+            CaseOutcome::Values => self.model().map_or(CaseOutcome::Values, CaseOutcome::Model),
             other => other,
         }
     }
@@ -137,62 +137,62 @@ impl<'p> Search<'p> {
     }
 
     /// Looks for values with which a conjunction holds.
-    fn solve(&mut self, mut conjunction: Conjunction<'p>) -> Outcome {
+    fn solve(&mut self, mut conjunction: Conjunction<'p>) -> CaseOutcome {
         self.cases += 1;
         if self.cases > self.most_cases {
-            return Outcome::GaveUp;
+            return CaseOutcome::GaveUp;
         }
         if !prune(&mut conjunction, self.values.len()) {
-            return Outcome::Impossible;
+            return CaseOutcome::Impossible;
         }
         let mut open = Vec::new();
         for part in conjunction.parts(self.values.len()) {
             let eliminated = eliminate(&part, &mut self.values, self.preference);
             if eliminated == Eliminated::Impossible {
-                return Outcome::Impossible;
+                return CaseOutcome::Impossible;
             }
             let has_values = eliminated == Eliminated::Values;
-            let is_broken = |choice: &Vec<&Formula>| !choice.iter().any(|of| holds(of, &self.values));
+            let is_broken = |choice: &Vec<&LinearFormula>| !choice.iter().any(|of| holds(of, &self.values));
             if !has_values || part.choices.iter().any(is_broken) {
                 open.push((part, has_values));
             }
         }
         if open.is_empty() {
-            return Outcome::Values;
+            return CaseOutcome::Values;
         }
         // What is said of an operation may be broken by these values where the operation itself is not.
         if let Some(found) = self.model() {
-            return Outcome::Model(found);
+            return CaseOutcome::Model(found);
         }
-        let mut outcome = Outcome::Values;
+        let mut outcome = CaseOutcome::Values;
         for (part, has_values) in open {
             match self.choose(part, has_values) {
-                Outcome::Values => {}
-                Outcome::GaveUp => outcome = Outcome::GaveUp,
-                decided @ (Outcome::Model(_) | Outcome::Impossible) => return decided,
+                CaseOutcome::Values => {}
+                CaseOutcome::GaveUp => outcome = CaseOutcome::GaveUp,
+                decided @ (CaseOutcome::Model(_) | CaseOutcome::Impossible) => return decided,
             }
         }
         outcome
     }
 
     /// Tries what a conjunction can choose from; `has_values` if its rows hold with the values that there are.
-    fn choose(&mut self, mut conjunction: Conjunction<'p>, has_values: bool) -> Outcome {
+    fn choose(&mut self, mut conjunction: Conjunction<'p>, has_values: bool) -> CaseOutcome {
         let values = has_values.then_some(self.values.as_slice());
-        let Some(next) = next_choice(&conjunction.choices, values) else { return Outcome::GaveUp };
+        let Some(next) = next_choice(&conjunction.choices, values) else { return CaseOutcome::GaveUp };
         let choice = conjunction.choices.swap_remove(next);
-        let mut outcome = Outcome::Impossible;
+        let mut outcome = CaseOutcome::Impossible;
         for part in choice {
             let mut case = conjunction.clone();
             if !case.assume(part) {
                 continue;
             }
             match self.solve(case) {
-                Outcome::Impossible => {}
-                Outcome::GaveUp => outcome = Outcome::GaveUp,
-                found @ (Outcome::Model(_) | Outcome::Values) => return found,
+                CaseOutcome::Impossible => {}
+                CaseOutcome::GaveUp => outcome = CaseOutcome::GaveUp,
+                found @ (CaseOutcome::Model(_) | CaseOutcome::Values) => return found,
             }
             if self.cases > self.most_cases {
-                return Outcome::GaveUp;
+                return CaseOutcome::GaveUp;
             }
         }
         outcome
@@ -200,17 +200,18 @@ impl<'p> Search<'p> {
 }
 
 /// The choice that is made next: the shortest of those that some values break, or of all.
-fn next_choice(choices: &[Vec<&Formula>], values: Option<&[i64]>) -> Option<usize> {
-    let is_broken = |choice: &[&Formula]| values.is_some_and(|values| !choice.iter().any(|part| holds(part, values)));
+fn next_choice(choices: &[Vec<&LinearFormula>], values: Option<&[i64]>) -> Option<usize> {
+    let is_broken =
+        |choice: &[&LinearFormula]| values.is_some_and(|values| !choice.iter().any(|part| holds(part, values)));
     (0..choices.len()).min_by_key(|&at| (!is_broken(&choices[at]), choices[at].len()))
 }
 
 /// Whether a formula holds for these values of its variables.
-fn holds(formula: &Formula, values: &[i64]) -> bool {
+fn holds(formula: &LinearFormula, values: &[i64]) -> bool {
     match formula {
-        Formula::All(parts) => parts.iter().all(|part| holds(part, values)),
-        Formula::Any(parts) => parts.iter().any(|part| holds(part, values)),
-        Formula::NotNegative(row) => value_of(row, values).is_some_and(|value| value >= 0),
-        Formula::Zero(row) => value_of(row, values) == Some(0),
+        LinearFormula::All(parts) => parts.iter().all(|part| holds(part, values)),
+        LinearFormula::Any(parts) => parts.iter().any(|part| holds(part, values)),
+        LinearFormula::NotNegative(row) => value_of(row, values).is_some_and(|value| value >= 0),
+        LinearFormula::Zero(row) => value_of(row, values) == Some(0),
     }
 }

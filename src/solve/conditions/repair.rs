@@ -16,9 +16,9 @@ const KEPT: usize = 2;
 
 /// A value for each place.
 #[derive(Debug, Default)]
-pub struct Values(Vec<i64>);
+pub struct Valuation(Vec<i64>);
 
-impl Values {
+impl Valuation {
     /// The value of a place; those that were given none have some that differ.
     pub fn value(&self, place: Place) -> i64 {
         self.0.get(place.0 as usize).copied().unwrap_or_else(|| preferred(place.0, Preference::Different))

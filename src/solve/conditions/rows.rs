@@ -10,16 +10,16 @@ use crate::symbolic::gcd;
 
 /// A sum of variables with coefficients other than 0, in ascending order, and a number.
 #[derive(Clone, Debug)]
-pub struct Sum {
+pub struct SparseRow {
     terms: SmallVec<[(Variable, i64); 4]>,
     constant: i64,
 }
 
-impl Sum {
+impl SparseRow {
     /// That of a row.
     pub fn new(row: &Row) -> Self {
         let terms = row.terms().map(|(&variable, factor)| (variable, factor)).collect();
-        Sum { terms, constant: row.constant_term() }
+        SparseRow { terms, constant: row.constant_term() }
     }
 
     /// The variables with their coefficients.
@@ -60,7 +60,7 @@ impl Sum {
     }
 
     /// `by * self + times * other`; `None` on overflow.
-    pub fn combined(&self, by: i64, other: &Sum, times: i64) -> Option<Sum> {
+    pub fn combined(&self, by: i64, other: &SparseRow, times: i64) -> Option<SparseRow> {
         let mut terms = SmallVec::with_capacity(self.terms.len() + other.terms.len());
         let (mut left, mut right) = (self.terms.iter().peekable(), other.terms.iter().peekable());
         loop {
@@ -86,7 +86,7 @@ impl Sum {
             }
         }
         let constant = self.constant.checked_mul(by)?.checked_add(other.constant.checked_mul(times)?)?;
-        Some(Sum { terms, constant })
+        Some(SparseRow { terms, constant })
     }
 
     /// The value where variables have these values, one of them left out; `None` on overflow.
@@ -107,14 +107,14 @@ impl Sum {
 
 /// Sums that are not negative, each with a hash of its terms; of those that differ in the number only the strictest.
 #[derive(Default)]
-pub struct Sums {
+pub struct SparseRows {
     hashes: Vec<u64>,
-    sums: Vec<Sum>,
+    sums: Vec<SparseRow>,
 }
 
-impl Sums {
+impl SparseRows {
     /// Adds a sum; `None` if it can't be.
-    pub fn add(&mut self, sum: Sum) -> Option<()> {
+    pub fn add(&mut self, sum: SparseRow) -> Option<()> {
         // By a divisor that is no number here it is not divided, which is right as well.
         let divisor = sum.divisor().unwrap_or(1);
         if divisor == 0 {
@@ -140,12 +140,12 @@ impl Sums {
     }
 
     /// All of them.
-    pub fn iter(&self) -> impl Iterator<Item = &Sum> {
+    pub fn iter(&self) -> impl Iterator<Item = &SparseRow> {
         self.sums.iter()
     }
 
     /// Takes out those in which a variable occurs.
-    pub fn take(&mut self, variable: Variable) -> Vec<Sum> {
+    pub fn take(&mut self, variable: Variable) -> Vec<SparseRow> {
         let mut taken = Vec::new();
         let mut kept = 0;
         for at in 0..self.sums.len() {

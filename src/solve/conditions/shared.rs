@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 use twox_hash::XxHash3_128;
 
 use super::answer::{Effort, Satisfiable};
-use crate::solve::Procedure;
+use crate::solve::DecisionProcedure;
 use crate::symbolic::{Atom, Condition, Place, Term};
 
 /// Answers kept at most.
@@ -39,7 +39,7 @@ enum KeptAnswer {
 }
 
 /// A condition as it is looked up.
-pub struct Question {
+pub struct AnswerKey {
     /// What it is apart from the numbers of its places. Two conditions have the same of these 128 bits with a
     /// probability that is no greater than that of a failure of the machine meanwhile.
     key: u128,
@@ -47,9 +47,9 @@ pub struct Question {
     places: Vec<Place>,
 }
 
-impl Question {
+impl AnswerKey {
     /// The question whether a condition can hold; `None` if it is too small to be worth keeping.
-    pub fn new(condition: &Condition, effort: Effort, procedure: Procedure) -> Option<Self> {
+    pub fn new(condition: &Condition, effort: Effort, procedure: DecisionProcedure) -> Option<Self> {
         if condition.size() < SMALLEST {
             return None;
         }
@@ -61,13 +61,13 @@ impl Question {
         bytes.extend([effort as u8, procedure as u8]);
         write_condition(condition, &places, &mut bytes);
         let key = XxHash3_128::oneshot(&bytes);
-        Some(Question { key, places })
+        Some(AnswerKey { key, places })
     }
 }
 
 impl SharedAnswers {
     /// The answer to a question with the work that it took, if it was asked before.
-    pub fn get(&self, question: &Question) -> Option<(Satisfiable, u32)> {
+    pub fn get(&self, question: &AnswerKey) -> Option<(Satisfiable, u32)> {
         let kept = self.lock();
         let Kept { answer, work } = kept.get(&question.key)?;
         let answer = match answer {
@@ -82,7 +82,7 @@ impl SharedAnswers {
     }
 
     /// Keeps the answer to a question.
-    pub fn keep(&self, question: &Question, answer: &Satisfiable, work: u32) {
+    pub fn keep(&self, question: &AnswerKey, answer: &Satisfiable, work: u32) {
         let answer = match answer {
             Satisfiable::Model(model) => {
                 let values = question.places.iter().map(|place| model.get(place).copied().unwrap_or_default());

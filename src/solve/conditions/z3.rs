@@ -3,7 +3,7 @@
 use std::{panic, thread};
 
 use super::answer::{Satisfiable, model};
-use super::linear::{Formula, Problem, Row};
+use super::linear::{LinearFormula, Problem, Row};
 use crate::symbolic::Condition;
 use ::z3::ast::{Bool, Int};
 use ::z3::{Params, SatResult};
@@ -48,13 +48,13 @@ fn decide_in_this_context(problem: &Problem, condition: &Condition) -> Satisfiab
     }
 }
 
-fn encoded(formula: &Formula, variables: &[Int]) -> Bool {
-    let each = |parts: &[Formula]| parts.iter().map(|part| encoded(part, variables)).collect::<Vec<Bool>>();
+fn encoded(formula: &LinearFormula, variables: &[Int]) -> Bool {
+    let each = |parts: &[LinearFormula]| parts.iter().map(|part| encoded(part, variables)).collect::<Vec<Bool>>();
     match formula {
-        Formula::All(parts) => Bool::and(&each(parts)),
-        Formula::Any(parts) => Bool::or(&each(parts)),
-        Formula::NotNegative(row) => encoded_row(row, variables).ge(Int::from_i64(0)),
-        Formula::Zero(row) => encoded_row(row, variables).eq(Int::from_i64(0)),
+        LinearFormula::All(parts) => Bool::and(&each(parts)),
+        LinearFormula::Any(parts) => Bool::or(&each(parts)),
+        LinearFormula::NotNegative(row) => encoded_row(row, variables).ge(Int::from_i64(0)),
+        LinearFormula::Zero(row) => encoded_row(row, variables).eq(Int::from_i64(0)),
     }
 }
 

@@ -6,13 +6,17 @@ use std::borrow::Cow;
 use memchr::memmem;
 
 use crate::source::classes::first_nonblank;
-use crate::source::cook::Context;
-use crate::source::prescan::{Frame, Prescanner};
+use crate::source::cook::LexicalContext;
+use crate::source::prescan::{Prescanner, ScanFrame};
 use crate::source::prescanned::SourceForm;
 
 impl Prescanner<'_> {
     /// The line with blanks for the end of a C comment that an earlier line began; `None` if nothing else is on it.
-    pub(in crate::source) fn behind_c_comment<'l>(&self, line: &'l [u8], frame: &mut Frame) -> Option<Cow<'l, [u8]>> {
+    pub(in crate::source) fn behind_c_comment<'l>(
+        &self,
+        line: &'l [u8],
+        frame: &mut ScanFrame,
+    ) -> Option<Cow<'l, [u8]>> {
         if !frame.in_c_comment {
             return Some(Cow::Borrowed(line));
         }
@@ -30,7 +34,7 @@ impl Prescanner<'_> {
         &self,
         line: Cow<'l, [u8]>,
         bytes: &[u8],
-        frame: &mut Frame,
+        frame: &mut ScanFrame,
     ) -> Cow<'l, [u8]> {
         if !frame.has_c_comments || self.begins_as_comment(&line) {
             return line;
@@ -40,9 +44,9 @@ impl Prescanner<'_> {
             return line;
         }
         let mut quote = match self.cooker.context {
-            Context::Code => None,
-            Context::Quoted(quote) => Some(quote),
-            Context::Hollerith(_) => return line,
+            LexicalContext::Code => None,
+            LexicalContext::Quoted(quote) => Some(quote),
+            LexicalContext::Hollerith(_) => return line,
         };
         let mut line = line;
         let mut at = 0;

@@ -2,7 +2,7 @@
 
 use super::expression::evaluate;
 use super::{is_word_byte, split_word};
-use crate::source::prescan::{Frame, Prescanner};
+use crate::source::prescan::{Prescanner, ScanFrame};
 use crate::source::prescanned::{SourceForm, SourceNote};
 use crate::source::span::Span;
 
@@ -115,7 +115,7 @@ impl Prescanner<'_> {
     }
 
     /// Closes the conditionals that a text leaves open.
-    pub(in crate::source) fn close_conditionals(&mut self, frame: &Frame) {
+    pub(in crate::source) fn close_conditionals(&mut self, frame: &ScanFrame) {
         let end = frame.base + frame.bytes.len() as u32;
         let was_skipping = self.preprocessor.is_skipping();
         while self.preprocessor.conditionals.len() > frame.conditionals_before

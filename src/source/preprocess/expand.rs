@@ -8,7 +8,7 @@
 use std::rc::Rc;
 
 use super::is_word_byte;
-use super::macros::{Macro, MacroTable, Part, trim};
+use super::macros::{BodyPiece, Macro, MacroTable, trim};
 use crate::source::classes::first_nonblank;
 
 /// One use of a macro becomes so many bytes at most.
@@ -20,9 +20,9 @@ const HIDDEN: u8 = 0x01;
 
 /// Why a use can't be expanded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Failure {
+pub(super) enum ExpansionError {
     /// The text ends before the argument list does, which is read so far.
-    Incomplete(ArgumentList),
+    Incomplete(ArgumentScan),
     /// A name that is one of a function-like macro has no arguments: it stands for itself.
     NotACall,
     /// It would become too large.
@@ -33,7 +33,7 @@ pub(super) enum Failure {
 
 /// How far the argument list of a macro use is read.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(super) struct ArgumentList {
+pub(super) struct ArgumentScan {
     /// How many brackets are open; none before the list begins.
     depth: u32,
 }
@@ -49,7 +49,7 @@ pub(super) enum ListEnd {
     Missing,
 }
 
-impl ArgumentList {
+impl ArgumentScan {
     /// Reads on in the text that follows.
     pub fn read(&mut self, text: &[u8]) -> ListEnd {
         let mut at = 0;
@@ -135,8 +135,9 @@ pub(super) fn unquoted_name(text: &[u8]) -> Option<&[u8]> {
 
 impl MacroTable {
     /// The text with all its macros expanded.
-    pub fn expand_text(&mut self, text: &[u8]) -> Result<Vec<u8>, Failure> {
-        let mut expansion = Expansion { table: self, hidden: Vec::new(), depth: 0, left: USE_LIMIT.min(self.fuel) };
+    pub fn expand_text(&mut self, text: &[u8]) -> Result<Vec<u8>, ExpansionError> {
+        let mut expansion =
+            MacroExpansion { table: self, hidden: Vec::new(), depth: 0, left: USE_LIMIT.min(self.fuel) };
         let limit = expansion.left;
         let expanded = expansion.expand(text);
         let used = limit - expansion.left;
@@ -152,18 +153,19 @@ impl MacroTable {
         text: &[u8],
         name_end: usize,
         may_go_on: bool,
-    ) -> Result<(Vec<u8>, usize), Failure> {
-        let mut expansion = Expansion { table: self, hidden: Vec::new(), depth: 0, left: USE_LIMIT.min(self.fuel) };
+    ) -> Result<(Vec<u8>, usize), ExpansionError> {
+        let mut expansion =
+            MacroExpansion { table: self, hidden: Vec::new(), depth: 0, left: USE_LIMIT.min(self.fuel) };
         let limit = expansion.left;
         let expanded = expansion.expand_use(definition, text, name_end);
         let used = limit - expansion.left;
         self.fuel = self.fuel.saturating_sub(used);
         let ExpandedUse { expanded: Expanded { text: expanded, open }, behind } = expanded?;
         if let Some(name) = open.filter(|_| may_go_on) {
-            let mut list = ArgumentList::default();
+            let mut list = ArgumentScan::default();
             let listed = name + word_length(&expanded[name..]);
             if list.read(&expanded[listed..]) == ListEnd::Further && list.read(&text[behind..]) == ListEnd::Further {
-                return Err(Failure::Incomplete(list));
+                return Err(ExpansionError::Incomplete(list));
             }
         }
         Ok((without_marks(expanded), behind))
@@ -175,7 +177,7 @@ fn without_marks(mut text: Vec<u8>) -> Vec<u8> {
     text
 }
 
-struct Expansion<'t> {
+struct MacroExpansion<'t> {
     table: &'t MacroTable,
     /// The macros in whose expansion we are.
     hidden: Vec<Rc<Macro>>,
@@ -185,21 +187,21 @@ struct Expansion<'t> {
     left: usize,
 }
 
-impl Expansion<'_> {
-    fn spend(&mut self, bytes: usize) -> Result<(), Failure> {
+impl MacroExpansion<'_> {
+    fn spend(&mut self, bytes: usize) -> Result<(), ExpansionError> {
         let enough = self.left > bytes;
         self.left = self.left.saturating_sub(bytes + 1);
-        if enough { Ok(()) } else { Err(Failure::TooLarge) }
+        if enough { Ok(()) } else { Err(ExpansionError::TooLarge) }
     }
 
     fn is_hidden(&self, definition: &Macro) -> bool {
         self.hidden.iter().any(|hidden| hidden.name == definition.name)
     }
 
-    fn expand(&mut self, text: &[u8]) -> Result<Expanded, Failure> {
+    fn expand(&mut self, text: &[u8]) -> Result<Expanded, ExpansionError> {
         self.spend(text.len())?;
         if self.depth >= DEPTH_LIMIT {
-            return Err(Failure::TooLarge);
+            return Err(ExpansionError::TooLarge);
         }
         self.depth += 1;
         let mut out = Vec::with_capacity(text.len());
@@ -225,9 +227,9 @@ impl Expansion<'_> {
                     out.extend_from_slice(&used.expanded.text);
                     at = used.behind;
                 }
-                Err(Failure::TooLarge) => return Err(Failure::TooLarge),
+                Err(ExpansionError::TooLarge) => return Err(ExpansionError::TooLarge),
                 Err(failure) => {
-                    if let Failure::Incomplete(_) = failure {
+                    if let ExpansionError::Incomplete(_) = failure {
                         open = open.or(Some(out.len()));
                     }
                     out.extend_from_slice(word);
@@ -240,7 +242,12 @@ impl Expansion<'_> {
 
     /// As [`MacroTable::expand_use`]. When the expansion ends within another use, the arguments of that go on in the
     /// text behind this one.
-    fn expand_use(&mut self, definition: &Rc<Macro>, text: &[u8], name_end: usize) -> Result<ExpandedUse, Failure> {
+    fn expand_use(
+        &mut self,
+        definition: &Rc<Macro>,
+        text: &[u8],
+        name_end: usize,
+    ) -> Result<ExpandedUse, ExpansionError> {
         let (mut replaced, mut behind) = self.replace(definition, text, name_end)?;
         let mut definition = Rc::clone(definition);
         let mut out = Vec::new();
@@ -254,7 +261,7 @@ impl Expansion<'_> {
                 return Ok(ExpandedUse { expanded: Expanded { text: out, open: None }, behind });
             };
             let name_end = name + word_length(&expanded[name..]);
-            let mut list = ArgumentList::default();
+            let mut list = ArgumentScan::default();
             let end = match list.read(&expanded[name_end..]) {
                 ListEnd::Further => list.read(&text[behind..]),
                 // What was expanded behind the name has changed where constants end.
@@ -267,7 +274,7 @@ impl Expansion<'_> {
                     let call = [&expanded[name..], &text[behind..behind + length]].concat();
                     match self.replace(&function, &call, name_end - name) {
                         Ok((next, _)) => Some((next, function, length)),
-                        Err(Failure::TooLarge) => return Err(Failure::TooLarge),
+                        Err(ExpansionError::TooLarge) => return Err(ExpansionError::TooLarge),
                         // The name stays as it is.
                         Err(_) => None,
                     }
@@ -287,11 +294,16 @@ impl Expansion<'_> {
     }
 
     /// The body with the arguments in it, not yet read again, and the index behind the arguments.
-    fn replace(&mut self, definition: &Macro, text: &[u8], name_end: usize) -> Result<(Vec<u8>, usize), Failure> {
+    fn replace(
+        &mut self,
+        definition: &Macro,
+        text: &[u8],
+        name_end: usize,
+    ) -> Result<(Vec<u8>, usize), ExpansionError> {
         let Some(parameters) = definition.parameters else {
             let mut out = Vec::new();
             for part in &definition.body {
-                if let Part::Text(text) = part {
+                if let BodyPiece::Text(text) = part {
                     out.extend_from_slice(text);
                 }
             }
@@ -301,10 +313,10 @@ impl Expansion<'_> {
         let found = arguments(within, name_end);
         let read = found.as_ref().map_or(within.len(), |(_, end)| *end) - name_end;
         match found {
-            Err(Failure::NotACall) => {}
+            Err(ExpansionError::NotACall) => {}
             Err(_) if within.len() < text.len() => {
                 self.left = 0;
-                return Err(Failure::TooLarge);
+                return Err(ExpansionError::TooLarge);
             }
             _ => self.spend(read)?,
         }
@@ -321,17 +333,17 @@ impl Expansion<'_> {
             arguments.push(b"");
         }
         if arguments.len() != parameters {
-            return Err(Failure::ArgumentCount);
+            return Err(ExpansionError::ArgumentCount);
         }
         let mut expanded: Vec<Option<Vec<u8>>> = vec![None; parameters];
         let mut out = Vec::new();
         for part in &definition.body {
             let before = out.len();
             match part {
-                Part::Text(text) => out.extend_from_slice(text),
-                Part::Verbatim(index) => out.extend_from_slice(arguments[*index]),
-                Part::Quoted(index) => out.extend(quoted(arguments[*index])),
-                Part::Argument(index) => {
+                BodyPiece::Text(text) => out.extend_from_slice(text),
+                BodyPiece::Verbatim(index) => out.extend_from_slice(arguments[*index]),
+                BodyPiece::Quoted(index) => out.extend(quoted(arguments[*index])),
+                BodyPiece::Argument(index) => {
                     let argument = match &mut expanded[*index] {
                         Some(argument) => argument,
                         unknown => unknown.insert(self.expand(arguments[*index])?.text),
@@ -364,13 +376,13 @@ fn word_length(text: &[u8]) -> usize {
 }
 
 /// The arguments in brackets behind a name, and the index behind the closing bracket.
-fn arguments(text: &[u8], name_end: usize) -> Result<(Vec<&[u8]>, usize), Failure> {
+fn arguments(text: &[u8], name_end: usize) -> Result<(Vec<&[u8]>, usize), ExpansionError> {
     let text_of_list = &text[name_end..];
-    let mut list = ArgumentList::default();
+    let mut list = ArgumentScan::default();
     let end = match list.read(text_of_list) {
         ListEnd::Before(end) => end,
-        ListEnd::Further => return Err(Failure::Incomplete(list)),
-        ListEnd::Missing => return Err(Failure::NotACall),
+        ListEnd::Further => return Err(ExpansionError::Incomplete(list)),
+        ListEnd::Missing => return Err(ExpansionError::NotACall),
     };
     let mut arguments = Vec::new();
     let mut start = first_nonblank(text_of_list).unwrap_or(0) + 1;

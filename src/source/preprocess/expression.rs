@@ -11,7 +11,7 @@ const DEPTH_LIMIT: u32 = 100;
 pub(super) fn evaluate(text: &[u8], macros: &mut MacroTable) -> Result<i64, String> {
     let known = replace_defined(text, macros);
     let expanded = macros.expand_text(&known).map_err(|_| "Expansion of the condition is too large".to_owned())?;
-    let mut parser = Parser { text: &expanded, at: 0, depth: 0 };
+    let mut parser = ConditionParser { text: &expanded, at: 0, depth: 0 };
     parser.conditional()
 }
 
@@ -43,7 +43,7 @@ fn replace_defined(text: &[u8], macros: &MacroTable) -> Vec<u8> {
     out
 }
 
-struct Parser<'t> {
+struct ConditionParser<'t> {
     text: &'t [u8],
     at: usize,
     depth: u32,
@@ -71,7 +71,7 @@ const OPERATORS: [(&[u8], u8); 18] = [
     (b"%", 10),
 ];
 
-impl Parser<'_> {
+impl ConditionParser<'_> {
     fn rest(&mut self) -> &[u8] {
         self.at += first_nonblank(&self.text[self.at..]).unwrap_or(self.text.len() - self.at);
         &self.text[self.at..]

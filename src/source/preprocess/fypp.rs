@@ -13,8 +13,8 @@ use memchr::memmem;
 
 use super::kinds::HIDDEN_STATEMENT;
 use crate::source::classes::{first_nonblank, trim_end};
-use crate::source::cook::Origin;
-use crate::source::prescan::{Continuation, Frame, Prescanner};
+use crate::source::cook::TextOrigin;
+use crate::source::prescan::{Continuation, Prescanner, ScanFrame};
 
 /// What opens and closes text that fypp evaluates within a line.
 const INLINE: [(&[u8], &[u8]); 3] = [(b"${", b"}$"), (b"@{", b"}@"), (b"#{", b"}#")];
@@ -22,7 +22,7 @@ const INLINE: [(&[u8], &[u8]); 3] = [(b"${", b"}$"), (b"@{", b"}@"), (b"#{", b"}
 impl Prescanner<'_> {
     /// Takes in a line if it is a directive of fypp or pFUnit, with the lines that continue it, and says whether it
     /// did.
-    pub(super) fn foreign_directive(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut Frame) -> bool {
+    pub(super) fn foreign_directive(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) -> bool {
         let Some(first) = first_nonblank(line) else { return false };
         let (fypp, pfunit) = (self.preprocessor.is_fypp, self.preprocessor.is_pfunit);
         let makes_statements = match &line[first..] {
@@ -44,7 +44,7 @@ impl Prescanner<'_> {
         } else if makes_statements {
             self.cooker.begin_line();
             self.cooker.hides = true;
-            self.cooker.cook(HIDDEN_STATEMENT, Origin::Macro(offset + first as u32));
+            self.cooker.cook(HIDDEN_STATEMENT, TextOrigin::Macro(offset + first as u32));
             self.finish_statement();
         }
         true

@@ -9,7 +9,7 @@ use crate::source::classes::{first_nonblank, trim_end};
 
 /// A part of a macro's body.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Part {
+pub(super) enum BodyPiece {
     /// Text that stands for itself.
     Text(Vec<u8>),
     /// The argument of this index, expanded.
@@ -28,7 +28,7 @@ pub(super) struct Macro {
     pub parameters: Option<usize>,
     /// Whether the last parameter takes all further arguments.
     pub variadic: bool,
-    pub body: Vec<Part>,
+    pub body: Vec<BodyPiece>,
 }
 
 impl Macro {
@@ -73,7 +73,7 @@ pub(super) fn trim(text: &[u8]) -> &[u8] {
 }
 
 /// Splits a body at its parameters and pasting signs.
-fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<Part> {
+fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<BodyPiece> {
     let text = trim(text);
     let mut parts = Vec::new();
     let mut plain = Vec::new();
@@ -95,9 +95,9 @@ fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<Part> {
             }
             if plain.is_empty()
                 && let Some(last) = parts.last_mut()
-                && let Part::Argument(index) = *last
+                && let BodyPiece::Argument(index) = *last
             {
-                *last = Part::Verbatim(index);
+                *last = BodyPiece::Verbatim(index);
             }
             at += first_nonblank(&text[at..]).unwrap_or(0);
             pasting = true;
@@ -120,19 +120,19 @@ fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<Part> {
             None => plain.extend_from_slice(token),
             Some(index) => {
                 if !plain.is_empty() {
-                    parts.push(Part::Text(std::mem::take(&mut plain)));
+                    parts.push(BodyPiece::Text(std::mem::take(&mut plain)));
                 }
                 parts.push(match token[0] {
-                    b'#' => Part::Quoted(index),
-                    _ if pasting => Part::Verbatim(index),
-                    _ => Part::Argument(index),
+                    b'#' => BodyPiece::Quoted(index),
+                    _ if pasting => BodyPiece::Verbatim(index),
+                    _ => BodyPiece::Argument(index),
                 });
             }
         }
         pasting = false;
     }
     if !plain.is_empty() {
-        parts.push(Part::Text(plain));
+        parts.push(BodyPiece::Text(plain));
     }
     parts
 }

@@ -29,8 +29,8 @@ use super::classes::{first_nonblank, trim_end};
 use super::preprocess::conditionals::Conditional;
 use super::preprocess::kinds::{is_fypp, is_pfunit};
 use super::preprocess::macros::{Macro, MacroTable};
-use super::preprocess::uses::Held;
-use super::prescan::{Frame, PrescanOptions, Prescanner};
+use super::preprocess::uses::PendingUse;
+use super::prescan::{PrescanOptions, Prescanner, ScanFrame};
 use super::prescanned::{SourceForm, SourceNote, is_name_byte};
 use super::span::Span;
 
@@ -53,7 +53,7 @@ pub(super) struct Preprocessor {
     /// Where the inactive lines at hand begin.
     inactive_from: Option<u32>,
     /// Text of a macro call whose arguments go on in the next line.
-    held: Held,
+    pending: PendingUse,
     /// Names of files that a note was made about.
     missing: HashSet<String>,
 }
@@ -92,7 +92,7 @@ impl Preprocessor {
 
 impl Prescanner<'_> {
     /// Takes a line in if the preprocessor is responsible for it, and says whether it did.
-    pub(super) fn preprocess(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut Frame) -> bool {
+    pub(super) fn preprocess(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) -> bool {
         if (self.preprocessor.is_fypp || self.preprocessor.is_pfunit)
             && self.foreign_directive(line, offset, bytes, frame)
         {
@@ -125,7 +125,7 @@ impl Prescanner<'_> {
         DIRECTIVES.contains(&split_word(&line[first + 1..]).0)
     }
 
-    fn directive_line(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut Frame) {
+    fn directive_line(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) {
         let span = Span::new(offset, offset + line.len() as u32);
         let text = join_lines(line, bytes, frame);
         let without_sign = first_nonblank(&text).map_or(&b""[..], |sign| &text[sign + 1..]);
@@ -185,7 +185,7 @@ fn split_word(text: &[u8]) -> (&[u8], &[u8]) {
 }
 
 /// A directive line with those that a backslash at its end adds to it.
-fn join_lines<'b>(line: &'b [u8], bytes: &'b [u8], frame: &mut Frame) -> Cow<'b, [u8]> {
+fn join_lines<'b>(line: &'b [u8], bytes: &'b [u8], frame: &mut ScanFrame) -> Cow<'b, [u8]> {
     let Some(head) = trim_end(line).strip_suffix(b"\\") else { return Cow::Borrowed(line) };
     let mut joined = head.to_vec();
     while frame.position < bytes.len() {

@@ -271,7 +271,7 @@ pub enum StatementKind {
 }
 
 /// What of a statement more than one phase asks for.
-enum Content<'t> {
+enum StatementContent<'t> {
     /// A statement inside it.
     Action(&'t Statement),
     /// Names for expressions.
@@ -290,7 +290,7 @@ enum Content<'t> {
 impl StatementKind {
     /// The statement that a one-line IF, WHERE or FORALL governs.
     pub fn action(&self) -> Option<&Statement> {
-        if let Content::Action(action) = self.content() { Some(action) } else { None }
+        if let StatementContent::Action(action) = self.content() { Some(action) } else { None }
     }
 
     /// What is executed if it is executed at all: the statement that it governs on its line, or itself.
@@ -300,8 +300,10 @@ impl StatementKind {
 
     /// R1105: what the associate names of its construct stand for, in order.
     pub fn selectors(&self) -> impl Iterator<Item = &Expression> {
-        let associations = if let Content::Associations(associations) = self.content() { associations } else { &[] };
-        let selector = if let Content::Selector(selector) = self.content() { Some(&selector.selector) } else { None };
+        let associations =
+            if let StatementContent::Associations(associations) = self.content() { associations } else { &[] };
+        let selector =
+            if let StatementContent::Selector(selector) = self.content() { Some(&selector.selector) } else { None };
         associations.iter().map(|one| &one.selector).chain(selector)
     }
 
@@ -309,35 +311,40 @@ impl StatementKind {
     /// attribute.
     pub fn shapes(&self) -> Vec<(&Entity, &ArraySpec)> {
         let (entities, of_all): (Vec<&Entity>, Option<&ArraySpec>) = match self.content() {
-            Content::Declarations(declarations) => {
+            StatementContent::Declarations(declarations) => {
                 // Records, of which there may be several, have no attributes.
                 let attributes = declarations.iter().flat_map(|declaration| &declaration.attributes);
                 let entities = declarations.iter().flat_map(|declaration| &declaration.entities);
                 (entities.collect(), attributes.filter_map(Attribute::dimension).next())
             }
-            Content::Attributed(attribute, entities) => (entities.iter().collect(), attribute.dimension()),
-            Content::Groups(groups) => (groups.iter().flat_map(|group| &group.entities).collect(), None),
-            Content::CrayPointers(pointers) => (pointers.iter().map(|pointer| &pointer.pointee).collect(), None),
-            Content::Action(_) | Content::Associations(_) | Content::Selector(_) | Content::Other => return Vec::new(),
+            StatementContent::Attributed(attribute, entities) => (entities.iter().collect(), attribute.dimension()),
+            StatementContent::Groups(groups) => (groups.iter().flat_map(|group| &group.entities).collect(), None),
+            StatementContent::CrayPointers(pointers) => {
+                (pointers.iter().map(|pointer| &pointer.pointee).collect(), None)
+            }
+            StatementContent::Action(_)
+            | StatementContent::Associations(_)
+            | StatementContent::Selector(_)
+            | StatementContent::Other => return Vec::new(),
         };
         entities.into_iter().filter_map(|entity| Some((entity, entity.shape.as_ref().or(of_all)?))).collect()
     }
 
-    fn content(&self) -> Content<'_> {
+    fn content(&self) -> StatementContent<'_> {
         use StatementKind as Kind;
         match self {
             Kind::If { action, .. } | Kind::Where { action, .. } | Kind::Forall { action, .. } => {
-                Content::Action(action)
+                StatementContent::Action(action)
             }
             Kind::Associate(associations) | Kind::ChangeTeam { associations, .. } => {
-                Content::Associations(associations)
+                StatementContent::Associations(associations)
             }
-            Kind::SelectType(selector) | Kind::SelectRank(selector) => Content::Selector(selector),
-            Kind::TypeDeclaration(declaration) => Content::Declarations(std::slice::from_ref(declaration)),
-            Kind::Records(declarations) => Content::Declarations(declarations),
-            Kind::AttributeStatement { attribute, entities, .. } => Content::Attributed(attribute, entities),
-            Kind::Common(groups) => Content::Groups(groups),
-            Kind::CrayPointer(pointers) => Content::CrayPointers(pointers),
+            Kind::SelectType(selector) | Kind::SelectRank(selector) => StatementContent::Selector(selector),
+            Kind::TypeDeclaration(declaration) => StatementContent::Declarations(std::slice::from_ref(declaration)),
+            Kind::Records(declarations) => StatementContent::Declarations(declarations),
+            Kind::AttributeStatement { attribute, entities, .. } => StatementContent::Attributed(attribute, entities),
+            Kind::Common(groups) => StatementContent::Groups(groups),
+            Kind::CrayPointer(pointers) => StatementContent::CrayPointers(pointers),
             shapeless_declarative!()
             | Kind::End { .. }
             | Kind::Assignment { .. }
@@ -373,7 +380,7 @@ impl StatementKind {
             | Kind::Block
             | Kind::Critical(_)
             | Kind::MacroStatement(_)
-            | Kind::Unparsed(_) => Content::Other,
+            | Kind::Unparsed(_) => StatementContent::Other,
         }
     }
 }

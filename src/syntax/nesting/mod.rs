@@ -32,7 +32,7 @@ use super::nesting::unbalanced::{construct_name, construct_text, end_text};
 use super::nesting::units::OpenUnit;
 use super::parse::entity::has_double_colon;
 use super::parse::io::type_output_of;
-use super::parse::lexical::{Context, ParsedStatements};
+use super::parse::lexical::{ParseContext, ParsedStatements};
 use super::parse::statement::statement;
 use crate::source::Prescanned;
 
@@ -48,7 +48,7 @@ pub fn parse_declarations(source: Prescanned) -> Tree {
 }
 
 fn parse_as_far_as(extent: ParsedStatements, source: Prescanned) -> Tree {
-    let context = Context::new(&source, extent);
+    let context = ParseContext::new(&source, extent);
     let statements = source.statements.iter().map(|logical| statement(&context, logical)).collect();
     let names = context.names.into_inner();
     nest(source, statements, names)

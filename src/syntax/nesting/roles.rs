@@ -6,7 +6,7 @@
 use crate::syntax::ast::statement::{EndOf, StatementKind};
 use crate::syntax::ast::tree::{ConstructKind, StatementId, Tree, UnitKind};
 use crate::syntax::parse::end::end_ahead;
-use crate::syntax::parse::lexical::{Context, Input, ParsedStatements, keyword, word_length};
+use crate::syntax::parse::lexical::{Input, ParseContext, ParsedStatements, keyword, word_length};
 
 /// The role of a statement in the block structure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -183,7 +183,7 @@ pub fn end_of(kind: ConstructKind) -> EndOf {
 /// The role of a statement that was not understood.
 fn guess(tree: &Tree, id: StatementId) -> BlockRole {
     let Some(logical) = tree.source.statements.get(id.index()) else { return BlockRole::Stray };
-    let cx = Context::new(&tree.source, ParsedStatements::All);
+    let cx = ParseContext::new(&tree.source, ParsedStatements::All);
     cx.begin_statement(logical.end);
     let text = behind_construct_name(tree.source.text(logical));
     if let Some((_, of)) = end_ahead(&cx, text) {

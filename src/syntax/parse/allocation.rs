@@ -2,20 +2,20 @@
 
 use super::assignment::optional_type_spec;
 use super::expression::expression;
-use super::lexical::{Context, Input, Parsed, comma_list, fail, identifier, parenthesised};
+use super::lexical::{Input, ParseContext, Parsed, comma_list, fail, identifier, parenthesised};
 use super::reference::{keyword_length, reference};
 use crate::syntax::ast::expression::{Expression, Reference};
 use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::StatementKind;
 
 /// An allocation or one of the options behind the allocations.
-enum Item {
+enum AllocationItem {
     Object(Reference),
     Option(Identifier, Expression),
 }
 
 /// R927 allocate-stmt, behind the keyword. Bounds are the last list of an object.
-pub fn allocate<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn allocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     parenthesised(cx, input, |inner| {
         let (rest, type_spec) = optional_type_spec(cx, inner)?;
         let (rest, (objects, options)) = items(cx, rest)?;
@@ -24,7 +24,7 @@ pub fn allocate<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementK
 }
 
 /// R941 deallocate-stmt, behind the keyword.
-pub fn deallocate<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn deallocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     parenthesised(cx, input, |inner| {
         let (rest, (objects, options)) = items(cx, inner)?;
         Ok((rest, StatementKind::Deallocate { objects, options }))
@@ -32,7 +32,7 @@ pub fn deallocate<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statemen
 }
 
 /// R939 nullify-stmt, behind the keyword.
-pub fn nullify<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn nullify<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     parenthesised(cx, input, |inner| {
         let (rest, objects) = comma_list(inner, |item| reference(cx, item))?;
         Ok((rest, StatementKind::Nullify(objects)))
@@ -41,13 +41,13 @@ pub fn nullify<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKi
 
 /// Objects, one at least, and options (R928 alloc-opt, R942 dealloc-opt).
 #[allow(clippy::type_complexity, reason = "the pair is taken apart at once")]
-fn items<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Reference>, Vec<(Identifier, Expression)>)> {
+fn items<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Reference>, Vec<(Identifier, Expression)>)> {
     let (rest, items) = comma_list(input, |item| allocation_item(cx, item))?;
     let (mut objects, mut options) = (Vec::new(), Vec::new());
     for item in items {
         match item {
-            Item::Object(object) => objects.push(object),
-            Item::Option(name, value) => options.push((name, value)),
+            AllocationItem::Object(object) => objects.push(object),
+            AllocationItem::Option(name, value) => options.push((name, value)),
         }
     }
     if objects.is_empty() {
@@ -56,12 +56,12 @@ fn items<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Reference>, 
     Ok((rest, (objects, options)))
 }
 
-fn allocation_item<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Item> {
+fn allocation_item<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, AllocationItem> {
     if let Some(length) = keyword_length(input) {
         let (_, name) = identifier(cx, input)?;
         let (rest, value) = expression(cx, &input[length + 1..])?;
-        return Ok((rest, Item::Option(name, value)));
+        return Ok((rest, AllocationItem::Option(name, value)));
     }
     let (rest, object) = reference(cx, input)?;
-    Ok((rest, Item::Object(object)))
+    Ok((rest, AllocationItem::Object(object)))
 }

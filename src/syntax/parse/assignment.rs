@@ -2,7 +2,7 @@
 
 use super::classify::is_assignment;
 use super::expression::expression;
-use super::lexical::{Context, Input, Parsed, fail, identifier, parenthesised, symbol};
+use super::lexical::{Input, ParseContext, Parsed, fail, identifier, parenthesised, symbol};
 use super::reference::{keyword_length, reference};
 use super::type_spec::{name_with_arguments, type_spec, type_spec_ahead};
 use crate::syntax::ast::declaration::{TypeSpec, TypeSpecKind};
@@ -11,7 +11,7 @@ use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{ConcurrentControl, ConcurrentHeader, Statement, StatementKind};
 
 /// R1032 assignment-stmt, R1033 pointer-assignment-stmt; R1544 stmt-function-stmt looks like the first.
-pub fn assignment<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, target) = reference(cx, input)?;
     if let Some(behind) = rest.strip_prefix(b"=>") {
         let (rest, value) = expression(cx, behind)?;
@@ -23,7 +23,7 @@ pub fn assignment<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statemen
 }
 
 /// The assignment that a one-line WHERE or FORALL governs (a WHERE may stand in a FORALL).
-fn governed_assignment<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Box<Statement>> {
+fn governed_assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Box<Statement>> {
     let (rest, kind) = if is_assignment(input) {
         assignment(cx, input)?
     } else if let Some(behind) = input.strip_prefix(b"where") {
@@ -36,7 +36,7 @@ fn governed_assignment<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Box
 }
 
 /// R1041 where-stmt, R1043 where-construct-stmt, behind the keyword.
-pub fn where_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn where_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, mask) = parenthesised(cx, input, |inner| expression(cx, inner))?;
     if rest.is_empty() {
         return Ok((rest, StatementKind::WhereConstruct(mask)));
@@ -46,7 +46,7 @@ pub fn where_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Sta
 }
 
 /// R1047 masked-elsewhere-stmt, R1048 elsewhere-stmt, behind the keyword.
-pub fn elsewhere<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn elsewhere<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, mask) = match input.first() {
         Some(b'(') => {
             let (rest, mask) = parenthesised(cx, input, |inner| expression(cx, inner))?;
@@ -59,7 +59,7 @@ pub fn elsewhere<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statement
 }
 
 /// A construct name at the end of a statement, if there is one.
-pub fn optional_name<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {
+pub fn optional_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {
     if input.is_empty() {
         return Ok((input, None));
     }
@@ -68,7 +68,7 @@ pub fn optional_name<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Optio
 }
 
 /// R1055 forall-stmt, R1051 forall-construct-stmt, behind the keyword.
-pub fn forall<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn forall<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, header) = concurrent_header(cx, input)?;
     let header = Box::new(header);
     if rest.is_empty() {
@@ -79,7 +79,7 @@ pub fn forall<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKin
 }
 
 /// R1125 concurrent-header: `([type ::] controls [, mask])`.
-pub fn concurrent_header<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, ConcurrentHeader> {
+pub fn concurrent_header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ConcurrentHeader> {
     parenthesised(cx, input, |inner| {
         let (mut rest, type_spec) = optional_type_spec(cx, inner)?;
         let mut controls = Vec::new();
@@ -99,7 +99,7 @@ pub fn concurrent_header<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, C
 }
 
 /// R702 type-spec with the `::` behind it, if there is one.
-pub fn optional_type_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Option<TypeSpec>> {
+pub fn optional_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<TypeSpec>> {
     if !super::classify::type_spec_ahead(input) {
         return Ok((input, None));
     }
@@ -109,7 +109,7 @@ pub fn optional_type_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, 
 }
 
 /// R702 type-spec, where a derived type stands without `type(…)`.
-pub fn bare_type_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
+pub fn bare_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     if type_spec_ahead(cx, input) {
         return type_spec(cx, input);
     }
@@ -118,7 +118,7 @@ pub fn bare_type_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Type
 }
 
 /// R1126 concurrent-control: `name = lower : upper [: step]`.
-fn concurrent_control<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, ConcurrentControl> {
+fn concurrent_control<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ConcurrentControl> {
     let (rest, variable) = identifier(cx, input)?;
     let (rest, ()) = symbol("=", rest)?;
     let (rest, lower) = expression(cx, rest)?;
@@ -129,7 +129,11 @@ fn concurrent_control<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Conc
 }
 
 /// An expression behind a separator, if the separator is there.
-pub fn optional_expression<'i>(cx: &Context<'_>, input: Input<'i>, separator: &[u8]) -> Parsed<'i, Option<Expression>> {
+pub fn optional_expression<'i>(
+    cx: &ParseContext<'_>,
+    input: Input<'i>,
+    separator: &[u8],
+) -> Parsed<'i, Option<Expression>> {
     match input.strip_prefix(separator) {
         Some(behind) => {
             let (rest, value) = expression(cx, behind)?;

@@ -6,16 +6,16 @@
 use super::assignment::{optional_expression, optional_type_spec};
 use super::classify::type_spec_ahead;
 use super::expression::expression;
-use super::lexical::{Context, Input, Parsed, comma_list, fail, identifier, parenthesised, symbol, word_length};
+use super::lexical::{Input, ParseContext, Parsed, comma_list, fail, identifier, parenthesised, symbol, word_length};
 use crate::syntax::ast::expression::{Expression, ExpressionKind, ImpliedDo};
 
 /// An expression that begins with `(` and is no array constructor.
-pub fn bracketed<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+pub fn bracketed<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, kind) = parenthesised(cx, input, |inner| inside(cx, inner))?;
     Ok((rest, Expression { kind, span: cx.span(input, rest) }))
 }
 
-fn inside<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, ExpressionKind> {
+fn inside<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ExpressionKind> {
     let (rest, first) = expression(cx, input)?;
     match rest.first() {
         Some(b',') => several(cx, rest, first),
@@ -26,7 +26,7 @@ fn inside<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, ExpressionKind> 
 
 /// R718 complex-literal-constant, or R774, R1218, R840: an implied DO. `input` begins with the comma behind the first
 /// item.
-fn several<'i>(cx: &Context<'_>, input: Input<'i>, first: Expression) -> Parsed<'i, ExpressionKind> {
+fn several<'i>(cx: &ParseContext<'_>, input: Input<'i>, first: Expression) -> Parsed<'i, ExpressionKind> {
     let mut items = vec![first];
     let mut rest = input;
     while let Some(behind) = rest.strip_prefix(b",") {
@@ -54,7 +54,11 @@ fn control_ahead(input: Input<'_>) -> bool {
 }
 
 /// R775 ac-implied-do-control, R1220: `variable = lower, upper [, step]`.
-fn implied_do_control<'i>(cx: &Context<'_>, input: Input<'i>, items: Vec<Expression>) -> Parsed<'i, ExpressionKind> {
+fn implied_do_control<'i>(
+    cx: &ParseContext<'_>,
+    input: Input<'i>,
+    items: Vec<Expression>,
+) -> Parsed<'i, ExpressionKind> {
     let (rest, type_spec) = optional_type_spec(cx, input)?;
     let (rest, variable) = identifier(cx, rest)?;
     let (rest, ()) = symbol("=", rest)?;
@@ -67,7 +71,7 @@ fn implied_do_control<'i>(cx: &Context<'_>, input: Input<'i>, items: Vec<Express
 }
 
 /// F2023 R1002 conditional-expr. `input` begins with the `?` behind the first condition.
-fn conditional<'i>(cx: &Context<'_>, input: Input<'i>, first: Expression) -> Parsed<'i, ExpressionKind> {
+fn conditional<'i>(cx: &ParseContext<'_>, input: Input<'i>, first: Expression) -> Parsed<'i, ExpressionKind> {
     let (mut rest, mut test) = (input, first);
     let mut branches = Vec::new();
     while let Some(behind) = rest.strip_prefix(b"?") {
@@ -82,7 +86,7 @@ fn conditional<'i>(cx: &Context<'_>, input: Input<'i>, first: Expression) -> Par
 
 /// R769 array-constructor between `open` and `close`.
 pub fn array_constructor<'i>(
-    cx: &Context<'_>,
+    cx: &ParseContext<'_>,
     input: Input<'i>,
     open: &'static str,
     close: &'static str,

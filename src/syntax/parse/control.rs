@@ -6,7 +6,7 @@
 use super::assignment::{optional_expression, optional_name};
 use super::expression::expression;
 use super::lexical::{
-    Context, Input, Parsed, comma_list, digits, end_of_statement, fail, identifier, keyword, label, optional,
+    Input, ParseContext, Parsed, comma_list, digits, end_of_statement, fail, identifier, keyword, label, optional,
     parenthesised, symbol,
 };
 use super::reference::reference;
@@ -15,7 +15,7 @@ use crate::syntax::ast::expression::ExpressionKind;
 use crate::syntax::ast::statement::StatementKind;
 
 /// R1135 if-then-stmt, R1139 if-stmt, or Fortran 77's arithmetic IF.
-pub fn if_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn if_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, condition) = parenthesised(cx, input, |inner| expression(cx, inner))?;
     if let Some(behind) = rest.strip_prefix(b"then") {
         // A label behind THEN is an old slip that compilers forgive.
@@ -39,7 +39,7 @@ pub fn if_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statem
 }
 
 /// R1136 else-if-stmt.
-pub fn else_if<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn else_if<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, condition) = parenthesised(cx, input, |inner| expression(cx, inner))?;
     let (rest, ()) = keyword(cx, "then", rest)?;
     let (rest, name) = optional_name(cx, rest)?;
@@ -47,13 +47,13 @@ pub fn else_if<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKi
 }
 
 /// R1137 else-stmt.
-pub fn else_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn else_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, name) = optional_name(cx, input)?;
     Ok((rest, StatementKind::Else(name)))
 }
 
 /// R1157 goto-stmt, R1158 computed-goto-stmt, Fortran 77's assigned GO TO.
-pub fn go_to<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn go_to<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     match input.first() {
         Some(b'0'..=b'9') => {
             let (rest, target) = label(input)?;
@@ -78,7 +78,7 @@ pub fn go_to<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind
 }
 
 /// Fortran 77 `assign label to variable`.
-pub fn assign<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn assign<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, target) = label(input)?;
     let (rest, ()) = keyword(cx, "to", rest)?;
     let (rest, variable) = identifier(cx, rest)?;
@@ -86,52 +86,52 @@ pub fn assign<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKin
 }
 
 /// R1159 continue-stmt.
-pub fn continue_statement<'i>(_: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn continue_statement<'i>(_: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     Ok((input, StatementKind::Continue))
 }
 
 /// R1133 cycle-stmt.
-pub fn cycle<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn cycle<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, name) = optional_name(cx, input)?;
     Ok((rest, StatementKind::Cycle(name)))
 }
 
 /// R1156 exit-stmt.
-pub fn exit<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn exit<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, name) = optional_name(cx, input)?;
     Ok((rest, StatementKind::Exit(name)))
 }
 
 /// R1542 return-stmt.
-pub fn return_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn return_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, value) = expression_or_end(cx, input)?;
     Ok((rest, StatementKind::Return(value)))
 }
 
 /// R1160 stop-stmt.
-pub fn stop<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn stop<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     stop_or_error_stop(cx, input, false)
 }
 
 /// R1161 error-stop-stmt.
-pub fn error_stop<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn error_stop<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     stop_or_error_stop(cx, input, true)
 }
 
-fn stop_or_error_stop<'i>(cx: &Context<'_>, input: Input<'i>, error: bool) -> Parsed<'i, StatementKind> {
+fn stop_or_error_stop<'i>(cx: &ParseContext<'_>, input: Input<'i>, error: bool) -> Parsed<'i, StatementKind> {
     let (rest, code) = if input.first() == Some(&b',') { (input, None) } else { expression_or_end(cx, input)? };
     let (rest, quiet) = optional_expression(cx, rest, b",quiet=")?;
     Ok((rest, StatementKind::Stop { error, code, quiet: quiet.map(Box::new) }))
 }
 
 /// Fortran 77 PAUSE.
-pub fn pause<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn pause<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, value) = expression_or_end(cx, input)?;
     Ok((rest, StatementKind::Pause(value)))
 }
 
 fn expression_or_end<'i>(
-    cx: &Context<'_>,
+    cx: &ParseContext<'_>,
     input: Input<'i>,
 ) -> Parsed<'i, Option<Box<crate::syntax::ast::expression::Expression>>> {
     if input.is_empty() {
@@ -142,19 +142,19 @@ fn expression_or_end<'i>(
 }
 
 /// R1521 call-stmt.
-pub fn call<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn call<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, procedure) = reference(cx, input)?;
     Ok((rest, StatementKind::Call { procedure }))
 }
 
 /// R1108 block-stmt.
-pub fn block<'i>(_: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn block<'i>(_: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = end_of_statement(input)?;
     Ok((rest, StatementKind::Block))
 }
 
 /// R1117 critical-stmt.
-pub fn critical<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn critical<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if input.is_empty() {
         return Ok((input, StatementKind::Critical(None)));
     }
@@ -163,7 +163,7 @@ pub fn critical<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementK
 }
 
 /// R1103 associate-stmt.
-pub fn associate<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn associate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, associations) = parenthesised(cx, input, |inner| {
         if inner.first() == Some(&b')') {
             return Ok((inner, Vec::new()));
@@ -174,7 +174,10 @@ pub fn associate<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statement
 }
 
 /// R1104 association, R1113 coarray-association.
-fn association<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, crate::syntax::ast::declaration::Association> {
+fn association<'i>(
+    cx: &ParseContext<'_>,
+    input: Input<'i>,
+) -> Parsed<'i, crate::syntax::ast::declaration::Association> {
     let (rest, name) = identifier(cx, input)?;
     let (rest, coshape) = match rest.first() {
         Some(b'[') => {
@@ -189,7 +192,7 @@ fn association<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, crate::synt
 }
 
 /// R811 explicit-coshape-spec in CHANGE TEAM.
-fn coshape<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, crate::syntax::ast::declaration::Coshape> {
+fn coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, crate::syntax::ast::declaration::Coshape> {
     use crate::syntax::ast::declaration::{Coshape, DimensionSpec};
     let (rest, list) = super::reference::image_selector(cx, input)?;
     let mut dimensions = Vec::with_capacity(list.items.len());
@@ -210,7 +213,7 @@ fn coshape<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, crate::syntax::
 }
 
 /// R1112 change-team-stmt.
-pub fn change_team<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn change_team<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     parenthesised(cx, input, |inner| {
         let (mut rest, team) = expression(cx, inner)?;
         let (mut associations, mut options) = (Vec::new(), Vec::new());

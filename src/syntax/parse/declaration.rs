@@ -8,7 +8,7 @@ use thin_vec::ThinVec;
 
 use super::entity::{attributes_and_colons, entity, generic_spec, intent_spec, plain_entity};
 use super::lexical::{
-    Context, Input, Parsed, comma_list, end_of_statement, fail, identifier, keyword, optional, symbol,
+    Input, ParseContext, Parsed, comma_list, end_of_statement, fail, identifier, keyword, optional, symbol,
 };
 use super::lookahead::{Lookahead, any, bracket, end, slash, type_definition};
 use super::macro_led::{declaration_of_named_type, macro_led, macro_led_by_keyword};
@@ -21,13 +21,13 @@ use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{StatementKind, TypeDeclaration};
 
 /// Parses a statement from its leading keyword on.
-type Parser = for<'a, 'c, 'i> fn(&'a Context<'c>, Input<'i>) -> Parsed<'i, StatementKind>;
+type DeclarationParser = for<'a, 'c, 'i> fn(&'a ParseContext<'c>, Input<'i>) -> Parsed<'i, StatementKind>;
 
 /// One leading keyword: its words, whether the text behind it fits, and the parser of the whole statement.
-type Lead = (&'static str, Lookahead, Parser);
+type DeclarationKeyword = (&'static str, Lookahead, DeclarationParser);
 
 /// The leading keywords; of two that begin alike the longer stands first.
-const LEADS: &[Lead] = &[
+const LEADS: &[DeclarationKeyword] = &[
     ("abstract interface", end, unit::interface),
     ("allocatable", any, |cx, input| attribute_statement(cx, input, "allocatable", Attribute::Allocatable)),
     ("asynchronous", any, |cx, input| attribute_statement(cx, input, "asynchronous", Attribute::Asynchronous)),
@@ -103,7 +103,7 @@ const LEADS: &[Lead] = &[
 /// none.
 ///
 /// `input` is the whole statement without label and construct name, and known to be no assignment.
-pub fn specification_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
+pub fn specification_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     if let Some(parsed) = template_statement(cx, input) {
         return Some(parsed.and_then(|(rest, kind)| end_of_statement(rest).map(|(rest, ())| (rest, kind))));
     }
@@ -122,7 +122,7 @@ pub fn specification_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Option
 }
 
 /// What a macro begins that the user has named as a type, or whose name begins with a keyword, in fixed form.
-pub fn declaration_by_macro<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
+pub fn declaration_by_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     declaration_of_named_type(cx, input).or_else(|| macro_led_by_keyword(cx, input, is_leading_keyword))
 }
 
@@ -133,7 +133,7 @@ fn is_leading_keyword(word: &[u8]) -> bool {
 
 /// R801 type-declaration-stmt, R737 data-component-def-stmt, DEC RECORD; or a FUNCTION statement that begins with its
 /// type.
-fn type_declaration<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+fn type_declaration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, type_spec) = type_spec(cx, input)?;
     if unit::header_behind_type(cx, rest) {
         return unit::header(cx, input);
@@ -146,7 +146,7 @@ fn type_declaration<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statem
 }
 
 /// DEC RECORD: records of one structure, or of several, each in front of its records.
-fn record<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+fn record<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let mut declarations = Vec::new();
     let mut rest = input;
     loop {
@@ -165,7 +165,7 @@ fn record<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
 }
 
 /// Entities as far as no slash follows a comma.
-fn records<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Vec<Entity>> {
+fn records<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Entity>> {
     let (mut rest, first) = plain_entity(cx, input)?;
     let mut entities = vec![first];
     while let Some(behind) = rest.strip_prefix(b",").filter(|behind| behind.first() != Some(&b'/')) {
@@ -179,7 +179,7 @@ fn records<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Vec<Entity>> {
 /// R829 allocatable-stmt, R831 asynchronous-stmt, R836, R850, R853, R855, R856, R859, R861, R862, R1511, R1519:
 /// `keyword [::] list`, with `/block/` among the items of SAVE and others.
 fn attribute_statement<'i>(
-    cx: &Context<'_>,
+    cx: &ParseContext<'_>,
     input: Input<'i>,
     words: &'static str,
     attribute: Attribute,
@@ -189,7 +189,7 @@ fn attribute_statement<'i>(
 }
 
 /// R848 dimension-stmt, R834 codimension-stmt: the shapes belong to the entities.
-fn shape_statement<'i>(cx: &Context<'_>, input: Input<'i>, words: &'static str) -> Parsed<'i, StatementKind> {
+fn shape_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>, words: &'static str) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, words, input)?;
     let place = cx.span(rest, rest);
     let attribute = if words == "dimension" {
@@ -201,21 +201,21 @@ fn shape_statement<'i>(cx: &Context<'_>, input: Input<'i>, words: &'static str) 
 }
 
 /// R832 bind-stmt.
-fn bind_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+fn bind_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "bind", input)?;
     let (rest, list) = argument_list(cx, rest)?;
     entities_and_blocks(cx, rest, Attribute::Bind(list))
 }
 
 /// R849 intent-stmt.
-fn intent_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+fn intent_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "intent", input)?;
     let (rest, intent) = intent_spec(rest)?;
     entities_and_blocks(cx, rest, Attribute::Intent(intent))
 }
 
 /// R853 pointer-stmt, or the Cray form `pointer (p, x)`.
-fn pointer_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+fn pointer_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "pointer", input)?;
     if rest.first() == Some(&b'(') {
         return specification::cray_pointers(cx, rest);
@@ -224,7 +224,7 @@ fn pointer_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, State
 }
 
 /// What follows the keyword of an attribute statement. SAVE may stand alone.
-fn entities_and_blocks<'i>(cx: &Context<'_>, input: Input<'i>, attribute: Attribute) -> Parsed<'i, StatementKind> {
+fn entities_and_blocks<'i>(cx: &ParseContext<'_>, input: Input<'i>, attribute: Attribute) -> Parsed<'i, StatementKind> {
     let (mut rest, colons) = optional("::", input);
     let (mut entities, mut blocks) = (Vec::new(), ThinVec::new());
     let bare = matches!(attribute, Attribute::Save | Attribute::Static | Attribute::Automatic) && !colons;
@@ -239,7 +239,7 @@ fn entities_and_blocks<'i>(cx: &Context<'_>, input: Input<'i>, attribute: Attrib
 
 /// R857 saved-entity, R833 bind-entity: `/block/` or an entity.
 fn block_or_entity<'i>(
-    cx: &Context<'_>,
+    cx: &ParseContext<'_>,
     input: Input<'i>,
     entities: &mut Vec<Entity>,
     blocks: &mut ThinVec<Identifier>,
@@ -257,7 +257,7 @@ fn block_or_entity<'i>(
 
 /// R827 access-stmt.
 fn access_statement<'i>(
-    cx: &Context<'_>,
+    cx: &ParseContext<'_>,
     input: Input<'i>,
     words: &'static str,
     attribute: Attribute,
@@ -279,7 +279,7 @@ fn access_statement<'i>(
 }
 
 /// R828 access-id: a generic-spec; a plain name is an entity too.
-fn access_item<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, (GenericSpec, Option<Entity>)> {
+fn access_item<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (GenericSpec, Option<Entity>)> {
     let (rest, spec) = generic_spec(cx, input)?;
     let named = match spec {
         GenericSpec::Name(_) => Some(plain_entity(cx, input)?),

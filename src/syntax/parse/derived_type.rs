@@ -5,7 +5,7 @@
 
 use super::entity::{attributes_and_colons, entity, generic_spec, plain_entity};
 use super::expression::expression;
-use super::lexical::{Context, Input, Parsed, comma_list, identifier, keyword, optional, parenthesised, symbol};
+use super::lexical::{Input, ParseContext, Parsed, comma_list, identifier, keyword, optional, parenthesised, symbol};
 use super::type_spec::{type_spec, type_spec_ahead};
 use crate::syntax::ast::declaration::{Attribute, Binding};
 use crate::syntax::ast::expression::Expression;
@@ -13,7 +13,7 @@ use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{StatementKind, TypeSpecOrName};
 
 /// R727 derived-type-stmt.
-pub fn derived_type<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn derived_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "type", input)?;
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
     let (rest, name) = identifier(cx, rest)?;
@@ -25,7 +25,7 @@ pub fn derived_type<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statem
 }
 
 /// R731 sequence-stmt.
-pub fn sequence<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn sequence<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "sequence", input)?;
     Ok((rest, StatementKind::Sequence))
 }
@@ -36,7 +36,7 @@ pub fn sequence<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementK
 /// An interface makes it a declaration, unless DEFERRED makes it a binding. `procedure [::] names` in an interface
 /// block (R1506) reads as a binding here; the block builder, which knows where it stands, turns it into a
 /// [`StatementKind::ModuleProcedure`].
-pub fn procedure<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn procedure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "procedure", input)?;
     let bracketed = rest.first() == Some(&b'(');
     let (rest, interface) = match rest {
@@ -68,7 +68,7 @@ pub fn procedure<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statement
 }
 
 /// R1513 proc-interface.
-fn procedure_interface<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecOrName> {
+fn procedure_interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecOrName> {
     if type_spec_ahead(cx, input) {
         let (rest, spec) = type_spec(cx, input)?;
         return Ok((rest, TypeSpecOrName::Type(spec)));
@@ -78,7 +78,7 @@ fn procedure_interface<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Typ
 }
 
 /// R750 type-bound-proc-decl.
-fn binding<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Binding> {
+fn binding<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Binding> {
     let (rest, name) = identifier(cx, input)?;
     let Some(behind) = rest.strip_prefix(b"=>") else { return Ok((rest, Binding { name, target: None })) };
     let (rest, target) = identifier(cx, behind)?;
@@ -86,7 +86,7 @@ fn binding<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Binding> {
 }
 
 /// R751 type-bound-generic-stmt, R1510 generic-stmt.
-pub fn generic<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn generic<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "generic", input)?;
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
     let (rest, spec) = generic_spec(cx, rest)?;
@@ -96,7 +96,7 @@ pub fn generic<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKi
 }
 
 /// R753 final-procedure-stmt.
-pub fn finaliser<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn finaliser<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "final", input)?;
     let (rest, _) = optional("::", rest);
     let (rest, names) = comma_list(rest, |item| identifier(cx, item))?;
@@ -104,7 +104,7 @@ pub fn finaliser<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statement
 }
 
 /// R760 enum-def-stmt.
-pub fn enumeration<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn enumeration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "enum", input)?;
     let (mut rest, mut attributes) = (rest, Vec::new());
     while let Some(behind) = rest.strip_prefix(b",") {
@@ -121,7 +121,7 @@ pub fn enumeration<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Stateme
 }
 
 /// R761 enumerator-def-stmt, F2023 R768 enumeration-enumerator-stmt.
-pub fn enumerator<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn enumerator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "enumerator", input)?;
     let (rest, _) = optional("::", rest);
     let (rest, enumerators) = comma_list(rest, |item| enumerator_value(cx, item))?;
@@ -129,7 +129,7 @@ pub fn enumerator<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statemen
 }
 
 /// R762 enumerator.
-fn enumerator_value<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, (Identifier, Option<Expression>)> {
+fn enumerator_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Identifier, Option<Expression>)> {
     let (rest, name) = identifier(cx, input)?;
     let Some(behind) = rest.strip_prefix(b"=") else { return Ok((rest, (name, None))) };
     let (rest, value) = expression(cx, behind)?;
@@ -137,7 +137,7 @@ fn enumerator_value<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, (Ident
 }
 
 /// F2023 R767 enumeration-type-stmt.
-pub fn enumeration_type<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn enumeration_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "enumeration type", input)?;
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
     let (rest, name) = identifier(cx, rest)?;
@@ -145,7 +145,7 @@ pub fn enumeration_type<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, St
 }
 
 /// DEC STRUCTURE: a name between slashes, then (in another structure) the fields of that type.
-pub fn structure<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn structure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "structure", input)?;
     let (rest, name) = match rest.strip_prefix(b"/") {
         Some(behind) => {
@@ -163,13 +163,13 @@ pub fn structure<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statement
 }
 
 /// DEC UNION.
-pub fn union<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn union<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "union", input)?;
     Ok((rest, StatementKind::Union))
 }
 
 /// DEC MAP.
-pub fn map<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn map<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "map", input)?;
     Ok((rest, StatementKind::Map))
 }

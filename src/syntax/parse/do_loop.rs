@@ -2,12 +2,14 @@
 
 use super::assignment::{concurrent_header, optional_expression};
 use super::expression::expression;
-use super::lexical::{Context, Input, Parsed, comma_list, fail, identifier, label, optional, parenthesised, symbol};
+use super::lexical::{
+    Input, ParseContext, Parsed, comma_list, fail, identifier, label, optional, parenthesised, symbol,
+};
 use super::reference::reference;
 use crate::syntax::ast::statement::{DoControl, Locality, StatementKind};
 
 /// R1122 nonlabel-do-stmt, R1121 label-do-stmt, behind the keyword.
-pub fn do_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn do_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, label) = match input.first() {
         Some(b'0'..=b'9') => {
             let (rest, label) = label(input)?;
@@ -21,7 +23,7 @@ pub fn do_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statem
 }
 
 /// R1123 loop-control.
-fn loop_control<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, DoControl> {
+fn loop_control<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DoControl> {
     if input.is_empty() {
         return Ok((input, DoControl::Forever));
     }
@@ -46,7 +48,7 @@ fn loop_control<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, DoControl>
 }
 
 /// R1129 concurrent-locality.
-fn localities<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Vec<Locality>> {
+fn localities<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Locality>> {
     let mut rest = input;
     let mut localities = Vec::new();
     while !rest.is_empty() {
@@ -58,7 +60,7 @@ fn localities<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Vec<Locality
 }
 
 /// R1130 locality-spec.
-fn locality<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Locality> {
+fn locality<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Locality> {
     let (rest, word) = identifier(cx, input)?;
     let known = [&b"local"[..], b"local_init", b"shared", b"default", b"reduce"]
         .iter()

@@ -4,7 +4,7 @@
 //! understood.
 
 use super::entity::generic_spec;
-use super::lexical::{Context, Input, Parsed, blank, fail, identifier, keyword};
+use super::lexical::{Input, ParseContext, Parsed, blank, fail, identifier, keyword};
 use super::reference::argument_list;
 use crate::syntax::ast::declaration::GenericSpec;
 use crate::syntax::ast::names::Identifier;
@@ -41,7 +41,7 @@ const ENDS: &[(&str, EndOf)] = &[
 
 /// R1403, R1406, R1419, R1422, R1533, R1537, R1540, R1504, R730, R763, R1106, R1110, R1114, R1118, R1132, R1138, R1143,
 /// R1151, R1155, R1049, R1054, F2023 R769, DEC END STRUCTURE, END UNION, END MAP.
-pub fn end_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn end_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let Some((rest, of)) = end_ahead(cx, input) else { return fail(input, "END") };
     let Some(of) = of else { return Ok((rest, StatementKind::End { of: None, options: None, name: None })) };
     // R1114 end-change-team-stmt has a list in front of its name.
@@ -60,7 +60,7 @@ pub fn end_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, State
 }
 
 /// What an END statement ends, judged by its keywords: `None` when it is none, `Some((_, None))` when it is END alone.
-pub fn end_ahead<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<(Input<'i>, Option<EndOf>)> {
+pub fn end_ahead<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i>, Option<EndOf>)> {
     let rest = blank(input.strip_prefix(b"end")?);
     if rest.is_empty() {
         return Some((rest, None));
@@ -68,7 +68,7 @@ pub fn end_ahead<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<(Input<'i>, O
     ENDS.iter().find_map(|(words, of)| keyword(cx, words, rest).ok().map(|(rest, ())| (rest, Some(*of))))
 }
 
-fn optional_name<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {
+fn optional_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {
     match input.is_empty() {
         true => Ok((input, None)),
         false => identifier(cx, input).map(|(rest, name)| (rest, Some(name))),
@@ -76,7 +76,7 @@ fn optional_name<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Option<Id
 }
 
 /// R1504 end-interface-stmt: the name is the text of the generic-spec.
-fn end_of_interface<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {
+fn end_of_interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {
     let (rest, spec) = generic_spec(cx, input)?;
     let name = match spec {
         GenericSpec::Name(name) => name,

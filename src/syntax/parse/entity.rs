@@ -3,7 +3,7 @@
 //! Entry points: [`entity`], [`plain_entity`] (where a slash is not an initial value), [`attribute`], [`generic_spec`].
 
 use super::expression::{expression, operand};
-use super::lexical::{Context, Input, Parsed, blank, comma_list, fail, identifier, parenthesised, symbol};
+use super::lexical::{Input, ParseContext, Parsed, blank, comma_list, fail, identifier, parenthesised, symbol};
 use super::reference::argument_list;
 use super::type_spec::char_length;
 use crate::source::{hollerith_length, is_name_byte};
@@ -14,7 +14,7 @@ use crate::syntax::ast::expression::{Expression, ExpressionKind};
 use crate::syntax::ast::names::Identifier;
 
 /// R803 entity-decl, R739 component-decl, with the initial values of R805 and DEC's `/ … /`.
-pub fn entity<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
+pub fn entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
     let (rest, mut entity) = plain_entity(cx, input)?;
     let (rest, initial) = initializer(cx, rest)?;
     entity.initial = initial;
@@ -24,7 +24,7 @@ pub fn entity<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
 
 /// An entity without an initial value: R803 up to its char-length, R874 common-block-object. DEC and others also have
 /// the length in front of the shape (`name*8(3)`).
-pub fn plain_entity<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
+pub fn plain_entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
     let (rest, name) = entity_name(cx, input)?;
     let (rest, leading) = length_behind(cx, rest)?;
     let (rest, shape) = optional_shape(cx, rest)?;
@@ -35,7 +35,7 @@ pub fn plain_entity<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Entity
 }
 
 /// A name, or DEC's `%fill`.
-fn entity_name<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Identifier> {
+fn entity_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Identifier> {
     match input.strip_prefix(b"%fill") {
         Some(rest) => {
             Ok((blank(rest), Identifier { name: cx.intern_between(input, rest), span: cx.span(input, rest) }))
@@ -45,7 +45,7 @@ fn entity_name<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Identifier>
 }
 
 /// `* char-length` (R723).
-fn length_behind<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Option<Length>> {
+fn length_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Length>> {
     match input.strip_prefix(b"*") {
         Some(behind) => {
             let (rest, length) = char_length(cx, behind)?;
@@ -56,7 +56,7 @@ fn length_behind<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Option<Le
 }
 
 /// R805 initialization, or `/ values /`.
-fn initializer<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Option<Initializer>> {
+fn initializer<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Initializer>> {
     let (rest, initial) = if let Some(behind) = input.strip_prefix(b"=>") {
         let (rest, target) = expression(cx, behind)?;
         (rest, Initializer::Pointer(target))
@@ -73,7 +73,7 @@ fn initializer<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Option<Init
 }
 
 /// `/ data-stmt-value-list /` (R838).
-pub fn slashed_values<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Vec<Expression>> {
+pub fn slashed_values<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Expression>> {
     let (rest, ()) = symbol("/", input)?;
     let (rest, values) = comma_list(rest, |value| data_value(cx, value))?;
     let (rest, ()) = symbol("/", rest)?;
@@ -81,7 +81,7 @@ pub fn slashed_values<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Vec<
 }
 
 /// R843 data-stmt-value: `[count *] constant`.
-fn data_value<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+fn data_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, first) = operand(cx, input)?;
     let Some(behind) = rest.strip_prefix(b"*") else { return Ok((rest, first)) };
     let (rest, value) = operand(cx, behind)?;
@@ -89,7 +89,7 @@ fn data_value<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> 
     Ok((rest, Expression { kind, span: cx.span(input, rest) }))
 }
 
-fn optional_shape<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Option<ArraySpec>> {
+fn optional_shape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<ArraySpec>> {
     if input.first() != Some(&b'(') {
         return Ok((input, None));
     }
@@ -98,7 +98,7 @@ fn optional_shape<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Option<A
 }
 
 /// R815 array-spec with its brackets.
-pub fn array_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, ArraySpec> {
+pub fn array_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArraySpec> {
     let (rest, assumed_rank) = match input.strip_prefix(b"(..)") {
         Some(rest) => (blank(rest), true),
         None => (input, false),
@@ -110,7 +110,7 @@ pub fn array_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, ArraySpe
     Ok((rest, ArraySpec { dimensions, assumed_rank, span: cx.span(input, rest) }))
 }
 
-fn optional_coshape<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Option<Coshape>> {
+fn optional_coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Coshape>> {
     if input.first() != Some(&b'[') {
         return Ok((input, None));
     }
@@ -119,7 +119,7 @@ fn optional_coshape<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Option
 }
 
 /// R809 coarray-spec with its brackets.
-pub fn coarray_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Coshape> {
+pub fn coarray_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Coshape> {
     let (rest, ()) = symbol("[", input)?;
     let (rest, dimensions) = cx.nested(rest, |inner| comma_list(inner, |item| dimension_spec(cx, item)))?;
     let (rest, ()) = symbol("]", rest)?;
@@ -127,7 +127,7 @@ pub fn coarray_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Coshap
 }
 
 /// One dimension: R816 explicit-shape-spec, R819, R820, R821, R822.
-fn dimension_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, DimensionSpec> {
+fn dimension_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DimensionSpec> {
     match input {
         [b'*', ..] => return Ok((&input[1..], DimensionSpec::Star(None))),
         [b':', ..] => return Ok((&input[1..], DimensionSpec::Colon(None))),
@@ -147,7 +147,7 @@ fn dimension_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Dimensio
 
 /// R802 attr-spec, R738 component-attr-spec, R728 type-attr-spec, R742, R752 binding-attr, and extensions. An unknown
 /// one is a macro.
-pub fn attribute<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Attribute> {
+pub fn attribute<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Attribute> {
     let (rest, name) = identifier(cx, input)?;
     let word = &input[..input.iter().position(|byte| !is_name_byte(*byte)).unwrap_or(input.len())];
     if let Some(attribute) = simple_attribute(word) {
@@ -236,7 +236,7 @@ pub fn intent_spec(input: Input<'_>) -> Parsed<'_, Intent> {
 /// `, attribute …` as long as commas follow, then `::`. Without a `::` in the text there are no attributes. In a
 /// preprocessed file a name without a comma in front is an undefined macro, which may stand for the comma, too: `real
 /// ALLOCATABLE_ :: a(:)`.
-pub fn attributes_and_colons<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Vec<Attribute>> {
+pub fn attributes_and_colons<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Attribute>> {
     let mut attributes = Vec::new();
     let mut rest = input;
     let macro_ahead = |rest: Input<'_>| cx.preprocessed() && rest.first().is_some_and(|&byte| is_name_byte(byte));
@@ -275,7 +275,7 @@ pub fn has_double_colon(input: Input<'_>) -> bool {
 }
 
 /// R1508 generic-spec.
-pub fn generic_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, GenericSpec> {
+pub fn generic_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, GenericSpec> {
     if let Some(behind) = input.strip_prefix(b"operator(") {
         let length = behind.iter().position(|&byte| byte == b')').unwrap_or(0);
         if length == 0 {

@@ -1,11 +1,11 @@
 //! FORMAT (clause 13 of the standard): kept as text, only its brackets are checked.
 
-use super::lexical::{Context, Input, Parsed, fail, symbol};
+use super::lexical::{Input, ParseContext, Parsed, fail, symbol};
 use super::literal::quoted_length;
 use crate::syntax::ast::statement::StatementKind;
 
 /// R1301 format-stmt, behind the keyword.
-pub fn format<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn format<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (inner, ()) = symbol("(", input)?;
     let Some(length) = closing_bracket(inner) else {
         return fail(&input[input.len()..], "the closing bracket of the format");

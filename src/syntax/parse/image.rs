@@ -1,7 +1,7 @@
 //! Image control (clause 11.6 of the standard): SYNC, EVENT, LOCK, FORM TEAM, FAIL IMAGE, NOTIFY WAIT, and CRITICAL.
 
 use super::io::unlock_file;
-use super::lexical::{Context, Input, Parsed, fail};
+use super::lexical::{Input, ParseContext, Parsed, fail};
 use super::reference::argument_list;
 use crate::syntax::ast::expression::{ArgumentValue, ExpressionKind, LiteralKind};
 use crate::syntax::ast::statement::StatementKind;
@@ -10,7 +10,7 @@ use crate::syntax::ast::statement::StatementKind;
 macro_rules! image_control {
     ($($(#[$doc:meta])* $name:ident = $keywords:literal, $list:expr;)*) => {
         $($(#[$doc])*
-        pub fn $name<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+        pub fn $name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
             image_control(cx, input, $keywords, $list)
         })*
     };
@@ -18,53 +18,58 @@ macro_rules! image_control {
 
 image_control! {
     /// R1164 sync-all-stmt, behind the keywords.
-    sync_all = "sync all", List::Optional;
+    sync_all = "sync all", ListPresence::Optional;
     /// R1166 sync-images-stmt.
-    sync_images = "sync images", List::Required;
+    sync_images = "sync images", ListPresence::Required;
     /// R1168 sync-memory-stmt.
-    sync_memory = "sync memory", List::Optional;
+    sync_memory = "sync memory", ListPresence::Optional;
     /// R1169 sync-team-stmt.
-    sync_team = "sync team", List::Required;
+    sync_team = "sync team", ListPresence::Required;
     /// R1170 event-post-stmt.
-    event_post = "event post", List::Required;
+    event_post = "event post", ListPresence::Required;
     /// R1172 event-wait-stmt.
-    event_wait = "event wait", List::Required;
+    event_wait = "event wait", ListPresence::Required;
     /// F2023 R1179 notify-wait-stmt.
-    notify_wait = "notify wait", List::Required;
+    notify_wait = "notify wait", ListPresence::Required;
     /// R1175 form-team-stmt.
-    form_team = "form team", List::Required;
+    form_team = "form team", ListPresence::Required;
     /// R1163 fail-image-stmt.
-    fail_image = "fail image", List::None;
+    fail_image = "fail image", ListPresence::None;
     /// R1179 lock-stmt.
-    lock = "lock", List::Required;
+    lock = "lock", ListPresence::Required;
 }
 
 /// Whether a list follows the keywords.
-enum List {
+enum ListPresence {
     None,
     Optional,
     Required,
 }
 
-fn image_control<'i>(cx: &Context<'_>, input: Input<'i>, keywords: &str, list: List) -> Parsed<'i, StatementKind> {
+fn image_control<'i>(
+    cx: &ParseContext<'_>,
+    input: Input<'i>,
+    keywords: &str,
+    list: ListPresence,
+) -> Parsed<'i, StatementKind> {
     let keywords = cx.intern(keywords.as_bytes());
     let absent = match list {
-        List::None => true,
-        List::Optional => input.is_empty(),
-        List::Required => false,
+        ListPresence::None => true,
+        ListPresence::Optional => input.is_empty(),
+        ListPresence::Required => false,
     };
     if absent {
         return Ok((input, StatementKind::ImageControl { keywords, arguments: None }));
     }
     let (rest, arguments) = argument_list(cx, input)?;
-    if arguments.items.is_empty() && matches!(list, List::Required) {
+    if arguments.items.is_empty() && matches!(list, ListPresence::Required) {
         return fail(rest, "an argument");
     }
     Ok((rest, StatementKind::ImageControl { keywords, arguments: Some(arguments) }))
 }
 
 /// R1181 unlock-stmt, or DEC's UNLOCK of a unit: without brackets, with a number, or with `unit=`.
-pub fn unlock<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn unlock<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if input.first() != Some(&b'(') || input.starts_with(b"(unit=") {
         return unlock_file(cx, input);
     }

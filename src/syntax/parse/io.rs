@@ -5,7 +5,7 @@
 
 use super::classify::behind_brackets;
 use super::expression::expression;
-use super::lexical::{Context, Input, Parsed, comma_list, digits, fail, identifier, parenthesised, word_length};
+use super::lexical::{Input, ParseContext, Parsed, comma_list, digits, fail, identifier, parenthesised, word_length};
 use super::literal::number;
 use super::reference::{argument_list, keyword_length, star};
 use crate::syntax::ast::expression::{ArgumentValue, Expression, ExpressionKind, Reference};
@@ -17,7 +17,7 @@ use crate::syntax::ast::statement::StatementKind;
 macro_rules! input_output {
     ($($(#[$doc:meta])* $name:ident = $operation:ident, $form:ident;)*) => {
         $($(#[$doc])*
-        pub fn $name<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+        pub fn $name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
             $form(cx, input, IoOperation::$operation)
         })*
     };
@@ -86,13 +86,13 @@ pub fn type_output_of(group: Identifier) -> StatementKind {
 }
 
 /// `(control list)`.
-fn list_only<'i>(cx: &Context<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
+fn list_only<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     let (rest, control) = control_list(cx, input, operation)?;
     Ok((rest, statement(operation, control, Vec::new())))
 }
 
 /// `(control list) items`; many compilers allow a comma in front of the items.
-fn list_with_items<'i>(cx: &Context<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
+fn list_with_items<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     let (rest, control) = control_list(cx, input, operation)?;
     let rest = match rest {
         [b',', behind @ ..] if !behind.is_empty() => behind,
@@ -103,14 +103,14 @@ fn list_with_items<'i>(cx: &Context<'_>, input: Input<'i>, operation: IoOperatio
 }
 
 /// `(control list) (items)`.
-fn list_with_range<'i>(cx: &Context<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
+fn list_with_range<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     let (rest, control) = control_list(cx, input, operation)?;
     let (rest, items) = parenthesised(cx, rest, |inner| items(cx, inner))?;
     Ok((rest, statement(operation, control, items)))
 }
 
 /// `(control list) items` or `format [, items]`, where the format may be `('(')//'i5)'`.
-fn list_or_format<'i>(cx: &Context<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
+fn list_or_format<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     let begins_format = || behind_brackets(input, 0).is_some_and(|at| input[at..].starts_with(b"//"));
     if input.first() == Some(&b'(') && !begins_format() {
         list_with_items(cx, input, operation)
@@ -120,7 +120,7 @@ fn list_or_format<'i>(cx: &Context<'_>, input: Input<'i>, operation: IoOperation
 }
 
 /// `format [, items]`: the format is `*`, a label, a character expression or a namelist group.
-fn format_with_items<'i>(cx: &Context<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
+fn format_with_items<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     let (rest, format) = star_or_expression(cx, input)?;
     let (rest, items) = match rest {
         // A comma without items is a slip that compilers forgive.
@@ -132,7 +132,7 @@ fn format_with_items<'i>(cx: &Context<'_>, input: Input<'i>, operation: IoOperat
 }
 
 /// `(control list)`, a unit without brackets, or for FLUSH nothing.
-fn list_or_unit<'i>(cx: &Context<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
+fn list_or_unit<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     match input.first() {
         None if operation == IoOperation::Flush => Ok((input, statement(operation, Vec::new(), Vec::new()))),
         Some(b'(') => list_only(cx, input, operation),
@@ -144,11 +144,11 @@ fn list_or_unit<'i>(cx: &Context<'_>, input: Input<'i>, operation: IoOperation) 
 }
 
 /// R1216 input-item, R1217 output-item: a list, perhaps empty.
-fn items<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Vec<Expression>> {
+fn items<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Expression>> {
     if input.is_empty() { Ok((input, Vec::new())) } else { comma_list(input, |item| expression(cx, item)) }
 }
 
-fn star_or_expression<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+fn star_or_expression<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     match input.first() {
         Some(b'*') => star(cx, input),
         _ => expression(cx, input),
@@ -156,7 +156,7 @@ fn star_or_expression<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expr
 }
 
 /// R1213 io-control-spec and its like in brackets.
-fn control_list<'i>(cx: &Context<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, Vec<IoControl>> {
+fn control_list<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, Vec<IoControl>> {
     parenthesised(cx, input, |inner| {
         let mut controls = Vec::new();
         let mut rest = inner;
@@ -172,7 +172,7 @@ fn control_list<'i>(cx: &Context<'_>, input: Input<'i>, operation: IoOperation) 
 
 /// One item of a control list, or the two of DEC's `unit'record`.
 fn control<'i>(
-    cx: &Context<'_>,
+    cx: &ParseContext<'_>,
     input: Input<'i>,
     operation: IoOperation,
     controls: &mut Vec<IoControl>,
@@ -199,7 +199,7 @@ fn control<'i>(
 }
 
 /// The value behind `keyword=`; a label may have a `*` in front (an extension).
-fn keyword_value<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+fn keyword_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     match input {
         [b'*', b'0'..=b'9', ..] => number(cx, &input[1..]),
         _ => star_or_expression(cx, input),
@@ -214,7 +214,7 @@ fn is_lone_name(input: Input<'_>) -> bool {
 
 /// DEC `define file unit(records, length, u, variable), …`: the units are the control list, the brackets' contents the
 /// items.
-pub fn define_file<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn define_file<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let mut control = Vec::new();
     let mut items = Vec::new();
     let (rest, _) = comma_list(input, |unit_input| {

@@ -1,7 +1,7 @@
 //! What every statement parser is made of: context, keywords, names, labels, lists.
 //!
 //! Parsers are nom functions over the rest of one statement's cooked text. All rests are suffixes of that text, so the
-//! number of remaining bytes says where a parser stands, and a [`Context`] turns that into a source span.
+//! number of remaining bytes says where a parser stands, and a [`ParseContext`] turns that into a source span.
 
 use std::cell::{Cell, OnceCell, RefCell};
 
@@ -59,7 +59,7 @@ pub enum ParsedStatements {
 }
 
 /// What the parsers of one file share.
-pub struct Context<'a> {
+pub struct ParseContext<'a> {
     /// The file.
     pub source: &'a Prescanned,
     /// Where names are interned.
@@ -78,10 +78,10 @@ pub struct Context<'a> {
     declares_records: OnceCell<bool>,
 }
 
-impl<'a> Context<'a> {
+impl<'a> ParseContext<'a> {
     /// The context of a file in which nothing is parsed yet.
     pub fn new(source: &'a Prescanned, parsed_statements: ParsedStatements) -> Self {
-        Context {
+        ParseContext {
             source,
             names: RefCell::default(),
             recent: vec![Cell::new(None); RECENT_NAMES],
@@ -180,7 +180,7 @@ impl<'a> Context<'a> {
     }
 
     /// Runs a parser one nesting level deeper, or fails when that is too deep. Levels that the parser entered by
-    /// [`Context::descend`] are left again.
+    /// [`ParseContext::descend`] are left again.
     pub fn nested<'i, T>(&self, input: Input<'i>, parser: impl FnOnce(Input<'i>) -> Parsed<'i, T>) -> Parsed<'i, T> {
         let depth = self.depth.get();
         self.descend(input)?;
@@ -189,7 +189,7 @@ impl<'a> Context<'a> {
         result
     }
 
-    /// Enters one nesting level, or fails when that is too deep. The next enclosing [`Context::nested`] leaves it.
+    /// Enters one nesting level, or fails when that is too deep. The next enclosing [`ParseContext::nested`] leaves it.
     pub fn descend(&self, input: Input<'_>) -> Result<(), Err<Trouble>> {
         if self.depth.get() >= NESTING_LIMIT {
             return Err(Err::Failure(Trouble { remaining: input.len(), expected: "at most 200 nested brackets" }));
@@ -198,7 +198,7 @@ impl<'a> Context<'a> {
         Ok(())
     }
 
-    /// Leaves levels that were entered by [`Context::descend`].
+    /// Leaves levels that were entered by [`ParseContext::descend`].
     pub fn ascend(&self, levels: u32) {
         self.depth.set(self.depth.get().saturating_sub(levels));
     }
@@ -237,7 +237,7 @@ pub fn blank(input: Input<'_>) -> Input<'_> {
 
 /// Eats a keyword of one or more words, `keyword(cx, "end if", input)`: a blank in `words` is an optional blank in the
 /// text. In free form the last word must end there (no name byte may follow); a blank behind it is eaten too.
-pub fn keyword<'i>(cx: &Context<'_>, words: &'static str, input: Input<'i>) -> Parsed<'i, ()> {
+pub fn keyword<'i>(cx: &ParseContext<'_>, words: &'static str, input: Input<'i>) -> Parsed<'i, ()> {
     let mut rest = input;
     for &byte in words.as_bytes() {
         if byte == b' ' {
@@ -276,7 +276,7 @@ pub fn word_length(input: &[u8]) -> usize {
 }
 
 /// R603 name, as long as it goes; a blank behind it is eaten.
-pub fn identifier<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Identifier> {
+pub fn identifier<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Identifier> {
     let starts = input.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || matches!(byte, b'_' | b'$'));
     if !starts {
         return fail(input, "a name");
@@ -328,7 +328,7 @@ pub fn comma_list<'i, T>(input: Input<'i>, mut item: impl FnMut(Input<'i>) -> Pa
 
 /// `( item )`, one nesting level deeper; a blank behind it is eaten.
 pub fn parenthesised<'i, T>(
-    cx: &Context<'_>,
+    cx: &ParseContext<'_>,
     input: Input<'i>,
     item: impl FnOnce(Input<'i>) -> Parsed<'i, T>,
 ) -> Parsed<'i, T> {

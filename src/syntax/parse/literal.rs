@@ -4,12 +4,12 @@
 //! keeps its exact text, interned; only the value of an integer and of a logical constant is read here.
 
 use super::expression::dotted_name;
-use super::lexical::{Context, Input, Parsed, blank, fail, word_length};
+use super::lexical::{Input, ParseContext, Parsed, blank, fail, word_length};
 use crate::source::is_name_byte;
 use crate::syntax::ast::expression::{Expression, ExpressionKind, Literal, LiteralKind};
 
 /// Makes the literal that reaches from the beginning of `input` to `rest`.
-fn literal<'i>(cx: &Context<'_>, input: Input<'i>, rest: Input<'i>, kind: LiteralKind) -> Parsed<'i, Expression> {
+fn literal<'i>(cx: &ParseContext<'_>, input: Input<'i>, rest: Input<'i>, kind: LiteralKind) -> Parsed<'i, Expression> {
     let text = cx.intern_between(input, rest);
     Ok((blank(rest), Expression { kind: ExpressionKind::Literal(Literal { kind, text }), span: cx.span(input, rest) }))
 }
@@ -32,7 +32,7 @@ fn kind_suffix(input: Input<'_>) -> Input<'_> {
 
 /// R708 int-literal-constant, R714 real-literal-constant, a Hollerith constant, or a character constant whose kind is a
 /// number. Begins with a digit, or with a point and a digit.
-pub fn number<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+pub fn number<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let count = digit_count(input);
     let behind = &input[count..];
     match behind {
@@ -84,7 +84,7 @@ fn exponent(input: Input<'_>) -> Input<'_> {
 }
 
 /// A Hollerith constant: as many characters of `text` as the digits say.
-fn hollerith<'i>(cx: &Context<'_>, input: Input<'i>, digits: usize, text: Input<'i>) -> Parsed<'i, Expression> {
+fn hollerith<'i>(cx: &ParseContext<'_>, input: Input<'i>, digits: usize, text: Input<'i>) -> Parsed<'i, Expression> {
     let length = std::str::from_utf8(&input[..digits]).ok().and_then(|digits| digits.parse::<usize>().ok());
     match length {
         Some(length) if length <= text.len() => literal(cx, input, &text[length..], LiteralKind::Hollerith),
@@ -93,7 +93,7 @@ fn hollerith<'i>(cx: &Context<'_>, input: Input<'i>, digits: usize, text: Input<
 }
 
 /// R724 char-literal-constant without a kind in front; also the suffixed forms `'0101'b` and `'text'c`.
-pub fn character<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+pub fn character<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     match input.first() {
         Some(&quote @ (b'\'' | b'"')) => character_behind(cx, input, input, quote),
         _ => fail(input, "a character constant"),
@@ -101,7 +101,12 @@ pub fn character<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expressio
 }
 
 /// A character constant whose opening quote stands at the beginning of `quoted`; the literal begins at `input`.
-fn character_behind<'i>(cx: &Context<'_>, input: Input<'i>, quoted: Input<'i>, quote: u8) -> Parsed<'i, Expression> {
+fn character_behind<'i>(
+    cx: &ParseContext<'_>,
+    input: Input<'i>,
+    quoted: Input<'i>,
+    quote: u8,
+) -> Parsed<'i, Expression> {
     let Some(length) = quoted_length(quoted, quote) else {
         return fail(quoted, "a closing quote");
     };
@@ -132,7 +137,7 @@ pub fn quoted_length(quoted: Input<'_>, quote: u8) -> Option<usize> {
 
 /// R764 boz-literal-constant (`z'ff'`), and a character constant with a name as kind (`c_'x'`): letters directly in
 /// front of a quote. `None` when `input` begins with no such thing.
-pub fn named_constant_prefix<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<Parsed<'i, Expression>> {
+pub fn named_constant_prefix<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, Expression>> {
     let length = input.iter().position(|&byte| !is_name_byte(byte))?;
     let quoted = &input[length..];
     let &quote @ (b'\'' | b'"') = quoted.first()? else { return None };
@@ -147,6 +152,6 @@ pub fn named_constant_prefix<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<P
 }
 
 /// R725 logical-literal-constant: `input` begins with `.true.` or `.false.`, `behind` follows the second point.
-pub fn logical<'i>(cx: &Context<'_>, input: Input<'i>, behind: Input<'i>, value: bool) -> Parsed<'i, Expression> {
+pub fn logical<'i>(cx: &ParseContext<'_>, input: Input<'i>, behind: Input<'i>, value: bool) -> Parsed<'i, Expression> {
     literal(cx, input, kind_suffix(behind), LiteralKind::Logical(value))
 }

@@ -8,7 +8,7 @@
 //! stand.
 
 use super::entity::{attributes_and_colons, entity, has_double_colon};
-use super::lexical::{Context, Input, Parsed, blank, comma_list, digits, end_of_statement, keyword, word_length};
+use super::lexical::{Input, ParseContext, Parsed, blank, comma_list, digits, end_of_statement, keyword, word_length};
 use super::macro_word::{gap_in_name, macro_word};
 use super::type_spec::{char_length, macro_type_spec};
 use super::unit;
@@ -19,7 +19,7 @@ use crate::syntax::ast::statement::{StatementKind, TypeDeclaration};
 /// What an undefined macro may begin; `None` if the statement begins with none, or with what `is_keyword` says is a
 /// keyword.
 pub fn macro_led<'i>(
-    cx: &Context<'_>,
+    cx: &ParseContext<'_>,
     input: Input<'i>,
     is_keyword: fn(&[u8]) -> bool,
 ) -> Option<Parsed<'i, StatementKind>> {
@@ -44,7 +44,7 @@ pub fn macro_led<'i>(
 }
 
 /// A declaration whose type is a macro that the user has named as one.
-pub fn declaration_of_named_type<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
+pub fn declaration_of_named_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     let ends_word = |length: usize| match input.get(length) {
         Some(b' ' | b'*' | b',' | b':') => true,
         Some(_) => gap_in_name(cx, input, word_length(input)) == Some(length),
@@ -67,7 +67,7 @@ pub fn declaration_of_named_type<'i>(cx: &Context<'_>, input: Input<'i>) -> Opti
 /// [`macro_led`] for a statement of fixed form that begins with a keyword only because blanks mean nothing: `REAL_T X`
 /// declares no `_TX`.
 pub fn macro_led_by_keyword<'i>(
-    cx: &Context<'_>,
+    cx: &ParseContext<'_>,
     input: Input<'i>,
     is_keyword: fn(&[u8]) -> bool,
 ) -> Option<Parsed<'i, StatementKind>> {
@@ -86,7 +86,7 @@ fn behind_length(input: Input<'_>) -> Input<'_> {
 }
 
 /// Whether a word that is no keyword, in front of what `behind` is, may stand for a type.
-fn may_be_type(cx: &Context<'_>, word: Identifier, behind: Input<'_>) -> bool {
+fn may_be_type(cx: &ParseContext<'_>, word: Identifier, behind: Input<'_>) -> bool {
     let written = cx.source.texts.bytes(word.span);
     let entities = behind_length(behind);
     let names_follow = entities.first().is_some_and(u8::is_ascii_alphabetic);
@@ -103,7 +103,7 @@ fn may_be_type(cx: &Context<'_>, word: Identifier, behind: Input<'_>) -> bool {
 }
 
 /// `PetscChar(80) name = ''`: only a macro has a list of arguments in front of a name.
-fn declaration_with_arguments<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
+fn declaration_with_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     let (rest, type_spec) = macro_type_spec(cx, input).ok()?;
     let TypeSpecKind::Macro(word, Some(_)) = &type_spec.kind else { return None };
     let is_macro = is_written_as_macro(cx, *word) && !is_almost_keyword(cx.source.texts.bytes(word.span));
@@ -117,16 +117,16 @@ fn declaration_with_arguments<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<
 }
 
 /// Whether a word of a preprocessed file is written as macros are.
-fn is_written_as_macro(cx: &Context<'_>, word: Identifier) -> bool {
+fn is_written_as_macro(cx: &ParseContext<'_>, word: Identifier) -> bool {
     cx.preprocessed() && has_capitals(cx, word)
 }
 
-fn has_capitals(cx: &Context<'_>, word: Identifier) -> bool {
+fn has_capitals(cx: &ParseContext<'_>, word: Identifier) -> bool {
     cx.source.texts.bytes(word.span).iter().any(u8::is_ascii_uppercase)
 }
 
 /// `KPP_REAL t, u(3)`, `MYREAL*8 q`: the word stands for a type.
-fn declaration<'i>(cx: &Context<'_>, word: Identifier, behind: Input<'i>) -> Parsed<'i, StatementKind> {
+fn declaration<'i>(cx: &ParseContext<'_>, word: Identifier, behind: Input<'i>) -> Parsed<'i, StatementKind> {
     let type_spec = TypeSpec { kind: TypeSpecKind::Macro(word, None), span: word.span };
     let (rest, length): (_, Option<Length>) = match behind.strip_prefix(b"*") {
         Some(length) => char_length(cx, length).map(|(rest, length)| (rest, Some(length)))?,
@@ -141,7 +141,7 @@ fn declaration<'i>(cx: &Context<'_>, word: Identifier, behind: Input<'i>) -> Par
     Ok((rest, StatementKind::TypeDeclaration(Box::new(declaration))))
 }
 
-fn declaration_with_colons<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+fn declaration_with_colons<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, type_spec) = macro_type_spec(cx, input)?;
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
     let (rest, entities) = comma_list(rest, |item| entity(cx, item))?;

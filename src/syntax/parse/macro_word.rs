@@ -1,11 +1,11 @@
 //! The word of an undefined macro at the beginning of a statement or among the prefixes of a subprogram.
 
-use super::lexical::{Context, Input, blank, identifier, word_length};
+use super::lexical::{Input, ParseContext, blank, identifier, word_length};
 use crate::syntax::ast::names::Identifier;
 
 /// The name at the beginning of a statement and what follows it, if that is another name or a length. In fixed form,
 /// where blanks mean nothing, the name ends at the first one.
-pub fn macro_word<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<(Identifier, Input<'i>)> {
+pub fn macro_word<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Identifier, Input<'i>)> {
     let length = word_length(input);
     let end = match input.get(length) {
         Some(b'*') if !cx.fixed_form() || gap_in_name(cx, input, length).is_none() => length,
@@ -19,7 +19,7 @@ pub fn macro_word<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<(Identifier,
 }
 
 /// Where the source has the first blank within the name at the beginning of a statement of fixed form.
-pub fn gap_in_name(cx: &Context<'_>, input: Input<'_>, length: usize) -> Option<usize> {
+pub fn gap_in_name(cx: &ParseContext<'_>, input: Input<'_>, length: usize) -> Option<usize> {
     if !cx.fixed_form() {
         return None;
     }

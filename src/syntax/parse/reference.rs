@@ -7,7 +7,7 @@ use smallvec::{SmallVec, smallvec};
 use thin_vec::{ThinVec, thin_vec};
 
 use super::expression::{dotted_name, expression, intrinsic_operator};
-use super::lexical::{Context, Input, Parsed, blank, fail, identifier, label, symbol};
+use super::lexical::{Input, ParseContext, Parsed, blank, fail, identifier, label, symbol};
 use crate::source::is_name_byte;
 use crate::syntax::ast::expression::{
     Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Part, Reference, Section,
@@ -16,7 +16,7 @@ use crate::syntax::ast::names::Identifier;
 
 /// R901 designator, R911 data-ref, R1520 function-reference, R1522 procedure-designator: parts joined by `%` or DEC's
 /// `.`.
-pub fn reference<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Reference> {
+pub fn reference<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Reference> {
     let (mut rest, first) = part(cx, input)?;
     let mut parts = smallvec![first];
     loop {
@@ -32,7 +32,7 @@ pub fn reference<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Reference
 }
 
 /// R912 part-ref: a name, bracketed lists, an image selector.
-fn part<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Part> {
+fn part<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Part> {
     let (mut rest, mut name) = identifier(cx, input)?;
     if let Some(behind) = behind_instantiation(cx, rest) {
         // Each instance is a procedure of its own, of which nothing is known: the braces belong to its name.
@@ -59,7 +59,7 @@ fn part<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Part> {
 }
 
 /// The text behind `{real, operator(+)}`, with which a template procedure is instantiated where it is used (F202Y).
-fn behind_instantiation<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<Input<'i>> {
+fn behind_instantiation<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Input<'i>> {
     let inside = input.strip_prefix(b"{").filter(|_| !cx.fixed_form())?;
     let length = inside.iter().position(|&byte| !is_name_byte(byte) && !b" (),.:=<>+-*/".contains(&byte))?;
     // Without arguments it is more likely a slip: `b{i+1}`.
@@ -71,7 +71,7 @@ fn behind_instantiation<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<Input<
 /// `.name` without a second point is a component. `.name.` is an operator when the language has it, or when no name
 /// follows; a component when an operator of the language follows (`s.x.eq.y`). What remains (`a.b.c`) is a chain of
 /// components in files that declare records, and a defined operator in all others.
-fn component_behind_point(cx: &Context<'_>, input: Input<'_>) -> bool {
+fn component_behind_point(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let Some((name, behind)) = dotted_name(input) else {
         return input.get(1).is_some_and(u8::is_ascii_alphabetic);
     };
@@ -89,17 +89,17 @@ fn component_behind_point(cx: &Context<'_>, input: Input<'_>) -> bool {
 }
 
 /// R924 image-selector.
-pub fn image_selector<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, ArgumentList> {
+pub fn image_selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArgumentList> {
     list_between(cx, input, "[", "]")
 }
 
 /// Subscripts, arguments or a substring range in parentheses, perhaps none: R920, R1523, R910.
-pub fn argument_list<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, ArgumentList> {
+pub fn argument_list<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArgumentList> {
     list_between(cx, input, "(", ")")
 }
 
 fn list_between<'i>(
-    cx: &Context<'_>,
+    cx: &ParseContext<'_>,
     input: Input<'i>,
     open: &'static str,
     close: &'static str,
@@ -115,7 +115,7 @@ fn list_between<'i>(
 }
 
 /// One or more items with commas between them, which take no more memory than they need.
-fn arguments<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, ThinVec<Argument>> {
+fn arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ThinVec<Argument>> {
     let (mut rest, first) = argument(cx, input)?;
     if rest.first() != Some(&b',') {
         return Ok((rest, thin_vec![first]));
@@ -132,7 +132,7 @@ fn arguments<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, ThinVec<Argum
 }
 
 /// R1523 actual-arg-spec, R919 section-subscript.
-pub fn argument<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Argument> {
+pub fn argument<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Argument> {
     let (rest, keyword) = match keyword_length(input) {
         Some(length) => {
             let (_, keyword) = identifier(cx, input)?;
@@ -152,7 +152,7 @@ pub(super) fn keyword_length(input: Input<'_>) -> Option<usize> {
     (starts && assigns).then_some(length)
 }
 
-fn argument_value<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, ArgumentValue> {
+fn argument_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArgumentValue> {
     match input {
         [b',' | b')' | b']', ..] => Ok((input, ArgumentValue::Omitted)),
         [b'*' | b'&', b'0'..=b'9', ..] => {
@@ -183,7 +183,7 @@ fn argument_value<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Argument
 }
 
 /// A lone `*`: a format, a unit, an assumed length.
-pub fn star<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+pub fn star<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, ()) = symbol("*", input)?;
     match rest.first() {
         None | Some(b',' | b')' | b']') => {
@@ -194,13 +194,13 @@ pub fn star<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
 }
 
 /// R921 subscript-triplet or R910 substring-range: at least its first colon.
-pub fn section<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Section> {
+pub fn section<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Section> {
     let (rest, lower) = bound(cx, input)?;
     section_behind(cx, rest, lower)
 }
 
 /// The rest of a section, from its first colon on.
-fn section_behind<'i>(cx: &Context<'_>, input: Input<'i>, lower: Option<Box<Expression>>) -> Parsed<'i, Section> {
+fn section_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>, lower: Option<Box<Expression>>) -> Parsed<'i, Section> {
     let (rest, ()) = symbol(":", input)?;
     let (rest, upper) = bound(cx, rest)?;
     let (rest, stride) = match rest.strip_prefix(b":") {
@@ -211,7 +211,7 @@ fn section_behind<'i>(cx: &Context<'_>, input: Input<'i>, lower: Option<Box<Expr
 }
 
 /// An expression that may be missing in front of a colon, a comma or a closing bracket.
-fn bound<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Option<Box<Expression>>> {
+fn bound<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Box<Expression>>> {
     if matches!(input.first(), Some(b':' | b',' | b')' | b']')) {
         return Ok((input, None));
     }

@@ -2,18 +2,20 @@
 
 use super::assignment::{bare_type_spec, optional_name};
 use super::expression::expression;
-use super::lexical::{Context, Input, Parsed, comma_list, identifier, keyword, parenthesised, symbol, word_length};
+use super::lexical::{
+    Input, ParseContext, Parsed, comma_list, identifier, keyword, parenthesised, symbol, word_length,
+};
 
 use crate::syntax::ast::statement::{CaseRange, RankCase, Selector, StatementKind, TypeGuard};
 
 /// R1141 select-case-stmt, behind the keywords.
-pub fn select_case<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn select_case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, selector) = parenthesised(cx, input, |inner| expression(cx, inner))?;
     Ok((rest, StatementKind::SelectCase(selector)))
 }
 
 /// R1142 case-stmt with R1145 case-selector.
-pub fn case<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ranges) = match input.first() {
         Some(b'(') => parenthesised(cx, input, |inner| comma_list(inner, |item| case_range(cx, item)))?,
         _ => {
@@ -26,7 +28,7 @@ pub fn case<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind>
 }
 
 /// R1146 case-value-range.
-fn case_range<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, CaseRange> {
+fn case_range<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, CaseRange> {
     if let Some(behind) = input.strip_prefix(b":") {
         let (rest, upper) = expression(cx, behind)?;
         return Ok((rest, CaseRange::Range(None, Some(upper))));
@@ -41,19 +43,19 @@ fn case_range<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, CaseRange> {
 }
 
 /// R1153 select-type-stmt.
-pub fn select_type<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn select_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, selector) = selector(cx, input)?;
     Ok((rest, StatementKind::SelectType(Box::new(selector))))
 }
 
 /// R1149 select-rank-stmt.
-pub fn select_rank<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn select_rank<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, selector) = selector(cx, input)?;
     Ok((rest, StatementKind::SelectRank(Box::new(selector))))
 }
 
 /// `([name =>] selector)`.
-fn selector<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Selector> {
+fn selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Selector> {
     parenthesised(cx, input, |inner| {
         let length = word_length(inner);
         let (rest, name) = if inner[length..].starts_with(b"=>") {
@@ -69,29 +71,29 @@ fn selector<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Selector> {
 }
 
 /// R1154 type-guard-stmt `type is (…)`.
-pub fn type_is<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn type_is<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, guard) = parenthesised(cx, input, |inner| bare_type_spec(cx, inner))?;
     guarded(cx, rest, TypeGuard::TypeIs(guard))
 }
 
 /// R1154 type-guard-stmt `class is (…)`.
-pub fn class_is<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn class_is<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, guard) = parenthesised(cx, input, |inner| bare_type_spec(cx, inner))?;
     guarded(cx, rest, TypeGuard::ClassIs(guard))
 }
 
 /// R1154 type-guard-stmt `class default`.
-pub fn class_default<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn class_default<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     guarded(cx, input, TypeGuard::Default)
 }
 
-fn guarded<'i>(cx: &Context<'_>, input: Input<'i>, guard: TypeGuard) -> Parsed<'i, StatementKind> {
+fn guarded<'i>(cx: &ParseContext<'_>, input: Input<'i>, guard: TypeGuard) -> Parsed<'i, StatementKind> {
     let (rest, name) = optional_name(cx, input)?;
     Ok((rest, StatementKind::TypeGuard(guard, name)))
 }
 
 /// R1150 select-rank-case-stmt.
-pub fn rank<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn rank<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, case) = if input.starts_with(b"(*)") {
         (super::lexical::blank(&input[3..]), RankCase::Star)
     } else if input.first() == Some(&b'(') {

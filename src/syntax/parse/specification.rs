@@ -5,7 +5,9 @@
 
 use super::entity::{generic_spec, plain_entity, slashed_values};
 use super::expression::{expression, operand};
-use super::lexical::{Context, Input, Parsed, comma_list, fail, identifier, keyword, optional, parenthesised, symbol};
+use super::lexical::{
+    Input, ParseContext, Parsed, comma_list, fail, identifier, keyword, optional, parenthesised, symbol,
+};
 use super::reference::reference;
 use super::type_spec::implicit_type_spec;
 use crate::syntax::ast::declaration::{
@@ -16,7 +18,7 @@ use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{ImplicitRule, StatementKind};
 
 /// R851 parameter-stmt; DEC's form has no brackets.
-pub fn parameter<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn parameter<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "parameter", input)?;
     let list = |inner| comma_list(inner, |item| named_constant(cx, item));
     let (rest, constants) = match rest.first() {
@@ -27,7 +29,7 @@ pub fn parameter<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statement
 }
 
 /// R852 named-constant-def.
-fn named_constant<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, (Identifier, Expression)> {
+fn named_constant<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Identifier, Expression)> {
     let (rest, name) = identifier(cx, input)?;
     let (rest, ()) = symbol("=", rest)?;
     let (rest, value) = expression(cx, rest)?;
@@ -35,7 +37,7 @@ fn named_constant<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, (Identif
 }
 
 /// R837 data-stmt.
-pub fn data<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn data<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (mut rest, ()) = keyword(cx, "data", input)?;
     let mut sets = Vec::new();
     loop {
@@ -49,28 +51,28 @@ pub fn data<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind>
 }
 
 /// R838 data-stmt-set: objects are single operands, because the slash behind them is no division.
-fn data_set<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, DataSet> {
+fn data_set<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DataSet> {
     let (rest, objects) = comma_list(input, |item| operand(cx, item))?;
     let (rest, values) = slashed_values(cx, rest)?;
     Ok((rest, DataSet { objects, values }))
 }
 
 /// R873 common-stmt.
-pub fn common<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn common<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "common", input)?;
     let (rest, groups) = named_groups(cx, rest)?;
     Ok((rest, StatementKind::Common(groups)))
 }
 
 /// R868 namelist-stmt.
-pub fn namelist<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn namelist<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "namelist", input)?;
     let (rest, groups) = named_groups(cx, rest)?;
     Ok((rest, StatementKind::Namelist(groups)))
 }
 
 /// `[/name/] entities [,] /name/ entities …`; the first group may lack its slashes, and nothing may stand between them.
-fn named_groups<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Vec<NamedGroup>> {
+fn named_groups<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<NamedGroup>> {
     let mut groups = Vec::new();
     let mut rest = input;
     loop {
@@ -94,7 +96,7 @@ fn named_groups<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Vec<NamedG
     }
 }
 
-fn group_name<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {
+fn group_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {
     if let Some(rest) = input.strip_prefix(b"//") {
         return Ok((rest, None));
     }
@@ -105,19 +107,19 @@ fn group_name<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Option<Ident
 }
 
 /// R870 equivalence-stmt.
-pub fn equivalence<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn equivalence<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "equivalence", input)?;
     let (rest, sets) = comma_list(rest, |set| equivalence_set(cx, set))?;
     Ok((rest, StatementKind::Equivalence(sets)))
 }
 
 /// R871 equivalence-set.
-fn equivalence_set<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, EquivalenceSet> {
+fn equivalence_set<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, EquivalenceSet> {
     parenthesised(cx, input, |inner| comma_list(inner, |item| reference(cx, item)))
 }
 
 /// R863 implicit-stmt. The older `implicit undefined (a-z)` says the same as NONE.
-pub fn implicit<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn implicit<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "implicit", input)?;
     if let Ok((rest, ())) = keyword(cx, "none", rest) {
         let (rest, restricted) = match rest {
@@ -136,13 +138,13 @@ pub fn implicit<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementK
 }
 
 /// R864 implicit-spec.
-fn implicit_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, (TypeSpec, Vec<(u8, u8)>)> {
+fn implicit_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (TypeSpec, Vec<(u8, u8)>)> {
     let (rest, type_spec) = implicit_type_spec(cx, input)?;
     let (rest, letters) = letter_ranges(cx, rest)?;
     Ok((rest, (type_spec, letters)))
 }
 
-fn letter_ranges<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Vec<(u8, u8)>> {
+fn letter_ranges<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<(u8, u8)>> {
     parenthesised(cx, input, |inner| comma_list(inner, letter_range))
 }
 
@@ -157,7 +159,7 @@ fn letter_range(input: Input<'_>) -> Parsed<'_, (u8, u8)> {
 }
 
 /// R1409 use-stmt.
-pub fn use_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn use_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "use", input)?;
     let (rest, nature) = match rest.strip_prefix(b",") {
         Some(behind) => {
@@ -181,7 +183,7 @@ pub fn use_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, State
 }
 
 /// R1411 rename, R1412 only.
-fn use_item<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, UseItem> {
+fn use_item<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, UseItem> {
     let (rest, local) = generic_spec(cx, input)?;
     let Some(behind) = rest.strip_prefix(b"=>") else { return Ok((rest, UseItem { local, remote: None })) };
     let (rest, remote): (_, GenericSpec) = generic_spec(cx, behind)?;
@@ -189,7 +191,7 @@ fn use_item<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, UseItem> {
 }
 
 /// R867 import-stmt.
-pub fn import<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn import<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "import", input)?;
     let Some(behind) = rest.strip_prefix(b",") else {
         let (rest, _) = optional("::", rest);
@@ -208,12 +210,12 @@ pub fn import<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKin
 }
 
 /// Cray `pointer (p, x), (q, y(10))`, from the first bracket on.
-pub fn cray_pointers<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn cray_pointers<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, pointers) = comma_list(input, |item| parenthesised(cx, item, |inner| cray_pointer(cx, inner)))?;
     Ok((rest, StatementKind::CrayPointer(pointers)))
 }
 
-fn cray_pointer<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, CrayPointer> {
+fn cray_pointer<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, CrayPointer> {
     let (rest, pointer) = identifier(cx, input)?;
     let (rest, ()) = symbol(",", rest)?;
     let (rest, pointee) = plain_entity(cx, rest)?;

@@ -5,7 +5,7 @@
 
 use super::derived_type;
 use super::lexical::{
-    Context, Input, Parsed, comma_list, end_of_statement, identifier, keyword, optional, parenthesised,
+    Input, ParseContext, Parsed, comma_list, end_of_statement, identifier, keyword, optional, parenthesised,
 };
 use super::unit;
 use crate::syntax::ast::declaration::Attribute;
@@ -13,7 +13,7 @@ use crate::syntax::ast::names::Name;
 use crate::syntax::ast::statement::StatementKind;
 
 /// Parses a statement that belongs to templates or begins a generic subprogram; `None` if it is another one.
-pub fn template_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
+pub fn template_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     if cx.fixed_form() || !matches!(input.first(), Some(b't' | b'r' | b'i' | b'd' | b'g')) {
         return None;
     }
@@ -45,7 +45,7 @@ fn begins_name(rest: Input<'_>) -> bool {
 }
 
 /// `template name(parameters)`, `requirement name(parameters)`, behind its keyword.
-fn template<'i>(cx: &Context<'_>, input: Input<'i>, requirement: bool) -> Parsed<'i, StatementKind> {
+fn template<'i>(cx: &ParseContext<'_>, input: Input<'i>, requirement: bool) -> Parsed<'i, StatementKind> {
     let (rest, name) = identifier(cx, input)?;
     let (rest, parameters) = match rest {
         [b'(', b')', ..] => (&rest[2..], Vec::new()),
@@ -57,12 +57,16 @@ fn template<'i>(cx: &Context<'_>, input: Input<'i>, requirement: bool) -> Parsed
 }
 
 /// A statement of which the text behind its keyword is kept as it is.
-fn kept<'i>(cx: &Context<'_>, input: Input<'i>, kind: impl FnOnce(Name) -> StatementKind) -> Parsed<'i, StatementKind> {
+fn kept<'i>(
+    cx: &ParseContext<'_>,
+    input: Input<'i>,
+    kind: impl FnOnce(Name) -> StatementKind,
+) -> Parsed<'i, StatementKind> {
     Ok((&input[input.len()..], kind(cx.intern(input))))
 }
 
 /// `type, deferred :: t`, which defines no type and has no END.
-fn is_deferred_type(cx: &Context<'_>, input: Input<'_>) -> bool {
+fn is_deferred_type(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let parsed = derived_type::derived_type(cx, input);
     let attributes = match &parsed {
         Ok((_, StatementKind::DerivedType { attributes, .. })) => attributes.as_slice(),

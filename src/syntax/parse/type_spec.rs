@@ -5,7 +5,7 @@
 
 use super::classify::behind_brackets;
 use super::expression::expression;
-use super::lexical::{Context, Input, Parsed, blank, digits, fail, identifier, keyword, parenthesised, symbol};
+use super::lexical::{Input, ParseContext, Parsed, blank, digits, fail, identifier, keyword, parenthesised, symbol};
 use super::reference::argument_list;
 use crate::source::is_name_byte;
 use crate::syntax::ast::declaration::{IntrinsicType, KindSelector, Length, TypeSpec, TypeSpecKind};
@@ -25,7 +25,7 @@ const INTRINSIC_TYPES: &[(&str, IntrinsicType)] = &[
 ];
 
 /// R702 type-spec, R703 declaration-type-spec.
-pub fn type_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
+pub fn type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     if let Some(generic) = generic_type(cx, input) {
         return Ok(generic);
     }
@@ -38,7 +38,7 @@ pub fn type_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec>
 
 /// R864 implicit-spec: its type, where `(a-h)` is no kind: a bracket belongs to the type only when another one follows
 /// it.
-pub fn implicit_type_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
+pub fn implicit_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     match intrinsic_keyword(cx, input) {
         Some((rest, base)) if rest.first() == Some(&b'(') && !bracket_behind_bracket(rest) => {
             let kind = TypeSpecKind::Intrinsic { base, kind: None, length: None };
@@ -53,7 +53,7 @@ pub fn implicit_type_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, 
 
 /// A macro, perhaps with a length, in front of the bracket with the letters: `implicit MYREAL (a-h)`, `implicit
 /// MYREAL*8 (a-h)`.
-fn implicit_macro_type<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<(Input<'i>, TypeSpec)> {
+fn implicit_macro_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i>, TypeSpec)> {
     let (rest, name) = identifier(cx, input).ok()?;
     let rest = match rest.strip_prefix(b"*") {
         Some(length) => digits(length).ok()?.0,
@@ -64,13 +64,16 @@ fn implicit_macro_type<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<(Input<
 }
 
 /// An undefined macro where a type stands, perhaps with arguments.
-pub fn macro_type_spec<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
+pub fn macro_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     let (rest, (name, arguments)) = name_with_arguments(cx, input)?;
     Ok((rest, TypeSpec { kind: TypeSpecKind::Macro(name, arguments), span: cx.span(input, rest) }))
 }
 
 /// A name, perhaps with a list in brackets: R754 derived-type-spec, a macro.
-pub fn name_with_arguments<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, (Identifier, Option<ArgumentList>)> {
+pub fn name_with_arguments<'i>(
+    cx: &ParseContext<'_>,
+    input: Input<'i>,
+) -> Parsed<'i, (Identifier, Option<ArgumentList>)> {
     let (rest, name) = identifier(cx, input)?;
     if rest.first() != Some(&b'(') {
         return Ok((rest, (name, None)));
@@ -81,14 +84,14 @@ pub fn name_with_arguments<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i,
 
 /// Whether the text is a type that begins with a keyword and a selector, closing bracket or end behind it: what tells
 /// `procedure(real)` from `procedure(realise)`.
-pub fn type_spec_ahead(cx: &Context<'_>, input: Input<'_>) -> bool {
+pub fn type_spec_ahead(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let begins = |words| keyword(cx, words, input).is_ok_and(|(rest, ())| rest.first() == Some(&b'('));
     let intrinsic =
         intrinsic_keyword(cx, input).is_some_and(|(rest, _)| !rest.first().is_some_and(|&byte| is_name_byte(byte)));
     intrinsic || ["type", "class", "typeof", "classof"].into_iter().any(begins)
 }
 
-fn intrinsic_keyword<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<(Input<'i>, IntrinsicType)> {
+fn intrinsic_keyword<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i>, IntrinsicType)> {
     let first = input.first()?;
     INTRINSIC_TYPES
         .iter()
@@ -111,7 +114,7 @@ fn bracket_behind_bracket(input: Input<'_>) -> bool {
 }
 
 /// R704 intrinsic-type-spec behind its keyword.
-fn intrinsic_behind<'i>(cx: &Context<'_>, input: Input<'i>, base: IntrinsicType) -> Parsed<'i, TypeSpecKind> {
+fn intrinsic_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>, base: IntrinsicType) -> Parsed<'i, TypeSpecKind> {
     if base == IntrinsicType::Character {
         let (rest, (length, kind)) = char_selector(cx, input)?;
         return Ok((rest, TypeSpecKind::Intrinsic { base, kind, length }));
@@ -131,7 +134,7 @@ fn intrinsic_behind<'i>(cx: &Context<'_>, input: Input<'i>, base: IntrinsicType)
 }
 
 /// The `8` of `real*8`, perhaps in brackets.
-fn byte_count<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, i64> {
+fn byte_count<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, i64> {
     let (rest, bytes) = match input.first() {
         Some(b'(') => parenthesised(cx, input, digits)?,
         _ => digits(input)?,
@@ -140,14 +143,14 @@ fn byte_count<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, i64> {
 }
 
 /// R706 kind-selector without its brackets.
-fn kind_value<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, KindSelector> {
+fn kind_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, KindSelector> {
     let rest = input.strip_prefix(b"kind=").unwrap_or(input);
     let (rest, kind) = expression(cx, rest)?;
     Ok((rest, KindSelector::Kind(Box::new(kind))))
 }
 
 /// R721 char-selector, R722 length-selector.
-fn char_selector<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, (Option<Length>, Option<KindSelector>)> {
+fn char_selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Option<Length>, Option<KindSelector>)> {
     match input.first() {
         Some(b'*') => {
             let (rest, length) = char_length(cx, &input[1..])?;
@@ -159,7 +162,10 @@ fn char_selector<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, (Option<L
 }
 
 /// The items between the brackets of R721: `len=`, `kind=`, or by position the length, then the kind.
-fn char_selector_items<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, (Option<Length>, Option<KindSelector>)> {
+fn char_selector_items<'i>(
+    cx: &ParseContext<'_>,
+    input: Input<'i>,
+) -> Parsed<'i, (Option<Length>, Option<KindSelector>)> {
     let (mut length, mut kind) = (None, None);
     let mut rest = input;
     loop {
@@ -180,7 +186,7 @@ fn char_selector_items<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, (Op
 }
 
 /// R723 char-length: digits, or `( type-param-value )`.
-pub fn char_length<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Length> {
+pub fn char_length<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Length> {
     match input.first() {
         Some(b'(') => parenthesised(cx, input, |inner| type_param_value(cx, inner)),
         Some(b'*') => Ok((blank(&input[1..]), Length::Assumed)),
@@ -192,7 +198,7 @@ pub fn char_length<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Length>
 }
 
 /// The digits of `character*8`: digits only, because `*8e` in `character*8e` is followed by the name `e`.
-fn integer_constant<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+fn integer_constant<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, value) = digits(input)?;
     let length = input.iter().take_while(|byte| byte.is_ascii_digit()).count();
     let literal = Literal { kind: LiteralKind::Integer(i64::try_from(value).ok()), text: cx.intern(&input[..length]) };
@@ -200,7 +206,7 @@ fn integer_constant<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expres
 }
 
 /// R701 type-param-value.
-fn type_param_value<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Length> {
+fn type_param_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Length> {
     match input {
         [b'*', b')' | b',', ..] => Ok((&input[1..], Length::Assumed)),
         [b':', ..] => Ok((&input[1..], Length::Deferred)),
@@ -212,7 +218,7 @@ fn type_param_value<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Length
 }
 
 /// The types that are not intrinsic: R703, F2023 `typeof` and `classof`, DEC RECORD.
-fn derived<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKind> {
+fn derived<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKind> {
     let begins = |words: &'static str, next: u8| match keyword(cx, words, input) {
         Ok((rest, ())) if rest.first() == Some(&next) => Some(rest),
         _ => None,
@@ -236,7 +242,7 @@ fn derived<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKind> {
 }
 
 /// DEC's `/structure/`, behind RECORD.
-pub fn record_type<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
+pub fn record_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     let (rest, ()) = symbol("/", input)?;
     let (rest, name) = identifier(cx, rest)?;
     let (rest, ()) = symbol("/", rest)?;
@@ -244,7 +250,7 @@ pub fn record_type<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, TypeSpe
 }
 
 /// What stands between the brackets of `type(…)`.
-fn inside_type<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKind> {
+fn inside_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKind> {
     if let Some(rest) = input.strip_prefix(b"*") {
         return Ok((rest, TypeSpecKind::TypeStar));
     }
@@ -257,7 +263,7 @@ fn inside_type<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKin
 }
 
 /// What stands between the brackets of `class(…)`.
-fn inside_class<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKind> {
+fn inside_class<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKind> {
     if let Some(rest) = input.strip_prefix(b"*") {
         return Ok((rest, TypeSpecKind::ClassStar));
     }
@@ -267,7 +273,7 @@ fn inside_class<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKi
 
 /// The types of a dummy argument of a generic subprogram: `type(integer, real)`, `real(kind=sp, dp)`; `None` if it has
 /// one type only.
-fn generic_type<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<(Input<'i>, TypeSpec)> {
+fn generic_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i>, TypeSpec)> {
     let open = memchr::memchr(b'(', input)?;
     let has_kinds_only = matches!(&input[..open], b"integer" | b"real" | b"complex" | b"logical");
     let several_kinds = || has_kinds_only && input[open..].starts_with(b"(kind=");

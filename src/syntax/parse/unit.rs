@@ -6,7 +6,8 @@
 
 use super::entity::generic_spec;
 use super::lexical::{
-    Context, Input, Parsed, blank, comma_list, fail, identifier, keyword, optional, parenthesised, symbol, word_length,
+    Input, ParseContext, Parsed, blank, comma_list, fail, identifier, keyword, optional, parenthesised, symbol,
+    word_length,
 };
 use super::macro_word::macro_word;
 use super::reference::argument_list;
@@ -29,7 +30,7 @@ const PREFIXES: &[(&str, Prefix)] = &[
 ];
 
 /// R1402 program-stmt; the list of files behind the name is CDC's and means nothing here.
-pub fn program<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn program<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "program", input)?;
     let (rest, name) = identifier(cx, rest)?;
     let rest = match rest.first() {
@@ -40,7 +41,7 @@ pub fn program<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKi
 }
 
 /// What MODULE begins: R1405 module-stmt, R1506 and R1539 MODULE PROCEDURE, or a subprogram with that prefix.
-pub fn module<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn module<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "module", input)?;
     if let Ok((behind, ())) = keyword(cx, "procedure", rest) {
         let (behind, _) = optional("::", behind);
@@ -57,7 +58,7 @@ pub fn module<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKin
 }
 
 /// R1417 submodule-stmt.
-pub fn submodule<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn submodule<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "submodule", input)?;
     let (rest, (ancestor, parent)) = parenthesised(cx, rest, |inner| {
         let (rest, ancestor) = identifier(cx, inner)?;
@@ -70,7 +71,7 @@ pub fn submodule<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statement
 }
 
 /// R1421 block-data-stmt.
-pub fn block_data<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn block_data<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "block data", input)?;
     if rest.is_empty() {
         return Ok((rest, StatementKind::BlockData(None)));
@@ -80,7 +81,7 @@ pub fn block_data<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statemen
 }
 
 /// R1503 interface-stmt.
-pub fn interface<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if let Ok((rest, ())) = keyword(cx, "abstract interface", input) {
         return Ok((rest, StatementKind::Interface { is_abstract: true, generic: None }));
     }
@@ -93,13 +94,13 @@ pub fn interface<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statement
 }
 
 /// R1543 contains-stmt.
-pub fn contains<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn contains<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "contains", input)?;
     Ok((rest, StatementKind::Contains))
 }
 
 /// R1541 entry-stmt.
-pub fn entry<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn entry<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "entry", input)?;
     let (rest, name) = identifier(cx, rest)?;
     let (rest, dummies) = dummy_arguments(cx, rest)?;
@@ -108,7 +109,7 @@ pub fn entry<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind
 }
 
 /// R1530 function-stmt, R1535 subroutine-stmt, from the first prefix on.
-pub fn header<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub fn header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, (prefixes, result_type)) = prefixes(cx, input)?;
     let (rest, is_function) = match (keyword(cx, "function", rest), keyword(cx, "subroutine", rest)) {
         (Ok((rest, ())), _) => (rest, true),
@@ -129,14 +130,14 @@ pub fn header<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKin
 }
 
 /// `{t, plus}` behind the name of a template procedure (F202Y), if that comes next.
-fn deferred_arguments<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Vec<Identifier>> {
+fn deferred_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Identifier>> {
     let Some(inside) = input.strip_prefix(b"{") else { return Ok((input, Vec::new())) };
     let (rest, names) = comma_list(inside, |item| identifier(cx, item))?;
     Ok((symbol("}", rest)?.0, names))
 }
 
 /// R1526 prefix: keywords, at most one type, and macros, in any order.
-fn prefixes<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Prefix>, Option<TypeSpec>)> {
+fn prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Prefix>, Option<TypeSpec>)> {
     let (mut prefixes, mut result_type) = (Vec::new(), None);
     let mut rest = input;
     while keyword(cx, "function", rest).is_err() && keyword(cx, "subroutine", rest).is_err() {
@@ -167,7 +168,7 @@ fn prefixes<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Prefix>, 
 }
 
 /// Whether prefixes, perhaps a type, and FUNCTION or SUBROUTINE with a name follow: a header, less its first prefix.
-pub fn header_behind_prefix(cx: &Context<'_>, input: Input<'_>) -> bool {
+pub fn header_behind_prefix(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let rest = behind_prefixes(cx, input);
     // The name of a module is a name and nothing else; looking for a type in it would be in vain.
     let name_only = rest.iter().all(|&byte| is_name_byte(byte));
@@ -175,11 +176,11 @@ pub fn header_behind_prefix(cx: &Context<'_>, input: Input<'_>) -> bool {
 }
 
 /// Whether a FUNCTION statement goes on here, behind its type.
-pub fn header_behind_type(cx: &Context<'_>, input: Input<'_>) -> bool {
+pub fn header_behind_type(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     subprogram_ahead(cx, behind_prefixes(cx, input))
 }
 
-fn behind_prefixes<'i>(cx: &Context<'_>, input: Input<'i>) -> Input<'i> {
+fn behind_prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Input<'i> {
     let mut rest = input;
     let prefix = |rest| PREFIXES.iter().find_map(|(words, _)| keyword(cx, words, rest).ok());
     while let Some((behind, ())) = prefix(rest) {
@@ -192,7 +193,7 @@ fn behind_prefixes<'i>(cx: &Context<'_>, input: Input<'i>) -> Input<'i> {
 ///
 /// In free form a keyword with a blank and a name behind it can be nothing else. In fixed form, `function` begins the
 /// name of a variable unless a list of dummy arguments follows (`realfunctionf(x)`).
-fn subprogram_ahead(cx: &Context<'_>, input: Input<'_>) -> bool {
+fn subprogram_ahead(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let behind = match (keyword(cx, "function", input), keyword(cx, "subroutine", input)) {
         (Ok((behind, ())), _) | (_, Ok((behind, ()))) => behind,
         _ => return false,
@@ -220,7 +221,7 @@ fn dummies_ahead(input: Input<'_>) -> bool {
 }
 
 /// The dummy arguments of R1530, R1535, R1541 with their brackets, if there are any.
-fn dummy_arguments<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Vec<DummyArgument>> {
+fn dummy_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<DummyArgument>> {
     match input {
         [b'(', b')', ..] => Ok((blank(&input[2..]), Vec::new())),
         [b'(', ..] => parenthesised(cx, input, |inner| comma_list(inner, |item| dummy_argument(cx, item))),
@@ -229,7 +230,7 @@ fn dummy_arguments<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Vec<Dum
 }
 
 /// R1536 dummy-arg; an alternate return is `*`, or DEC's `&`.
-fn dummy_argument<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, DummyArgument> {
+fn dummy_argument<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DummyArgument> {
     match input {
         [b'*' | b'&', ..] => Ok((&input[1..], DummyArgument::Star)),
         _ => identifier(cx, input).map(|(rest, name)| (rest, DummyArgument::Name(name))),
@@ -237,7 +238,7 @@ fn dummy_argument<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, DummyArg
 }
 
 /// R1532 suffix, R1528 proc-language-binding-spec: RESULT and BIND in any order.
-fn suffix<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Suffix> {
+fn suffix<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Suffix> {
     let mut suffix = Suffix::default();
     let mut rest = input;
     loop {

@@ -211,15 +211,15 @@ pub fn walk_references<'t>(
     kind: &'t StatementKind,
     visit: &mut dyn FnMut(&'t Reference, Access),
 ) {
-    walk_statement(&mut References { names, visit }, kind);
+    walk_statement(&mut ReferenceWalker { names, visit }, kind);
 }
 
-struct References<'v, 't> {
+struct ReferenceWalker<'v, 't> {
     names: &'t NameTable,
     visit: &'v mut dyn FnMut(&'t Reference, Access),
 }
 
-impl<'t> Visitor<'t> for References<'_, 't> {
+impl<'t> Visitor<'t> for ReferenceWalker<'_, 't> {
     fn name(&mut self, _: Identifier, _: Access) {}
 
     fn reference(&mut self, reference: &'t Reference, access: Access) {
@@ -232,7 +232,7 @@ impl<'t> Visitor<'t> for References<'_, 't> {
     }
 }
 
-impl<'t> StatementVisitor<'t> for References<'_, 't> {
+impl<'t> StatementVisitor<'t> for ReferenceWalker<'_, 't> {
     fn names(&self) -> &'t NameTable {
         self.names
     }

@@ -10,7 +10,7 @@ const CHUNK: usize = 1 << 16;
 
 /// A place in a data file: both count from 1, columns in bytes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Place {
+pub struct DataPosition {
     /// The line.
     pub line: u32,
     /// The column.
@@ -144,17 +144,17 @@ impl<'r> Cursor<'r> {
 
     /// The place of the next byte.
     #[inline]
-    pub fn place(&self) -> Place {
-        Place { line: self.line, column: (self.at as isize - self.line_start) as u32 + 1 }
+    pub fn place(&self) -> DataPosition {
+        DataPosition { line: self.line, column: (self.at as isize - self.line_start) as u32 + 1 }
     }
 
     /// The place of the byte so many behind the next.
-    pub fn place_of(&mut self, count: usize) -> Place {
-        let Place { mut line, mut column } = self.place();
+    pub fn place_of(&mut self, count: usize) -> DataPosition {
+        let DataPosition { mut line, mut column } = self.place();
         for offset in 0..count {
             (line, column) = if self.ahead(offset) == Some(b'\n') { (line + 1, 1) } else { (line, column + 1) };
         }
-        Place { line, column }
+        DataPosition { line, column }
     }
 
     /// Why the file could not be read to its end, if so.

@@ -2,7 +2,7 @@
 
 /// A format specification.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Format {
+pub struct FormatSpecification {
     /// What stands between the outer brackets.
     pub items: Vec<FormatItem>,
 }
@@ -13,12 +13,12 @@ pub struct FormatItem {
     /// How often it is there.
     pub repeat: Option<u32>,
     /// What it is.
-    pub edit: Edit,
+    pub edit: EditDescriptor,
 }
 
 /// An edit descriptor, or a group of them.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Edit {
+pub enum EditDescriptor {
     /// A group in brackets.
     Group(Vec<FormatItem>),
     /// A data edit descriptor.
@@ -59,25 +59,25 @@ pub struct DataEdit {
 /// How deep groups may be nested.
 const DEEPEST: usize = 32;
 
-impl Format {
+impl FormatSpecification {
     /// The format with this text, brackets included; `None` when it is not understood.
-    pub fn parse(text: &str) -> Option<Format> {
+    pub fn parse(text: &str) -> Option<FormatSpecification> {
         let start = text.find('(')?;
         if !text[..start].trim().is_empty() {
             return None;
         }
-        let mut parser = Parser { text: text.as_bytes(), at: start + 1 };
+        let mut parser = FormatParser { text: text.as_bytes(), at: start + 1 };
         let items = parser.group(0)?;
-        (!items.is_empty() || parser.text.get(parser.at - 1) == Some(&b')')).then_some(Format { items })
+        (!items.is_empty() || parser.text.get(parser.at - 1) == Some(&b')')).then_some(FormatSpecification { items })
     }
 }
 
-struct Parser<'t> {
+struct FormatParser<'t> {
     text: &'t [u8],
     at: usize,
 }
 
-impl Parser<'_> {
+impl FormatParser<'_> {
     /// The next character that is no blank, in lower case.
     fn peek(&mut self) -> Option<u8> {
         while self.text.get(self.at) == Some(&b' ') {
@@ -135,46 +135,46 @@ impl Parser<'_> {
         match letter {
             b'p' => {
                 let scale = i32::try_from(count?).ok()?;
-                once(Edit::Scale(if is_negative { -scale } else { scale }))
+                once(EditDescriptor::Scale(if is_negative { -scale } else { scale }))
             }
-            b'x' => once(Edit::Right(count.unwrap_or(1))),
-            b'/' => repeated(Edit::NextRecord),
-            b':' => once(Edit::Colon),
+            b'x' => once(EditDescriptor::Right(count.unwrap_or(1))),
+            b'/' => repeated(EditDescriptor::NextRecord),
+            b':' => once(EditDescriptor::Colon),
             b'\'' | b'"' => self.text(letter),
             b'h' => {
                 self.at += count? as usize;
-                once(Edit::Text)
+                once(EditDescriptor::Text)
             }
             b't' => match self.peek() {
-                Some(b'l') => self.column(Edit::Left),
-                Some(b'r') => self.column(Edit::Right),
+                Some(b'l') => self.column(EditDescriptor::Left),
+                Some(b'r') => self.column(EditDescriptor::Right),
                 _ => {
                     self.at -= 1;
-                    self.column(Edit::Tab)
+                    self.column(EditDescriptor::Tab)
                 }
             },
             b's' => {
                 let _ = self.accept(b'p') || self.accept(b's') || self.accept(b'u');
-                once(Edit::Ignored)
+                once(EditDescriptor::Ignored)
             }
             b'r' => {
                 self.peek()?;
                 self.at += 1;
-                once(Edit::Ignored)
+                once(EditDescriptor::Ignored)
             }
-            b'$' | b'\\' => once(Edit::Ignored),
+            b'$' | b'\\' => once(EditDescriptor::Ignored),
             b'b' if matches!(self.peek(), Some(b'n' | b'z')) => {
                 let is_zero = self.peek() == Some(b'z');
                 self.at += 1;
-                once(Edit::BlankZero(is_zero))
+                once(EditDescriptor::BlankZero(is_zero))
             }
             b'd' if matches!(self.peek(), Some(b'c' | b'p')) => {
                 let is_comma = self.peek() == Some(b'c');
                 self.at += 1;
-                once(Edit::DecimalComma(is_comma))
+                once(EditDescriptor::DecimalComma(is_comma))
             }
             b'i' | b'b' | b'o' | b'z' | b'f' | b'e' | b'd' | b'g' | b'l' | b'a' => {
-                repeated(Edit::Data(self.data(letter)?))
+                repeated(EditDescriptor::Data(self.data(letter)?))
             }
             _ => None,
         }
@@ -184,11 +184,11 @@ impl Parser<'_> {
         if depth >= DEEPEST || !self.accept(b'(') {
             return None;
         }
-        Some(FormatItem { repeat, edit: Edit::Group(self.group(depth + 1)?) })
+        Some(FormatItem { repeat, edit: EditDescriptor::Group(self.group(depth + 1)?) })
     }
 
     /// The number behind `T`, `TL` or `TR`, whose last letter is next.
-    fn column(&mut self, edit: fn(u32) -> Edit) -> Option<FormatItem> {
+    fn column(&mut self, edit: fn(u32) -> EditDescriptor) -> Option<FormatItem> {
         self.at += 1;
         let edit = edit(self.number()?);
         Some(FormatItem { repeat: Some(1), edit })
@@ -199,7 +199,7 @@ impl Parser<'_> {
             let end = self.text[self.at..].iter().position(|&byte| byte == quote)?;
             self.at += end + 1;
             if self.text.get(self.at) != Some(&quote) {
-                return Some(FormatItem { repeat: Some(1), edit: Edit::Text });
+                return Some(FormatItem { repeat: Some(1), edit: EditDescriptor::Text });
             }
             self.at += 1;
         }
@@ -221,29 +221,29 @@ impl Parser<'_> {
     }
 }
 
-impl Format {
+impl FormatSpecification {
     /// Where reading goes on when the format is used up and items are left: the index of the last group of the
     /// outermost level, else the beginning.
     pub fn reversion(&self) -> usize {
-        self.items.iter().rposition(|item| matches!(item.edit, Edit::Group(_))).unwrap_or(0)
+        self.items.iter().rposition(|item| matches!(item.edit, EditDescriptor::Group(_))).unwrap_or(0)
     }
 
     /// Whether it has a data edit descriptor from an index of its outermost items on.
     pub fn has_data(&self, from: usize) -> bool {
         fn any(items: &[FormatItem]) -> bool {
             items.iter().any(|item| match &item.edit {
-                Edit::Data(_) => true,
-                Edit::Group(items) => any(items),
-                Edit::Right(_)
-                | Edit::Left(_)
-                | Edit::Tab(_)
-                | Edit::NextRecord
-                | Edit::Colon
-                | Edit::BlankZero(_)
-                | Edit::DecimalComma(_)
-                | Edit::Scale(_)
-                | Edit::Ignored
-                | Edit::Text => false,
+                EditDescriptor::Data(_) => true,
+                EditDescriptor::Group(items) => any(items),
+                EditDescriptor::Right(_)
+                | EditDescriptor::Left(_)
+                | EditDescriptor::Tab(_)
+                | EditDescriptor::NextRecord
+                | EditDescriptor::Colon
+                | EditDescriptor::BlankZero(_)
+                | EditDescriptor::DecimalComma(_)
+                | EditDescriptor::Scale(_)
+                | EditDescriptor::Ignored
+                | EditDescriptor::Text => false,
             })
         }
         any(self.items.get(from..).unwrap_or_default())

@@ -1,8 +1,8 @@
 //! Formatted input (Fortran 2023, 13.3 to 13.8), as the runtime of gfortran reads it: fields of records by edit
 //! descriptors.
 
-use super::cursor::{Cursor, Place};
-use super::format::{DataEdit, Edit, Format, FormatItem};
+use super::cursor::{Cursor, DataPosition};
+use super::format::{DataEdit, EditDescriptor, FormatItem, FormatSpecification};
 use super::list::fitted;
 use super::number::{self, NumberFault};
 use super::scanned::{Fault, FaultKind, Field, Loss, Scanned, quoted};
@@ -11,14 +11,14 @@ use crate::analysis::inputs::value::{DataType, Value, trimmed};
 /// A format as a row of steps, with jumps for its groups.
 #[derive(Clone, PartialEq, Debug)]
 pub struct FormatSteps {
-    steps: Vec<Step>,
+    steps: Vec<FormatAction>,
     /// The step at which a format that is used up begins again; `None` when no item could follow.
     again: Option<usize>,
 }
 
 #[derive(Clone, PartialEq, Debug)]
-enum Step {
-    Edit(Edit),
+enum FormatAction {
+    Edit(EditDescriptor),
     /// Begins a group that is there so many times.
     Open(u32),
     /// Ends the group that begins there.
@@ -27,7 +27,7 @@ enum Step {
 
 impl FormatSteps {
     /// The steps of a format.
-    pub fn new(format: &Format) -> Self {
+    pub fn new(format: &FormatSpecification) -> Self {
         let mut steps = Vec::new();
         let mut again = 0;
         for (index, item) in format.items.iter().enumerate() {
@@ -40,18 +40,18 @@ impl FormatSteps {
     }
 }
 
-fn push(steps: &mut Vec<Step>, item: &FormatItem) {
+fn push(steps: &mut Vec<FormatAction>, item: &FormatItem) {
     let times = item.repeat.unwrap_or(u32::MAX);
     let open = steps.len();
     if times != 1 {
-        steps.push(Step::Open(times));
+        steps.push(FormatAction::Open(times));
     }
     match &item.edit {
-        Edit::Group(items) => items.iter().for_each(|item| push(steps, item)),
-        edit => steps.push(Step::Edit(edit.clone())),
+        EditDescriptor::Group(items) => items.iter().for_each(|item| push(steps, item)),
+        edit => steps.push(FormatAction::Edit(edit.clone())),
     }
     if times != 1 {
-        steps.push(Step::Close(open));
+        steps.push(FormatAction::Close(open));
     }
 }
 
@@ -60,7 +60,7 @@ fn push(steps: &mut Vec<Step>, item: &FormatItem) {
 pub struct FormattedReader {
     record: Vec<u8>,
     /// The place of the record's first character; `None` before it is read.
-    start: Option<Place>,
+    start: Option<DataPosition>,
     /// Whether the record is the file's last and no end of a line ends it.
     is_open: bool,
     /// Whether anything was read from it.
@@ -192,15 +192,15 @@ impl FormattedReader {
             };
             self.step += 1;
             match step {
-                Step::Edit(Edit::Data(edit)) => return Some(*edit),
-                Step::Edit(edit) => {
+                FormatAction::Edit(EditDescriptor::Data(edit)) => return Some(*edit),
+                FormatAction::Edit(edit) => {
                     if !self.control(cursor, edit) {
                         return None;
                     }
                 }
-                Step::Open(0) => self.skip_group(format),
-                Step::Open(times) => self.rounds.push(*times),
-                Step::Close(open) => self.close(*open),
+                FormatAction::Open(0) => self.skip_group(format),
+                FormatAction::Open(times) => self.rounds.push(*times),
+                FormatAction::Close(open) => self.close(*open),
             }
         }
     }
@@ -208,7 +208,7 @@ impl FormattedReader {
     /// Goes behind a group that was just begun.
     fn skip_group(&mut self, format: &FormatSteps) {
         let open = self.step - 1;
-        let is_end = |step: &Step| *step == Step::Close(open);
+        let is_end = |step: &FormatAction| *step == FormatAction::Close(open);
         self.step = format.steps.iter().position(is_end).map_or(format.steps.len(), |close| close + 1);
     }
 
@@ -230,42 +230,46 @@ impl FormattedReader {
         while let Some(step) = format.steps.get(self.step) {
             self.step += 1;
             match step {
-                Step::Edit(Edit::Data(_) | Edit::Colon) => return true,
-                Step::Edit(edit) => {
+                FormatAction::Edit(EditDescriptor::Data(_) | EditDescriptor::Colon) => return true,
+                FormatAction::Edit(edit) => {
                     if !self.control(cursor, edit) {
                         return false;
                     }
                 }
-                Step::Open(0) => self.skip_group(format),
-                Step::Open(times) => self.rounds.push(*times),
-                Step::Close(open) => self.close(*open),
+                FormatAction::Open(0) => self.skip_group(format),
+                FormatAction::Open(times) => self.rounds.push(*times),
+                FormatAction::Close(open) => self.close(*open),
             }
         }
         true
     }
 
     /// Does what a control edit descriptor says; false at the end of the file.
-    fn control(&mut self, cursor: &mut Cursor<'_>, edit: &Edit) -> bool {
+    fn control(&mut self, cursor: &mut Cursor<'_>, edit: &EditDescriptor) -> bool {
         match *edit {
-            Edit::NextRecord => {
+            EditDescriptor::NextRecord => {
                 if !self.skip_record(cursor) {
                     return false;
                 }
             }
-            Edit::Right(_) | Edit::Left(_) | Edit::Tab(_) => {
+            EditDescriptor::Right(_) | EditDescriptor::Left(_) | EditDescriptor::Tab(_) => {
                 if !self.has_record(cursor) {
                     return false;
                 }
                 self.at = match *edit {
-                    Edit::Right(columns) => self.at.saturating_add(columns as usize),
-                    Edit::Left(columns) => self.at.saturating_sub(columns as usize),
+                    EditDescriptor::Right(columns) => self.at.saturating_add(columns as usize),
+                    EditDescriptor::Left(columns) => self.at.saturating_sub(columns as usize),
                     _ => (column(edit) as usize).saturating_sub(1) + self.commas,
                 };
             }
-            Edit::BlankZero(is_zero) => self.blank_zero = is_zero,
-            Edit::DecimalComma(is_comma) => self.decimal_comma = is_comma,
-            Edit::Scale(scale) => self.scale = scale,
-            Edit::Colon | Edit::Ignored | Edit::Text | Edit::Group(_) | Edit::Data(_) => {}
+            EditDescriptor::BlankZero(is_zero) => self.blank_zero = is_zero,
+            EditDescriptor::DecimalComma(is_comma) => self.decimal_comma = is_comma,
+            EditDescriptor::Scale(scale) => self.scale = scale,
+            EditDescriptor::Colon
+            | EditDescriptor::Ignored
+            | EditDescriptor::Text
+            | EditDescriptor::Group(_)
+            | EditDescriptor::Data(_) => {}
         }
         true
     }
@@ -284,9 +288,9 @@ impl FormattedReader {
         (start, end)
     }
 
-    fn place(&self, column: usize) -> Place {
-        let start = self.start.unwrap_or(Place { line: 1, column: 1 });
-        Place { line: start.line, column: start.column + column as u32 }
+    fn place(&self, column: usize) -> DataPosition {
+        let start = self.start.unwrap_or(DataPosition { line: 1, column: 1 });
+        DataPosition { line: start.line, column: start.column + column as u32 }
     }
 
     fn scan(&self, field: std::ops::Range<usize>, edit: DataEdit, item: DataType) -> Scanned {
@@ -506,8 +510,8 @@ struct Mantissa<'t> {
     exponent: Option<&'t [u8]>,
 }
 
-fn column(edit: &Edit) -> u32 {
-    if let Edit::Tab(column) = edit { *column } else { 1 }
+fn column(edit: &EditDescriptor) -> u32 {
+    if let EditDescriptor::Tab(column) = edit { *column } else { 1 }
 }
 
 /// The width of a descriptor without one.

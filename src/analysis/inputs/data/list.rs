@@ -4,7 +4,7 @@
 //! next READ begins with, what counts as the end of the file) is the runtime's, and is followed here state by state:
 //! tests read the same random records with both.
 
-use super::cursor::{Cursor, Place};
+use super::cursor::{Cursor, DataPosition};
 use super::scanned::{Fault, FaultKind, Field, Loss, Scanned, quoted};
 use crate::analysis::inputs::value::{DataType, Value};
 
@@ -34,7 +34,7 @@ pub struct ListReader {
     pub(super) is_no_name: bool,
     /// The characters of the value so far, and where they began.
     pub(super) token: Vec<u8>,
-    pub(super) start: Place,
+    pub(super) start: DataPosition,
 }
 
 /// What the runtime passes over when a READ fails at a value.
@@ -49,7 +49,7 @@ pub(super) enum Unread {
 }
 
 /// How reading a value ended otherwise than with one.
-pub(super) enum Stop {
+pub(super) enum ReadEnd {
     /// There is none.
     Null,
     /// At the end of the file.
@@ -59,7 +59,7 @@ pub(super) enum Stop {
 }
 
 /// A part of a value.
-pub(super) type Read<T> = Result<T, Stop>;
+pub(super) type PartResult<T> = Result<T, ReadEnd>;
 
 /// Whether a byte, or the end of the file, ends a value.
 pub fn is_separator(byte: Option<u8>) -> bool {
@@ -82,7 +82,7 @@ impl ListReader {
             unread: Unread::Nothing,
             is_no_name: false,
             token: Vec::new(),
-            start: Place { line: 1, column: 1 },
+            start: DataPosition { line: 1, column: 1 },
         }
     }
 
@@ -185,12 +185,12 @@ impl ListReader {
                 self.saved = Some((item, field));
                 self.repeated(item)
             }
-            Err(Stop::Null) => {
+            Err(ReadEnd::Null) => {
                 self.repeat -= 1;
                 Scanned::Null
             }
-            Err(Stop::End) => Scanned::End,
-            Err(Stop::Bad(kind)) => {
+            Err(ReadEnd::End) => Scanned::End,
+            Err(ReadEnd::Bad(kind)) => {
                 self.repeat = 0;
                 self.bad(cursor, kind)
             }
@@ -379,18 +379,18 @@ impl ListReader {
     }
 
     /// A malformed value: the next character is the one that does not fit.
-    pub(super) fn malformed<T>(&mut self, cursor: &mut Cursor<'_>) -> Read<T> {
+    pub(super) fn malformed<T>(&mut self, cursor: &mut Cursor<'_>) -> PartResult<T> {
         self.unread = Unread::Line;
-        Err(if cursor.peek().is_none() { Stop::End } else { Stop::Bad(FaultKind::Malformed) })
+        Err(if cursor.peek().is_none() { ReadEnd::End } else { ReadEnd::Bad(FaultKind::Malformed) })
     }
 
     /// A null value.
-    pub(super) fn null<T>(&mut self, cursor: &mut Cursor<'_>) -> Read<T> {
+    pub(super) fn null<T>(&mut self, cursor: &mut Cursor<'_>) -> PartResult<T> {
         if cursor.peek().is_none() {
-            return Err(Stop::End);
+            return Err(ReadEnd::End);
         }
         self.separator(cursor);
-        Err(Stop::Null)
+        Err(ReadEnd::Null)
     }
 
     pub(super) fn field(&self, value: Option<Value>) -> Field {

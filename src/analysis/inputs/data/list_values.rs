@@ -1,7 +1,7 @@
 //! The values of list-directed input: what each type is written like, and where a value ends.
 
 use super::cursor::Cursor;
-use super::list::{ListReader, Read, Stop, Unread, fitted, is_separator};
+use super::list::{ListReader, PartResult, ReadEnd, Unread, fitted, is_separator};
 use super::number::{self, NumberFault};
 use super::scanned::{FaultKind, Field, Loss};
 use crate::analysis::inputs::value::Value;
@@ -11,7 +11,7 @@ const MOST_REPEATS: u32 = 200_000_000;
 
 impl ListReader {
     /// The digits and the `*` that were taken are a repeat count.
-    fn set_repeat(&mut self) -> Read<()> {
+    fn set_repeat(&mut self) -> PartResult<()> {
         let digits = self.token.strip_suffix(b"*").unwrap_or(&self.token);
         let count = std::str::from_utf8(digits).ok().and_then(|digits| digits.parse::<u32>().ok());
         match count {
@@ -19,11 +19,11 @@ impl ListReader {
                 self.repeat = count;
                 Ok(())
             }
-            _ => Err(Stop::Bad(FaultKind::Repeat)),
+            _ => Err(ReadEnd::Bad(FaultKind::Repeat)),
         }
     }
 
-    pub(super) fn integer(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> Read<Field> {
+    pub(super) fn integer(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<Field> {
         let mut from = 0;
         match cursor.peek() {
             Some(b'+' | b'-') => {}
@@ -60,7 +60,7 @@ impl ListReader {
         self.convert_integer(cursor, from, kind)
     }
 
-    fn convert_integer(&mut self, cursor: &mut Cursor<'_>, from: usize, kind: u8) -> Read<Field> {
+    fn convert_integer(&mut self, cursor: &mut Cursor<'_>, from: usize, kind: u8) -> PartResult<Field> {
         let text = &self.token[from..];
         let is_negative = text.first() == Some(&b'-');
         let digits = text.strip_prefix(b"-").or(text.strip_prefix(b"+")).unwrap_or(text);
@@ -68,11 +68,11 @@ impl ListReader {
         self.separator(cursor);
         match value {
             Ok(value) => Ok(self.field(Some(Value::Integer(value)))),
-            Err(_) => Err(Stop::Bad(FaultKind::Overflow)),
+            Err(_) => Err(ReadEnd::Bad(FaultKind::Overflow)),
         }
     }
 
-    pub(super) fn real(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> Read<Field> {
+    pub(super) fn real(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<Field> {
         let mut from = 0;
         match cursor.peek() {
             Some(b'0'..=b'9') => {
@@ -101,7 +101,7 @@ impl ListReader {
     }
 
     /// A sign, then a number, an infinity or a NaN.
-    fn real_text(&mut self, cursor: &mut Cursor<'_>, from: usize) -> Read<()> {
+    fn real_text(&mut self, cursor: &mut Cursor<'_>, from: usize) -> PartResult<()> {
         if matches!(cursor.peek(), Some(b'+' | b'-')) {
             self.take(cursor);
         }
@@ -118,7 +118,7 @@ impl ListReader {
     }
 
     /// What follows the digits in front of the decimal sign.
-    fn mantissa(&mut self, cursor: &mut Cursor<'_>, has_digits: bool) -> Read<()> {
+    fn mantissa(&mut self, cursor: &mut Cursor<'_>, has_digits: bool) -> PartResult<()> {
         let mut has_digits = has_digits;
         let point = cursor.peek();
         if point == Some(b'.') || (point == Some(b',') && self.decimal_comma) {
@@ -152,7 +152,7 @@ impl ListReader {
     }
 
     /// INF, INFINITY, NAN, NAN(…).
-    fn named(&mut self, cursor: &mut Cursor<'_>, from: usize) -> Read<()> {
+    fn named(&mut self, cursor: &mut Cursor<'_>, from: usize) -> PartResult<()> {
         while matches!(cursor.peek(), Some(byte) if byte.is_ascii_alphabetic()) {
             self.take(cursor);
         }
@@ -180,7 +180,12 @@ impl ListReader {
     }
 
     /// The value of the characters taken from an offset on.
-    fn convert_real(&mut self, from: usize, kind: u8, cursor: &mut Cursor<'_>) -> Read<(Option<f64>, Option<Loss>)> {
+    fn convert_real(
+        &mut self,
+        from: usize,
+        kind: u8,
+        cursor: &mut Cursor<'_>,
+    ) -> PartResult<(Option<f64>, Option<Loss>)> {
         match number::real(&self.token[from..], kind) {
             Ok(value) => {
                 let text = &self.token[from..];
@@ -190,19 +195,19 @@ impl ListReader {
             Err(NumberFault::Malformed | NumberFault::Overflow) => {
                 self.is_no_name = true;
                 self.separator(cursor);
-                Err(Stop::Bad(FaultKind::Malformed))
+                Err(ReadEnd::Bad(FaultKind::Malformed))
             }
         }
     }
 
     /// A repeat count in front of a logical or complex value. Null values end here.
-    fn repeat_count(&mut self, cursor: &mut Cursor<'_>) -> Read<()> {
+    fn repeat_count(&mut self, cursor: &mut Cursor<'_>) -> PartResult<()> {
         match cursor.peek() {
             Some(b'0'..=b'9') => {
                 self.digits_of_count(cursor)?;
                 if cursor.peek() != Some(b'*') {
                     let fault = match self.malformed(cursor) {
-                        Err(Stop::Bad(_)) => Err(Stop::Bad(FaultKind::Repeat)),
+                        Err(ReadEnd::Bad(_)) => Err(ReadEnd::Bad(FaultKind::Repeat)),
                         fault => fault,
                     };
                     // The runtime passes over a line from here on, whether or not this one ends here.
@@ -222,19 +227,19 @@ impl ListReader {
     }
 
     /// Takes digits until they are too many for a count.
-    fn digits_of_count(&mut self, cursor: &mut Cursor<'_>) -> Read<()> {
+    fn digits_of_count(&mut self, cursor: &mut Cursor<'_>) -> PartResult<()> {
         let mut count = 0;
         while let Some(byte @ b'0'..=b'9') = cursor.peek() {
             self.take(cursor);
             count = 10 * count + u32::from(byte - b'0');
             if count > MOST_REPEATS {
-                return Err(Stop::Bad(FaultKind::Repeat));
+                return Err(ReadEnd::Bad(FaultKind::Repeat));
             }
         }
         Ok(())
     }
 
-    pub(super) fn logical(&mut self, cursor: &mut Cursor<'_>) -> Read<Field> {
+    pub(super) fn logical(&mut self, cursor: &mut Cursor<'_>) -> PartResult<Field> {
         self.repeat_count(cursor)?;
         let has_point = cursor.peek() == Some(b'.');
         if has_point {
@@ -260,7 +265,7 @@ impl ListReader {
         Ok(self.field(Some(Value::Logical(value))))
     }
 
-    pub(super) fn complex(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> Read<Field> {
+    pub(super) fn complex(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<Field> {
         self.repeat_count(cursor)?;
         if cursor.peek() != Some(b'(') {
             return self.malformed(cursor);
@@ -286,7 +291,7 @@ impl ListReader {
     }
 
     /// One part of a complex value, with blanks and line ends around it.
-    fn part(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> Read<(Option<f64>, Option<Loss>)> {
+    fn part(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<(Option<f64>, Option<Loss>)> {
         self.skip_blanks_and_lines(cursor);
         let from = self.token.len();
         self.real_text(cursor, from)?;
@@ -308,7 +313,7 @@ impl ListReader {
         }
     }
 
-    pub(super) fn character(&mut self, cursor: &mut Cursor<'_>, length: Option<u32>) -> Read<Field> {
+    pub(super) fn character(&mut self, cursor: &mut Cursor<'_>, length: Option<u32>) -> PartResult<Field> {
         let mut from = 0;
         let mut quote = None;
         match cursor.peek() {
@@ -319,7 +324,7 @@ impl ListReader {
                     self.set_repeat()?;
                     from = self.token.len();
                     match cursor.peek() {
-                        None => return Err(Stop::End),
+                        None => return Err(ReadEnd::End),
                         byte @ Some(b'\'' | b'"') => quote = byte,
                         byte if is_separator(byte) => return self.null(cursor),
                         _ => {}
@@ -342,7 +347,13 @@ impl ListReader {
     }
 
     /// A text in quotes. What is too long for the variable is not kept.
-    fn quoted_text(&mut self, cursor: &mut Cursor<'_>, from: usize, quote: u8, length: Option<u32>) -> Read<Field> {
+    fn quoted_text(
+        &mut self,
+        cursor: &mut Cursor<'_>,
+        from: usize,
+        quote: u8,
+        length: Option<u32>,
+    ) -> PartResult<Field> {
         cursor.advance();
         let most = from + length.map_or(usize::MAX >> 1, |length| length as usize) + 1;
         let mut keeps_blank_only = true;
@@ -366,7 +377,7 @@ impl ListReader {
         if !self.ends_word(cursor.peek()) {
             self.unread = Unread::Character;
             self.is_no_name = true;
-            return Err(Stop::Bad(FaultKind::Malformed));
+            return Err(ReadEnd::Bad(FaultKind::Malformed));
         }
         let is_end = cursor.peek().is_none();
         self.separator(cursor);

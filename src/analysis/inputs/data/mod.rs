@@ -14,10 +14,10 @@ mod namelist_names;
 mod number;
 mod scanned;
 
-pub use cursor::{Cursor, Place};
-pub use format::{DataEdit, Edit, Format, FormatItem};
+pub use cursor::{Cursor, DataPosition};
+pub use format::{DataEdit, EditDescriptor, FormatItem, FormatSpecification};
 pub use formatted::{FormatSteps, FormattedReader};
 pub use list::{ListReader, is_separator};
-pub use namelist::{Element, Fails, GroupEnd, GroupRead, NamelistEvent, read_group};
+pub use namelist::{Fails, GroupEnd, GroupRead, NamelistElement, NamelistEvent, read_group};
 pub use namelist_names::NamelistVariable;
 pub use scanned::{Fault, FaultKind, Field, Loss, Scanned, quoted};

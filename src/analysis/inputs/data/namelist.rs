@@ -1,15 +1,15 @@
 //! Namelist input (Fortran 2023, 13.11.3), as the runtime of gfortran reads it: groups are searched, names may have
 //! components and subscripts, values may be repeated, left out, or stop before the end of an array.
 
-use super::cursor::{Cursor, Place};
+use super::cursor::{Cursor, DataPosition};
 use super::list::{ListReader, is_separator};
-use super::namelist_names::{NameAhead, NameFault, NamelistVariable, Targets, name_ahead, read_name};
+use super::namelist_names::{NameAhead, NameFault, NameMeaning, NamelistVariable, name_ahead, read_name};
 use super::scanned::{Fault, FaultKind, Scanned, quoted};
 use crate::analysis::inputs::value::DataType;
 
 /// What a value of a group is for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Element {
+pub struct NamelistElement {
     /// The index of the variable.
     pub variable: usize,
     /// The number of the element in array element order; `None` where that is not known.
@@ -22,15 +22,15 @@ pub struct Element {
 #[derive(Clone, PartialEq, Debug)]
 pub enum NamelistEvent {
     /// What stands there for an element of a variable.
-    Value(Element, Scanned),
+    Value(NamelistElement, Scanned),
     /// A name that is not in the group.
-    UnknownName(Place, String),
+    UnknownName(DataPosition, String),
     /// A subscript of a variable that is outside of its bounds, or a bracket behind a scalar.
-    Subscript(usize, Place, String),
+    Subscript(usize, DataPosition, String),
     /// A value more than a variable has elements.
-    TooMany(usize, Place, String),
+    TooMany(usize, DataPosition, String),
     /// Something that is neither a name nor a value.
-    Malformed(Place, String),
+    Malformed(DataPosition, String),
 }
 
 /// How reading a group ended.
@@ -131,7 +131,7 @@ enum Behind {
 
 impl GroupReader<'_, '_> {
     /// Tells what is wrong.
-    fn tell(&mut self, event: NamelistEvent) {
+    fn emit(&mut self, event: NamelistEvent) {
         self.fails.get_or_insert(Fails::Error);
         (self.meet)(event);
     }
@@ -185,7 +185,7 @@ impl GroupReader<'_, '_> {
             self.cursor.skip(4);
         } else {
             let text = self.skip_word();
-            self.tell(NamelistEvent::Malformed(place, text));
+            self.emit(NamelistEvent::Malformed(place, text));
         }
     }
 
@@ -232,7 +232,7 @@ impl GroupReader<'_, '_> {
             return true;
         }
         if self.cursor.peek() != Some(b'=') {
-            self.tell(NamelistEvent::Malformed(place, word));
+            self.emit(NamelistEvent::Malformed(place, word));
             return true;
         }
         self.cursor.advance();
@@ -242,8 +242,8 @@ impl GroupReader<'_, '_> {
     }
 
     /// Tells what is wrong with a name, and goes to what follows its `=`.
-    fn faulty(&mut self, fault: NameFault, place: Place, word: String) {
-        self.tell(match fault {
+    fn faulty(&mut self, fault: NameFault, place: DataPosition, word: String) {
+        self.emit(match fault {
             NameFault::Unknown(path) => {
                 let root = path.split('%').next().unwrap_or_default();
                 let is_known = is_known(self.variables, root);
@@ -280,8 +280,8 @@ impl GroupReader<'_, '_> {
         let place = self.cursor.place();
         let text = self.word_ahead(0);
         match std::mem::replace(&mut self.behind, Behind::Fault) {
-            Behind::Values(variable) => self.tell(NamelistEvent::TooMany(variable, place, text)),
-            Behind::Nothing => self.tell(NamelistEvent::Malformed(place, text)),
+            Behind::Values(variable) => self.emit(NamelistEvent::TooMany(variable, place, text)),
+            Behind::Nothing => self.emit(NamelistEvent::Malformed(place, text)),
             Behind::Fault => {}
         }
         match self.cursor.peek() {
@@ -303,7 +303,7 @@ impl GroupReader<'_, '_> {
     }
 
     /// Reads the values behind `=`, up to the next name.
-    fn values(&mut self, targets: &Targets) {
+    fn values(&mut self, targets: &NameMeaning) {
         for (at, run) in targets.runs.iter().enumerate() {
             let is_last = at + 1 == targets.runs.len();
             self.list.drop_pending();
@@ -319,7 +319,7 @@ impl GroupReader<'_, '_> {
                 {
                     break;
                 }
-                let element = Element { variable: run.variable, number, substring: targets.substring };
+                let element = NamelistElement { variable: run.variable, number, substring: targets.substring };
                 let is_repeated = self.list.pending() > 0;
                 let of = self.variables[run.variable].data_type;
                 let is_text = matches!(of, DataType::Character(_));
@@ -339,7 +339,7 @@ impl GroupReader<'_, '_> {
             if self.list.pending() > 0 {
                 let place = self.cursor.place();
                 self.list.drop_pending();
-                self.tell(NamelistEvent::TooMany(run.variable, place, String::new()));
+                self.emit(NamelistEvent::TooMany(run.variable, place, String::new()));
             }
         }
     }

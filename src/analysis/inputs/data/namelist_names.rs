@@ -1,7 +1,7 @@
 //! The names of a namelist: variables, components, subscripts, and the elements that they mean, in the order in which
 //! the runtime of gfortran gives values to them.
 
-use super::cursor::{Cursor, Place};
+use super::cursor::{Cursor, DataPosition};
 use super::list::is_separator;
 use crate::analysis::inputs::value::DataType;
 
@@ -28,8 +28,8 @@ pub struct NamelistVariable {
 /// A subscript triplet as it is written, each number with its place.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Triplet {
-    start: Option<(i64, Place)>,
-    end: Option<(i64, Place)>,
+    start: Option<(i64, DataPosition)>,
+    end: Option<(i64, DataPosition)>,
     step: Option<i64>,
     is_section: bool,
     /// Whether the last index is that of the dimension though no colon says so.
@@ -46,7 +46,7 @@ struct Indices {
 
 /// Elements of a variable that follow each other; an end of repeat counts.
 #[derive(Clone, Debug)]
-pub(super) struct Run {
+pub(super) struct ElementRun {
     /// The index of the variable.
     pub variable: usize,
     /// Their numbers in array element order; `None` where they are not known.
@@ -55,9 +55,9 @@ pub(super) struct Run {
 
 /// What a name means.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Targets {
+pub(super) struct NameMeaning {
     /// Elements, in order.
-    pub runs: Vec<Run>,
+    pub runs: Vec<ElementRun>,
     /// The characters of each that are meant, if not all: the first and the last, from 1.
     pub substring: Option<(usize, usize)>,
 }
@@ -68,9 +68,9 @@ pub(super) enum NameFault {
     /// It is not in the group.
     Unknown(String),
     /// A subscript of a variable.
-    Subscript(usize, Place, String),
+    Subscript(usize, DataPosition, String),
     /// It is written like none.
-    Malformed(Place),
+    Malformed(DataPosition),
     /// The file ends in it.
     End,
 }
@@ -110,15 +110,17 @@ pub(super) fn name_ahead(cursor: &mut Cursor<'_>, from: usize) -> Option<NameAhe
 /// # Errors
 ///
 /// What is wrong with it; the cursor is where that was found.
-pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable]) -> Result<Targets, NameFault> {
+pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable]) -> Result<NameMeaning, NameFault> {
     let mut path = String::new();
     let mut ranges: Vec<Option<Vec<Triplet>>> = Vec::new();
-    let mut targets = Targets::default();
+    let mut targets = NameMeaning::default();
     let mut is_array = false;
     loop {
         let ahead = name_ahead(cursor, 0).ok_or(NameFault::End)?;
         let whole = format!("{path}{}", ahead.text);
-        let Some(node) = Node::of(variables, &whole, ranges.len()) else { return Err(NameFault::Unknown(whole)) };
+        let Some(node) = NamelistNode::from_variables(variables, &whole, ranges.len()) else {
+            return Err(NameFault::Unknown(whole));
+        };
         cursor.skip(ahead.end);
         let mut given = None;
         if cursor.peek() == Some(b'(') && node.rank > 0 {
@@ -155,7 +157,7 @@ pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable])
 }
 
 /// A variable, or a structure whose components are variables.
-struct Node {
+struct NamelistNode {
     /// The first of its variables.
     variable: usize,
     is_leaf: bool,
@@ -164,13 +166,13 @@ struct Node {
     dimension: usize,
 }
 
-impl Node {
-    fn of(variables: &[NamelistVariable], path: &str, depth: usize) -> Option<Node> {
+impl NamelistNode {
+    fn from_variables(variables: &[NamelistVariable], path: &str, depth: usize) -> Option<NamelistNode> {
         let variable = variables.iter().position(|it| is_part(&it.name, path))?;
         let of = &variables[variable];
         let dimension = of.dimensions.iter().take(depth).sum();
         let rank = of.dimensions.get(depth).copied().unwrap_or(0);
-        Some(Node { variable, is_leaf: of.name == path, rank, dimension })
+        Some(NamelistNode { variable, is_leaf: of.name == path, rank, dimension })
     }
 
     /// The bounds of its dimensions.
@@ -221,7 +223,7 @@ fn skip_blanks(cursor: &mut Cursor<'_>) {
 }
 
 /// Reads a subscript and what closes it: a comma or a bracket.
-fn triplet(cursor: &mut Cursor<'_>, bracket: Place) -> Result<(Triplet, u8), NameFault> {
+fn triplet(cursor: &mut Cursor<'_>, bracket: DataPosition) -> Result<(Triplet, u8), NameFault> {
     let malformed = || NameFault::Malformed(bracket);
     let mut made = Triplet::default();
     for part in 0..3 {
@@ -247,7 +249,10 @@ fn triplet(cursor: &mut Cursor<'_>, bracket: Place) -> Result<(Triplet, u8), Nam
 }
 
 /// A number, if one stands there, and what ends it: `:`, `,`, `)` or a blank.
-fn subscript_number(cursor: &mut Cursor<'_>, bracket: Place) -> Result<(Option<(i64, Place)>, u8), NameFault> {
+fn subscript_number(
+    cursor: &mut Cursor<'_>,
+    bracket: DataPosition,
+) -> Result<(Option<(i64, DataPosition)>, u8), NameFault> {
     skip_blanks(cursor);
     let place = cursor.place();
     let mut text = String::new();
@@ -277,7 +282,7 @@ impl Triplet {
     /// # Errors
     ///
     /// What does not, and where it stands.
-    fn check(&self, (lowest, highest): (i64, i64)) -> Result<(), (String, Option<Place>)> {
+    fn check(&self, (lowest, highest): (i64, i64)) -> Result<(), (String, Option<DataPosition>)> {
         for (value, place) in [self.start, self.end].into_iter().flatten() {
             if !(lowest..=highest).contains(&value) {
                 return Err((value.to_string(), Some(place)));
@@ -320,25 +325,25 @@ fn substring(cursor: &mut Cursor<'_>, variable: usize, length: u32) -> Result<(u
 
 /// Adds the elements of all variables that a path with subscripts means: structures one after the other, each with its
 /// components in order; the first subscript varies fastest.
-fn expand(variables: &[NamelistVariable], path: &str, given: &[Option<Vec<Triplet>>], targets: &mut Targets) {
+fn expand(variables: &[NamelistVariable], path: &str, given: &[Option<Vec<Triplet>>], targets: &mut NameMeaning) {
     let mut room = MOST_ELEMENTS;
-    let mut expansion = Expansion { variables, path, given, runs: &mut targets.runs, room: &mut room };
+    let mut expansion = NameExpansion { variables, path, given, runs: &mut targets.runs, room: &mut room };
     let root = path.split('%').next().unwrap_or(path);
     expansion.node(root, 0, &mut Vec::new());
 }
 
-struct Expansion<'e> {
+struct NameExpansion<'e> {
     variables: &'e [NamelistVariable],
     path: &'e str,
     given: &'e [Option<Vec<Triplet>>],
-    runs: &'e mut Vec<Run>,
+    runs: &'e mut Vec<ElementRun>,
     room: &'e mut usize,
 }
 
-impl Expansion<'_> {
+impl NameExpansion<'_> {
     /// Adds the elements of a node; `indices`: those of what is around it.
     fn node(&mut self, name: &str, depth: usize, indices: &mut Vec<i64>) {
-        let Some(node) = Node::of(self.variables, name, depth) else { return };
+        let Some(node) = NamelistNode::from_variables(self.variables, name, depth) else { return };
         let of = &self.variables[node.variable];
         let bounds = node.bounds(of);
         let triplets = self.given.get(depth).and_then(Option::as_deref);
@@ -353,14 +358,14 @@ impl Expansion<'_> {
         let Some(ranges) = ranges else {
             // Nothing is known of the elements of any variable below.
             let below = (0..self.variables.len()).filter(|&it| is_part(&self.variables[it].name, self.path));
-            self.runs.extend(below.map(|variable| Run { variable, elements: None }));
+            self.runs.extend(below.map(|variable| ElementRun { variable, elements: None }));
             return;
         };
         let tuples = tuples(&ranges, self.room);
         if node.is_leaf {
             let number = |tuple: &Vec<i64>| element(&of.bounds, &[indices.as_slice(), tuple].concat());
             let elements = tuples.iter().map(number).collect();
-            self.runs.push(Run { variable: node.variable, elements });
+            self.runs.push(ElementRun { variable: node.variable, elements });
             return;
         }
         let components = self.components(name);

@@ -1,6 +1,6 @@
 //! What a reader says of one item.
 
-use super::cursor::Place;
+use super::cursor::DataPosition;
 use crate::analysis::inputs::value::{DataType, Value};
 
 /// What stands in a data file where a program reads an item.
@@ -22,7 +22,7 @@ pub struct Field {
     /// The value; `None` when its kind is not represented.
     pub value: Option<Value>,
     /// Its first character; of a blank field its first column.
-    pub place: Place,
+    pub place: DataPosition,
     /// What is lost though it is legal.
     pub loss: Option<Loss>,
 }
@@ -40,7 +40,7 @@ pub enum Loss {
 #[derive(Clone, PartialEq, Debug)]
 pub struct Fault {
     /// Its first character.
-    pub place: Place,
+    pub place: DataPosition,
     /// What stands there, cut if it is long.
     pub text: String,
     /// What is wrong with it.

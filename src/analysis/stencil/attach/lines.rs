@@ -26,7 +26,7 @@ pub struct CommentLines {
 
 impl CommentLines {
     /// The lines of a comment; `None` if something else comes before it on its line that is no part of the file.
-    pub fn of(tree: &Tree, text: &SpecificationText) -> Option<Self> {
+    pub fn from_text(tree: &Tree, text: &SpecificationText) -> Option<Self> {
         let texts = &tree.source.texts;
         let span = whole_span(text);
         let (path, start, end) = texts.locate(span);

@@ -15,7 +15,7 @@ mod tests;
 pub use inactive::inactive;
 pub use lines::CommentLines;
 pub use position::{denote_finding, finding, span_of, whole_span};
-pub use regions::{DeclaredRegion, KnownRegions, ModuleRegions, RegionScopes, RegionSource, mentioned};
+pub use regions::{DeclaredRegion, ModuleRegions, RegionScopes, RegionSource, RegionsByFile, mentioned};
 
 use super::rules;
 use super::spec::{

@@ -18,7 +18,7 @@ pub fn whole_span(text: &SpecificationText) -> Span {
 
 /// A finding at a span of a file.
 pub fn finding(tree: &Tree, rule: &'static Rule, span: Span, message: impl Into<String>) -> Finding {
-    Finding::new(rule, Location::of(&tree.source.texts, span), message)
+    Finding::new(rule, Location::from_span(&tree.source.texts, span), message)
 }
 
 /// The comments of a file and of what it includes.

@@ -314,19 +314,19 @@ struct ModuleRegion {
 
 /// The region variables of modules, by the files of these.
 #[derive(Debug, Default)]
-pub struct KnownRegions(PerFile<Vec<ModuleRegion>>);
+pub struct RegionsByFile(PerFile<Vec<ModuleRegion>>);
 
 /// The region variables that the modules of a project declare: a file is looked at when one of its modules may have a
 /// name that is meant.
 #[derive(Clone, Copy)]
 pub struct ModuleRegions<'p> {
     project: &'p Project,
-    known: &'p KnownRegions,
+    known: &'p RegionsByFile,
 }
 
 impl<'p> ModuleRegions<'p> {
     /// Those of a project; what is found out is kept.
-    pub fn new(project: &'p Project, known: &'p KnownRegions) -> Self {
+    pub fn new(project: &'p Project, known: &'p RegionsByFile) -> Self {
         ModuleRegions { project, known }
     }
 

@@ -11,7 +11,7 @@ fn with_scopes<T>(file: &str, text: &str, look: impl FnOnce(&Specifications, &Re
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new(file), text.to_owned());
     let (tree, resolved) = (view.tree(), view.names());
-    let regions = KnownRegions::default();
+    let regions = RegionsByFile::default();
     let modules = ModuleRegions::new(&project, &regions);
     let found = specifications(tree, resolved, modules);
     let scopes = RegionScopes { tree, resolved, modules, regions: &found.regions };
@@ -169,7 +169,7 @@ fn other_lines_take_the_sign_and_the_place_of_the_first() {
     let text =
         "subroutine s(a, b)\n real :: a(9), b(9)\n   !> stencil &\n   !> & pointed(dim=1) :: a\n b(1) = a(1)\nend\n";
     with_scopes("p.f90", text, |found, scopes| {
-        let lines = CommentLines::of(scopes.tree, &found.attached[0].text).expect("it has lines of its own");
+        let lines = CommentLines::from_text(scopes.tree, &found.attached[0].text).expect("it has lines of its own");
         let change = lines.instead(&["one".to_owned(), "two".to_owned()]);
         assert_eq!((change.first_line, change.line_count), (3, 2));
         assert_eq!(change.lines, [b"   !> one".to_vec(), b"   !> two".to_vec()]);

@@ -70,11 +70,11 @@ impl Check {
         only: Option<&ClaimFilter<'_>>,
     ) -> CheckOutcome {
         let options = &self.stencils.options;
-        let is_told = |rule| options.levels.level(rule, view.path()) != Level::Off;
+        let is_enabled = |rule| options.levels.level(rule, view.path()) != Level::Off;
         let depth = match self.require {
             Require::Nontrivial | Require::All => Depth::Inference,
             // It needs no specification.
-            Require::Nothing if !options.paper && is_told(&rules::PERMUTED_SUBSCRIPTS) => Depth::Computations,
+            Require::Nothing if !options.paper && is_enabled(&rules::PERMUTED_SUBSCRIPTS) => Depth::Computations,
             Require::Nothing => Depth::Specified,
         };
         let file = self.stencils.file(view, context, depth);

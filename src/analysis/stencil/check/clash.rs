@@ -25,7 +25,7 @@ pub fn clash(
         let variable = claim.claim.variable;
         let span = span_of(&claim.claim.attached.text, variable.offset, variable.text.len());
         let mut finding = finding(tree, rule, span, format!("'{}' {message}", variable.text));
-        let location = Location::of(&tree.source.texts, whole_span(&other.claim.attached.text));
+        let location = Location::from_span(&tree.source.texts, whole_span(&other.claim.attached.text));
         finding.marks.push(Mark { location, label: "specified here first".to_owned(), is_primary: false });
         Some((finding, at))
     })

@@ -2,7 +2,7 @@
 
 use super::claim::DenotedClaim;
 use super::sets::ComparedSets;
-use crate::analysis::stencil::computations::{ArrayAccess, Relation, RelativeRead};
+use crate::analysis::stencil::computations::{ArrayAccess, RelativeRead, RelativeReads};
 use crate::analysis::stencil::spec::{Approximation, ComputationKind, Specification};
 use crate::region::{Interval, Unf};
 use crate::solve::{Answer, Solver};
@@ -24,8 +24,8 @@ impl<'r> From<&'r ArrayAccess> for ArrayReads<'r> {
     }
 }
 
-impl<'r> From<&'r Relation> for ArrayReads<'r> {
-    fn from(relation: &'r Relation) -> Self {
+impl<'r> From<&'r RelativeReads> for ArrayReads<'r> {
+    fn from(relation: &'r RelativeReads) -> Self {
         ArrayReads { kind: relation.kind, reads: &relation.reads, read_once: relation.read_once }
     }
 }
@@ -149,14 +149,14 @@ fn difference(sets: &ComparedSets, approximation: Approximation, solver: &mut dy
     if approximation != Approximation::AtLeast {
         match solver.difference(code, specified) {
             Answer::Empty => {}
-            Answer::Witness(offset) => not_allowed = Some(sets.told(offset)),
+            Answer::Witness(offset) => not_allowed = Some(sets.reported_witness(offset)),
             Answer::Unknown(reason) => return Some(Violation::Undecided(reason)),
         }
     }
     if approximation != Approximation::AtMost {
         match solver.difference(specified, code) {
             Answer::Empty => {}
-            Answer::Witness(offset) => not_read = Some(sets.told(offset)),
+            Answer::Witness(offset) => not_read = Some(sets.reported_witness(offset)),
             // That they differ is certain already.
             Answer::Unknown(_) if not_allowed.is_some() => {}
             Answer::Unknown(reason) => return Some(Violation::Undecided(reason)),

@@ -94,17 +94,17 @@ fn doubt_of(input: CheckInput<'_>, statement: StatementId, reference: &Reference
 /// The references in a statement with their places.
 fn references<'s>(input: CheckInput<'s>, statement: StatementId) -> Vec<(&'s Reference, Span)> {
     let tree = input.scopes.tree;
-    let mut collector = Collector { names: &tree.names, found: Vec::new() };
+    let mut collector = DoubtCollector { names: &tree.names, found: Vec::new() };
     walk_statement(&mut collector, &tree.statements[statement].kind);
     collector.found
 }
 
-struct Collector<'t> {
+struct DoubtCollector<'t> {
     names: &'t NameTable,
     found: Vec<(&'t Reference, Span)>,
 }
 
-impl<'t> Visitor<'t> for Collector<'t> {
+impl<'t> Visitor<'t> for DoubtCollector<'t> {
     fn name(&mut self, _: Identifier, _: Access) {}
 
     fn reference(&mut self, reference: &'t Reference, access: Access) {
@@ -120,7 +120,7 @@ impl<'t> Visitor<'t> for Collector<'t> {
     }
 }
 
-impl<'t> StatementVisitor<'t> for Collector<'t> {
+impl<'t> StatementVisitor<'t> for DoubtCollector<'t> {
     fn names(&self) -> &'t NameTable {
         self.names
     }

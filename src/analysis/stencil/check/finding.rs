@@ -16,7 +16,7 @@ use crate::analysis::stencil::infer::Approximation;
 use crate::analysis::stencil::rules;
 use crate::analysis::stencil::spec::{ComputationKind, SpelledName};
 use crate::diagnostics::{DataRecord, Finding, Location, Mark, Note, Rule};
-use crate::region::{Component, Direction, IntegerSet, Place, Unf};
+use crate::region::{Component, DecodedIndex, Direction, IntegerSet, Unf};
 use crate::source::Span;
 
 /// References that are marked in one finding.
@@ -125,7 +125,7 @@ fn mark_specification(input: CheckInput<'_>, finding: &mut Finding, claim: &Clai
 }
 
 fn mark(input: CheckInput<'_>, finding: &mut Finding, span: Span, label: &str, is_primary: bool) {
-    let location = Location::of(&input.scopes.tree.source.texts, span);
+    let location = Location::from_span(&input.scopes.tree.source.texts, span);
     let mark = Mark { location, label: label.to_owned(), is_primary };
     if !finding.marks.contains(&mark) {
         finding.marks.push(mark);
@@ -189,10 +189,10 @@ fn explain_direction(
     let sets = ComparedSets::new(&access.reads, &claim.meaning.union);
     let specified = sets::directions(&sets.specified, dimension);
     let left = &claim.claim.computation.left;
-    let told = |direction: Direction| direction_text(input, left, access, dimension, direction);
-    let followed = |read: &RelativeRead| match Place::of(read.offsets[dimension]?) {
-        Place::Offset(direction, _) => Some(direction),
-        Place::Fixed(_) | Place::Named(_) | Place::SomeFixed => None,
+    let words_for = |direction: Direction| direction_text(input, left, access, dimension, direction);
+    let followed = |read: &RelativeRead| match DecodedIndex::decode(read.offsets[dimension]?) {
+        DecodedIndex::Offset(direction, _) => Some(direction),
+        DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed => None,
     };
     let all = access.reads.iter().filter_map(|read| Some((read, followed(read)?)));
     let mut guilty: Vec<_> = all.clone().filter(|(_, direction)| !specified.contains(direction)).collect();
@@ -201,10 +201,10 @@ fn explain_direction(
     }
     let number = dimension + 1;
     for (read, direction) in guilty.iter().take(MOST_MARKED) {
-        let label = format!("dimension {number} runs over {}", told(*direction));
+        let label = format!("dimension {number} runs over {}", words_for(*direction));
         mark(input, finding, subscript_span(access, read, dimension), &label, true);
     }
-    let says: Vec<String> = specified.into_iter().map(told).collect();
+    let says: Vec<String> = specified.into_iter().map(words_for).collect();
     let says = format!("says that dimension {number} runs over {}", says.join(" and over "));
     mark_specification(input, finding, &claim.claim, &says);
 }

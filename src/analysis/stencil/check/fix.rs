@@ -13,7 +13,7 @@ use super::claim::Claim;
 use super::input::CheckInput;
 use super::rewrite::{RewrittenGroups, lines_instead, rewritten, todays_words};
 use crate::analysis::stencil::attach::DeclaredRegion;
-use crate::analysis::stencil::infer::{InferredComputation, comes_from_elsewhere, insertion_point};
+use crate::analysis::stencil::infer::{InferredComputation, insertion_point, is_included_or_expanded};
 use crate::analysis::stencil::rules;
 use crate::diagnostics::edit::LineChange;
 use crate::diagnostics::{Fix, Rule};
@@ -36,7 +36,7 @@ pub fn attach_fixes(input: CheckInput<'_>, found: &mut [AttributedFinding]) {
     for AttributedFinding { finding, anchor, edits, .. } in found {
         let mut anchors = anchor.iter().copied().chain(edits.keys().map(|&number| attached[number].statement));
         // What stands above a macro or an included line belongs to code that is elsewhere: it is told, not edited.
-        if anchors.any(|statement| comes_from_elsewhere(input.scopes.tree, statement)) {
+        if anchors.any(|statement| is_included_or_expanded(input.scopes.tree, statement)) {
             finding.fix = None;
             continue;
         }

@@ -64,7 +64,7 @@ impl CheckInput<'_> {
 
     /// Where a statement stands.
     pub fn place_of(&self, statement: StatementId) -> Location {
-        Location::of(&self.scopes.tree.source.texts, self.statement_span(statement))
+        Location::from_span(&self.scopes.tree.source.texts, self.statement_span(statement))
     }
 }
 

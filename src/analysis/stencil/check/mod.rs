@@ -78,10 +78,10 @@ pub fn check(
         }
     }
     let mut covered = Covered::new();
-    let mut told_along = BTreeSet::new();
+    let mut specified_along = BTreeSet::new();
     for ((statement, _), claims) in groups {
         let says_along = |claim: &&Claim<'_>| claim.attached.specification.region.says_along();
-        told_along.extend(claims.iter().find(says_along).map(|claim| (statement, claim.array.name())));
+        specified_along.extend(claims.iter().find(says_along).map(|claim| (statement, claim.array.name())));
         let numbers: Vec<usize> = claims.iter().map(|claim| claim.number).collect();
         covered.entry(statement).or_default().extend(claims.first().map(|claim| claim.array.name()));
         if !checking.check_claims(claims) {
@@ -96,7 +96,7 @@ pub fn check(
     found.extend(inactive);
     found.extend(comments::missing(input, &covered, request.require));
     if !input.paper {
-        found.extend(permuted::findings(input, &told_along));
+        found.extend(permuted::findings(input, &specified_along));
     }
     let found = silence(input, found, request);
     let attached = input.specifications.attached.len();
@@ -123,8 +123,8 @@ fn add_hints<'s, 'j>(
     let all: Vec<Repairs<'_, '_>> = judged.filter(has_findings).map(repairs).collect();
     let cleared = repair::cleared(&all);
     for repairs in &all {
-        let told = repairs.likeliest(&cleared);
-        repairs.findings().for_each(|number| repair::add(input, &told, &mut found[number].finding));
+        let hints = repairs.likeliest(&cleared);
+        repairs.findings().for_each(|number| repair::add(input, &hints, &mut found[number].finding));
     }
 }
 

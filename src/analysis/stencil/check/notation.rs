@@ -4,7 +4,7 @@ use super::input::CheckInput;
 use crate::analysis::stencil::computations::{
     ArrayAccess, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenSubscript,
 };
-use crate::region::{Component, Direction, IndexScheme, IntegerSet, Place, SOME_FIXED, Unf};
+use crate::region::{Component, DecodedIndex, Direction, IndexScheme, IntegerSet, SOME_FIXED, Unf};
 use crate::source::Span;
 use crate::syntax::Tree;
 
@@ -33,8 +33,12 @@ fn set_text(set: &IntegerSet) -> String {
     let mut texts = Vec::new();
     let mut ranges = set.ranges().iter().peekable();
     while let Some(&(first, last)) = ranges.next() {
-        let around_zero = |&&(next, end): &&(i64, i64)| match (Place::of(last), Place::of(next), Place::of(end)) {
-            (Place::Offset(one, -1), Place::Offset(other, 1), _) => one == other,
+        let around_zero = |&&(next, end): &&(i64, i64)| match (
+            DecodedIndex::decode(last),
+            DecodedIndex::decode(next),
+            DecodedIndex::decode(end),
+        ) {
+            (DecodedIndex::Offset(one, -1), DecodedIndex::Offset(other, 1), _) => one == other,
             _ => false,
         };
         match ranges.next_if(around_zero) {
@@ -46,20 +50,22 @@ fn set_text(set: &IntegerSet) -> String {
 }
 
 fn range_text(first: i64, last: i64) -> String {
-    match (Place::of(first), Place::of(last)) {
+    match (DecodedIndex::decode(first), DecodedIndex::decode(last)) {
         _ if first == last => index(first),
-        (Place::Offset(direction, low), Place::Offset(_, high)) => format!("{low}..{high}{}", along(direction)),
+        (DecodedIndex::Offset(direction, low), DecodedIndex::Offset(_, high)) => {
+            format!("{low}..{high}{}", along(direction))
+        }
         _ => index(SOME_FIXED),
     }
 }
 
 /// One index, by its place on the line.
 pub fn index(code: i64) -> String {
-    match Place::of(code) {
-        Place::Offset(direction, offset) => format!("{offset}{}", along(direction)),
-        Place::Fixed(value) => format!("at {value}"),
-        Place::Named(_) => "at a named constant".to_owned(),
-        Place::SomeFixed => "at some fixed index".to_owned(),
+    match DecodedIndex::decode(code) {
+        DecodedIndex::Offset(direction, offset) => format!("{offset}{}", along(direction)),
+        DecodedIndex::Fixed(value) => format!("at {value}"),
+        DecodedIndex::Named(_) => "at a named constant".to_owned(),
+        DecodedIndex::SomeFixed => "at some fixed index".to_owned(),
     }
 }
 
@@ -119,27 +125,27 @@ pub fn reference_at(input: CheckInput<'_>, left: &LeftSide, access: &ArrayAccess
     let of_left = |dimension: usize| left.subscripts.get(dimension - 1).copied().flatten();
     let mut subscripts = Vec::with_capacity(at.len());
     for (dimension, &code) in at.iter().enumerate() {
-        let axis = match Place::of(code) {
-            Place::Offset(Direction::Along(of), _) => of_left(of),
-            Place::Offset(Direction::Free, _) => {
+        let axis = match DecodedIndex::decode(code) {
+            DecodedIndex::Offset(Direction::Along(of), _) => of_left(of),
+            DecodedIndex::Offset(Direction::Free, _) => {
                 axes_in(dimension).map(|(axis, _)| axis).find(|axis| !left.axes.contains_key(axis))
             }
-            Place::Offset(Direction::Usual, _) => match access.usual[dimension].and_then(of_left) {
+            DecodedIndex::Offset(Direction::Usual, _) => match access.usual[dimension].and_then(of_left) {
                 Some(axis) => Some(axis),
                 None => axes_in(dimension).next().map(|(axis, _)| axis),
             },
-            Place::Fixed(_) | Place::Named(_) | Place::SomeFixed => None,
+            DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed => None,
         };
-        subscripts.push(match (Place::of(code), axis) {
-            (Place::Offset(_, offset), Some(axis)) => {
+        subscripts.push(match (DecodedIndex::decode(code), axis) {
+            (DecodedIndex::Offset(_, offset), Some(axis)) => {
                 let constant = offset.checked_add(left.origin(axis))?;
                 let spelt_in = (0..at.len()).flat_map(axes_in).find(|(other, _)| *other == axis).map(|(_, span)| span);
                 over_axis(input, axis, spelt_in, constant)
             }
-            (Place::Offset(..), None) => compact(input.scopes.tree, pattern.subscripts.get(dimension)?.span)?,
+            (DecodedIndex::Offset(..), None) => compact(input.scopes.tree, pattern.subscripts.get(dimension)?.span)?,
             (place, _) => match (access.constant_names.get(&(dimension, code)), place) {
                 (Some(name), _) => name.to_string(),
-                (None, Place::Fixed(value)) => value.to_string(),
+                (None, DecodedIndex::Fixed(value)) => value.to_string(),
                 (None, _) => return None,
             },
         });

@@ -8,18 +8,18 @@ use crate::analysis::stencil::attach::finding;
 use crate::analysis::stencil::computations::{ArrayAccess, Computation, RelativeRead};
 use crate::analysis::stencil::rules;
 use crate::diagnostics::{Location, Mark};
-use crate::region::{Direction, Place};
+use crate::region::{DecodedIndex, Direction};
 use crate::syntax::StatementId;
 
 /// S023 for every computation of a file. `told_along`: the arrays of which a specification says `along`, by statement
 /// and name in lower case.
-pub fn findings(input: CheckInput<'_>, told_along: &BTreeSet<(StatementId, String)>) -> Vec<AttributedFinding> {
+pub fn findings(input: CheckInput<'_>, specified_along: &BTreeSet<(StatementId, String)>) -> Vec<AttributedFinding> {
     let of_computation = |computation| permuted(computation).map(move |access| (computation, access));
     let all = input.computations.iter().filter(|computation| computation.is_root).flat_map(of_computation);
-    let is_told = |computation: &Computation, access: &ArrayAccess| {
-        told_along.contains(&(computation.statement, access.spelling.to_ascii_lowercase()))
+    let is_specified = |computation: &Computation, access: &ArrayAccess| {
+        specified_along.contains(&(computation.statement, access.spelling.to_ascii_lowercase()))
     };
-    all.filter(|(computation, access)| !is_told(computation, access))
+    all.filter(|(computation, access)| !is_specified(computation, access))
         .map(|(computation, access)| permuted_finding(input, computation, access))
         .collect()
 }
@@ -32,7 +32,7 @@ fn permuted_finding(input: CheckInput<'_>, computation: &Computation, access: &A
     let mut found = finding(tree, &rules::PERMUTED_SUBSCRIPTS, span, message);
     let read = access.reads.iter().find(|read| read.statement == computation.statement);
     found.marks.extend(read.map(|read| Mark {
-        location: Location::of(&tree.source.texts, read.span),
+        location: Location::from_span(&tree.source.texts, read.span),
         label: "in another order".to_owned(),
         is_primary: true,
     }));
@@ -73,9 +73,9 @@ fn permuted(computation: &Computation) -> impl Iterator<Item = &ArrayAccess> {
 /// For each read of an array in the statement itself, the dimensions of the left side that its subscripts follow; none
 /// where one has an offset or follows none.
 fn orders(computation: &Computation, access: &ArrayAccess) -> Vec<Option<Vec<usize>>> {
-    let followed = |(dimension, code): (usize, &Option<i64>)| match Place::of((*code)?) {
-        Place::Offset(Direction::Usual, 0) => access.usual.get(dimension).copied().flatten(),
-        Place::Offset(Direction::Along(of), 0) => Some(of),
+    let followed = |(dimension, code): (usize, &Option<i64>)| match DecodedIndex::decode((*code)?) {
+        DecodedIndex::Offset(Direction::Usual, 0) => access.usual.get(dimension).copied().flatten(),
+        DecodedIndex::Offset(Direction::Along(of), 0) => Some(of),
         _ => None,
     };
     let order = |read: &RelativeRead| read.offsets.iter().enumerate().map(followed).collect();

@@ -33,8 +33,8 @@ pub fn rewritten(input: CheckInput<'_>, edits: &CommentEdits) -> RewrittenGroups
     }
     groups.retain(|_, numbers| numbers.iter().any(|number| edits.get(number).is_some_and(|edit| !edit.is_empty())));
     let rewritten = groups.into_iter().map(|(statement, numbers)| {
-        let comments = numbers.into_iter().map(|number| Comment::new(input, number, edits.get(&number)));
-        let comments: Vec<Comment<'_>> = comments.collect();
+        let comments = numbers.into_iter().map(|number| GroupComment::new(input, number, edits.get(&number)));
+        let comments: Vec<GroupComment<'_>> = comments.collect();
         let joined = joined(tree, &comments);
         let is_joined = joined.is_some();
         let changes = joined.unwrap_or_else(|| {
@@ -47,7 +47,7 @@ pub fn rewritten(input: CheckInput<'_>, edits: &CommentEdits) -> RewrittenGroups
 }
 
 /// A comment of a group.
-struct Comment<'s> {
+struct GroupComment<'s> {
     number: usize,
     attached: &'s Attached,
     /// Its lines after the edit.
@@ -57,12 +57,12 @@ struct Comment<'s> {
     is_of_other_arrays: bool,
 }
 
-impl<'s> Comment<'s> {
+impl<'s> GroupComment<'s> {
     fn new(input: CheckInput<'s>, number: usize, edit: Option<&CommentEdit>) -> Self {
         let attached = &input.specifications.attached[number];
         let nothing = CommentEdit::default();
         let edit = edit.unwrap_or(&nothing);
-        Comment {
+        GroupComment {
             number,
             attached,
             texts: texts(attached, edit),
@@ -84,16 +84,16 @@ impl<'s> Comment<'s> {
 }
 
 /// The comments of a group put together anew; `None` if each is better changed by itself.
-fn joined(tree: &Tree, comments: &[Comment<'_>]) -> Option<BTreeMap<usize, LineChange>> {
+fn joined(tree: &Tree, comments: &[GroupComment<'_>]) -> Option<BTreeMap<usize, LineChange>> {
     let is_wanted = comments.iter().any(|comment| comment.is_of_other_arrays);
     let are_alike = || {
-        let mut signs = comments.iter().map(|comment| CommentLines::of(tree, &comment.attached.text));
+        let mut signs = comments.iter().map(|comment| CommentLines::from_text(tree, &comment.attached.text));
         let first = signs.next().flatten();
         let is_like_first =
             |lines: Option<CommentLines>| lines.zip(first.as_ref()).is_some_and(|(it, first)| it.is_like(first));
         signs.all(is_like_first)
     };
-    if !is_wanted || !comments.iter().all(Comment::is_as_inferred) || !are_alike() {
+    if !is_wanted || !comments.iter().all(GroupComment::is_as_inferred) || !are_alike() {
         return None;
     }
     let mut lines = put_together(comments.iter().flat_map(|comment| comment.texts.iter().map(String::as_str)));
@@ -163,5 +163,5 @@ pub fn todays_words<'w>(text: &SpecificationText, words: impl Iterator<Item = &'
 
 /// The lines of a comment of the named file replaced by one line for each text.
 pub fn lines_instead(tree: &Tree, text: &SpecificationText, texts: &[String]) -> Option<LineChange> {
-    CommentLines::of(tree, text).filter(|lines| lines.is_in_root).map(|lines| lines.instead(texts))
+    CommentLines::from_text(tree, text).filter(|lines| lines.is_in_root).map(|lines| lines.instead(texts))
 }

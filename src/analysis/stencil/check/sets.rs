@@ -6,7 +6,7 @@ use crate::analysis::stencil::computations::{ClassifiedRead, Coordinate, Offsets
 use crate::analysis::stencil::infer::scheme;
 use crate::analysis::stencil::spec::Approximation;
 use crate::region::{
-    ANY_FIXED, Component, Direction, Extent, IndexScheme, IntegerSet, Interval, Place, SOME_FIXED, Unf,
+    ANY_FIXED, Component, DecodedIndex, Direction, Extent, IndexScheme, IntegerSet, Interval, SOME_FIXED, Unf,
 };
 use crate::solve::{Answer, Native, Solver};
 use crate::source::Span;
@@ -65,7 +65,7 @@ impl ComparedSets {
     }
 
     /// A vector as it is told: where all fixed indices are taken for equal, one of them is some.
-    pub fn told(&self, mut vector: Vec<i64>) -> Vec<i64> {
+    pub fn reported_witness(&self, mut vector: Vec<i64>) -> Vec<i64> {
         for (place, alike) in vector.iter_mut().zip(&self.alike) {
             if *alike && (ANY_FIXED.0..=ANY_FIXED.1).contains(place) {
                 *place = SOME_FIXED;
@@ -85,8 +85,8 @@ impl ComparedSets {
     pub fn other_direction(&self, approximation: Approximation) -> Option<usize> {
         let differ = |dimension: &usize| {
             let (code, specified) = (directions(&self.code, *dimension), directions(&self.specified, *dimension));
-            let are_told = !code.is_empty() && !specified.is_empty();
-            are_told
+            let both_have_some = !code.is_empty() && !specified.is_empty();
+            both_have_some
                 && match approximation {
                     Approximation::Exact => code != specified,
                     Approximation::AtMost => !code.is_subset(&specified),
@@ -102,9 +102,9 @@ pub fn directions(union: &Unf<IntegerSet>, dimension: usize) -> BTreeSet<Directi
     let mut found = BTreeSet::new();
     for scheme in union.schemes() {
         let Some(Component::Within(set)) = scheme.components.get(dimension) else { continue };
-        found.extend(set.ranges().iter().filter_map(|&(first, _)| match Place::of(first) {
-            Place::Offset(direction, _) => Some(direction),
-            Place::Fixed(_) | Place::Named(_) | Place::SomeFixed => None,
+        found.extend(set.ranges().iter().filter_map(|&(first, _)| match DecodedIndex::decode(first) {
+            DecodedIndex::Offset(direction, _) => Some(direction),
+            DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed => None,
         }));
     }
     found

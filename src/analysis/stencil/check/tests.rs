@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use crate::analysis::stencil::attach::{KnownRegions, ModuleRegions, RegionScopes};
+use crate::analysis::stencil::attach::{ModuleRegions, RegionScopes, RegionsByFile};
 use crate::analysis::stencil::check::*;
 use crate::analysis::stencil::infer::Inference;
 use crate::analysis::stencil::{attach, computations};
@@ -29,7 +29,7 @@ fn checked(comments: &str, answer: Answer) -> Checked {
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new("s.f90"), text);
     let (tree, resolved) = (view.tree(), view.names());
-    let regions = KnownRegions::default();
+    let regions = RegionsByFile::default();
     let modules = ModuleRegions::new(&project, &regions);
     let specifications = attach::specifications(tree, resolved, modules);
     let wanted: BTreeSet<_> = specifications.attached.iter().map(|attached| attached.statement).collect();

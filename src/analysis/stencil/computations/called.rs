@@ -23,7 +23,7 @@ use crate::values::{Evaluator, ValueContext};
 
 /// What a call reads for one variable.
 #[derive(Default)]
-pub(super) struct Called {
+pub(super) struct CallReads {
     /// The reads.
     pub reads: Vec<ArrayReference>,
     /// The scalars that flow to what it gives.
@@ -31,7 +31,7 @@ pub(super) struct Called {
 }
 
 /// A CALL.
-pub(super) struct Call<'a, 't> {
+pub(super) struct SubroutineCall<'a, 't> {
     unit: &'a UnitContext<'t>,
     position: FlowPosition,
     name: &'t str,
@@ -44,14 +44,14 @@ pub(super) struct Call<'a, 't> {
     span: Span,
 }
 
-impl<'a, 't> Call<'a, 't> {
+impl<'a, 't> SubroutineCall<'a, 't> {
     /// The call at a position, if the statement there is one.
-    pub(super) fn at(unit: &'a UnitContext<'t>, position: FlowPosition) -> Option<Self> {
+    pub(super) fn at_position(unit: &'a UnitContext<'t>, position: FlowPosition) -> Option<Self> {
         let id = unit.values.flow.statements[position];
         let statement = &unit.values.tree.statements[id];
         let kind = statement.kind.executed();
         let (StatementKind::Call { procedure } | StatementKind::MacroStatement(procedure)) = kind else { return None };
-        Some(Call::new(unit, position, procedure, statement.span))
+        Some(SubroutineCall::new(unit, position, procedure, statement.span))
     }
 
     fn new(unit: &'a UnitContext<'t>, position: FlowPosition, procedure: &'t Reference, span: Span) -> Self {
@@ -61,7 +61,7 @@ impl<'a, 't> Call<'a, 't> {
         let last = procedure.parts.last();
         let list = last.and_then(|part| part.lists.first()).map_or_else(no_arguments, Cow::Borrowed);
         let name = last.map_or("", |part| tree.names.text(part.name.name));
-        let mut call = Call { unit, position, name, summary: None, interface: None, list, span };
+        let mut call = SubroutineCall { unit, position, name, summary: None, interface: None, list, span };
         if let [part] = procedure.parts.as_slice() {
             let symbol = resolved.symbol_at(statement, part.name.name);
             call.summary = symbol.and_then(|symbol| functions.subroutine(symbol)).filter(|_| unit.may_inline());
@@ -90,9 +90,9 @@ impl<'a, 't> Call<'a, 't> {
     }
 
     /// What is read for a variable that it may define; `None` if that is not known.
-    pub(super) fn known(&self, variable: VariableId) -> Option<Called> {
+    pub(super) fn known(&self, variable: VariableId) -> Option<CallReads> {
         let summary = self.summary.as_deref()?;
-        let mut known = Called::default();
+        let mut known = CallReads::default();
         let mut is_argument = false;
         for (position, item) in self.list.items.iter().enumerate() {
             if item.expression().and_then(|argument| self.variable(argument)) != Some(variable) {

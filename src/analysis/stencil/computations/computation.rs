@@ -11,8 +11,8 @@ use crate::source::Span;
 use crate::syntax::{StatementId, UnitId};
 use crate::values::ArrayKey;
 
-/// The subscript scheme of one read: per dimension its place on the line (see [`crate::region::Place`]), or `None`
-/// where it is as good as any.
+/// The subscript scheme of one read: per dimension its place on the line (see [`crate::region::DecodedIndex`]), or
+/// `None` where it is as good as any.
 pub type Offsets = Vec<Option<i64>>;
 
 /// The names of constants that stand for whole subscripts, as spelt, by the dimension, from 0, and the place.

@@ -19,10 +19,10 @@ use super::unit::UnitContext;
 use crate::analysis::stencil::spec::ComputationKind;
 use crate::flow::{BlockId, FlowPosition, LoopId};
 use crate::names::SymbolId;
-use crate::region::{Place, SOME_FIXED};
+use crate::region::{DecodedIndex, SOME_FIXED};
 use crate::source::Span;
 use crate::syntax::{Reference, StatementId, Tree};
-use crate::values::{ArrayKey, Atom, Index, IndexSum, Selection, ValueContext, are_paired};
+use crate::values::{ArrayKey, Index, IndexAtom, IndexSelection, IndexSum, ValueContext, are_paired};
 
 /// What a dimension of a read or of a left side runs over.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -271,7 +271,7 @@ fn any_index(subscript: &Subscript) -> AbsoluteIndex {
         SubscriptKind::Index(values) => values.first().map(|value| value.form.clone()),
         _ => None,
     };
-    let by_place = || IndexSum::atom(Atom::Opaque(format!("{:?}", subscript.span)));
+    let by_place = || IndexSum::atom(IndexAtom::Opaque(format!("{:?}", subscript.span)));
     AbsoluteIndex { form: form.unwrap_or_else(by_place), place: None }
 }
 
@@ -371,7 +371,7 @@ fn scattering(values: &ValueContext<'_>, position: FlowPosition, subscript: &Sub
     let [index] = indices.as_slice() else { return None };
     let mut counted = index.variables().filter(|&symbol| values.is_counted(position, symbol));
     let (symbol, None) = (counted.next()?, counted.next()) else { return None };
-    let factor = index.form.coefficient(&Atom::Variable(symbol));
+    let factor = index.form.coefficient(&IndexAtom::Variable(symbol));
     if values.paper || factor == 0 {
         return None;
     }
@@ -466,14 +466,14 @@ fn one_of(values: &[Index], of_value: impl Fn(&Index) -> Result<Coordinate, Reas
     let any_moves = results.iter().any(|(result, _)| moves(result));
     let mut all = SmallVec::new();
     let mut leaves_out = false;
-    let by_data = |value: &Index| value.derivation.selection == Selection::Data;
+    let by_data = |value: &Index| value.derivation.selection == IndexSelection::Data;
     let any_moves_by_data = results.iter().any(|(result, value)| moves(result) && by_data(value));
     for (result, value) in results {
         leaves_out |= value.derivation.at_border;
         let is_at_border = match value.derivation.selection {
-            Selection::Always => !any_moves_by_data,
-            Selection::Border => true,
-            Selection::Data => false,
+            IndexSelection::Always => !any_moves_by_data,
+            IndexSelection::Border => true,
+            IndexSelection::Data => false,
         };
         match result {
             Ok(Coordinate::Absolute(_)) | Err(Reason::SymbolicOffset) if any_moves && is_at_border => {
@@ -509,7 +509,7 @@ fn coordinate(
     if index.inside.indirect {
         return Err(Reason::IndirectIndex);
     }
-    if index.form.coefficient(&Atom::Variable(variable.symbol)) != 1 {
+    if index.form.coefficient(&IndexAtom::Variable(variable.symbol)) != 1 {
         return Err(Reason::NonNeighbourIndex);
     }
     if index.form.single_term().is_none() {
@@ -558,9 +558,9 @@ fn absolute(
 /// of some index.
 fn fixed_place(form: &IndexSum, constant_name: Option<&str>) -> i64 {
     let known = match (form.as_constant(), constant_name) {
-        (Some(value), _) => Place::Fixed(value),
-        (None, Some(name)) => Place::named(name),
-        (None, None) => Place::SomeFixed,
+        (Some(value), _) => DecodedIndex::Fixed(value),
+        (None, Some(name)) => DecodedIndex::named(name),
+        (None, None) => DecodedIndex::SomeFixed,
     };
     known.code().unwrap_or(SOME_FIXED)
 }

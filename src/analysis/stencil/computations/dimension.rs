@@ -19,7 +19,7 @@ pub(super) struct Start {
 
 /// One dimension of a reference to an array.
 #[derive(Debug)]
-pub(super) struct Dimension<'e> {
+pub(super) struct ReferenceDimension<'e> {
     pub kind: DimensionKind<'e>,
     /// The subscript, or the name of a whole array.
     pub span: Span,
@@ -38,7 +38,7 @@ pub(super) enum DimensionKind<'e> {
     Unknown(&'e ArgumentValue),
 }
 
-impl Dimension<'_> {
+impl ReferenceDimension<'_> {
     /// Whether it runs over several elements.
     pub fn is_section(&self) -> bool {
         matches!(self.kind, DimensionKind::Section(..) | DimensionKind::Vector(_))

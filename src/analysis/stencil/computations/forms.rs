@@ -14,7 +14,7 @@ use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
 use crate::flow::FlowPosition;
 use crate::source::Span;
-use crate::values::{Atom, Distance, IndexSum, ValueContext};
+use crate::values::{Distance, IndexAtom, IndexSum, ValueContext};
 
 /// The form of one index.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -136,7 +136,7 @@ fn form(values: &ValueContext<'_>, path: &FlowPath, subscript: &Subscript) -> In
 fn affine(values: &ValueContext<'_>, path: &FlowPath, subscript: &Subscript) -> Option<IndexForm> {
     let SubscriptKind::Index(indices) = &subscript.kind else { return None };
     let [index] = indices.as_slice() else { return None };
-    let (Atom::Variable(symbol), factor) = index.form.single_term()? else { return None };
+    let (IndexAtom::Variable(symbol), factor) = index.form.single_term()? else { return None };
     let common = values.common_loop(path.root, path.read);
     let (id, variable) = values.flow.induction_variables(common).find(|(_, variable)| variable.symbol == *symbol)?;
     let earlier = match path.distance.iter().find(|&&(other, _)| other == id) {

@@ -15,7 +15,7 @@ use rustc_hash::FxHashMap;
 
 use super::Reason;
 use crate::names::{BoundProcedure, PassedObject, Shape, SymbolId};
-use crate::procedures::{FileProcedures, Location, Summaries};
+use crate::procedures::{FileProcedures, ProcedureLocation, Summaries};
 use crate::source::Span;
 use crate::symbolic::Affine;
 use crate::syntax::{Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Intent, Reference, UnitId};
@@ -183,10 +183,10 @@ impl<'t> Functions<'t> {
     }
 
     /// What the function at a place reads.
-    pub fn reads_at(&self, location: Location<'_>) -> Option<Arc<FunctionReads>> {
+    pub fn reads_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<FunctionReads>> {
         match location {
-            Location::Here(unit) => self.summary(unit),
-            Location::OtherFile { file, module, name } => {
+            ProcedureLocation::Here(unit) => self.summary(unit),
+            ProcedureLocation::OtherFile { file, module, name } => {
                 self.library.functions_of(file)?.functions.get(&(module.map(str::to_owned), name.to_owned())).cloned()
             }
         }
@@ -198,10 +198,10 @@ impl<'t> Functions<'t> {
     }
 
     /// What the subroutine at a place reads for what it gives.
-    pub fn subroutine_at(&self, location: Location<'_>) -> Option<Arc<SubroutineReads>> {
+    pub fn subroutine_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<SubroutineReads>> {
         match location {
-            Location::Here(unit) => self.subroutine_summary(unit),
-            Location::OtherFile { file, module, name } => {
+            ProcedureLocation::Here(unit) => self.subroutine_summary(unit),
+            ProcedureLocation::OtherFile { file, module, name } => {
                 self.library.functions_of(file)?.subroutines.get(&(module.map(str::to_owned), name.to_owned())).cloned()
             }
         }

@@ -45,7 +45,7 @@ pub use function::{
     Library, NoLibrary,
 };
 pub use reason::Reason;
-pub use relative::{Relation, on_paper, relate, spoken};
+pub use relative::{RelativeReads, on_paper, relate, spoken};
 pub use subscript::{ArrayReference, Subscript, SubscriptKind};
 pub use summarise::file_functions;
 

@@ -12,7 +12,7 @@ use rustc_hash::FxHashMap;
 
 use super::Reason;
 use super::alignment::{Alignment, Alignments, through_operator};
-use super::dimension::{Dimension, DimensionKind};
+use super::dimension::{DimensionKind, ReferenceDimension};
 use super::reader::Reader;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
 use super::unit::UnitContext;
@@ -354,7 +354,7 @@ impl Reader<'_, '_> {
             sections.next().map_or(Alignment::Unclear(Reason::NonNeighbourIndex), |at| alignments.dimension(at, rank))
         };
         let mut found = Vec::with_capacity(dimensions.len());
-        for Dimension { kind, span } in dimensions {
+        for ReferenceDimension { kind, span } in dimensions {
             let mut constant_name = None;
             let kind = match kind {
                 DimensionKind::Section(start, written) => {

@@ -13,7 +13,7 @@ use super::{ArrayAccess, Computation, ConstantNames, Offsets, Reason, RelativeRe
 use crate::analysis::stencil::spec::ComputationKind;
 use crate::flow::{DefinitionKind, FlowPosition, UnitFlow};
 use crate::names::{Resolved, SymbolId};
-use crate::region::{ANY_FIXED, Direction, Place};
+use crate::region::{ANY_FIXED, DecodedIndex, Direction};
 use crate::source::Span;
 use crate::syntax::Tree;
 use crate::values::{ArrayKey, ValueContext};
@@ -123,7 +123,7 @@ fn related(
 ) -> Result<ArrayAccess, Undescribed> {
     let first = &contributions[0].read;
     match relate(left, &classified, paper) {
-        Ok(Relation { kind, reads, read_once, usual }) => Ok(ArrayAccess {
+        Ok(RelativeReads { kind, reads, read_once, usual }) => Ok(ArrayAccess {
             array: first.array.clone(),
             spelling: first.spelling.clone(),
             kind,
@@ -141,7 +141,7 @@ fn related(
 
 /// The reads of one array in relation to a left side.
 #[derive(Clone, Debug)]
-pub struct Relation {
+pub struct RelativeReads {
     /// The kind of the specification that the array gets.
     pub kind: ComputationKind,
     /// The reads, relative to the left side if the array is consistent with it.
@@ -157,7 +157,7 @@ pub struct Relation {
 /// # Errors
 ///
 /// Why they can't be described, and the place to blame.
-pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Result<Relation, (Reason, Span)> {
+pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Result<RelativeReads, (Reason, Span)> {
     let first = classified.first().map_or(Span::new(0, 0), |read| read.span);
     let is_absolute = |read: &ClassifiedRead| read.coordinates.iter().all(|one| matches!(one, Coordinate::Absolute(_)));
     if classified.iter().all(is_absolute) {
@@ -167,8 +167,8 @@ pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Re
         return Err(problem);
     }
     let frame = match paper {
-        true => Frame::on_paper(left, classified),
-        false => Frame::new(left, classified),
+        true => ReferenceFrame::on_paper(left, classified),
+        false => ReferenceFrame::new(left, classified),
     };
     let frame = frame.map_err(|span| (Reason::InconsistentInductionVariables, span))?;
     let mut reads: Vec<RelativeRead> = Vec::with_capacity(classified.len());
@@ -182,18 +182,18 @@ pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Re
             reads.push(read);
         }
     }
-    Ok(Relation { kind: left.kind, reads, read_once: !is_repeated(classified), usual: frame.usual })
+    Ok(RelativeReads { kind: left.kind, reads, read_once: !is_repeated(classified), usual: frame.usual })
 }
 
 /// What the reads of one array are told in: the left side, and which of its dimensions is followed where.
-struct Frame<'l> {
+struct ReferenceFrame<'l> {
     left: &'l LeftSide,
     /// For each dimension the one of the left side, from 1, that is followed there where nothing else is said.
     usual: Vec<Option<usize>>,
     paper: bool,
 }
 
-impl<'l> Frame<'l> {
+impl<'l> ReferenceFrame<'l> {
     /// The frame for these reads: their dimensions over variables of the left side's relative dimensions follow these
     /// in order.
     ///
@@ -211,14 +211,14 @@ impl<'l> Frame<'l> {
             })
         };
         if classified.iter().all(|read| read.is_factor) {
-            return Ok(Frame { left, usual: of_factor(left, classified, rank), paper: false });
+            return Ok(ReferenceFrame { left, usual: of_factor(left, classified, rank), paper: false });
         }
         let mut relative = left.subscripts.iter().zip(1..).filter_map(|(axis, dimension)| axis.map(|_| dimension));
         let mut usual = vec![None; rank];
         for dimension in (0..rank).filter(is_counted) {
             usual[dimension] = relative.next();
         }
-        Ok(Frame { left, usual, paper: false })
+        Ok(ReferenceFrame { left, usual, paper: false })
     }
 
     /// The frame where results are to be those of CamFort: in each dimension all reads use the same variable, and those
@@ -233,7 +233,7 @@ impl<'l> Frame<'l> {
         let axes: BTreeSet<Axis> = axes.into_iter().flatten().collect();
         let on_left: BTreeSet<Axis> = left.axes.keys().copied().collect();
         match axes.is_subset(&on_left) || axes.is_superset(&on_left) {
-            true => Ok(Frame { left, usual, paper: true }),
+            true => Ok(ReferenceFrame { left, usual, paper: true }),
             false => Err(classified.first().map_or(Span::new(0, 0), |read| read.span)),
         }
     }
@@ -246,7 +246,7 @@ impl<'l> Frame<'l> {
             Coordinate::Absolute(index) => Some(index.place),
             Coordinate::Relative(axis, offset) => {
                 let offset = offset.checked_sub(self.left.origin(*axis))?;
-                Place::Offset(self.direction(dimension, *axis), offset).code().map(Some)
+                DecodedIndex::Offset(self.direction(dimension, *axis), offset).code().map(Some)
             }
         }
     }
@@ -314,9 +314,9 @@ pub fn spoken(reads: &[RelativeRead], keeps: impl Fn(usize) -> bool) -> Vec<Offs
 /// What the paper says of a read: from whichever variable an offset counts it is one, and a fixed index is as good as
 /// any.
 pub fn on_paper(offsets: &Offsets) -> Offsets {
-    let plain = |code: &Option<i64>| match Place::of((*code)?) {
-        Place::Offset(_, offset) => Some(offset),
-        Place::Fixed(_) | Place::Named(_) | Place::SomeFixed => None,
+    let plain = |code: &Option<i64>| match DecodedIndex::decode((*code)?) {
+        DecodedIndex::Offset(_, offset) => Some(offset),
+        DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed => None,
     };
     offsets.iter().map(plain).collect()
 }

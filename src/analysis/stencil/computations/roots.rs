@@ -8,10 +8,10 @@ use petgraph::graph::DiGraph;
 
 use super::contribution::Root;
 use super::reads::is_array_valued;
-use super::search::Search;
+use super::search::FlowSearch;
 use super::subscript::{ArrayReference, SubscriptKind};
 use super::unit::UnitContext;
-use crate::flow::{DefinitionId, DefinitionKind, FlowPosition, Value, ValueId};
+use crate::flow::{DefinitionId, DefinitionKind, FlowPosition, SsaValue, ValueId};
 use crate::values::Index;
 
 /// Which assignments are described with the roots.
@@ -34,7 +34,7 @@ impl UnitContext<'_> {
             .indices()
             .filter(|&position| self.values.assignment(position).is_some())
             .collect();
-        let mut search = Search::new(self);
+        let mut search = FlowSearch::new(self);
         let mut part_of_a_root = FixedBitSet::with_capacity(self.values.flow.statements.len());
         let mut part_of_another = part_of_a_root.clone();
         let mut found: BTreeMap<FlowPosition, T> = BTreeMap::new();
@@ -110,12 +110,12 @@ impl UnitContext<'_> {
         };
         for (value, link) in values.all.iter().zip(0..) {
             match *value {
-                Value::Defined(definition) => producer(definition).into_iter().for_each(|from| flow(from, link)),
-                Value::Perhaps(definition, before) => {
+                SsaValue::Defined(definition) => producer(definition).into_iter().for_each(|from| flow(from, link)),
+                SsaValue::Perhaps(definition, before) => {
                     let from = producer(definition).into_iter().chain(before.map(ValueId::raw));
                     from.for_each(|from| flow(from, link));
                 }
-                Value::Joined(_, ways) => values.ways(ways).iter().for_each(|&(_, from)| flow(from.raw(), link)),
+                SsaValue::Joined(_, ways) => values.ways(ways).iter().for_each(|&(_, from)| flow(from.raw(), link)),
             }
         }
         for (&position, at) in producers.iter().zip(links..) {

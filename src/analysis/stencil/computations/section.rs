@@ -2,7 +2,7 @@
 
 use super::Reason;
 use super::alignment::Alignment;
-use super::dimension::{Dimension, DimensionKind, Start};
+use super::dimension::{DimensionKind, ReferenceDimension, Start};
 use super::reader::Reader;
 use super::subscript::SubscriptKind;
 use crate::flow::canonical;
@@ -10,14 +10,20 @@ use crate::names::{PartClass, Shape};
 use crate::source::Span;
 use crate::syntax::visit::walk_subexpressions;
 use crate::syntax::{ArgumentValue, Expression, ExpressionKind, Reference, Section, StatementId};
-use crate::values::{Atom, Bindings, Bounded, BoundedKey, Evaluator, ExpressionContext, Index, Inside, LowerBound};
+use crate::values::{
+    Bindings, Bounded, BoundedKey, Evaluator, ExpressionContext, Index, IndexAtom, Inside, LowerBound,
+};
 
 /// Widest section that is taken apart into its elements.
 const WINDOW: i64 = 64;
 
 impl Reader<'_, '_> {
     /// The dimensions of the arrays in a reference whose parts are of these classes, in order.
-    pub(super) fn dimensions<'e>(&self, reference: &'e Reference, classes: &[PartClass]) -> Vec<Dimension<'e>> {
+    pub(super) fn dimensions<'e>(
+        &self,
+        reference: &'e Reference,
+        classes: &[PartClass],
+    ) -> Vec<ReferenceDimension<'e>> {
         let context = self.context();
         let shapes = context.resolved.shapes(context.tree, context.statement, reference);
         let mut found = Vec::new();
@@ -31,7 +37,9 @@ impl Reader<'_, '_> {
             let Some(list) = part.lists.first() else {
                 let of_whole = |dimension| DimensionKind::Section(whole(dimension), None);
                 let span = part.name.span;
-                found.extend((0..rank.unwrap_or(0)).map(|dimension| Dimension { kind: of_whole(dimension), span }));
+                found.extend(
+                    (0..rank.unwrap_or(0)).map(|dimension| ReferenceDimension { kind: of_whole(dimension), span }),
+                );
                 continue;
             };
             for (dimension, item) in list.items.iter().enumerate() {
@@ -48,7 +56,7 @@ impl Reader<'_, '_> {
                     | ArgumentValue::Omitted
                     | ArgumentValue::Multiple(_) => DimensionKind::Unknown(&item.value),
                 };
-                found.push(Dimension { kind, span: item.span });
+                found.push(ReferenceDimension { kind, span: item.span });
             }
         }
         found
@@ -58,7 +66,7 @@ impl Reader<'_, '_> {
     pub(super) fn sections(&self, reference: &Reference) -> Vec<Start> {
         let context = self.context();
         let classes = context.resolved.classify(context.tree, context.statement, reference);
-        let start = |dimension: Dimension<'_>| match dimension.kind {
+        let start = |dimension: ReferenceDimension<'_>| match dimension.kind {
             DimensionKind::Section(start, _) => Some(start),
             DimensionKind::Vector(_) => Some(Start { lower: None, is_whole: false, is_open: false, stride: None }),
             DimensionKind::Index(_) | DimensionKind::Unknown(_) => None,
@@ -97,7 +105,7 @@ impl Reader<'_, '_> {
             false => Bounded::new(self.context(), &parts()),
         };
         let Some(array) = array else { return Start { lower: None, is_whole: true, is_open: true, stride: None } };
-        let lower = bounds.of(&array, dimension);
+        let lower = bounds.lower_bound(&array, dimension);
         if let (LowerBound::Named { is_open: true, .. }, BoundedKey::Array(key)) = (&lower, &array.key)
             && key.components.is_empty()
             && let Some((statement, declared)) = bounds.declared(key.symbol, dimension)
@@ -121,7 +129,7 @@ impl Reader<'_, '_> {
         let values = self.evaluator.values;
         let unit = *context.tree.unit_of.get(statement)?;
         let mut bindings = Bindings::new();
-        let mut then: Vec<Atom> = Vec::new();
+        let mut then: Vec<IndexAtom> = Vec::new();
         walk_subexpressions(bound, &mut |inner| {
             let ExpressionKind::Reference(reference) = &inner.kind else { return };
             let Some(symbol) =
@@ -132,14 +140,14 @@ impl Reader<'_, '_> {
             let symbol = canonical(context.resolved, symbol);
             if unit != Some(values.flow.unit) || values.changes_in_unit(symbol) {
                 let term = format!("{symbol:?}@{unit:?}");
-                then.push(Atom::Opaque(term.clone()));
+                then.push(IndexAtom::Opaque(term.clone()));
                 bindings.insert(symbol, vec![Index::opaque(term, Inside::default())]);
             }
         });
         let evaluator = Evaluator { context, bindings: Some(&bindings), ..self.evaluator };
         let values = evaluator.evaluate(bound);
         let [one] = values.as_slice() else { return None };
-        let is_known = |atom: &Atom| matches!(atom, Atom::Variable(_)) || then.contains(atom);
+        let is_known = |atom: &IndexAtom| matches!(atom, IndexAtom::Variable(_)) || then.contains(atom);
         one.form.atoms().all(is_known).then(|| one.clone())
     }
 

@@ -10,15 +10,17 @@ use super::function::{
     FileFunctions, FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads, FunctionSubscript,
     Functions, Given, Library, SubroutineReads, leading_extents,
 };
-use super::search::Search;
+use super::search::FlowSearch;
 use super::subscript::SubscriptKind;
 use super::unit::UnitContext;
 use super::{Reason, relative};
 use crate::flow::{Effects, FlowPosition, VariableId, Variables, unit_flow};
 use crate::names::{Resolved, SymbolId};
-use crate::procedures::{ArgumentEffect, ArgumentEffects, FileProcedures, Known, Location, References};
+use crate::procedures::{
+    ArgumentEffect, ArgumentEffects, Dependencies, FileProcedures, KnownProcedures, ProcedureLocation,
+};
 use crate::syntax::{DummyArgument, Intent, Name, StatementKind, Tree, UnitId};
-use crate::values::{Atom, Index, ScalarMemo, ValueContext};
+use crate::values::{Index, IndexAtom, ScalarMemo, ValueContext};
 
 /// A procedure that reads more than this is not summarised.
 const READS: usize = 256;
@@ -30,12 +32,12 @@ impl<'t> Functions<'t> {
     }
 
     /// The functions of the file that the summary of one may depend on.
-    fn references(&self, unit: UnitId) -> References<UnitId, Option<Arc<FunctionReads>>> {
+    fn references(&self, unit: UnitId) -> Dependencies<UnitId, Option<Arc<FunctionReads>>> {
         match self.procedures.function(unit) {
             Some(function) if self.procedures.may_be_without_side_effects(function, unit) => {
-                References::To(self.procedures.referenced_procedures(unit))
+                Dependencies::To(self.procedures.referenced_procedures(unit))
             }
-            _ => References::None(None),
+            _ => Dependencies::None(None),
         }
     }
 
@@ -43,9 +45,9 @@ impl<'t> Functions<'t> {
     pub(super) fn subroutine_summary(&self, unit: UnitId) -> Option<Arc<SubroutineReads>> {
         let references = |unit: UnitId| match self.procedures.subprogram(unit) {
             Some(_) if self.procedures.function(unit).is_none() && !self.has_entry(unit) => {
-                References::To(self.procedures.referenced_procedures(unit))
+                Dependencies::To(self.procedures.referenced_procedures(unit))
             }
-            _ => References::None(None),
+            _ => Dependencies::None(None),
         };
         self.of_subroutines.get(unit, &None, references, |unit, _| self.summarise_subroutine(unit).map(Arc::new))
     }
@@ -70,20 +72,22 @@ impl<'t> Functions<'t> {
     fn effects_of(&self, unit: UnitId) -> Effects {
         // What has a summary has no side effects.
         let changes_nothing = |symbol| self.procedures.is_pure(symbol) || self.reads_of(symbol).is_some();
-        let known = Known { changes_nothing: &changes_nothing, arguments: &|symbol| self.argument_effects(symbol) };
+        let known =
+            KnownProcedures { changes_nothing: &changes_nothing, arguments: &|symbol| self.argument_effects(symbol) };
         self.procedures.effects_knowing(unit, &known)
     }
 
     /// The effects of a unit's own statements.
     pub(super) fn effects(&self, unit: UnitId) -> Effects {
         let changes_nothing = |symbol| self.procedures.is_pure(symbol);
-        let known = Known { changes_nothing: &changes_nothing, arguments: &|symbol| self.argument_effects(symbol) };
+        let known =
+            KnownProcedures { changes_nothing: &changes_nothing, arguments: &|symbol| self.argument_effects(symbol) };
         self.procedures.effects_knowing(unit, &known)
     }
 
     /// What a subroutine of this file does to its arguments, if its declarations do not say that of all scalars.
     fn argument_effects(&self, symbol: SymbolId) -> Option<ArgumentEffects> {
-        let Location::Here(unit) = self.procedures.location(symbol)? else { return None };
+        let ProcedureLocation::Here(unit) = self.procedures.location(symbol)? else { return None };
         let is_open = |&(_, symbol): &(Name, Option<SymbolId>)| {
             let of = symbol.map(|symbol| self.procedures.resolved.symbol(symbol));
             of.is_some_and(|of| of.shape.is_none() && of.intent.is_none() && !of.is_value)
@@ -151,7 +155,7 @@ impl<'t> Functions<'t> {
         let calls_internal = !effects.calls.is_empty() && self.procedures.has_internal(unit);
         self.inside(unit, effects, |context| {
             let flow = context.values.flow;
-            let mut search = Search::new(context);
+            let mut search = FlowSearch::new(context);
             let mut of_scalar = |symbol: SymbolId| {
                 if !flow.changes_anywhere(symbol) {
                     return Given::Nothing;
@@ -192,7 +196,7 @@ impl<'t> Functions<'t> {
             return None;
         }
         let summary = self.inside(unit, effects, |context| {
-            let mut search = Search::new(context);
+            let mut search = FlowSearch::new(context);
             let roots = returns(context).map(|position| search.contributions(position).0);
             self.reads_for(unit, context, &dummies, roots)
         });
@@ -403,9 +407,9 @@ fn index(
     if !depends && value.form.as_constant().is_none() {
         return Ok(None);
     }
-    let dummy = |atom: &Atom| match atom {
-        Atom::Variable(symbol) if values.is_fixed_dummy(*symbol) => position_of(*symbol),
-        Atom::Variable(_) | Atom::Opaque(_) => None,
+    let dummy = |atom: &IndexAtom| match atom {
+        IndexAtom::Variable(symbol) if values.is_fixed_dummy(*symbol) => position_of(*symbol),
+        IndexAtom::Variable(_) | IndexAtom::Opaque(_) => None,
     };
     let form = value.form.map_atoms(|atom| dummy(atom).ok_or(Reason::NonNeighbourIndex))?;
     let form = form.ok_or(Reason::NonNeighbourIndex)?;

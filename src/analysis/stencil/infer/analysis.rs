@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::included::{Agreement, IncludedInsertions, Inclusion, inclusions};
-use super::{Covered, Inference, Narrowing, insertions};
+use super::{Covered, Inference, InferenceFilter, insertions};
 use crate::analysis::stencil::check::{self, CheckRequest, Checked, Require};
 use crate::analysis::stencil::computations::FileFunctions;
 use crate::analysis::stencil::{Depth, StencilOptions, Stencils, rules, summarise};
@@ -24,12 +24,12 @@ pub struct InferOptions {
     /// Characters of an inserted line up to which it is not broken.
     pub line_length: Option<usize>,
     /// What of a file is asked for.
-    pub narrowing: Narrowing,
+    pub narrowing: InferenceFilter,
 }
 
 impl Default for InferOptions {
     fn default() -> Self {
-        let (stencils, narrowing) = (StencilOptions::default(), Narrowing::default());
+        let (stencils, narrowing) = (StencilOptions::default(), InferenceFilter::default());
         InferOptions { stencils, marker: '=', line_length: None, narrowing }
     }
 }
@@ -59,7 +59,7 @@ pub struct Infer {
     stencils: Stencils,
     marker: char,
     line_length: Option<usize>,
-    narrowing: Narrowing,
+    narrowing: InferenceFilter,
     inclusions: PerFile<Vec<Inclusion>>,
 }
 
@@ -149,7 +149,7 @@ impl Infer {
         let own = self.inclusions.get(view.path(), |_| of_view(view, inference, checked));
         agreement.apply(tree, agreement.concerned(tree, inference));
         let mut included = own.map_or_else(Vec::new, |own| agreement.insertions(tree, view.path(), &own));
-        if self.narrowing != Narrowing::default() {
+        if self.narrowing != InferenceFilter::default() {
             included.clear();
         }
         for one in &mut included {

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use super::place::Places;
+use super::place::InsertionPoints;
 use super::{Border, Inference, InferredComputation, InferredSpecification, ListedRead, Reason, Unspecified};
 use crate::analysis::stencil::computations::{
     ArrayAccess, Computation, ConstantNames, Offsets, RelativeRead, Undescribed, on_paper, spoken, unit_path,
@@ -38,8 +38,8 @@ pub struct Language {
 /// Infers the specifications of all computations of a file.
 pub fn infer(tree: &Tree, computations: &[Computation], options: InferenceOptions) -> Inference {
     let roots = computations.iter().filter(|computation| computation.is_root);
-    let places = Places::new(tree, computations.iter());
-    let mut known = KnownRegions::new(options.language);
+    let places = InsertionPoints::new(tree, computations.iter());
+    let mut known = RegionCache::new(options.language);
     Inference {
         computations: roots.map(|computation| infer_one(tree, computation, &places, options, &mut known)).collect(),
     }
@@ -66,9 +66,9 @@ impl SpecificationDraft {
 fn infer_one(
     tree: &Tree,
     computation: &Computation,
-    places: &Places<'_>,
+    places: &InsertionPoints<'_>,
     options: InferenceOptions,
-    known: &mut KnownRegions,
+    known: &mut RegionCache,
 ) -> InferredComputation {
     let mut inferred = InferredComputation {
         statement: computation.statement,
@@ -136,18 +136,18 @@ pub fn scheme(offsets: &Offsets) -> SubscriptScheme {
 
 /// What regions say of one array: one that is exact, or one or two bounds; none when there is nothing to say.
 pub fn regions_of(access: &ArrayAccess, language: Language) -> Vec<(Approximation, Unf<Interval>)> {
-    KnownRegions::new(language).regions_of(access)
+    RegionCache::new(language).regions_of(access)
 }
 
 /// What regions say of sets of reads. Code repeats itself, and what the reads are does not depend on where they stand.
-struct KnownRegions {
+struct RegionCache {
     language: Language,
     by_reads: HashMap<Vec<SubscriptScheme>, Inferred>,
 }
 
-impl KnownRegions {
+impl RegionCache {
     fn new(language: Language) -> Self {
-        KnownRegions { language, by_reads: HashMap::new() }
+        RegionCache { language, by_reads: HashMap::new() }
     }
 
     fn regions_of(&mut self, access: &ArrayAccess) -> Vec<(Approximation, Unf<Interval>)> {
@@ -195,7 +195,7 @@ fn said(inferred: Inferred, is_partial: bool) -> Vec<(Approximation, Unf<Interva
 /// What is inferred for one array alone, a text for each line.
 pub fn specifications_of(access: &ArrayAccess, language: Language) -> Vec<String> {
     let variable = std::slice::from_ref(&access.spelling);
-    KnownRegions::new(language).lines_of(access).iter().filter_map(|line| line.text(variable)).collect()
+    RegionCache::new(language).lines_of(access).iter().filter_map(|line| line.text(variable)).collect()
 }
 
 /// The read that leaves nothing to say of an array: one with absolute indices only.

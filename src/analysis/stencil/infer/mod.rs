@@ -16,15 +16,15 @@ pub use analysis::{Infer, InferOptions, InferOutcome};
 pub use convert::{InferenceOptions, Language, infer, regions_of, scheme, specifications_of};
 pub use included::IncludedInsertions;
 pub use insertions::{Covered, InsertionPoint, insertion_point, insertions, remaining};
-pub use narrowing::Narrowing;
-pub use place::{Places, comes_from_elsewhere};
-pub use report::{ComputationRecord, ListedComputation, Selection};
+pub use narrowing::InferenceFilter;
+pub use place::{InsertionPoints, is_included_or_expanded};
+pub use report::{ComputationRecord, ListedComputation, ReportSelection};
 
 use super::computations::ConstantNames;
 pub use super::computations::Reason;
 use super::index_record::IndexRecord;
 pub use super::spec::{Approximation, ComputationKind};
-use crate::region::{Component, Interval, Shape, Unf};
+use crate::region::{Component, Interval, IntervalKind, Unf};
 use crate::source::Span;
 use crate::syntax::StatementId;
 
@@ -109,7 +109,7 @@ impl InferredSpecification {
     pub fn is_trivial(&self) -> bool {
         let is_pointed = |component: &Component<Interval>| match component {
             Component::Every => true,
-            Component::Within(interval) => interval.shape() == Shape::Pointed,
+            Component::Within(interval) => interval.shape() == IntervalKind::Pointed,
         };
         self.region.schemes().iter().flat_map(|scheme| &scheme.components).all(is_pointed)
     }

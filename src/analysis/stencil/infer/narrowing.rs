@@ -8,7 +8,7 @@ use crate::source::SourceTexts;
 
 /// What is asked for; all of it, where nothing is said.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Narrowing {
+pub struct InferenceFilter {
     /// A procedure, by its name or as `module::procedure`, in any letter case.
     pub procedure: Option<String>,
     /// Lines of the named file, with one of which a computation must have to do.
@@ -17,10 +17,10 @@ pub struct Narrowing {
     pub array: Option<String>,
 }
 
-impl Narrowing {
+impl InferenceFilter {
     /// Takes out what is not asked for.
     pub fn apply(&self, texts: &SourceTexts, inference: &mut Inference) {
-        if *self == Narrowing::default() {
+        if *self == InferenceFilter::default() {
             return;
         }
         inference.computations.retain(|computation| self.holds(texts, computation));

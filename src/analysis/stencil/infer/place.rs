@@ -11,7 +11,7 @@ use crate::source::{LogicalStatement, SourceNote};
 use crate::syntax::{ConstructKind, StatementId, Tree};
 
 /// The places of the comments of a file.
-pub struct Places<'t> {
+pub struct InsertionPoints<'t> {
     tree: &'t Tree,
     /// Where macros could not be expanded, in order.
     unexpanded: Vec<u32>,
@@ -19,7 +19,7 @@ pub struct Places<'t> {
     readers: FxHashMap<String, Vec<StatementId>>,
 }
 
-impl<'t> Places<'t> {
+impl<'t> InsertionPoints<'t> {
     /// Those of the computations of a file, in order.
     pub fn new<'c>(tree: &'t Tree, computations: impl Iterator<Item = &'c Computation>) -> Self {
         let mut readers: FxHashMap<String, Vec<StatementId>> = FxHashMap::default();
@@ -33,7 +33,7 @@ impl<'t> Places<'t> {
                 readers.entry(name).or_default().push(computation.statement);
             }
         }
-        Places { tree, unexpanded: unexpanded(tree), readers }
+        InsertionPoints { tree, unexpanded: unexpanded(tree), readers }
     }
 
     /// The statement above which the comments of a computation stand, whatever they speak of.
@@ -98,7 +98,7 @@ fn unexpanded(tree: &Tree) -> Vec<u32> {
 }
 
 /// Whether a statement begins in a macro expansion or in an included file: no line of the named file is its first.
-pub fn comes_from_elsewhere(tree: &Tree, statement: StatementId) -> bool {
+pub fn is_included_or_expanded(tree: &Tree, statement: StatementId) -> bool {
     let logical = &tree.source.statements[statement.index()];
     begins_in_macro(tree, logical) || !tree.source.texts.in_root(logical.span)
 }

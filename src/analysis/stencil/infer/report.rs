@@ -13,7 +13,7 @@ use crate::source::{SourceTexts, Span};
 
 /// What a person wants to see of the computations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Selection {
+pub struct ReportSelection {
     /// The specifications.
     pub specifications: bool,
     /// The arrays that get no specification, each with its reason.
@@ -26,7 +26,7 @@ pub struct ListedComputation<'i> {
     /// The computation.
     pub computation: &'i InferredComputation,
     /// What of it.
-    pub selection: Selection,
+    pub selection: ReportSelection,
     /// The arrays of which a specification in the file speaks already, in lower case: a person sees what would be
     /// inserted.
     pub covered: Option<&'i BTreeSet<String>>,
@@ -116,7 +116,7 @@ fn reason_text(texts: &SourceTexts, arrays: &[&Unspecified], palette: &Palette) 
     let names: Vec<String> = arrays.iter().map(|array| format!("'{}'", array.variable)).collect();
     let (reason, explanation) = (first.reason.name(), first.reason.explanation());
     let Palette { strong, faint, .. } = palette;
-    let location = Location::of(texts, first.span);
+    let location = Location::from_span(texts, first.span);
     let at = match texts.in_root(first.span) {
         true => format!("{}:{}", location.start.line, location.start.column),
         false => place(&location.path, location.start),

@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use super::*;
 use crate::analysis::stencil::computations::{NoLibrary, computations};
 use crate::analysis::stencil::spec::{Meanings, SpecificationLine, denote, parse};
-use crate::region::{Direction, Place};
+use crate::region::{DecodedIndex, Direction};
 use crate::workspace::{Project, SourceOptions};
 
 /// What is inferred for one assignment in a nest of loops over `i` and `j`.
@@ -131,7 +131,7 @@ proptest! {
         let found = inferred(&format!("d(i,j) = {}", terms.join(" + ")));
         // A dimension that is fixed in every read is free; in one that is not, a fixed read is apart.
         let is_fixed = [reads.iter().all(|read| read.0.is_none()), reads.iter().all(|read| read.1.is_none())];
-        let seven = Place::Fixed(7).code().expect("it has a place");
+        let seven = DecodedIndex::Fixed(7).code().expect("it has a place");
         // The first dimension that moves at all is expected to follow `i`.
         let direction = |dimension: usize| match dimension {
             1 if is_fixed[0] => Direction::Along(2),
@@ -139,7 +139,7 @@ proptest! {
         };
         let is_at = |dimension: usize, index: Option<i64>, at: i64| match index {
             None => is_fixed[dimension] || at == seven,
-            Some(offset) => Place::Offset(direction(dimension), offset).code() == Some(at),
+            Some(offset) => DecodedIndex::Offset(direction(dimension), offset).code() == Some(at),
         };
         let is_read =
             |x: i64, y: i64| reads.iter().any(|(first, second)| is_at(0, *first, x) && is_at(1, *second, y));
@@ -152,7 +152,7 @@ proptest! {
             let SpecificationLine::Specification(said) = parsed else { panic!("it is no declaration") };
             let meanings = Meanings { regions: &|_| None, constants: &|_| None, usual: &[] };
             let region = denote(&said.region, 2, &meanings).expect("it has a meaning").union;
-            let along = |offset: i64| Place::Offset(Direction::Along(2), offset).code();
+            let along = |offset: i64| DecodedIndex::Offset(Direction::Along(2), offset).code();
             let places = || (-4..=4).chain((-4..=4).filter_map(along)).chain([seven]);
             for (x, y) in places().flat_map(|x| places().map(move |y| (x, y))) {
                 let (said, read) = (region.holds(&[x, y]), is_read(x, y));

@@ -1,8 +1,8 @@
 //! The region constants of the language and their attributes.
 
-use self::Attribute::{Along, At, By, Depth, Dim, Free, Nonpointed};
+use self::RegionAttribute::{Along, At, By, Depth, Dim, Free, Nonpointed};
 use super::tree::{RegionConstant, SpelledName};
-use crate::region::{Direction, Interval, Place};
+use crate::region::{DecodedIndex, Direction, Interval};
 use std::collections::BTreeSet;
 
 /// A region constant of the language.
@@ -12,16 +12,16 @@ pub(super) struct ConstantForm {
     /// What it is called now, if the word is an older one.
     pub now: Option<&'static str>,
     /// Those that must be given.
-    pub required: &'static [Attribute],
+    pub required: &'static [RegionAttribute],
     /// Those that may be given.
-    pub optional: &'static [Attribute],
+    pub optional: &'static [RegionAttribute],
     /// What it denotes in its dimension, along the usual direction; a named constant is told apart.
     pub interval: fn(&Attributes) -> Option<Interval>,
 }
 
 /// What can stand in the brackets of a region constant, in the order in which it is printed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Attribute {
+pub(super) enum RegionAttribute {
     /// The dimension of the left side that the array's one follows.
     Along,
     /// Which fixed index.
@@ -87,7 +87,7 @@ pub(super) const CONSTANTS: [ConstantForm; 7] = [
         now: None,
         required: &[Dim],
         optional: &[At],
-        interval: |given| Some(Interval::at(given.index.map_or(Place::SomeFixed, Place::Fixed))),
+        interval: |given| Some(Interval::from_index(given.index.map_or(DecodedIndex::SomeFixed, DecodedIndex::Fixed))),
     },
 ];
 
@@ -95,7 +95,7 @@ pub(super) const CONSTANTS: [ConstantForm; 7] = [
 #[derive(Default)]
 pub(super) struct Attributes {
     /// Which are there.
-    pub given: BTreeSet<Attribute>,
+    pub given: BTreeSet<RegionAttribute>,
     /// The dimension, and the offset of its number in the text.
     pub dimension: Option<(usize, usize)>,
     /// What it follows.
@@ -112,9 +112,9 @@ pub(super) struct Attributes {
     pub without_origin: bool,
 }
 
-impl Attribute {
+impl RegionAttribute {
     /// The attribute that a word begins.
-    pub fn of(word: &[u8]) -> Option<Self> {
+    pub fn from_word(word: &[u8]) -> Option<Self> {
         Some(match word.to_ascii_lowercase().as_slice() {
             b"along" => Along,
             b"at" => At,
@@ -149,15 +149,15 @@ impl Attribute {
 
 impl Attributes {
     /// The required ones that are not there yet.
-    pub fn missing<'f>(&'f self, form: &'f ConstantForm) -> impl Iterator<Item = Attribute> + 'f {
+    pub fn missing<'f>(&'f self, form: &'f ConstantForm) -> impl Iterator<Item = RegionAttribute> + 'f {
         form.required.iter().copied().filter(|attribute| !self.given.contains(attribute))
     }
 
     /// Those that may still be given, in order; `directed`: where dimensions can follow something.
-    pub fn possible(&self, form: &ConstantForm, directed: bool) -> BTreeSet<Attribute> {
+    pub fn possible(&self, form: &ConstantForm, directed: bool) -> BTreeSet<RegionAttribute> {
         let has_direction = self.given.iter().any(|given| given.is_of_stencils());
         let optional = form.optional.iter().copied().filter(|attribute| !self.given.contains(attribute));
-        let fits = |attribute: &Attribute| !attribute.is_of_stencils() || directed && !has_direction;
+        let fits = |attribute: &RegionAttribute| !attribute.is_of_stencils() || directed && !has_direction;
         self.missing(form).chain(optional.filter(fits)).collect()
     }
 

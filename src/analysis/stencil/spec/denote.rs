@@ -1,7 +1,7 @@
 //! What a region expression means: a union of interval schemes (paper, section 4.2).
 
 use super::tree::{Region, RegionConstant, SpelledName, convert};
-use crate::region::{Component, Direction, Interval, IntervalScheme, Place, Scheme, Unf, shortest};
+use crate::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, Scheme, Unf, shortest};
 use std::collections::BTreeMap;
 
 /// The highest rank for which regions are denoted: that of a data reference of four parts with fifteen subscripts each.
@@ -126,11 +126,11 @@ fn denote_constant(constant: &RegionConstant, rank: usize, meanings: &Meanings<'
     let mut names = BTreeMap::new();
     let interval = match constant.index_name() {
         Some(name) => {
-            let value = (meanings.constants)(&name.key()).map(Place::Fixed);
+            let value = (meanings.constants)(&name.key()).map(DecodedIndex::Fixed);
             let known = value.and_then(|place| Some((place, place.code()?)));
-            let place = known.map_or_else(|| Place::named(&name.text), |(place, _)| place);
+            let place = known.map_or_else(|| DecodedIndex::named(&name.text), |(place, _)| place);
             names.extend(place.code().map(|code| ((dimension, code), name.text.clone())));
-            Interval::at(place)
+            Interval::from_index(place)
         }
         None => meanings.along_usual(&constant.interval(), dimension - 1),
     };

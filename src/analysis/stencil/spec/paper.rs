@@ -18,19 +18,19 @@ pub fn on_paper(union: &Unf<Interval>) -> Unf<Interval> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::region::Place;
+    use crate::region::DecodedIndex;
 
     #[test]
     fn directions_and_fixed_indices_are_lost() {
-        let within = |place| Component::Within(Interval::at(place));
+        let within = |place| Component::Within(Interval::from_index(place));
         let scheme = IntervalScheme::new(vec![
-            within(Place::Offset(Direction::Along(2), 3)),
-            within(Place::Offset(Direction::Free, 0)),
-            within(Place::Fixed(1)),
+            within(DecodedIndex::Offset(Direction::Along(2), 3)),
+            within(DecodedIndex::Offset(Direction::Free, 0)),
+            within(DecodedIndex::Fixed(1)),
             Component::Every,
         ]);
         let expected = IntervalScheme::new(vec![
-            within(Place::Offset(Direction::Usual, 3)),
+            within(DecodedIndex::Offset(Direction::Usual, 3)),
             Component::Within(Interval::ORIGIN),
             Component::Every,
             Component::Every,

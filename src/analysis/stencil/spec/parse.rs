@@ -2,13 +2,13 @@
 //! every alternative is chosen by its first word or sign, so an error stands where the text stops being a
 //! specification.
 
-use super::attribute::Attribute::{self, Along, At, By, Depth, Dim, Free, Nonpointed};
+use super::attribute::RegionAttribute::{self, Along, At, By, Depth, Dim, Free, Nonpointed};
 use super::attribute::{Attributes, CONSTANTS, ConstantForm};
 use super::comment::is_word_byte;
 use super::tree::{
     Approximation, ComputationKind, Region, RegionDeclaration, Specification, SpecificationLine, SpelledName, flatten,
 };
-use crate::region::{Direction, HIGHEST_DIMENSION, Place, REACH};
+use crate::region::{DecodedIndex, Direction, HIGHEST_DIMENSION, REACH};
 use nom::branch::alt;
 use nom::bytes::complete::{tag, take_while, take_while1};
 use nom::combinator::{cut, opt, peek, recognize, verify};
@@ -273,7 +273,7 @@ impl SpecificationParser {
         let mut attributes = Attributes::default();
         let (mut input, ()) = self.attribute(form, &mut attributes, input, place)?;
         loop {
-            let missing = list(attributes.missing(form).map(Attribute::text), "and");
+            let missing = list(attributes.missing(form).map(RegionAttribute::text), "and");
             let may_end = missing.is_empty();
             let (start, ()) = blanks(input)?;
             if may_end && start.first() == Some(&b')') {
@@ -282,9 +282,10 @@ impl SpecificationParser {
             let (rest, comma) = opt(sign(",")).parse(start)?;
             let (next, ()) = blanks(rest)?;
             let next_word = word(next).ok().map(|(_, word)| word);
-            let is_elsewhere =
-                next_word.and_then(Attribute::of).is_some_and(|next| place.in_access && next.is_of_stencils());
-            if may_end && attributes.possible(form, !place.in_access).is_empty() && !is_elsewhere {
+            let is_misplaced = next_word
+                .and_then(RegionAttribute::from_word)
+                .is_some_and(|next| place.in_access && next.is_of_stencils());
+            if may_end && attributes.possible(form, !place.in_access).is_empty() && !is_misplaced {
                 return stop(start, "')'");
             }
             if comma.is_none() && next_word.is_none() {
@@ -310,9 +311,9 @@ impl SpecificationParser {
     ) -> Parse<'a, ()> {
         let (start, ()) = blanks(input)?;
         let possible = attributes.possible(form, !place.in_access);
-        let expected = list(possible.iter().copied().map(Attribute::text), "or");
+        let expected = list(possible.iter().copied().map(RegionAttribute::text), "or");
         let (rest, name) = expect(word, &expected, start)?;
-        let attribute = match Attribute::of(name) {
+        let attribute = match RegionAttribute::from_word(name) {
             Some(attribute) if possible.contains(&attribute) => attribute,
             Some(attribute) if place.in_access && attribute.is_of_stencils() => {
                 return stop(start, "an attribute that an 'access' can have");
@@ -439,7 +440,7 @@ fn integer<'a>(start: Remaining<'a>, expected: &str) -> Parse<'a, i64> {
     let (unsigned, sign) = opt(alt((tag("+"), tag("-")))).parse(start)?;
     let (rest, digits) = take_while(|byte: u8| byte.is_ascii_digit()).parse(unsigned)?;
     let sign = if sign == Some(b"-") { -1 } else { 1 };
-    match value_of(digits).map(|value| sign * value).filter(|value| Place::Fixed(*value).code().is_some()) {
+    match value_of(digits).map(|value| sign * value).filter(|value| DecodedIndex::Fixed(*value).code().is_some()) {
         Some(value) => Ok((rest, value)),
         None if digits.is_empty() => stop(start, expected),
         None => stop(start, &format!("an integer of less than {} digits", REACH.ilog10() + 1)),

@@ -5,7 +5,7 @@ use super::tree::{
     Approximation, ComputationKind, IndexNames, Region, RegionConstant, RegionDeclaration, Specification,
     SpecificationLine, SpelledName, convert,
 };
-use crate::region::{Direction, Interval, Place, Shape, Unf};
+use crate::region::{DecodedIndex, Direction, Interval, IntervalKind, Unf};
 use std::fmt::{Display, Formatter, Result};
 
 /// The text of an inferred specification, such as `stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2) :: a`;
@@ -37,23 +37,23 @@ impl Display for RegionConstant {
         let interval = self.interval();
         let shape = interval.shape();
         f.write_str(match shape {
-            Shape::Pointed => "pointed(",
-            Shape::Backward => "backward(",
-            Shape::Forward => "forward(",
+            IntervalKind::Pointed => "pointed(",
+            IntervalKind::Backward => "backward(",
+            IntervalKind::Forward => "forward(",
             // A constant is never asymmetric: its constructor sees to that.
-            Shape::Centered | Shape::Asymmetric => "centered(",
-            Shape::Shifted => "shifted(",
-            Shape::Fixed => "fixed(",
+            IntervalKind::Centered | IntervalKind::Asymmetric => "centered(",
+            IntervalKind::Shifted => "shifted(",
+            IntervalKind::Fixed => "fixed(",
         })?;
         if let Some(Direction::Along(dimension)) = interval.direction() {
             write!(f, "along={dimension}, ")?;
         }
         match (self.index_name(), interval.fixed()) {
             (Some(name), _) => write!(f, "at={}, ", name.text)?,
-            (None, Some(Place::Fixed(value))) => write!(f, "at={value}, ")?,
+            (None, Some(DecodedIndex::Fixed(value))) => write!(f, "at={value}, ")?,
             _ => {}
         }
-        if shape == Shape::Shifted {
+        if shape == IntervalKind::Shifted {
             write!(f, "by={}, ", interval.amount())?;
         }
         if interval.depth() > 0 {
@@ -63,7 +63,8 @@ impl Display for RegionConstant {
         if interval.direction() == Some(Direction::Free) {
             f.write_str(", free")?;
         }
-        let is_holed = matches!(shape, Shape::Backward | Shape::Forward | Shape::Centered) && !interval.contains_zero();
+        let is_holed = matches!(shape, IntervalKind::Backward | IntervalKind::Forward | IntervalKind::Centered)
+            && !interval.contains_zero();
         f.write_str(if is_holed { ", nonpointed)" } else { ")" })
     }
 }

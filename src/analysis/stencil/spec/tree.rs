@@ -1,6 +1,6 @@
 //! The tree of one specification line.
 
-use crate::region::{Component, Direction, Interval, IntervalScheme, Place, Unf, split};
+use crate::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, Unf, split};
 use std::cmp::Ordering;
 
 /// Whether a specification speaks of a stencil or of an access.
@@ -59,7 +59,7 @@ impl RegionConstant {
     /// The constant for a printable interval in a dimension counted from 1; `None` if there is none (the fixed index of
     /// a named constant needs its name).
     pub fn new(interval: Interval, dimension: usize, dimension_offset: usize) -> Option<Self> {
-        let has_text = interval.is_printable() && !matches!(interval.fixed(), Some(Place::Named(_)));
+        let has_text = interval.is_printable() && !matches!(interval.fixed(), Some(DecodedIndex::Named(_)));
         (has_text && dimension > 0).then_some(RegionConstant {
             interval,
             dimension,
@@ -70,7 +70,7 @@ impl RegionConstant {
 
     /// The fixed index of a named constant; `None` if there is no such dimension.
     pub fn named(name: SpelledName, dimension: usize, dimension_offset: usize) -> Option<Self> {
-        let interval = Interval::at(Place::named(&name.text));
+        let interval = Interval::from_index(DecodedIndex::named(&name.text));
         (dimension > 0).then_some(RegionConstant { interval, dimension, index_name: Some(name), dimension_offset })
     }
 
@@ -200,7 +200,7 @@ fn convert_interval(interval: &Interval, dimension: usize, names: IndexNames<'_>
 
 /// The name of the fixed index that an interval is.
 fn index_name(interval: &Interval, dimension: usize, names: IndexNames<'_>) -> Option<String> {
-    interval.fixed().and_then(Place::code).and_then(|code| names(dimension, code))
+    interval.fixed().and_then(DecodedIndex::code).and_then(|code| names(dimension, code))
 }
 
 /// The order of printed terms: that of their intervals, but named constants stand by their names behind other fixed
@@ -211,7 +211,7 @@ fn order(left: &IntervalScheme, right: &IntervalScheme, names: IndexNames<'_>) -
         Component::Every => None,
     };
     let is_value = |component: &Component<Interval>| match component {
-        Component::Within(interval) => matches!(interval.fixed(), Some(Place::Fixed(_))),
+        Component::Within(interval) => matches!(interval.fixed(), Some(DecodedIndex::Fixed(_))),
         Component::Every => false,
     };
     let pairs = left.components.iter().zip(&right.components).enumerate();

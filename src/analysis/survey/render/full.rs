@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use super::outline::{Extent, TOTAL, parts};
+use super::outline::{LevelOfDetail, TOTAL, parts};
 use super::tables::{SHAPES, StudyTables, Table, percentage};
 use crate::analysis::survey::Study;
 
@@ -10,15 +10,15 @@ use crate::analysis::survey::Study;
 const SHAPES_IN_SUMMARY: usize = 5;
 
 /// The sizes, the hypotheses, and the tables of the whole or of each package; or a summary.
-pub fn render(study: &Study, extent: Extent) -> String {
+pub fn render(study: &Study, extent: LevelOfDetail) -> String {
     let parts = parts(study);
-    if extent == Extent::Summary {
+    if extent == LevelOfDetail::Summary {
         return parts.iter().map(|(name, tables)| summary(name, tables)).collect::<Vec<_>>().join("\n");
     }
     let mut text = sizes(&parts) + "\n" + &hypotheses(&parts);
     for (name, part) in &parts {
         let is_whole = *name == TOTAL || parts.len() == 1;
-        if extent != Extent::Each && !is_whole {
+        if extent != LevelOfDetail::Each && !is_whole {
             continue;
         }
         if parts.len() > 1 {

@@ -13,9 +13,9 @@ use serde_json::json;
 use super::full::{grouped, percent};
 use super::outline::{Heading, TOTAL, parts};
 use super::picture::{Picture, picture};
-use super::tables::{Hypothesis, REST_OF_SHAPES, Row, SHAPES, StudyTables, Table};
+use super::tables::{Hypothesis, REST_OF_SHAPES, SHAPES, StudyTables, Table, TableRow};
 use crate::analysis::survey::Study;
-use crate::analysis::survey::places::Places;
+use crate::analysis::survey::places::FirstOccurrences;
 
 /// The template.
 const PAGE: &str = include_str!("page.html");
@@ -23,7 +23,7 @@ const PAGE: &str = include_str!("page.html");
 const NAMES_IN_TITLE: usize = 3;
 
 /// The page; the places are `None` if they were not kept.
-pub fn render(study: &Study, heading: &Heading, places: Option<&Places>) -> String {
+pub fn render(study: &Study, heading: &Heading, places: Option<&FirstOccurrences>) -> String {
     let parts = parts(study);
     let is_whole = |name: &str| parts.len() == 1 || name == TOTAL;
     let mut page = Page::default();
@@ -113,8 +113,8 @@ impl Page {
 
     /// A table: the rows that hold something, and the labels of those that are empty.
     fn table(&mut self, part: &str, table: &Table) -> Value {
-        let (empty, full): (Vec<&Row>, Vec<&Row>) = table.rows.iter().partition(|row| row.count == 0);
-        let row = |row: &Row| {
+        let (empty, full): (Vec<&TableRow>, Vec<&TableRow>) = table.rows.iter().partition(|row| row.count == 0);
+        let row = |row: &TableRow| {
             let number = self.number(table.id, part, row);
             context! { label => label(&row.keys), phrase => row.phrase, count => row.count, number => number }
         };
@@ -147,7 +147,7 @@ impl Page {
     }
 
     /// The number of a row of a part's table. What the rarer shapes of a part make together is another row in each.
-    fn number(&mut self, table: &'static str, part: &str, row: &Row) -> usize {
+    fn number(&mut self, table: &'static str, part: &str, row: &TableRow) -> usize {
         match row.is_rest {
             true => self.row(table, vec![format!("{REST_OF_SHAPES} ({part})")]),
             false => self.row(table, row.keys.clone()),
@@ -164,7 +164,7 @@ impl Page {
 
     /// What the page's script lists: the names of rows, the files with their packages, and each place as the number of
     /// its file, its line, its array, and the numbers of its rows.
-    fn places(&mut self, places: &Places, parts: &[(&str, StudyTables)]) -> serde_json::Value {
+    fn places(&mut self, places: &FirstOccurrences, parts: &[(&str, StudyTables)]) -> serde_json::Value {
         let frequent: BTreeMap<&str, BTreeSet<&String>> =
             parts.iter().map(|(name, tables)| (*name, frequent_shapes(tables))).collect();
         let mut files: Vec<[&str; 2]> = Vec::new();

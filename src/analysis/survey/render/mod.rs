@@ -16,10 +16,10 @@ mod picture;
 pub mod rows;
 pub mod tables;
 
-pub use outline::{Extent, Heading, TOTAL};
+pub use outline::{Heading, LevelOfDetail, TOTAL};
 
 use super::Study;
-use super::places::Places;
+use super::places::FirstOccurrences;
 
 /// How a study is printed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
@@ -45,9 +45,9 @@ impl SurveyFormat {
 pub fn render(
     study: &Study,
     format: SurveyFormat,
-    extent: Extent,
+    extent: LevelOfDetail,
     heading: &Heading,
-    places: Option<&Places>,
+    places: Option<&FirstOccurrences>,
 ) -> String {
     match format {
         SurveyFormat::Full => full::render(study, extent),

@@ -10,7 +10,7 @@ pub const TOTAL: &str = "all packages";
 
 /// How much of a study a person reads.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Extent {
+pub enum LevelOfDetail {
     /// The numbers that matter most.
     Summary,
     /// The tables of the whole.

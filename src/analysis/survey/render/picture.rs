@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::ops::RangeInclusive;
 
-use crate::analysis::survey::{Point, points};
+use crate::analysis::survey::{OffsetVector, points};
 
 /// Side of an element.
 const CELL: i64 = 22;
@@ -56,7 +56,7 @@ pub fn picture(shape: &str) -> Option<Picture> {
 
 /// Whether an element is read.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum Element {
+enum PictureCell {
     Unread,
     /// By an absolute index: it may be this one.
     Perhaps,
@@ -65,7 +65,7 @@ enum Element {
 
 /// What is to be drawn.
 struct StencilGrid {
-    points: BTreeSet<Point>,
+    points: BTreeSet<OffsetVector>,
     /// The dimensions that are shown, from 0.
     dimensions: Vec<usize>,
 }
@@ -115,7 +115,7 @@ impl StencilGrid {
 
     /// How many of the elements that are read lie outside of these ranges.
     fn far(&self, ranges: [&RangeInclusive<i64>; 3]) -> usize {
-        let is_far = |point: &&Point| {
+        let is_far = |point: &&OffsetVector| {
             let mut offsets = point.iter().zip(ranges);
             offsets.any(|(offset, range)| offset.is_some_and(|offset| !range.contains(&offset)))
         };
@@ -124,9 +124,9 @@ impl StencilGrid {
 
     fn element(&self, svg: &mut String, (x, y): (i64, i64), at: &[i64]) {
         let class = match self.is_read(at) {
-            Element::Read => "read",
-            Element::Perhaps => "perhaps",
-            Element::Unread => "unread",
+            PictureCell::Read => "read",
+            PictureCell::Perhaps => "perhaps",
+            PictureCell::Unread => "unread",
         };
         let side = CELL - 2;
         let _ = write!(
@@ -141,16 +141,16 @@ impl StencilGrid {
         }
     }
 
-    fn is_read(&self, at: &[i64]) -> Element {
-        let read = |point: &Point| {
+    fn is_read(&self, at: &[i64]) -> PictureCell {
+        let read = |point: &OffsetVector| {
             let is_there = point.iter().zip(at).all(|(offset, &at)| offset.is_none_or(|offset| offset == at));
             match (is_there, point.iter().any(Option::is_none)) {
-                (false, _) => Element::Unread,
-                (true, true) => Element::Perhaps,
-                (true, false) => Element::Read,
+                (false, _) => PictureCell::Unread,
+                (true, true) => PictureCell::Perhaps,
+                (true, false) => PictureCell::Read,
             }
         };
-        self.points.iter().map(read).max().unwrap_or(Element::Unread)
+        self.points.iter().map(read).max().unwrap_or(PictureCell::Unread)
     }
 
     /// The offsets that are shown of a dimension: all that are read, the origin, and those around it.

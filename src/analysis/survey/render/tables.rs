@@ -59,9 +59,9 @@ pub struct Hypothesis {
 }
 
 /// What a hypothesis says is common, and whether a computation is of that kind.
-type Statement = (&'static str, fn(&Category) -> bool);
+type Conjecture = (&'static str, fn(&Category) -> bool);
 
-const HYPOTHESES: [Statement; 5] = [
+const HYPOTHESES: [Conjecture; 5] = [
     (
         "arrays are read in a static pattern: constant offsets from induction variables or multiples of them",
         Category::is_static,
@@ -78,7 +78,7 @@ const HYPOTHESES: [Statement; 5] = [
 /// What the rows of a table add up to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Whole {
+pub enum TableTotal {
     /// Array computations: assignments with one of the arrays that flow to them.
     Computations,
     /// Assignments to which arrays flow.
@@ -87,13 +87,13 @@ pub enum Whole {
     Specifications,
 }
 
-impl Whole {
+impl TableTotal {
     /// The name in reports and data.
     pub fn name(self) -> &'static str {
         match self {
-            Whole::Computations => "computations",
-            Whole::Assignments => "assignments",
-            Whole::Specifications => "specifications",
+            TableTotal::Computations => "computations",
+            TableTotal::Assignments => "assignments",
+            TableTotal::Specifications => "specifications",
         }
     }
 }
@@ -109,19 +109,19 @@ pub struct Table {
     /// What is counted.
     #[serde(rename = "counts")]
     #[cfg_attr(test, schemars(with = "String", extend("enum" = ["computations", "assignments", "specifications"])))]
-    pub whole: Whole,
+    pub whole: TableTotal,
     /// What each key of a row says.
     pub columns: Vec<&'static str>,
     /// What the rows add up to.
     pub total: u64,
     /// The rows.
-    pub rows: Vec<Row>,
+    pub rows: Vec<TableRow>,
 }
 
 /// A row of a table.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(JsonSchema))]
-pub struct Row {
+pub struct TableRow {
     /// One for each column.
     pub keys: Vec<String>,
     /// How many.
@@ -135,9 +135,9 @@ pub struct Row {
     pub is_rest: bool,
 }
 
-impl Row {
+impl TableRow {
     fn new(keys: &[&str], phrase: &'static str, count: u64) -> Self {
-        Row { keys: keys.iter().map(|&key| key.to_owned()).collect(), count, percent: 0.0, phrase, is_rest: false }
+        TableRow { keys: keys.iter().map(|&key| key.to_owned()).collect(), count, percent: 0.0, phrase, is_rest: false }
     }
 }
 
@@ -180,7 +180,13 @@ impl StudyTables {
     }
 }
 
-fn table(id: &'static str, title: &'static str, whole: Whole, columns: &[&'static str], mut rows: Vec<Row>) -> Table {
+fn table(
+    id: &'static str,
+    title: &'static str,
+    whole: TableTotal,
+    columns: &[&'static str],
+    mut rows: Vec<TableRow>,
+) -> Table {
     let total = rows.iter().map(|row| row.count).sum();
     rows.iter_mut().for_each(|row| row.percent = rounded(row.count, total));
     Table { id, title, whole, columns: columns.to_vec(), total, rows }
@@ -200,21 +206,22 @@ fn rows<T, const N: usize>(
     histogram: &Histogram<T>,
     keyed: impl IntoIterator<Item = ([&'static str; N], &'static str)>,
     keys: impl Fn(&T) -> [&'static str; N],
-) -> Vec<Row> {
+) -> Vec<TableRow> {
     let counts = grouped(histogram, keys);
-    let row = |(keys, phrase): ([&'static str; N], _)| Row::new(&keys, phrase, counts.get(&keys).copied().unwrap_or(0));
+    let row =
+        |(keys, phrase): ([&'static str; N], _)| TableRow::new(&keys, phrase, counts.get(&keys).copied().unwrap_or(0));
     keyed.into_iter().map(row).collect()
 }
 
 /// A row for each number that the things of a histogram have; everything from `most` on is one row.
-fn numbers<T>(histogram: &Histogram<T>, most: u32, number: impl Fn(&T) -> u32) -> Vec<Row> {
+fn numbers<T>(histogram: &Histogram<T>, most: u32, number: impl Fn(&T) -> u32) -> Vec<TableRow> {
     let counts = grouped(histogram, |thing| number(thing).min(most));
     let label = |number: u32| if number == most { format!("{number} or more") } else { number.to_string() };
-    counts.into_iter().map(|(number, count)| Row::new(&[&label(number)], "", count)).collect()
+    counts.into_iter().map(|(number, count)| TableRow::new(&[&label(number)], "", count)).collect()
 }
 
 /// The rows, most frequent first; equal ones stay in order.
-fn by_count(mut rows: Vec<Row>) -> Vec<Row> {
+fn by_count(mut rows: Vec<TableRow>) -> Vec<TableRow> {
     rows.sort_by_key(|row| std::cmp::Reverse(row.count));
     rows
 }
@@ -250,7 +257,7 @@ fn agreement(category: &Category) -> &'static str {
 
 /// The tables of the classes of computations.
 fn of_categories(categories: &Histogram<Category>) -> Vec<Table> {
-    let computations = |id, title, columns, rows| table(id, title, Whole::Computations, columns, rows);
+    let computations = |id, title, columns, rows| table(id, title, TableTotal::Computations, columns, rows);
     let left = LeftClass::ALL.iter().map(|class| ([class.name()], class.phrase()));
     let right = RightClass::ALL.iter().map(|class| ([class.name()], class.phrase()));
     let mut patterns = Vec::new();
@@ -271,7 +278,7 @@ fn of_categories(categories: &Histogram<Category>) -> Vec<Table> {
     ];
     let reuse = |category: &Category| category.reuse.map_or(["other", "-"], |reuse| ["static", reuse.name()]);
     let sides = grouped(categories, |category| [left_group(category), right_group(category), agreement(category)]);
-    let sides = sides.into_iter().map(|(keys, count)| Row::new(&keys, "", count)).collect();
+    let sides = sides.into_iter().map(|(keys, count)| TableRow::new(&keys, "", count)).collect();
     let mut relations = Vec::new();
     for relation in Relation::ALL {
         relations.push(([relation.name(), "as written"], relation.phrase()));
@@ -336,7 +343,7 @@ fn of_categories(categories: &Histogram<Category>) -> Vec<Table> {
 
 /// The tables of numbers of things.
 fn of_numbers(counts: &Counts) -> [Table; 4] {
-    use Whole::{Assignments, Computations};
+    use TableTotal::{Assignments, Computations};
     let one = |id, title, whole, column, histogram: &Histogram<u32>, most| {
         table(id, title, whole, &[column], numbers(histogram, most, |&number| number))
     };
@@ -357,16 +364,16 @@ fn of_numbers(counts: &Counts) -> [Table; 4] {
 }
 
 fn shapes(counts: &Counts) -> Table {
-    let all = counts.shapes.iter().map(|(shape, &count)| Row::new(&[shape], "", count)).collect();
+    let all = counts.shapes.iter().map(|(shape, &count)| TableRow::new(&[shape], "", count)).collect();
     let mut rows = by_count(all);
     let rarer = rows.split_off(FREQUENT_SHAPES.min(rows.len()));
     let rare: u64 = rarer.iter().map(|row| row.count).sum();
-    let rest = Row::new(&[&format!("{} {REST_OF_SHAPES}", rarer.len())], "", rare);
-    rows.push(Row { is_rest: true, ..rest });
+    let rest = TableRow::new(&[&format!("{} {REST_OF_SHAPES}", rarer.len())], "", rare);
+    rows.push(TableRow { is_rest: true, ..rest });
     let phrase = "no neighbourhood pattern, or its reads don't agree";
-    rows.push(Row::new(&["no shape"], phrase, counts.computations() - counts.shapes.values().sum::<u64>()));
+    rows.push(TableRow::new(&["no shape"], phrase, counts.computations() - counts.shapes.values().sum::<u64>()));
     let title = "Most frequent shapes (offsets that are read; * is everything)";
-    table(SHAPES, title, Whole::Computations, &["shape"], rows)
+    table(SHAPES, title, TableTotal::Computations, &["shape"], rows)
 }
 
 fn outcomes(counts: &Counts) -> Table {
@@ -376,13 +383,13 @@ fn outcomes(counts: &Counts) -> Table {
     let keyed = SpecificationOutcome::all().map(|outcome| ([group(outcome), outcome.name()], outcome.phrase()));
     let rows = rows(&counts.outcomes, keyed, |&outcome| [group(outcome), outcome.name()]);
     let title = "What can be specified, and why nothing";
-    table(OUTCOMES, title, Whole::Computations, &["specification", "which"], rows)
+    table(OUTCOMES, title, TableTotal::Computations, &["specification", "which"], rows)
 }
 
 /// The tables of the classes of specifications.
 fn of_specifications(counts: &Counts) -> [Table; 5] {
     let classes = &counts.specifications;
-    let specifications = |id, title, columns, rows| table(id, title, Whole::Specifications, columns, rows);
+    let specifications = |id, title, columns, rows| table(id, title, TableTotal::Specifications, columns, rows);
     let bounds = |kind| Bound::ALL.iter().map(move |bound| ([kind, bound.name()], ""));
     let kinds = ["stencil", "access"].into_iter().flat_map(bounds);
     let mut actions = Vec::new();

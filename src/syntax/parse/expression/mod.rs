@@ -3,12 +3,12 @@
 //! Entry point: [`expression`]; result: one [`Expression`]. Operator precedence: `climb` reads operand after
 //! operand and keeps the operators that still wait for one on a stack, so a sum of any length costs no depth, and the
 //! operators of one level become one flat node. Depth is spent on brackets and on prefix operators only, and
-//! [`Context::nested`](super::lexical::Context::nested) bounds both.
+//! [`Context::nested`](super::lexical::ParseContext::nested) bounds both.
 
 use smallvec::SmallVec;
 
 use super::bracketed::{array_constructor, bracketed};
-use super::lexical::{Context, Input, Parsed, fail, identifier, parenthesised};
+use super::lexical::{Input, ParseContext, Parsed, fail, identifier, parenthesised};
 use super::literal::{character, logical, named_constant_prefix, number};
 use super::reference::{argument_list, reference};
 use crate::syntax::ast::expression::{
@@ -29,18 +29,18 @@ const POWER: u8 = 10;
 const OPERAND: u8 = 11;
 
 /// R1022 expr.
-pub fn expression<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+pub fn expression<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     climb(cx, input, DEFINED)
 }
 
 /// R1001 primary with a sign or another prefix operator in front, and no binary operator behind it: a value between
 /// slashes (R845 data-stmt-constant), where `/` and `*` mean something else.
-pub fn operand<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+pub fn operand<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     climb(cx, input, OPERAND)
 }
 
 /// An operator that waits for its last operand. Each binds more tightly than the one below it on the stack.
-enum Waiting<'i> {
+enum PendingOperator<'i> {
     /// A prefix operator; operators of level `floor` and above belong to its operand.
     Unary { start: Input<'i>, operator: UnaryOperator, floor: u8 },
     /// Operators of one level, all but the last with both operands.
@@ -56,11 +56,11 @@ enum Left {
 }
 
 /// The waiting operators, innermost last. There are rarely more than two.
-type Stack<'i> = SmallVec<[Waiting<'i>; 2]>;
+type Stack<'i> = SmallVec<[PendingOperator<'i>; 2]>;
 
 /// Reads an operand and all operators of level `floor` and above that follow it: operator precedence with a stack of
 /// its own, so that only brackets recurse.
-fn climb<'i>(cx: &Context<'_>, input: Input<'i>, floor: u8) -> Parsed<'i, Expression> {
+fn climb<'i>(cx: &ParseContext<'_>, input: Input<'i>, floor: u8) -> Parsed<'i, Expression> {
     if matches!(input.first(), Some(b'+' | b'-' | b'.')) {
         return operation(cx, input, None, floor);
     }
@@ -74,7 +74,7 @@ fn climb<'i>(cx: &Context<'_>, input: Input<'i>, floor: u8) -> Parsed<'i, Expres
 
 /// The same for more than a lone operand; the first operand may be read already.
 fn operation<'i>(
-    cx: &Context<'_>,
+    cx: &ParseContext<'_>,
     input: Input<'i>,
     first: Option<(Input<'i>, Expression)>,
     floor: u8,
@@ -85,15 +85,15 @@ fn operation<'i>(
     loop {
         let inner_floor = match waiting.last() {
             None => floor,
-            Some(Waiting::Unary { floor, .. }) => *floor,
-            Some(Waiting::Binary { level, .. }) => level + 1,
+            Some(PendingOperator::Unary { floor, .. }) => *floor,
+            Some(PendingOperator::Binary { level, .. }) => level + 1,
         };
         let (rest, value) = match known.take() {
             Some(known) => known,
             None => {
                 if let Some((operator, floor, behind)) = prefix_operator(cx, start, inner_floor) {
                     cx.descend(start)?;
-                    waiting.push(Waiting::Unary { start, operator, floor });
+                    waiting.push(PendingOperator::Unary { start, operator, floor });
                     start = behind;
                     continue;
                 }
@@ -109,7 +109,7 @@ fn operation<'i>(
                     Left::Operand(first) => Box::new(Operations { first, rest: SmallVec::new() }),
                     Left::Operations(operations) => operations,
                 };
-                waiting.push(Waiting::Binary { start: begin, operations, operator, level });
+                waiting.push(PendingOperator::Binary { start: begin, operations, operator, level });
                 start = behind;
             }
             _ => {
@@ -132,17 +132,22 @@ struct Operand<'i> {
 
 /// Gives an operand to the waiting operators that bind it more tightly than the next operator, which is of this level
 /// (0: there is none). Returns what stands in front of the next operator, and where that begins.
-fn reduce<'i>(cx: &Context<'_>, waiting: &mut Stack<'i>, operand: Operand<'i>, next_level: u8) -> (Left, Input<'i>) {
+fn reduce<'i>(
+    cx: &ParseContext<'_>,
+    waiting: &mut Stack<'i>,
+    operand: Operand<'i>,
+    next_level: u8,
+) -> (Left, Input<'i>) {
     let Operand { mut value, start: mut begin, rest } = operand;
     while let Some(top) = waiting.pop() {
         match top {
-            Waiting::Unary { start, operator, floor } if next_level < floor => {
+            PendingOperator::Unary { start, operator, floor } if next_level < floor => {
                 cx.ascend(1);
                 let kind = ExpressionKind::Unary(operator, Box::new(value));
                 value = Expression { kind, span: cx.span(start, rest) };
                 begin = start;
             }
-            Waiting::Binary { start, mut operations, operator, level } if next_level <= level => {
+            PendingOperator::Binary { start, mut operations, operator, level } if next_level <= level => {
                 operations.rest.push((operator, value));
                 if next_level == level {
                     return (Left::Operations(operations), start);
@@ -160,7 +165,7 @@ fn reduce<'i>(cx: &Context<'_>, waiting: &mut Stack<'i>, operand: Operand<'i>, n
 }
 
 /// The node of finished operations.
-fn node(cx: &Context<'_>, start: Input<'_>, rest: Input<'_>, operations: Box<Operations>) -> Expression {
+fn node(cx: &ParseContext<'_>, start: Input<'_>, rest: Input<'_>, operations: Box<Operations>) -> Expression {
     Expression { kind: ExpressionKind::Binary(operations), span: cx.span(start, rest) }
 }
 
@@ -169,7 +174,11 @@ fn node(cx: &Context<'_>, start: Input<'_>, rest: Input<'_>, operations: Box<Ope
 ///
 /// As an extension a sign may follow another operator: `a*-b`, `x**-2`, `a + -b*c`. It then takes in what binds more
 /// tightly than the operator in front of it, a power at least.
-fn prefix_operator<'i>(cx: &Context<'_>, input: Input<'i>, inner_floor: u8) -> Option<(UnaryOperator, u8, Input<'i>)> {
+fn prefix_operator<'i>(
+    cx: &ParseContext<'_>,
+    input: Input<'i>,
+    inner_floor: u8,
+) -> Option<(UnaryOperator, u8, Input<'i>)> {
     let sign_floor = if inner_floor <= MULTIPLICATION { MULTIPLICATION } else { POWER };
     match input {
         [b'+', rest @ ..] => Some((UnaryOperator::Plus, sign_floor, rest)),
@@ -190,7 +199,7 @@ fn starts_operand(input: Input<'_>) -> bool {
 }
 
 /// R1001 primary.
-fn primary<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+fn primary<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     match input.first() {
         Some(b'(') if input.starts_with(b"(/") && !input.starts_with(b"(/=") => {
             array_constructor(cx, input, "(/", "/)")
@@ -215,7 +224,7 @@ fn primary<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
 }
 
 /// A constant, or R908 substring of one.
-fn substring<'i>(cx: &Context<'_>, input: Input<'i>, constant: Parsed<'i, Expression>) -> Parsed<'i, Expression> {
+fn substring<'i>(cx: &ParseContext<'_>, input: Input<'i>, constant: Parsed<'i, Expression>) -> Parsed<'i, Expression> {
     let (rest, constant) = constant?;
     let is_text = matches!(&constant.kind, ExpressionKind::Literal(literal) if literal.kind == LiteralKind::Character);
     if !is_text || rest.first() != Some(&b'(') {
@@ -227,7 +236,7 @@ fn substring<'i>(cx: &Context<'_>, input: Input<'i>, constant: Parsed<'i, Expres
 
 /// R901 designator, R1520 function-reference, R756 structure-constructor: as an expression. A quote behind what looks
 /// like one makes it the prefix of a constant.
-fn designator<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+fn designator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     if !input.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || matches!(byte, b'_' | b'$')) {
         return fail(input, "an expression");
     }
@@ -241,7 +250,7 @@ fn designator<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> 
 }
 
 /// DEC `%val(x)` and its like.
-fn percent_function<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+fn percent_function<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, name) = identifier(cx, &input[1..])?;
     let (rest, argument) = parenthesised(cx, rest, |inner| expression(cx, inner))?;
     let kind = ExpressionKind::PercentFunction(name, Box::new(argument));
@@ -273,7 +282,7 @@ pub(super) fn intrinsic_operator(name: &[u8]) -> Option<(u8, BinaryOperator)> {
 }
 
 /// R1007 to R1021 and R1023: the binary operator at the beginning of `input`, its level, and what follows it.
-fn binary_operator<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<(u8, BinaryOperator, Input<'i>)> {
+fn binary_operator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(u8, BinaryOperator, Input<'i>)> {
     let (length, level, operator) = match input {
         [b'*', b'*', ..] => (2, POWER, BinaryOperator::Power),
         [b'*', ..] => (1, MULTIPLICATION, BinaryOperator::Multiply),

@@ -9,7 +9,7 @@ use super::assignment::{assignment, elsewhere, forall, where_statement};
 use super::classify::is_assignment;
 use super::declaration::{declaration_by_macro, specification_statement};
 use super::end::{end_ahead, end_statement};
-use super::lexical::{Context, Input, Parsed, Trouble, blank, end_of_statement, fail, identifier, word_length};
+use super::lexical::{Input, ParseContext, Parsed, Trouble, blank, end_of_statement, fail, identifier, word_length};
 use super::lookahead::{Lookahead, any, bracket, end, end_or_bracket, not_double, number, output_list};
 use super::reference::reference;
 use super::{allocation, control, do_loop, format, image, io, select};
@@ -18,13 +18,13 @@ use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{EndOf, Statement, StatementKind};
 
 /// Parses what stands behind a keyword.
-type Parser = for<'a, 'c, 'i> fn(&'a Context<'c>, Input<'i>) -> Parsed<'i, StatementKind>;
+type StatementParser = for<'a, 'c, 'i> fn(&'a ParseContext<'c>, Input<'i>) -> Parsed<'i, StatementKind>;
 
 /// A leading keyword: its words, whether what stands behind it fits, and the parser of that.
-type Lead = (&'static str, Lookahead, Parser);
+type StatementKeyword = (&'static str, Lookahead, StatementParser);
 
 /// Actions and construct headers by their first letter; of two that begin alike the longer stands first.
-fn leads(first_letter: u8) -> &'static [Lead] {
+fn leads(first_letter: u8) -> &'static [StatementKeyword] {
     match first_letter {
         b'a' => &[
             ("allocate", bracket, allocation::allocate),
@@ -108,7 +108,7 @@ fn leads(first_letter: u8) -> &'static [Lead] {
 /// What stands behind a keyword at the beginning of `input`. A blank in `words` is optional in the text. In free form
 /// the keyword must end there; a number may follow directly (`goto10`), as compilers allow, but no name that begins
 /// with a digit.
-fn behind_keyword<'i>(cx: &Context<'_>, words: &str, input: Input<'i>) -> Option<Input<'i>> {
+fn behind_keyword<'i>(cx: &ParseContext<'_>, words: &str, input: Input<'i>) -> Option<Input<'i>> {
     let mut rest = input;
     for byte in words.bytes() {
         rest = if byte == b' ' { blank(rest) } else { rest.strip_prefix(&[byte])? };
@@ -118,7 +118,7 @@ fn behind_keyword<'i>(cx: &Context<'_>, words: &str, input: Input<'i>) -> Option
 }
 
 /// Runs the parser of the leading keyword, if it is one of an action or of a construct header.
-fn keyword_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
+fn keyword_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     leads(*input.first()?).iter().find_map(|(words, fits, parser)| {
         let rest = behind_keyword(cx, words, input)?;
         fits(rest).then(|| if cx.leaves_out_actions() && *words != "block" { left_out(rest) } else { parser(cx, rest) })
@@ -131,7 +131,7 @@ fn left_out(input: Input<'_>) -> Parsed<'_, StatementKind> {
 }
 
 /// The statement that a one-line IF governs (R515 action-stmt), to the end of the text.
-pub fn action<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statement> {
+pub fn action<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statement> {
     let (rest, kind) = if is_assignment(input) {
         assignment(cx, input)?
     } else {
@@ -145,7 +145,7 @@ pub fn action<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, Statement> {
 }
 
 /// Parses a logical statement. What is not understood becomes [`StatementKind::Unparsed`].
-pub fn statement(cx: &Context<'_>, logical: &LogicalStatement) -> Statement {
+pub fn statement(cx: &ParseContext<'_>, logical: &LogicalStatement) -> Statement {
     cx.begin_statement(logical.end);
     let input = cx.source.text(logical);
     let (construct_name, rest) = construct_name(cx, input);
@@ -165,7 +165,7 @@ pub fn statement(cx: &Context<'_>, logical: &LogicalStatement) -> Statement {
 }
 
 /// A whole statement behind its construct name.
-fn complete<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+fn complete<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if is_assignment(input) && !is_parameter_without_brackets(cx, input) {
         if cx.leaves_out_actions() {
             return left_out(input);
@@ -201,14 +201,14 @@ fn ends_action(of: EndOf) -> bool {
 }
 
 /// `parameter x = 1` in fixed form, which reads like an assignment to `parameterx` but for the blank in the source.
-fn is_parameter_without_brackets(cx: &Context<'_>, input: Input<'_>) -> bool {
+fn is_parameter_without_brackets(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let Some(name) = input.strip_prefix(b"parameter") else { return false };
     let gap = |at: u32| cx.source.span(at - 1, at).end < cx.source.span(at, at + 1).start;
     name.first().is_some_and(u8::is_ascii_alphabetic) && gap(cx.offset(name))
 }
 
 /// The construct name in front of a statement (`outer:`), and what follows it.
-fn construct_name<'i>(cx: &Context<'_>, input: Input<'i>) -> (Option<Identifier>, Input<'i>) {
+fn construct_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> (Option<Identifier>, Input<'i>) {
     let length = word_length(input);
     match &input[length..] {
         [b':', next, ..] if *next != b':' && *next != b'=' => match identifier(cx, input) {
@@ -229,7 +229,7 @@ fn has_macro_name(input: Input<'_>) -> bool {
 ///
 /// In a preprocessed file any name may be one. Elsewhere a statement `foo(x)` is more likely a CALL without its
 /// keyword, so only names that are written as macros are (`FATAL_ERROR(msg)` in capitals in free form, `__Iam__('x')`).
-fn macro_statement<'i>(cx: &Context<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+fn macro_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if input == HIDDEN_STATEMENT {
         return reference(cx, input).map(|(rest, name)| (rest, StatementKind::MacroStatement(name)));
     }

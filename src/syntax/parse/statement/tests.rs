@@ -9,7 +9,7 @@ use crate::syntax::visit::walk_subexpressions;
 
 /// A statement as its variant and its top-level expressions, or the reason why it was not understood.
 fn outline_of(source: &Prescanned) -> String {
-    let cx = Context::new(source, ParsedStatements::All);
+    let cx = ParseContext::new(source, ParsedStatements::All);
     let statement = statement(&cx, &source.statements[0]);
     if let StatementKind::Unparsed(reason) = &statement.kind {
         return reason.clone();
@@ -154,7 +154,7 @@ fn parameters_without_brackets_are_told_by_the_blank() {
 #[test]
 fn subexpressions_come_outer_first() {
     let source = cooked(SourceForm::Free, "x=a(i+1)*f(b(:n))");
-    let cx = Context::new(&source, ParsedStatements::All);
+    let cx = ParseContext::new(&source, ParsedStatements::All);
     let statement = statement(&cx, &source.statements[0]);
     let names = cx.names.borrow();
     let mut texts = Vec::new();

@@ -1,12 +1,12 @@
 //! The changes that are tried: slips that people make, undone.
 
-use super::world::{ArrayId, Changed, JudgedStatement};
+use super::world::{ArrayId, ChangedComputation, JudgedStatement};
 use crate::analysis::stencil::check::input::CheckInput;
 use crate::analysis::stencil::check::notation;
 use crate::analysis::stencil::computations::{
     AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenForm, WrittenSubscript,
 };
-use crate::region::Place;
+use crate::region::DecodedIndex;
 use crate::source::Span;
 use crate::values::ArrayKey;
 
@@ -34,7 +34,7 @@ pub enum Slip {
 
 /// Where a change is made.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Site {
+pub enum ChangeSite {
     /// In a reference on the right side, or one that flows to it.
     Reference(ArrayId),
     /// In the definition of a scalar that is an index.
@@ -49,7 +49,7 @@ pub struct Change {
     /// What kind of slip it undoes.
     pub slip: Slip,
     /// Where.
-    pub site: Site,
+    pub site: ChangeSite,
     /// The source that is replaced.
     pub span: Span,
     /// By what.
@@ -57,7 +57,7 @@ pub struct Change {
     /// The subscripts of the reference before and after, as they are written; none if they stay.
     pub subscripts: [Vec<String>; 2],
     /// What comes of it.
-    pub changed: Changed,
+    pub changed: ChangedComputation,
 }
 
 impl Change {
@@ -118,9 +118,16 @@ pub fn of_reference(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: 
         else {
             continue;
         };
-        let changed = Changed { left: None, reads: [(array, reads)].into() };
+        let changed = ChangedComputation { left: None, reads: [(array, reads)].into() };
         let subscripts = [texts.clone(), new.texts];
-        found.push(Change { slip: new.slip, site: Site::Reference(array), span, replacement, subscripts, changed });
+        found.push(Change {
+            slip: new.slip,
+            site: ChangeSite::Reference(array),
+            span,
+            replacement,
+            subscripts,
+            changed,
+        });
     }
     found
 }
@@ -158,11 +165,11 @@ pub fn of_left_side(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<
         let replacement = notation::reference_with(input.scopes.tree, pattern.span, &pattern.subscripts, &new.texts)
             .filter(|_| is_possible);
         let Some(replacement) = replacement else { continue };
-        let changed = Changed { left: Some(changed), ..Changed::default() };
+        let changed = ChangedComputation { left: Some(changed), ..ChangedComputation::default() };
         let subscripts = [texts.clone(), new.texts];
         found.push(Change {
             slip: new.slip,
-            site: Site::LeftSide,
+            site: ChangeSite::LeftSide,
             span: pattern.span,
             replacement,
             subscripts,
@@ -227,7 +234,7 @@ fn subscripts(
                 }
             }
             Coordinate::Absolute(AbsoluteIndex { place, form }) if place.is_some() || is_direct => {
-                if let Some(Place::Fixed(value)) = place.map(Place::of) {
+                if let Some(DecodedIndex::Fixed(value)) = place.map(DecodedIndex::decode) {
                     for value in distances().filter_map(|by| value.checked_add(by)) {
                         add(Slip::FixedIndex, Coordinate::Absolute(AbsoluteIndex::constant(value)), value.to_string());
                     }
@@ -364,10 +371,10 @@ pub fn renamed(
     let mut reads = judged.reads(to).to_vec();
     reads.extend(moved);
     let replacement = with_name(input, span, judged.spelling(from), judged.spelling(to))?;
-    let changed = Changed { left: None, reads: [(from, kept), (to, reads)].into() };
+    let changed = ChangedComputation { left: None, reads: [(from, kept), (to, reads)].into() };
     Some(Change {
         slip: Slip::Name,
-        site: Site::Reference(from),
+        site: ChangeSite::Reference(from),
         span,
         replacement,
         subscripts: Default::default(),

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use super::change::{Change, Site};
+use super::change::{Change, ChangeSite};
 use super::world::JudgedStatement;
 use crate::analysis::stencil::check::input::CheckInput;
 use crate::source::{Span, is_name_byte};
@@ -37,9 +37,9 @@ impl<'s> Conventions<'s> {
     /// How many more deviant subscripts a reference has after a change than before; below 0 if it has fewer.
     pub fn deviation(&self, judged: &JudgedStatement<'s>, change: &Change) -> isize {
         let array = match change.site {
-            Site::Reference(array) => judged.key(array),
-            Site::LeftSide => judged.computation.left.array.as_ref(),
-            Site::Definition => None,
+            ChangeSite::Reference(array) => judged.key(array),
+            ChangeSite::LeftSide => judged.computation.left.array.as_ref(),
+            ChangeSite::Definition => None,
         };
         let Some(array) = array else { return 0 };
         let [before, after] = change.subscripts.each_ref().map(|texts| self.deviant(array, change.span, texts));

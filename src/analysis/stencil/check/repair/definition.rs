@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::change::{Change, Site, distances, moved_bound, slip_of};
-use super::world::{ArrayId, Changed, JudgedStatement};
+use super::change::{Change, ChangeSite, distances, moved_bound, slip_of};
+use super::world::{ArrayId, ChangedComputation, JudgedStatement};
 use crate::analysis::stencil::check::input::CheckInput;
 use crate::analysis::stencil::check::notation;
 use crate::analysis::stencil::computations::{ClassifiedRead, Coordinate};
@@ -31,7 +31,7 @@ fn of_name(input: CheckInput<'_>, judged: &JudgedStatement<'_>, arrays: &[ArrayI
     let Some(span) = definition(input, judged, name) else { return Vec::new() };
     let Some(text) = notation::compact(input.scopes.tree, span) else { return Vec::new() };
     let moved = |by: i64| {
-        let mut changed = Changed::default();
+        let mut changed = ChangedComputation::default();
         for &array in arrays {
             let mut reads = judged.reads(array).to_vec();
             let mut moves = false;
@@ -52,7 +52,7 @@ fn of_name(input: CheckInput<'_>, judged: &JudgedStatement<'_>, arrays: &[ArrayI
         let replacement = moved_bound(&text, by);
         Some(Change {
             slip: slip_of(by),
-            site: Site::Definition,
+            site: ChangeSite::Definition,
             span,
             replacement,
             subscripts: Default::default(),

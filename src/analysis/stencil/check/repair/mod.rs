@@ -29,7 +29,7 @@ pub use convention::Conventions;
 pub use world::{JudgedGroup, JudgedStatement};
 
 /// Equally likely changes that are told together.
-const MOST_TOLD: usize = 3;
+const MOST_HINTS: usize = 3;
 /// Reads beyond which no change is tried: the time grows with their square.
 const MOST_READS: usize = 200;
 
@@ -89,7 +89,7 @@ impl<'j, 's> Repairs<'j, 's> {
         };
         candidates.retain(|(one, _)| is_as_likely(one));
         candidates.sort_by_key(|(_, change)| (change.growth(), change.site, change.span));
-        if candidates.len() > MOST_TOLD {
+        if candidates.len() > MOST_HINTS {
             return Vec::new();
         }
         candidates.into_iter().map(|(_, change)| change).collect()
@@ -97,10 +97,10 @@ impl<'j, 's> Repairs<'j, 's> {
 }
 
 /// Adds changes to a finding that they clear.
-pub fn add(input: CheckInput<'_>, told: &[&Change], finding: &mut Finding) {
+pub fn add(input: CheckInput<'_>, hints: &[&Change], finding: &mut Finding) {
     let mut ways: Vec<String> = Vec::new();
-    for change in told {
-        let location = Location::of(&input.scopes.tree.source.texts, change.span);
+    for change in hints {
+        let location = Location::from_span(&input.scopes.tree.source.texts, change.span);
         let is_here = location.start.line == finding.location.start.line && location.path == finding.location.path;
         let place = if is_here { String::new() } else { format!(" in line {}", location.start.line) };
         let Some(now) = notation::compact(input.scopes.tree, change.span) else { continue };

@@ -1,6 +1,6 @@
 //! The order in which people write reads, which tells apart changes that are otherwise as likely.
 
-use super::change::{Change, Site, Slip};
+use super::change::{Change, ChangeSite, Slip};
 use super::world::{ArrayId, JudgedStatement};
 use crate::analysis::stencil::computations::{Axis, ClassifiedRead, Coordinate};
 use crate::source::Span;
@@ -13,7 +13,7 @@ pub type Disorder = (usize, bool);
 /// computation. Of two references that are the same by mistake either may be the wrong one: people write the offsets of
 /// a statement in one direction, `a(i+1) - a(i-1)` beside `b(i+1) - b(i-1)`, and rather upwards than downwards.
 pub fn disorder(judged: &JudgedStatement<'_>, change: &Change) -> Disorder {
-    let Site::Reference(array) = change.site else { return Disorder::default() };
+    let ChangeSite::Reference(array) = change.site else { return Disorder::default() };
     let Some(after) = change.changed.reads.get(&array) else { return Disorder::default() };
     if matches!(change.slip, Slip::Swap | Slip::Variable) {
         return (unusual_axes(judged, array, change.span, after), false);
@@ -27,14 +27,14 @@ pub fn disorder(judged: &JudgedStatement<'_>, change: &Change) -> Disorder {
         return Disorder::default();
     }
     let (upwards, downwards) = count_directions(after);
-    let (mut up_elsewhere, mut down_elsewhere) = (0, 0);
+    let (mut up_in_others, mut down_in_others) = (0, 0);
     for other in others(judged, array) {
         let (up, down) = count_directions(judged.reads(other));
-        up_elsewhere += up;
-        down_elsewhere += down;
+        up_in_others += up;
+        down_in_others += down;
     }
     let is_downwards = downwards > upwards;
-    (upwards.min(downwards), is_downwards != (down_elsewhere > up_elsewhere))
+    (upwards.min(downwards), is_downwards != (down_in_others > up_in_others))
 }
 
 /// The other arrays of a computation.
@@ -50,8 +50,8 @@ fn unusual_axes(judged: &JudgedStatement<'_>, array: ArrayId, span: Span, after:
     let differing = |other: &[Option<Axis>]| {
         own.iter().zip(other).filter(|(one, other)| one.is_some() && other.is_some() && one != other).count()
     };
-    let elsewhere = others(judged, array).flat_map(|other| judged.reads(other));
-    let of_reads = elsewhere.chain(after.iter().filter(|read| read.span != span));
+    let other_reads = others(judged, array).flat_map(|other| judged.reads(other));
+    let of_reads = other_reads.chain(after.iter().filter(|read| read.span != span));
     of_reads.map(|read| differing(&axes_of(read))).sum::<usize>() + differing(&judged.computation.left.subscripts)
 }
 

@@ -115,7 +115,7 @@ impl<'s> JudgedStatement<'s> {
 
 /// What a change makes of a computation.
 #[derive(Clone, Debug, Default)]
-pub struct Changed {
+pub struct ChangedComputation {
     /// The left side, if it changes.
     pub left: Option<LeftSide>,
     /// The reads of the arrays that change.
@@ -123,7 +123,7 @@ pub struct Changed {
 }
 
 /// Whether after a change all holds that is specified of a computation.
-pub fn conforms(input: CheckInput<'_>, judged: &JudgedStatement<'_>, changed: &Changed) -> bool {
+pub fn conforms(input: CheckInput<'_>, judged: &JudgedStatement<'_>, changed: &ChangedComputation) -> bool {
     let left = changed.left.as_ref().unwrap_or(&judged.computation.left);
     (0..judged.groups.len()).all(|number| {
         let group = &judged.groups[number];

@@ -5,21 +5,21 @@ use std::rc::Rc;
 use fixedbitset::FixedBitSet;
 
 /// Levels of the path (0 is the root), as bits; `None`: none. They are shared between a statement and those above it.
-pub(super) type Levels = Option<Rc<FixedBitSet>>;
+pub(super) type PathLevels = Option<Rc<FixedBitSet>>;
 
 /// What keeps the search below a statement from being complete: the levels of the path at which the causes stand.
 #[derive(Clone, Default)]
 pub(super) struct LeftOut {
     /// Something was cut off as history of these.
-    pub(super) history: Levels,
+    pub(super) history: PathLevels,
     /// A ring leads back to these.
-    pub(super) rings: Levels,
+    pub(super) rings: PathLevels,
 }
 
 impl LeftOut {
     /// The last level of them.
     pub(super) fn deepest(&self) -> Option<usize> {
-        let deepest = |levels: &Levels| levels.as_ref().and_then(|levels| levels.maximum());
+        let deepest = |levels: &PathLevels| levels.as_ref().and_then(|levels| levels.maximum());
         deepest(&self.history).max(deepest(&self.rings))
     }
 
@@ -30,14 +30,14 @@ impl LeftOut {
     }
 }
 
-pub(super) fn insert(levels: &mut Levels, level: usize) {
+pub(super) fn insert(levels: &mut PathLevels, level: usize) {
     let levels = Rc::make_mut(levels.get_or_insert_default());
     levels.grow(level + 1);
     levels.insert(level);
 }
 
 /// Removes a level, and says whether it was there.
-pub(super) fn remove(levels: &mut Levels, level: usize) -> bool {
+pub(super) fn remove(levels: &mut PathLevels, level: usize) -> bool {
     let is_there = levels.as_ref().is_some_and(|levels| levels.contains(level));
     if is_there && let Some(levels) = levels {
         Rc::make_mut(levels).remove(level);
@@ -45,7 +45,7 @@ pub(super) fn remove(levels: &mut Levels, level: usize) -> bool {
     is_there
 }
 
-pub(super) fn join(levels: &mut Levels, others: &Levels) {
+pub(super) fn join(levels: &mut PathLevels, others: &PathLevels) {
     match (levels, others) {
         (_, None) => {}
         (levels @ None, Some(others)) => *levels = Some(Rc::clone(others)),

@@ -13,11 +13,11 @@
 //! not cut off so: what leads back to a statement of the path, at the distance at which it stands there, is as complete
 //! as that statement will be when it leaves the path.
 //!
-//! What a CALL gives to a scalar is a node like an assignment ([`Node`]): it reads what the procedure reads for it. Of
-//! one of which that is not known, all that it may read, and all that flows into it, is handed over.
+//! What a CALL gives to a scalar is a node like an assignment ([`FlowNode`]): it reads what the procedure reads for it.
+//! Of one of which that is not known, all that it may read, and all that flows into it, is handed over.
 //!
 //! Mostly there is no history: what flows to a statement does so within one iteration and around no ring, and all below
-//! it is [plain](Search::is_plain). Then no path matters, and what lies below is gathered in any order.
+//! it is [plain](FlowSearch::is_plain). Then no path matters, and what lies below is gathered in any order.
 
 mod distances;
 mod levels;
@@ -35,11 +35,11 @@ use rustc_hash::FxHashMap;
 
 use distances::{DistanceId, Distances};
 use levels::{LeftOut, insert};
-use node::{Node, NodeId, Nodes};
-use reaching::{Hop, Reaching, reaching, reaching_unvisited};
-use state::{DISTANCES, State, Step};
+use node::{FlowNode, FlowNodeId, Nodes};
+use reaching::{Hop, Inflow, reaching, reaching_unvisited};
+use state::{DISTANCES, PathStep, SearchState};
 
-use super::called::Call;
+use super::called::SubroutineCall;
 use super::contribution::{Contribution, Root, SharedDistance};
 use super::reads::reads;
 use super::subscript::ArrayReference;
@@ -58,21 +58,21 @@ const FOUND: usize = 1 << 21;
 const REMEMBERED: usize = 1 << 18;
 
 /// The search, with what is known of each assignment that was met so far.
-pub struct Search<'a, 't> {
+pub struct FlowSearch<'a, 't> {
     unit: &'a UnitContext<'t>,
     nodes: Nodes,
     /// For each node what it reads itself.
-    own: IndexVec<NodeId, Option<Rc<Own>>>,
+    own: IndexVec<FlowNodeId, Option<Rc<Own>>>,
     /// What the calls may read of which it is not known what they read.
     unknown_calls: FxHashMap<FlowPosition, Rc<Own>>,
     /// For each node what reaches it.
-    reaching: IndexVec<NodeId, Option<Rc<Reaching>>>,
+    reaching: IndexVec<FlowNodeId, Option<Rc<Inflow>>>,
     /// How many definitions these are.
     remembered: usize,
     /// For each node whether it is plain, once that is known.
-    plain: IndexVec<NodeId, Option<bool>>,
+    plain: IndexVec<FlowNodeId, Option<bool>>,
     distances: Distances,
-    state: State,
+    state: SearchState,
     visits: usize,
     hops: usize,
     /// How many definitions were found behind uses.
@@ -87,16 +87,16 @@ struct Own {
     taken: Option<BTreeSet<VariableId>>,
     /// If it is a call of which it is not known what it reads: the first node met of those for the variables that it
     /// may define. All of them read the same.
-    unknown_call: Option<NodeId>,
+    unknown_call: Option<FlowNodeId>,
 }
 
-impl<'a, 't> Search<'a, 't> {
+impl<'a, 't> FlowSearch<'a, 't> {
     /// A search in one unit.
     pub fn new(unit: &'a UnitContext<'t>) -> Self {
         let flow = unit.values.flow;
         let nodes = Nodes::new(flow.statements.len(), &flow.effects);
         let (count, variables) = (nodes.count(), flow.effects.variables.len());
-        Search {
+        FlowSearch {
             unit,
             nodes,
             own: index_vec![None; count],
@@ -105,7 +105,7 @@ impl<'a, 't> Search<'a, 't> {
             remembered: 0,
             plain: index_vec![None; count],
             distances: Distances::new(),
-            state: State::new(count, variables),
+            state: SearchState::new(count, variables),
             visits: 0,
             hops: 0,
             found: 0,
@@ -129,7 +129,7 @@ impl<'a, 't> Search<'a, 't> {
         root
     }
 
-    fn search(&mut self, node: NodeId, variable: Option<VariableId>) -> (Root, Vec<FlowPosition>) {
+    fn search(&mut self, node: FlowNodeId, variable: Option<VariableId>) -> (Root, Vec<FlowPosition>) {
         let mut root = Root::new(self.nodes.get(node).position());
         let mut through = Vec::new();
         self.state.meet(node, 0);
@@ -165,24 +165,24 @@ impl<'a, 't> Search<'a, 't> {
     }
 
     /// Of the nodes that flow to a root, in order, those of which everything belongs to it.
-    fn wholly_part(&mut self, root: &Root, mut through: Vec<NodeId>) -> Vec<NodeId> {
+    fn wholly_part(&mut self, root: &Root, mut through: Vec<FlowNodeId>) -> Vec<FlowNodeId> {
         // What flows into an unknown call is no part of the root.
         through.retain(|&node| self.own[node].as_ref().is_none_or(|own| own.unknown_call.is_none()));
-        let is_whole = |&node: &NodeId| {
+        let is_whole = |&node: &FlowNodeId| {
             let position = self.nodes.get(node).position();
             let own = self.own[node].iter().flat_map(|own| &own.reads);
             own.into_iter().all(|read| belongs(self.unit, root.position, position, read))
         };
-        let mut pending: Vec<NodeId> = through.iter().copied().filter(|node| !is_whole(node)).collect();
+        let mut pending: Vec<FlowNodeId> = through.iter().copied().filter(|node| !is_whole(node)).collect();
         if pending.is_empty() {
             return through;
         }
-        let mut reached_by: FxHashMap<NodeId, Vec<NodeId>> = FxHashMap::default();
+        let mut reached_by: FxHashMap<FlowNodeId, Vec<FlowNodeId>> = FxHashMap::default();
         for &node in &through {
             let reaching = self.reaching(node).unwrap_or_default();
             reaching.hops.iter().for_each(|hop| reached_by.entry(hop.node).or_default().push(node));
         }
-        let mut apart: BTreeSet<NodeId> = pending.iter().copied().collect();
+        let mut apart: BTreeSet<FlowNodeId> = pending.iter().copied().collect();
         while let Some(node) = pending.pop() {
             let users = reached_by.get(&node).into_iter().flatten().copied();
             pending.extend(users.filter(|&user| apart.insert(user)));
@@ -215,7 +215,7 @@ impl<'a, 't> Search<'a, 't> {
     }
 
     /// Counts a visit to a statement that was met, and says whether there are not too many.
-    fn is_within_limits(&mut self, root: &mut Root, node: NodeId) -> bool {
+    fn is_within_limits(&mut self, root: &mut Root, node: FlowNodeId) -> bool {
         self.visits += 1;
         let met = self.state.met[node].len();
         let is_within = met <= DISTANCES && self.visits <= VISITS && self.hops <= HOPS;
@@ -225,7 +225,7 @@ impl<'a, 't> Search<'a, 't> {
 
     /// Whether all that flows to an assignment flows there within one iteration, and around no ring. Then no way to it
     /// goes through what lies below it, so that nothing below it is ever history.
-    fn is_plain(&mut self, node: NodeId) -> bool {
+    fn is_plain(&mut self, node: FlowNodeId) -> bool {
         if let Some(known) = self.plain[node] {
             return known;
         }
@@ -258,7 +258,7 @@ impl<'a, 't> Search<'a, 't> {
     }
 
     /// Notes a plain assignment, met at a distance, and all that flows to it.
-    fn gather(&mut self, root: &mut Root, through: &mut Vec<NodeId>, node: NodeId, distance: DistanceId) {
+    fn gather(&mut self, root: &mut Root, through: &mut Vec<FlowNodeId>, node: FlowNodeId, distance: DistanceId) {
         self.state.note_searched(node, distance, Some(LeftOut::default()));
         // Those from `next` on are still to be noted.
         let mut next = through.len();
@@ -279,15 +279,15 @@ impl<'a, 't> Search<'a, 't> {
     }
 
     /// Puts an assignment on the path: notes its reads and finds the definitions that reach it.
-    fn enter(&mut self, root: &mut Root, node: NodeId, variable: Option<VariableId>, distance: DistanceId) {
+    fn enter(&mut self, root: &mut Root, node: FlowNodeId, variable: Option<VariableId>, distance: DistanceId) {
         let reaching = self.note(root, node, distance);
         let pending = reaching.hops.len();
         let (defined_before, left_out, waiting) = (None, LeftOut::default(), Vec::new());
-        self.state.enter(Step { node, variable, distance, defined_before, reaching, pending, left_out, waiting });
+        self.state.enter(PathStep { node, variable, distance, defined_before, reaching, pending, left_out, waiting });
     }
 
     /// Notes what a node reads and what it may read, and gives what reaches it.
-    fn note(&mut self, root: &mut Root, node: NodeId, distance: DistanceId) -> Rc<Reaching> {
+    fn note(&mut self, root: &mut Root, node: FlowNodeId, distance: DistanceId) -> Rc<Inflow> {
         let own = self.own(node);
         if own.unknown_call.is_some() {
             self.hand_over(root, node);
@@ -314,7 +314,7 @@ impl<'a, 't> Search<'a, 't> {
     }
 
     /// Notes all that flows into a call of which it is not known what it reads.
-    fn hand_over(&mut self, root: &mut Root, node: NodeId) {
+    fn hand_over(&mut self, root: &mut Root, node: FlowNodeId) {
         root.has_unknown_call = true;
         if self.unit.values.summarises {
             // There is no summary then, whatever is handed over.
@@ -352,36 +352,41 @@ impl<'a, 't> Search<'a, 't> {
     }
 
     /// What a node reads itself.
-    fn own(&mut self, node: NodeId) -> Rc<Own> {
+    fn own(&mut self, node: FlowNodeId) -> Rc<Own> {
         if let Some(known) = &self.own[node] {
             return Rc::clone(known);
         }
         let unit = self.unit;
         let own = match self.nodes.get(node) {
-            Node::Statement(position) => match unit.values.assignment(position) {
+            FlowNode::Statement(position) => match unit.values.assignment(position) {
                 Some((target, value)) => {
                     let reads = reads(unit, position, target, value).into_iter().map(Rc::new).collect();
                     Own { reads, ..Own::default() }
                 }
                 None => Own::default(),
             },
-            Node::Called(position, variable) => {
-                let call = Call::at(unit, position);
+            FlowNode::Called(position, variable) => {
+                let call = SubroutineCall::at_position(unit, position);
                 let Some(known) = call.as_ref().and_then(|call| call.known(variable)) else {
                     return self.unknown_call(node, position, call.as_ref());
                 };
                 let reads = known.reads.into_iter().map(Rc::new).collect();
                 Own { reads, taken: Some(known.taken), unknown_call: None }
             }
-            Node::Returned(..) => Own::default(),
+            FlowNode::Returned(..) => Own::default(),
         };
         Rc::clone(self.own[node].insert(Rc::new(own)))
     }
 
     /// What a node may read that is a call of which it is not known what it reads.
-    fn unknown_call(&mut self, node: NodeId, position: FlowPosition, call: Option<&Call<'_, '_>>) -> Rc<Own> {
+    fn unknown_call(
+        &mut self,
+        node: FlowNodeId,
+        position: FlowPosition,
+        call: Option<&SubroutineCall<'_, '_>>,
+    ) -> Rc<Own> {
         let own = self.unknown_calls.entry(position).or_insert_with(|| {
-            let reads = call.map_or(Vec::new(), Call::all_reads).into_iter().map(Rc::new).collect();
+            let reads = call.map_or(Vec::new(), SubroutineCall::all_reads).into_iter().map(Rc::new).collect();
             Rc::new(Own { reads, taken: None, unknown_call: Some(node) })
         });
         Rc::clone(self.own[node].insert(Rc::clone(own)))
@@ -389,8 +394,8 @@ impl<'a, 't> Search<'a, 't> {
 
     /// What is followed from a node: all that reaches it, but of a call of which it is not known what it reads nothing,
     /// as that is handed over; `None` where too much was looked for already.
-    fn followed(&mut self, node: NodeId) -> Option<Rc<Reaching>> {
-        let is_call = matches!(self.nodes.get(node), Node::Called(..));
+    fn followed(&mut self, node: FlowNodeId) -> Option<Rc<Inflow>> {
+        let is_call = matches!(self.nodes.get(node), FlowNode::Called(..));
         if is_call && self.own(node).unknown_call.is_some() {
             return Some(Rc::default());
         }
@@ -398,7 +403,7 @@ impl<'a, 't> Search<'a, 't> {
     }
 
     /// What reaches a node; `None` where too much was looked for already.
-    fn reaching(&mut self, node: NodeId) -> Option<Rc<Reaching>> {
+    fn reaching(&mut self, node: FlowNodeId) -> Option<Rc<Inflow>> {
         if let Some(known) = &self.reaching[node] {
             return Some(Rc::clone(known));
         }
@@ -406,7 +411,7 @@ impl<'a, 't> Search<'a, 't> {
             return None;
         }
         let of = self.nodes.get(node);
-        let own = matches!(of, Node::Called(..)).then(|| self.own(node));
+        let own = matches!(of, FlowNode::Called(..)).then(|| self.own(node));
         let taken = own.as_ref().and_then(|own| own.taken.as_ref());
         let found = Rc::new(reaching(self.unit, &self.nodes, of, taken, &mut self.distances));
         self.found += found.hops.len() + found.unparsed.len() + 1;

@@ -6,12 +6,12 @@ use crate::flow::{Definition, DefinitionKind, Effects, FlowPosition, VariableId}
 
 define_index_type! {
     /// Index of a node. Those of assignments are their positions.
-    pub struct NodeId = u32;
+    pub struct FlowNodeId = u32;
 }
 
 /// What values flow through.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Node {
+pub(super) enum FlowNode {
     /// An assignment, or the statement at which a function returns.
     Statement(FlowPosition),
     /// What a CALL gives to one of its arguments.
@@ -20,11 +20,11 @@ pub(super) enum Node {
     Returned(FlowPosition, VariableId),
 }
 
-impl Node {
+impl FlowNode {
     /// The position of the statement.
     pub(super) fn position(self) -> FlowPosition {
         match self {
-            Node::Statement(position) | Node::Called(position, _) | Node::Returned(position, _) => position,
+            FlowNode::Statement(position) | FlowNode::Called(position, _) | FlowNode::Returned(position, _) => position,
         }
     }
 }
@@ -53,41 +53,41 @@ impl Nodes {
         self.statements + self.called.len() + self.returned.len()
     }
 
-    pub(super) fn get(&self, id: NodeId) -> Node {
-        let Some(at) = id.index().checked_sub(self.statements) else { return Node::Statement(position_of(id)) };
+    pub(super) fn get(&self, id: FlowNodeId) -> FlowNode {
+        let Some(at) = id.index().checked_sub(self.statements) else { return FlowNode::Statement(position_of(id)) };
         match self.called.get(at) {
-            Some(&(position, variable)) => Node::Called(position, variable),
+            Some(&(position, variable)) => FlowNode::Called(position, variable),
             None => {
                 let (position, variable) = self.returned[at - self.called.len()];
-                Node::Returned(position, variable)
+                FlowNode::Returned(position, variable)
             }
         }
     }
 
     /// The node of the statement at a position.
-    pub(super) fn statement(&self, position: FlowPosition) -> NodeId {
-        NodeId::from_raw(position.raw())
+    pub(super) fn statement(&self, position: FlowPosition) -> FlowNodeId {
+        FlowNodeId::from_raw(position.raw())
     }
 
     /// The position of a node that is a statement.
-    pub(super) fn position_of_statement(&self, id: NodeId) -> Option<FlowPosition> {
+    pub(super) fn position_of_statement(&self, id: FlowNodeId) -> Option<FlowPosition> {
         (id.index() < self.statements).then(|| position_of(id))
     }
 
     /// The node of a definition by a CALL.
-    pub(super) fn called(&self, definition: Definition) -> Option<NodeId> {
+    pub(super) fn called(&self, definition: Definition) -> Option<FlowNodeId> {
         let at = self.called.binary_search(&(definition.position, definition.variable)).ok()?;
-        Some(NodeId::new(self.statements + at))
+        Some(FlowNodeId::new(self.statements + at))
     }
 
     /// A new node for what is returned in a variable at a position.
-    pub(super) fn return_of(&mut self, position: FlowPosition, variable: VariableId) -> NodeId {
-        let id = NodeId::new(self.count());
+    pub(super) fn return_of(&mut self, position: FlowPosition, variable: VariableId) -> FlowNodeId {
+        let id = FlowNodeId::new(self.count());
         self.returned.push((position, variable));
         id
     }
 }
 
-fn position_of(id: NodeId) -> FlowPosition {
+fn position_of(id: FlowNodeId) -> FlowPosition {
     FlowPosition::from_raw(id.raw())
 }

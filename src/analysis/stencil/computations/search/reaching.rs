@@ -5,13 +5,13 @@ use std::collections::BTreeSet;
 use rustc_hash::FxHashSet;
 
 use super::distances::{DistanceId, Distances};
-use super::node::{Node, NodeId, Nodes};
+use super::node::{FlowNode, FlowNodeId, Nodes};
 use crate::analysis::stencil::computations::unit::UnitContext;
 use crate::flow::{Definition, DefinitionKind, FlowPosition, LoopId, ValueId, VariableId};
 
 /// What reaches one node: the right side of an assignment, or what a call takes.
 #[derive(Default)]
-pub(super) struct Reaching {
+pub(super) struct Inflow {
     /// The nodes whose values reach it.
     pub(super) hops: Vec<Hop>,
     /// Positions of statements that were not understood and may be among them.
@@ -23,7 +23,7 @@ pub(super) struct Reaching {
 /// A node whose value reaches another one.
 #[derive(Clone, Copy)]
 pub(super) struct Hop {
-    pub(super) node: NodeId,
+    pub(super) node: FlowNodeId,
     pub(super) variable: VariableId,
     /// How much earlier it is than the node that it reaches: nothing within one iteration.
     pub(super) distance: DistanceId,
@@ -35,13 +35,13 @@ pub(super) struct Hop {
 pub(super) fn reaching(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
-    node: Node,
+    node: FlowNode,
     taken: Option<&BTreeSet<VariableId>>,
     distances: &mut Distances,
-) -> Reaching {
+) -> Inflow {
     let effects = &unit.values.flow.effects;
     let around = unit.values.flow.loops.innermost(node.position());
-    let mut found = Reaching::default();
+    let mut found = Inflow::default();
     for index in uses(unit, node, taken) {
         let variable = effects.uses[index].variable;
         if unit.values.summarises && unit.values.flow.may_be_entered_with(index) {
@@ -73,10 +73,10 @@ pub(super) type PassedValues = FxHashSet<(ValueId, Option<LoopId>)>;
 pub(super) fn reaching_unvisited(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
-    node: Node,
+    node: FlowNode,
     taken: Option<&BTreeSet<VariableId>>,
     passed: &mut PassedValues,
-    found: &mut Vec<NodeId>,
+    found: &mut Vec<FlowNodeId>,
 ) {
     let flow = unit.values.flow;
     let around = flow.loops.innermost(node.position());
@@ -92,15 +92,15 @@ pub(super) fn reaching_unvisited(
 }
 
 /// The uses whose values flow into a node, of a call that takes only `taken` if that is known.
-fn uses(unit: &UnitContext<'_>, node: Node, taken: Option<&BTreeSet<VariableId>>) -> impl Iterator<Item = usize> {
+fn uses(unit: &UnitContext<'_>, node: FlowNode, taken: Option<&BTreeSet<VariableId>>) -> impl Iterator<Item = usize> {
     let flow = unit.values.flow;
     let around = flow.loops.innermost(node.position());
     flow.flowing_uses_at(node.position()).filter(move |&index| {
         let variable = flow.effects.uses[index].variable;
         let is_wanted = match node {
-            Node::Statement(_) => true,
-            Node::Called(..) => taken.is_none_or(|taken| taken.contains(&variable)),
-            Node::Returned(_, returned) => variable == returned,
+            FlowNode::Statement(_) => true,
+            FlowNode::Called(..) => taken.is_none_or(|taken| taken.contains(&variable)),
+            FlowNode::Returned(_, returned) => variable == returned,
         };
         // A loop's variable has its value from the loop, whatever a statement that was not understood may hold.
         let symbol = flow.effects.variables.symbol(variable);
@@ -109,7 +109,7 @@ fn uses(unit: &UnitContext<'_>, node: Node, taken: Option<&BTreeSet<VariableId>>
 }
 
 /// The node of a definition that is followed.
-fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Option<NodeId> {
+fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Option<FlowNodeId> {
     match definition.kind {
         DefinitionKind::Assigned => Some(nodes.statement(definition.position)),
         DefinitionKind::Called if !unit.values.paper => nodes.called(definition),

@@ -8,39 +8,39 @@ use smallvec::SmallVec;
 
 use super::distances::DistanceId;
 use super::levels::{LeftOut, insert, remove};
-use super::node::NodeId;
-use super::reaching::{Hop, PassedValues, Reaching};
+use super::node::FlowNodeId;
+use super::reaching::{Hop, Inflow, PassedValues};
 use crate::flow::VariableId;
 
 /// A statement may flow to a root from this many different distances; beyond, the root is given up.
 pub(super) const DISTANCES: usize = 16;
 
 /// An assignment on the path, with the definitions that reach it and are still to be followed.
-pub(super) struct Step {
-    pub(super) node: NodeId,
+pub(super) struct PathStep {
+    pub(super) node: FlowNodeId,
     pub(super) variable: Option<VariableId>,
     pub(super) distance: DistanceId,
     /// The level at which the variable was defined before.
     pub(super) defined_before: Option<usize>,
-    pub(super) reaching: Rc<Reaching>,
+    pub(super) reaching: Rc<Inflow>,
     /// How many of the hops are still to be followed.
     pub(super) pending: usize,
     pub(super) left_out: LeftOut,
     /// Statements, met at a distance, that are not complete for the sake of this one, and of none below it.
-    pub(super) waiting: Vec<(NodeId, DistanceId)>,
+    pub(super) waiting: Vec<(FlowNodeId, DistanceId)>,
 }
 
 /// What is known while one root is searched.
-pub(super) struct State {
-    pub(super) path: Vec<Step>,
+pub(super) struct SearchState {
+    pub(super) path: Vec<PathStep>,
     /// For each node its level on the path, if it is there.
-    level: IndexVec<NodeId, Option<usize>>,
+    level: IndexVec<FlowNodeId, Option<usize>>,
     /// For each variable the last level of the path at which it is defined.
     defined_at: IndexVec<VariableId, Option<usize>>,
     /// For each node the distances at which it was met.
-    pub(super) met: IndexVec<NodeId, SmallVec<[Met; 1]>>,
+    pub(super) met: IndexVec<FlowNodeId, SmallVec<[Met; 1]>>,
     /// The nodes at which something was met.
-    met_at: Vec<NodeId>,
+    met_at: Vec<FlowNodeId>,
     /// The nodes whose reads were handed over to a call.
     pub(super) handed_over: FixedBitSet,
     /// The values that lead to them.
@@ -54,10 +54,10 @@ pub(super) struct Met {
     pub(super) searched: Option<LeftOut>,
 }
 
-impl State {
+impl SearchState {
     /// Of a unit with so many nodes and variables, of which nothing was met.
     pub(super) fn new(nodes: usize, variables: usize) -> Self {
-        State {
+        SearchState {
             path: Vec::new(),
             level: index_vec![None; nodes],
             defined_at: index_vec![None; variables],
@@ -76,7 +76,7 @@ impl State {
     }
 
     /// Notes that a statement is met at a distance, unless there are too many; gives all at which it was met.
-    pub(super) fn meet(&mut self, node: NodeId, distance: DistanceId) -> &[Met] {
+    pub(super) fn meet(&mut self, node: FlowNodeId, distance: DistanceId) -> &[Met] {
         let met = &mut self.met[node];
         if met.is_empty() {
             self.met_at.push(node);
@@ -95,7 +95,7 @@ impl State {
     }
 
     /// Puts a statement on the path.
-    pub(super) fn enter(&mut self, mut step: Step) {
+    pub(super) fn enter(&mut self, mut step: PathStep) {
         let level = self.path.len();
         self.level[step.node] = Some(level);
         if let Some(variable) = step.variable {
@@ -107,7 +107,7 @@ impl State {
 
     /// Notes whether a statement that was met at a distance need not be searched again there, and what was left out
     /// below it.
-    pub(super) fn note_searched(&mut self, node: NodeId, distance: DistanceId, searched: Option<LeftOut>) {
+    pub(super) fn note_searched(&mut self, node: FlowNodeId, distance: DistanceId, searched: Option<LeftOut>) {
         if let Some(met) = self.met[node].iter_mut().find(|met| met.distance == distance) {
             met.searched = searched;
         }
@@ -115,7 +115,7 @@ impl State {
 
     /// Whether a statement at a distance need not be searched from the end of the path: it is on the path, or was
     /// searched. What was left out below it is left out here.
-    pub(super) fn is_known(&mut self, node: NodeId, distance: DistanceId) -> bool {
+    pub(super) fn is_known(&mut self, node: FlowNodeId, distance: DistanceId) -> bool {
         let on_path = self.level[node].filter(|&level| self.path[level].distance == distance);
         if let Some(level) = on_path {
             self.leave_out(|left_out| insert(&mut left_out.rings, level));
@@ -163,7 +163,7 @@ impl State {
 
     /// The statement at `height` has left the path, and with it went one of the causes that another statement is not
     /// complete. What was cut off may be found now; a ring is as complete as the one that left.
-    fn released(&mut self, node: NodeId, distance: DistanceId, height: usize, left: &LeftOut) {
+    fn released(&mut self, node: FlowNodeId, distance: DistanceId, height: usize, left: &LeftOut) {
         let met = self.met[node].iter_mut().find(|met| met.distance == distance);
         let Some(mut below) = met.and_then(|met| met.searched.take()) else { return };
         if remove(&mut below.history, height) {
@@ -176,7 +176,7 @@ impl State {
 
     /// Notes that a statement was searched at a distance, but for what was left out, and waits for the last cause of
     /// that.
-    fn wait(&mut self, node: NodeId, distance: DistanceId, left_out: LeftOut) {
+    fn wait(&mut self, node: FlowNodeId, distance: DistanceId, left_out: LeftOut) {
         if let Some(deepest) = left_out.deepest() {
             self.path[deepest].waiting.push((node, distance));
         }

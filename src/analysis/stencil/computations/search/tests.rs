@@ -13,7 +13,7 @@ use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::TestRunner;
 
-use crate::analysis::stencil::computations::called::{Call, Called};
+use crate::analysis::stencil::computations::called::{CallReads, SubroutineCall};
 use crate::analysis::stencil::computations::search::distances::add;
 use crate::analysis::stencil::computations::search::*;
 use crate::analysis::stencil::computations::{NoLibrary, each_unit};
@@ -220,20 +220,20 @@ impl Program {
 }
 
 /// What flows to a root: nodes with the distances at which they were met.
-type Flowing = BTreeSet<(NodeId, Distance)>;
+type Flowing = BTreeSet<(FlowNodeId, Distance)>;
 
 /// All admissible paths from one root.
 struct AllPaths<'a, 't> {
     unit: &'a UnitContext<'t>,
     distances: Distances,
     /// What reaches each node, once that was asked.
-    reaching: BTreeMap<NodeId, Rc<Reaching>>,
+    reaching: BTreeMap<FlowNodeId, Rc<Inflow>>,
     nodes: Nodes,
     /// The nodes from the root to the current one, and what each defines.
-    path: Vec<(NodeId, Option<VariableId>)>,
+    path: Vec<(FlowNodeId, Option<VariableId>)>,
     flowing: Flowing,
     /// What flows into unknown calls.
-    handed_over: BTreeSet<NodeId>,
+    handed_over: BTreeSet<FlowNodeId>,
     steps: usize,
 }
 
@@ -260,7 +260,7 @@ impl<'a, 't> AllPaths<'a, 't> {
 
     /// Of some nodes that flow to a root, those that flow to one of them, and that one. What flows into an unknown call
     /// is not among them.
-    fn reachable(&mut self, from: NodeId, flowing: &BTreeSet<NodeId>) -> BTreeSet<NodeId> {
+    fn reachable(&mut self, from: FlowNodeId, flowing: &BTreeSet<FlowNodeId>) -> BTreeSet<FlowNodeId> {
         let mut found = BTreeSet::from([from]);
         let mut pending = vec![from];
         while let Some(node) = pending.pop() {
@@ -272,7 +272,7 @@ impl<'a, 't> AllPaths<'a, 't> {
     }
 
     /// What reaches a node.
-    fn reaching(&mut self, node: NodeId) -> Rc<Reaching> {
+    fn reaching(&mut self, node: FlowNodeId) -> Rc<Inflow> {
         let of = self.nodes.get(node);
         let taken = self.known(node).map(|called| called.taken);
         let find = || Rc::new(reaching(self.unit, &self.nodes, of, taken.as_ref(), &mut self.distances));
@@ -280,23 +280,23 @@ impl<'a, 't> AllPaths<'a, 't> {
     }
 
     /// What a node reads that is a call of which that is known.
-    fn known(&self, node: NodeId) -> Option<Called> {
-        let Node::Called(position, variable) = self.nodes.get(node) else { return None };
-        Call::at(self.unit, position)?.known(variable)
+    fn known(&self, node: FlowNodeId) -> Option<CallReads> {
+        let FlowNode::Called(position, variable) = self.nodes.get(node) else { return None };
+        SubroutineCall::at_position(self.unit, position)?.known(variable)
     }
 
-    fn is_unknown_call(&self, node: NodeId) -> bool {
-        matches!(self.nodes.get(node), Node::Called(..)) && self.known(node).is_none()
+    fn is_unknown_call(&self, node: FlowNodeId) -> bool {
+        matches!(self.nodes.get(node), FlowNode::Called(..)) && self.known(node).is_none()
     }
 
     /// What a node reads itself.
-    fn reads(&self, node: NodeId) -> Vec<ArrayReference> {
+    fn reads(&self, node: FlowNodeId) -> Vec<ArrayReference> {
         let position = self.nodes.get(node).position();
-        let call = || Call::at(self.unit, position);
+        let call = || SubroutineCall::at_position(self.unit, position);
         match self.nodes.get(node) {
-            Node::Called(..) if self.is_unknown_call(node) => call().map_or(Vec::new(), |call| call.all_reads()),
-            Node::Called(..) => self.known(node).unwrap_or_default().reads,
-            Node::Statement(_) | Node::Returned(..) => {
+            FlowNode::Called(..) if self.is_unknown_call(node) => call().map_or(Vec::new(), |call| call.all_reads()),
+            FlowNode::Called(..) => self.known(node).unwrap_or_default().reads,
+            FlowNode::Statement(_) | FlowNode::Returned(..) => {
                 let assignment = self.unit.values.assignment(position);
                 assignment.map_or(Vec::new(), |(target, value)| reads(self.unit, position, target, value))
             }
@@ -304,7 +304,7 @@ impl<'a, 't> AllPaths<'a, 't> {
     }
 
     /// Whether a node has a read that belongs to a root, and whether all of its reads do. Each has at most one.
-    fn belonging(&self, root: FlowPosition, node: NodeId) -> (bool, bool) {
+    fn belonging(&self, root: FlowPosition, node: FlowNodeId) -> (bool, bool) {
         let position = self.nodes.get(node).position();
         let belonging =
             self.reads(node).iter().map(|read| belongs(self.unit, root, position, read)).collect::<Vec<_>>();
@@ -312,7 +312,7 @@ impl<'a, 't> AllPaths<'a, 't> {
     }
 
     /// Notes all from which some way leads into an unknown call.
-    fn hand_over(&mut self, call: NodeId) {
+    fn hand_over(&mut self, call: FlowNodeId) {
         let mut pending = vec![call];
         while let Some(node) = pending.pop() {
             if self.handed_over.insert(node) {
@@ -322,7 +322,7 @@ impl<'a, 't> AllPaths<'a, 't> {
     }
 
     /// Puts a node on the path, and follows all that reaches it.
-    fn follow(&mut self, node: NodeId, variable: Option<VariableId>, distance: &Distance) -> Option<()> {
+    fn follow(&mut self, node: FlowNodeId, variable: Option<VariableId>, distance: &Distance) -> Option<()> {
         self.steps += 1;
         if self.steps > STEPS {
             return None;
@@ -367,7 +367,7 @@ fn compare(text: &str, paper: bool, tally: &Tally) -> Result<(), String> {
         &NoLibrary,
         |_| true,
         |unit| {
-            let mut search = Search::new(unit);
+            let mut search = FlowSearch::new(unit);
             let mut all_paths = AllPaths::new(unit);
             for position in
                 unit.values.flow.statements.indices().filter(|&position| unit.values.assignment(position).is_some())
@@ -380,17 +380,17 @@ fn compare(text: &str, paper: bool, tally: &Tally) -> Result<(), String> {
                 };
                 tally.compared.set(tally.compared.get() + 1);
                 let at_root = all_paths.nodes.statement(position);
-                let flowing: BTreeSet<NodeId> =
+                let flowing: BTreeSet<FlowNodeId> =
                     expected.iter().map(|&(at, _)| at).filter(|&at| at != at_root).collect();
-                let is_part = |&at: &NodeId| {
+                let is_part = |&at: &FlowNodeId| {
                     let below = all_paths.reachable(at, &flowing);
                     below.into_iter().all(|below| all_paths.belonging(position, below).1)
                 };
-                let parts: Vec<NodeId> = flowing.iter().copied().filter(is_part).collect();
+                let parts: Vec<FlowNodeId> = flowing.iter().copied().filter(is_part).collect();
                 let parts = parts.into_iter().filter_map(|node| all_paths.nodes.position_of_statement(node));
                 let expected_through: BTreeSet<FlowPosition> = parts.collect();
                 expected.retain(|&(at, _)| all_paths.belonging(position, at).0);
-                let position_of = |node: NodeId| all_paths.nodes.get(node).position();
+                let position_of = |node: FlowNodeId| all_paths.nodes.get(node).position();
                 let handed_over = all_paths.handed_over.iter().filter(|&&at| all_paths.belonging(position, at).0);
                 let handed_over = handed_over.map(|&node| (position_of(node), Distance::new(), true));
                 let expected = expected.iter().map(|(node, distance)| (position_of(*node), distance.clone(), false));

@@ -4,7 +4,7 @@ use crate::analysis::stencil::spec::{
     Approximation, ComputationKind, Region, RegionConstant, RegionDeclaration, Specification, SpecificationLine,
     SpelledName, parse,
 };
-use crate::region::{Direction, HIGHEST_DIMENSION, Interval, Place};
+use crate::region::{DecodedIndex, Direction, HIGHEST_DIMENSION, Interval};
 use proptest::prelude::*;
 
 /// The same tree with all places forgotten.
@@ -71,10 +71,10 @@ fn constant(is_directed: bool) -> impl Strategy<Value = Region> {
         u32::from(is_directed) => (1usize..=HIGHEST_DIMENSION).prop_map(Direction::Along),
         u32::from(is_directed) => Just(Direction::Free),
     ];
-    let fixed = prop_oneof![(-50i64..50).prop_map(Place::Fixed), Just(Place::SomeFixed)];
+    let fixed = prop_oneof![(-50i64..50).prop_map(DecodedIndex::Fixed), Just(DecodedIndex::SomeFixed)];
     let interval = prop_oneof![
         4 => (offsets, direction).prop_map(|(offsets, direction)| offsets.along(direction).expect("valid")),
-        1 => fixed.prop_map(Interval::at),
+        1 => fixed.prop_map(Interval::from_index),
     ];
     prop_oneof![
         5 => (interval, 1usize..=15).prop_map(|(interval, dimension)| RegionConstant::new(interval, dimension, 0)),
