@@ -7,6 +7,7 @@
 
 use std::collections::BinaryHeap;
 
+use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashSet;
 use smallvec::SmallVec;
 
@@ -85,19 +86,22 @@ impl UnitFlow {
         }
     }
 
-    /// The definitions that reach a use through values that `is_new` accepts, in any order. Who asks for many uses and
-    /// accepts each value once gets all their definitions in linear time.
+    /// The definitions that reach a use through values that are not among those `passed`, in any order. These are added,
+    /// so that the definitions of many uses are found in linear time; gives back how many they were.
     pub fn reaching_unvisited(
         &self,
         index: usize,
-        mut is_new: impl FnMut(ValueId) -> bool,
+        passed: &mut FixedBitSet,
         mut found: impl FnMut(DefinitionId),
-    ) {
+    ) -> usize {
+        passed.grow(self.values.all.len());
+        let mut count = 0;
         let mut pending: SmallVec<[ValueId; 16]> = self.values.of_use[index].into_iter().collect();
         while let Some(value) = pending.pop() {
-            if !is_new(value) {
+            if passed.put(value.index()) {
                 continue;
             }
+            count += 1;
             match self.values.all[value] {
                 SsaValue::Defined(definition) => found(definition),
                 SsaValue::Perhaps(definition, before) => {
@@ -107,6 +111,7 @@ impl UnitFlow {
                 SsaValue::Joined(_, ways) => pending.extend(self.values.ways(ways).iter().map(|&(_, value)| value)),
             }
         }
+        count
     }
 
     /// Whether a use (an index into [`super::Effects::uses`]) may read the value with which the unit is entered: no

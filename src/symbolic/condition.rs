@@ -194,8 +194,10 @@ impl Condition {
                 Some(term) => truth(&term, *value)?,
             },
             Condition::All(parts) | Condition::Any(parts) => {
-                let made: SmallVec<[_; 8]> =
-                    parts.iter().map(|part| part.substitute(replace)).collect::<Option<_>>()?;
+                let mut made: SmallVec<[_; 8]> = SmallVec::new();
+                for part in parts.iter() {
+                    made.push(part.substitute(replace)?);
+                }
                 match self {
                     _ if *made == ***parts => self.clone(),
                     Condition::All(_) => Condition::all(made),

@@ -171,8 +171,8 @@ pub fn maximum(operands: Vec<Term>) -> Option<Term> {
 }
 
 fn extreme(operation: Operation, operands: Vec<Term>) -> Option<Term> {
-    let mut kept: Vec<Term> = Vec::new();
-    for operand in operands.into_iter().flat_map(|operand| operands_within(operation, operand)) {
+    let mut kept: Vec<Term> = Vec::with_capacity(operands.len());
+    for operand in operands.iter().flat_map(|operand| operands_within(operation, operand)).cloned() {
         let wins = |distance: i64| if operation == Operation::Minimum { distance < 0 } else { distance > 0 };
         let same = kept.iter().position(|other| operand.has_same_terms(other));
         match same {
@@ -186,14 +186,14 @@ fn extreme(operation: Operation, operands: Vec<Term>) -> Option<Term> {
 }
 
 /// The operands of a term that is such an operation itself.
-fn operands_within(operation: Operation, term: Term) -> Vec<Term> {
+fn operands_within(operation: Operation, term: &Term) -> &[Term] {
     if let Some((Atom::Applied(of), 1)) = term.single_term()
         && of.operation == operation
         && term.constant_term() == 0
     {
-        return of.operands.clone();
+        return &of.operands;
     }
-    vec![term]
+    std::slice::from_ref(term)
 }
 
 /// The absolute value of a term.
@@ -219,10 +219,12 @@ fn apply(operation: Operation, operands: Vec<Term>) -> Option<Term> {
 
 /// The term with places replaced by terms; `None` on overflow or division by 0.
 pub fn substitute(term: &Term, replace: &dyn Fn(Place) -> Option<Term>) -> Option<Term> {
+    let is_changed = |operand: &Term| any_place(operand, &mut |place| replace(place).is_some());
     let mut result = constant(term.constant_term());
     for (atom, factor) in term.terms() {
         let replaced = match atom {
             Atom::Place(place) => replace(*place).unwrap_or_else(|| place_term(*place)),
+            Atom::Applied(of) if !of.operands.iter().any(is_changed) => Affine::atom(atom.clone()),
             Atom::Applied(of) => {
                 let operands = of.operands.iter().map(|operand| substitute(operand, replace)).collect::<Option<_>>()?;
                 apply(of.operation, operands)?
@@ -263,8 +265,10 @@ pub fn value_of(term: &Term, values: &impl Fn(Place) -> i64) -> Option<i64> {
 }
 
 fn value_of_applied(of: &Applied, values: &impl Fn(Place) -> i64) -> Option<i64> {
-    let operands: SmallVec<[i64; 4]> =
-        of.operands.iter().map(|operand| value_of(operand, values)).collect::<Option<_>>()?;
+    let mut operands: SmallVec<[i64; 4]> = SmallVec::new();
+    for operand in &of.operands {
+        operands.push(value_of(operand, values)?);
+    }
     match (of.operation, operands.as_slice()) {
         (Operation::Product, all) => all.iter().try_fold(1_i64, |result, factor| result.checked_mul(*factor)),
         (Operation::Quotient, &[left, right]) => left.checked_div(right),

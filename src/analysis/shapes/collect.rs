@@ -1,5 +1,7 @@
 //! What expressions demand of shapes and bounds, and the shapes that they have.
 
+use smallvec::SmallVec;
+
 use crate::analysis::obligations::{
     BoundedSubscript, Demand, Demands, DimensionBounds, Dimensions, LoopRegionId, NamedArray, Oddity, Point, Subject,
     extent_between, result_shape, step_of,
@@ -337,10 +339,9 @@ impl DemandCollector {
 
     /// Notes an array, of whose extents an equality may be told.
     fn name_array(&mut self, point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) {
-        let names = &point.unit.tree.names;
-        let name = array.parts.iter().map(|part| names.text(part.name.name)).collect::<Vec<_>>().join("%");
-        let extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
+        let name = array_name(point, array);
         if self.found.arrays.iter().all(|known| known.name != name) {
+            let extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
             self.found.arrays.push(NamedArray { name, extents, is_contract: false });
         }
     }
@@ -540,17 +541,22 @@ struct About<'r> {
 
 impl About<'_> {
     fn subject(&self, point: &Point<'_, '_>, value: Term, lower: &Term, upper: Option<&Term>) -> Subject {
-        let names = &point.unit.tree.names;
-        let array = self.array.parts.iter().map(|part| names.text(part.name.name)).collect::<Vec<_>>().join("%");
         Subject::Subscript(BoundedSubscript {
             reference: point.text(self.reference),
-            array,
+            array: array_name(point, self.array),
             dimension: self.dimension,
             value,
             lower: lower.clone(),
             upper: upper.cloned(),
         })
     }
+}
+
+/// The names of the parts of a reference, in lower case: `grid%t`.
+fn array_name(point: &Point<'_, '_>, array: &Reference) -> String {
+    let names: SmallVec<[&str; 4]> =
+        array.parts.iter().map(|part| point.unit.tree.names.text(part.name.name)).collect();
+    names.join("%")
 }
 
 fn within(value: &Term, lower: &Term, upper: Option<&Term>) -> Option<Condition> {

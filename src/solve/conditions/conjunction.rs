@@ -1,6 +1,11 @@
 //! What holds together, and the choices that are still to be made.
 
+use smallvec::SmallVec;
+
 use super::linear::{LinearFormula, Row, Variable};
+
+/// Formulas of which at least one holds. Each case that is tried has a copy of all.
+pub type Alternatives<'p> = SmallVec<[&'p LinearFormula; 4]>;
 
 /// What holds together: rows that are 0, rows that are not negative, and choices that are still to be made.
 #[derive(Clone, Default)]
@@ -9,8 +14,8 @@ pub struct Conjunction<'p> {
     pub zero: Vec<&'p Row>,
     /// Rows that are not negative.
     pub not_negative: Vec<&'p Row>,
-    /// Of each of these at least one holds.
-    pub choices: Vec<Vec<&'p LinearFormula>>,
+    /// The choices.
+    pub choices: Vec<Alternatives<'p>>,
 }
 
 impl<'p> Conjunction<'p> {

@@ -53,10 +53,8 @@ pub fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: 
     let mut counts = vec![(0, 0); values.len()];
     while let Some(variable) = sums.cheapest(&mut counts) {
         let with = sums.take(variable);
-        let (lower, upper): (Vec<&SparseRow>, Vec<&SparseRow>) =
-            with.iter().partition(|sum| sum.coefficient(variable) > 0);
-        for below in &lower {
-            for above in &upper {
+        for below in with.iter().filter(|sum| sum.coefficient(variable) > 0) {
+            for above in with.iter().filter(|sum| sum.coefficient(variable) < 0) {
                 let Some(combined) = combine(below, above, variable) else { return Eliminated::Unclear };
                 if sums.add(combined).is_none() {
                     return Eliminated::Impossible;

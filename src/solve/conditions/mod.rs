@@ -24,6 +24,7 @@ mod z3;
 use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
+use smallvec::SmallVec;
 
 use super::DecisionProcedure;
 use crate::symbolic::Condition;
@@ -114,7 +115,7 @@ impl ConditionSolver {
     }
 
     fn find_out(&mut self, conditions: &[Condition], effort: Effort) -> Option<bool> {
-        let parts: Vec<&Condition> = conditions.iter().flat_map(Condition::conjuncts).collect();
+        let parts: SmallVec<[&Condition; 64]> = conditions.iter().flat_map(Condition::conjuncts).collect();
         if self.values(effort).repair(&parts) {
             return Some(true);
         }

@@ -3,7 +3,7 @@
 
 use super::answer::{Effort, Model, Preference, Satisfiable, model, preferred};
 use super::bounds::VariableBounds;
-use super::conjunction::Conjunction;
+use super::conjunction::{Alternatives, Conjunction};
 use super::elimination::{Eliminated, eliminate};
 use super::linear::{LinearFormula, Problem, Variable, value_of};
 use crate::symbolic::Condition;
@@ -152,7 +152,7 @@ impl<'p> ModelSearch<'p> {
                 return CaseOutcome::Impossible;
             }
             let has_values = eliminated == Eliminated::Values;
-            let is_broken = |choice: &Vec<&LinearFormula>| !choice.iter().any(|of| holds(of, &self.values));
+            let is_broken = |choice: &Alternatives<'_>| !choice.iter().any(|of| holds(of, &self.values));
             if !has_values || part.choices.iter().any(is_broken) {
                 open.push((part, has_values));
             }
@@ -200,7 +200,7 @@ impl<'p> ModelSearch<'p> {
 }
 
 /// The choice that is made next: the shortest of those that some values break, or of all.
-fn next_choice(choices: &[Vec<&LinearFormula>], values: Option<&[i64]>) -> Option<usize> {
+fn next_choice(choices: &[Alternatives<'_>], values: Option<&[i64]>) -> Option<usize> {
     let is_broken =
         |choice: &[&LinearFormula]| values.is_some_and(|values| !choice.iter().any(|part| holds(part, values)));
     (0..choices.len()).min_by_key(|&at| (!is_broken(&choices[at]), choices[at].len()))

@@ -61,7 +61,7 @@ impl SparseRow {
 
     /// `by * self + times * other`; `None` on overflow.
     pub fn combined(&self, by: i64, other: &SparseRow, times: i64) -> Option<SparseRow> {
-        let mut terms = SmallVec::with_capacity(self.terms.len() + other.terms.len());
+        let mut terms = SmallVec::new();
         let (mut left, mut right) = (self.terms.iter().peekable(), other.terms.iter().peekable());
         loop {
             let next = match (left.peek(), right.peek()) {
@@ -146,7 +146,6 @@ impl SparseRows {
 
     /// Takes out those in which a variable occurs.
     pub fn take(&mut self, variable: Variable) -> Vec<SparseRow> {
-        let mut taken = Vec::new();
         let mut kept = 0;
         for at in 0..self.sums.len() {
             if self.sums[at].terms.iter().any(|(other, _)| *other == variable) {
@@ -156,9 +155,8 @@ impl SparseRows {
             self.hashes.swap(kept, at);
             kept += 1;
         }
-        taken.extend(self.sums.drain(kept..));
         self.hashes.truncate(kept);
-        taken
+        self.sums.split_off(kept)
     }
 
     /// The variable whose elimination adds fewest sums.

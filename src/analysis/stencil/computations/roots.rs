@@ -97,8 +97,9 @@ impl UnitContext<'_> {
         // Definitions flow to uses through the values of variables. The nodes are the values first, then the producers.
         let values = &self.values.flow.values;
         let links = values.all.len() as u32;
-        let mut graph: DiGraph<(), ()> = DiGraph::with_capacity(links as usize + producers.len(), producers.len());
-        for _ in 0..links as usize + producers.len() {
+        let nodes = links as usize + producers.len();
+        let mut graph: DiGraph<(), ()> = DiGraph::with_capacity(nodes, 2 * nodes);
+        for _ in 0..nodes {
             graph.add_node(());
         }
         let mut flow = |from: u32, to: u32| {

@@ -344,10 +344,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 root.is_incomplete = true;
                 continue;
             }
-            let passed = &mut self.state.passed;
-            let before = passed.len();
-            reaching_unvisited(self.unit, &self.nodes, self.nodes.get(node), own.taken.as_ref(), passed, &mut pending);
-            self.hops += passed.len() - before;
+            let (taken, passed) = (own.taken.as_ref(), &mut self.state.passed);
+            self.hops += reaching_unvisited(self.unit, &self.nodes, self.nodes.get(node), taken, passed, &mut pending);
         }
     }
 

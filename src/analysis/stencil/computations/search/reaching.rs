@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use rustc_hash::FxHashSet;
+use fixedbitset::FixedBitSet;
+use rustc_hash::FxHashMap;
 
 use super::distances::{DistanceId, Distances};
 use super::node::{FlowNode, FlowNodeId, Nodes};
 use crate::analysis::stencil::computations::unit::UnitContext;
-use crate::flow::{Definition, DefinitionKind, FlowPosition, LoopId, ValueId, VariableId};
+use crate::flow::{Definition, DefinitionKind, FlowPosition, LoopId, VariableId};
 
 /// What reaches one node: the right side of an assignment, or what a call takes.
 #[derive(Default)]
@@ -65,11 +66,12 @@ pub(super) fn reaching(
     found
 }
 
-/// The values that were gone through, each with the loop around the use for which that was.
-pub(super) type PassedValues = FxHashSet<(ValueId, Option<LoopId>)>;
+/// The values that were gone through, by the loop around the use for which that was: one of those around the root.
+pub(super) type PassedValues = FxHashMap<Option<LoopId>, FixedBitSet>;
 
 /// Adds the nodes that reach one through values that were not passed yet. Each of n calls in a loop is reached by all
-/// of them, as all may define their arguments: to ask [`reaching`] for each would take n² steps.
+/// of them, as all may define their arguments: to ask [`reaching`] for each would take n² steps. Gives
+/// back how many values were passed now.
 pub(super) fn reaching_unvisited(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
@@ -77,9 +79,11 @@ pub(super) fn reaching_unvisited(
     taken: Option<&BTreeSet<VariableId>>,
     passed: &mut PassedValues,
     found: &mut Vec<FlowNodeId>,
-) {
+) -> usize {
     let flow = unit.values.flow;
     let around = flow.loops.innermost(node.position());
+    let passed = passed.entry(around).or_default();
+    let mut count = 0;
     for index in uses(unit, node, taken) {
         let add = |id| {
             let definition: Definition = flow.effects.definitions[id];
@@ -87,8 +91,9 @@ pub(super) fn reaching_unvisited(
                 found.extend(node_of(unit, nodes, definition));
             }
         };
-        flow.reaching_unvisited(index, |value| passed.insert((value, around)), add);
+        count += flow.reaching_unvisited(index, passed, add);
     }
+    count
 }
 
 /// The uses whose values flow into a node, of a call that takes only `taken` if that is known.
