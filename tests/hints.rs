@@ -92,3 +92,35 @@ fn nothing_is_hinted_after_which_the_code_would_not_conform() {
         assert!(output.contains("error") && !output.contains("conforms if"), "{output}");
     }
 }
+
+#[test]
+fn a_section_is_moved_at_both_ends_unless_it_is_too_long_or_short() {
+    let body = "y(2:n-1) = x(3:n) - x(1:n-2) + z(2:n-1)";
+    is_undone(body, "x(1:n-2)", "x(2:n-1)");
+    is_undone(body, "x(1:n-2)", "x(2:n-2)");
+    is_undone(body, "y(2:n-1)", "y(1:n-2)");
+}
+
+#[test]
+fn what_another_statement_confirms_is_not_changed() {
+    for definition in
+        ["t = x(i+1)\ny(i) = x(i) - t\nz(i) = x(i) + t", "m = i+1\ny(i) = x(i) - x(m)\nz(i) = x(i) + x(m)"]
+    {
+        let (right, wrong) = ("forward(depth=1, dim=1) :: x\ny", "backward(depth=1, dim=1) :: x\ny");
+        let output = checked(definition, right, wrong);
+        assert!(
+            output.contains("S010") && !output.contains("made 'x(i-1)'") && !output.contains("made 'i-1'"),
+            "{output}"
+        );
+    }
+}
+
+#[test]
+fn one_finding_does_not_blame_the_left_side_alone() {
+    let output = checked("m = i-1\ny(i) = x(i) - x(m)", "i-1", "i+1");
+    assert!(output.contains("conforms if 'i+1' in line 7 is made 'i-1'\n"), "{output}");
+    let output = checked("y(i) = x(i) - x(max(i-1,1))", "max(i-1,1)", "min(i+1,n)");
+    assert!(output.contains("S010") && !output.contains("conforms if"), "{output}");
+    let output = checked("y(i+1) = x(i+1) - x(i)", "x(i)", "x(i+2)");
+    assert!(output.contains("conforms if 'x(i+2)' is made 'x(i)', or 'y(i+1)' is made 'y(i+2)'\n"), "{output}");
+}

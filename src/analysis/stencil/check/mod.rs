@@ -50,7 +50,7 @@ pub use notation::offsets;
 use attributed::{AttributedFinding, CommentEdit, CommentEdits};
 use claim::{Claim, DenotedClaim};
 use conformance::{ArrayReads, Violation};
-use repair::{Conventions, JudgedGroup, JudgedStatement, Repairs};
+use repair::{Confirmed, Conventions, JudgedGroup, JudgedStatement, Repairs};
 
 /// Checks the specifications of a file. The findings of the front end take part in what comments allow.
 pub fn check(
@@ -112,15 +112,16 @@ pub fn check(
 /// Adds what would clear all findings of a statement to them.
 fn add_hints<'s, 'j>(
     input: CheckInput<'_>,
-    judged: impl Iterator<Item = &'j JudgedStatement<'s>>,
+    judged: impl Iterator<Item = &'j JudgedStatement<'s>> + Clone,
     found: &mut [AttributedFinding],
 ) where
     's: 'j,
 {
     let has_findings = |judged: &&JudgedStatement<'_>| judged.groups.iter().any(|group| group.finding.is_some());
     let conventions = LazyCell::new(|| Conventions::new(input));
-    let repairs = |judged| Repairs::new(input, judged, &conventions);
-    let all: Vec<Repairs<'_, '_>> = judged.filter(has_findings).map(repairs).collect();
+    let confirmed = LazyCell::new(|| Confirmed::new(input, judged.clone().filter(|judged| !has_findings(judged))));
+    let repairs = |judged| Repairs::new(input, judged, &conventions, &confirmed);
+    let all: Vec<Repairs<'_, '_>> = judged.clone().filter(has_findings).map(repairs).collect();
     let cleared = repair::cleared(&all);
     for repairs in &all {
         let hints = repairs.likeliest(&cleared);

@@ -1,5 +1,6 @@
 //! The changes that are tried: slips that people make, undone.
 
+use super::bounds::SectionText;
 use super::world::{ArrayId, ChangedComputation, JudgedStatement};
 use crate::analysis::stencil::check::input::CheckInput;
 use crate::analysis::stencil::check::notation;
@@ -105,7 +106,9 @@ pub fn of_reference(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: 
     let Some(texts) = texts_of(input, &pattern.subscripts) else { return Vec::new() };
     let mut found = Vec::new();
     let variables = judged.variables_at(pattern.statement);
-    for new in subscripts(input, &pattern.subscripts, &pattern.coordinates, &texts, &variables) {
+    for new in subscripts(input, &pattern.subscripts, &pattern.coordinates, &texts, &variables, &|axis| {
+        sections(input, judged, axis, span)
+    }) {
         if moves_lower_bound(input, judged.key(array), &texts, &new.texts) {
             continue;
         }
@@ -144,7 +147,9 @@ pub fn of_left_side(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<
         one.form = if axis.is_some() { WrittenForm::Direct } else { WrittenForm::Computed };
     }
     let variables = judged.variables_at(judged.computation.statement);
-    for new in subscripts(input, &written, &coordinates, &texts, &variables) {
+    for new in subscripts(input, &written, &coordinates, &texts, &variables, &|axis| {
+        sections(input, judged, axis, pattern.span)
+    }) {
         if moves_lower_bound(input, left.array.as_ref(), &texts, &new.texts) {
             continue;
         }
@@ -193,13 +198,24 @@ fn texts_of(input: CheckInput<'_>, written: &[WrittenSubscript]) -> Option<Vec<S
     written.iter().map(|one| notation::compact(input.scopes.tree, one.span)).collect()
 }
 
-/// Every way to change one subscript, or to let two change places.
+/// The sections along an axis that the statement of a computation has outside of a reference.
+fn sections(input: CheckInput<'_>, judged: &JudgedStatement<'_>, axis: Axis, reference: Span) -> Vec<String> {
+    let left = &judged.computation.left;
+    let on_left = left.written.iter().flat_map(|one| one.subscripts.iter().zip(left.subscripts.iter().copied()));
+    let reads = judged.all_reads().filter(|read| read.statement == judged.computation.statement && read.ordinal == 0);
+    let on_right = reads.flat_map(|read| read.subscripts.iter().zip(read.coordinates.iter().map(Coordinate::axis)));
+    let others = on_left.chain(on_right).filter(|(one, of)| *of == Some(axis) && !reference.encloses(one.span));
+    others.filter_map(|(one, _)| notation::compact(input.scopes.tree, one.span)).collect()
+}
+
+/// Every way to change one subscript, or to let two change places; `sections` gives those that one must conform with.
 fn subscripts(
     input: CheckInput<'_>,
     written: &[WrittenSubscript],
     coordinates: &[Coordinate],
     texts: &[String],
     variables: &[Axis],
+    sections: &dyn Fn(Axis) -> Vec<String>,
 ) -> Vec<NewSubscript> {
     let mut found = Vec::new();
     for (dimension, coordinate) in coordinates.iter().enumerate() {
@@ -212,8 +228,10 @@ fn subscripts(
         let is_direct = form == WrittenForm::Direct;
         match coordinate {
             Coordinate::Relative(axis @ Axis::Section(_), offset) => {
-                for by in distances() {
-                    if let (Some(text), Some(offset)) = (moved_section(&texts[dimension], by), offset.checked_add(by)) {
+                let Some(triplet) = SectionText::parse(&texts[dimension]) else { continue };
+                let others = sections(*axis);
+                for (by, offset) in distances().filter_map(|by| Some((by, offset.checked_add(by)?))) {
+                    for text in triplet.moved(by, &others) {
                         add(slip_of(by), Coordinate::Relative(*axis, offset), text);
                     }
                 }
@@ -326,35 +344,6 @@ fn moves_lower_bound(input: CheckInput<'_>, array: Option<&ArrayKey>, before: &[
     omitted(before) != omitted(after)
 }
 
-/// A section that begins so much farther on; `None` where no lower bound is written.
-fn moved_section(text: &str, by: i64) -> Option<String> {
-    let mut depth = 0;
-    let colon = text.find(|character| {
-        depth += i32::from(character == '(') - i32::from(character == ')');
-        character == ':' && depth == 0
-    })?;
-    let (lower, rest) = text.split_at(colon);
-    (!lower.is_empty()).then(|| moved_bound(lower, by) + rest)
-}
-
-/// An integer expression with so much added to it: to the number at its end, if there is one.
-pub fn moved_bound(text: &str, by: i64) -> String {
-    let start = text.trim_end_matches(|character: char| character.is_ascii_digit()).len();
-    let (head, digits) = text.split_at(start);
-    let value = digits.parse::<i64>().ok();
-    let sum = |head: &str, value: i64| match (head.is_empty(), value) {
-        (true, _) => value.to_string(),
-        (false, 0) => head.to_owned(),
-        (false, _) => format!("{head}{value:+}"),
-    };
-    let moved = match (value, head.as_bytes().last()) {
-        (Some(value), None | Some(b'+')) => value.checked_add(by).map(|value| sum(head.trim_end_matches('+'), value)),
-        (Some(value), Some(b'-')) => by.checked_sub(value).map(|value| sum(&head[..head.len() - 1], value)),
-        _ => None,
-    };
-    moved.unwrap_or_else(|| format!("{text}{by:+}"))
-}
-
 /// A reference made one to another array, if the claims on both have the reads for it.
 pub fn renamed(
     input: CheckInput<'_>,
@@ -388,20 +377,4 @@ fn with_name(input: CheckInput<'_>, span: Span, from: &str, to: &str) -> Option<
     let head = source.get(..from.len())?;
     let rest = source.get(from.len()..)?;
     (head.eq_ignore_ascii_case(from) && rest.starts_with('(')).then(|| format!("{to}{rest}"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_bound_is_moved_in_the_number_at_its_end() {
-        let moved = [("1", 1, "2"), ("n", -1, "n-1"), ("n-1", 1, "n"), ("n-1", -1, "n-2"), ("2*n+3", -4, "2*n-1")];
-        for (text, by, expected) in moved {
-            assert_eq!(moved_bound(text, by), expected);
-        }
-        assert_eq!(moved_bound("x2*3", 1), "x2*3+1");
-        assert_eq!(moved_section("f(1:2):n", 1).as_deref(), Some("f(1:2)+1:n"));
-        assert_eq!(moved_section(":n", 1), None);
-    }
 }

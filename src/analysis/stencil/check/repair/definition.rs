@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::change::{Change, ChangeSite, distances, moved_bound, slip_of};
+use super::bounds::{moved_bound, split_number};
+use super::change::{Change, ChangeSite, Slip, distances, slip_of};
 use super::world::{ArrayId, ChangedComputation, JudgedStatement};
 use crate::analysis::stencil::check::input::CheckInput;
 use crate::analysis::stencil::check::notation;
@@ -10,13 +11,22 @@ use crate::analysis::stencil::computations::{ClassifiedRead, Coordinate};
 use crate::flow::assignment_of;
 use crate::source::Span;
 
-/// The changes of the definitions of the scalars that are whole subscripts.
-pub fn changes(input: CheckInput<'_>, judged: &JudgedStatement<'_>, arrays: &[ArrayId]) -> Vec<Change> {
-    let mut names: BTreeSet<String> = BTreeSet::new();
-    for read in arrays.iter().flat_map(|&array| judged.reads(array)).filter(|read| !read.is_plain) {
-        names.extend((0..read.subscripts.len()).filter_map(|dimension| scalar(input, read, dimension)));
-    }
+/// The changes of the definitions of the scalars that are whole subscripts, but of those that are confirmed.
+pub fn changes(
+    input: CheckInput<'_>,
+    judged: &JudgedStatement<'_>,
+    arrays: &[ArrayId],
+    is_confirmed: impl Fn(&str) -> bool,
+) -> Vec<Change> {
+    let reads = arrays.iter().flat_map(|&array| judged.reads(array));
+    let mut names: BTreeSet<String> = reads.flat_map(|read| scalars(input, read)).collect();
+    names.retain(|name| !is_confirmed(name));
     names.iter().flat_map(|name| of_name(input, judged, arrays, name)).collect()
+}
+
+/// The scalars that are whole subscripts of a read and computed from a loop's variable, in lower case.
+pub fn scalars(input: CheckInput<'_>, read: &ClassifiedRead) -> impl Iterator<Item = String> {
+    (0..read.subscripts.len()).filter(|_| !read.is_plain).filter_map(move |dimension| scalar(input, read, dimension))
 }
 
 /// The scalar that is all of a subscript which moves with a loop, in lower case.
@@ -51,7 +61,7 @@ fn of_name(input: CheckInput<'_>, judged: &JudgedStatement<'_>, arrays: &[ArrayI
         }
         let replacement = moved_bound(&text, by);
         Some(Change {
-            slip: slip_of(by),
+            slip: if split_number(&text).1.checked_mul(-2) == Some(by) { Slip::Sign } else { slip_of(by) },
             site: ChangeSite::Definition,
             span,
             replacement,

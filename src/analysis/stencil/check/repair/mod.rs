@@ -8,7 +8,9 @@
 //! subscripted as it is elsewhere, then the likeliest slips, and of more than a few equally likely ones none: no hint
 //! is better than a wrong one.
 
+mod bounds;
 mod change;
+mod confirmed;
 mod convention;
 mod definition;
 mod order;
@@ -18,13 +20,15 @@ use std::collections::{BTreeSet, HashMap};
 
 use super::input::CheckInput;
 use super::notation;
+use crate::analysis::stencil::computations::{WrittenForm, WrittenSubscript};
 use crate::diagnostics::{Finding, Location, Note, Suggestion};
 use crate::source::Span;
 
-use change::{Change, Slip};
+use change::{Change, ChangeSite, Slip};
 use order::Disorder;
 use world::{ArrayId, conforms};
 
+pub use confirmed::Confirmed;
 pub use convention::Conventions;
 pub use world::{JudgedGroup, JudgedStatement};
 
@@ -53,10 +57,15 @@ pub fn cleared(repairs: &[Repairs<'_, '_>]) -> ClearedStatements {
 
 impl<'j, 's> Repairs<'j, 's> {
     /// Those of a statement with findings.
-    pub fn new(input: CheckInput<'_>, judged: &'j JudgedStatement<'s>, conventions: &Conventions<'s>) -> Self {
-        let read: usize = (0..judged.computation.arrays.len()).map(|at| judged.reads(ArrayId::Read(at)).len()).sum();
+    pub fn new(
+        input: CheckInput<'_>,
+        judged: &'j JudgedStatement<'s>,
+        conventions: &Conventions<'s>,
+        confirmed: &Confirmed,
+    ) -> Self {
         let mut candidates: Vec<(Likelihood, Change)> = Vec::new();
-        let possible = if read > MOST_READS { Vec::new() } else { changes(input, judged) };
+        let possible =
+            if judged.all_reads().count() > MOST_READS { Vec::new() } else { changes(input, judged, confirmed) };
         for change in possible {
             let is_new = |(_, other): &(Likelihood, Change)| {
                 (other.span, &other.replacement) != (change.span, &change.replacement)
@@ -80,20 +89,28 @@ impl<'j, 's> Repairs<'j, 's> {
     pub fn likeliest(&self, cleared: &ClearedStatements) -> Vec<&Change> {
         let count = |change: &Change| cleared.get(&(change.span, change.replacement.clone())).copied().unwrap_or(0);
         let most = self.candidates.iter().map(|(_, change)| count(change)).max();
-        let mut candidates: Vec<&(Likelihood, Change)> =
-            self.candidates.iter().filter(|(_, change)| Some(count(change)) == most).collect();
-        let Some(best) = candidates.iter().map(|(likelihood, _)| *likelihood).min() else { return Vec::new() };
-        // One pair of reads in another order is no evidence.
-        let is_as_likely = |one: &Likelihood| {
-            (one.deviation, one.slip) == (best.deviation, best.slip) && one.disorder.0 <= best.disorder.0 + 1
-        };
-        candidates.retain(|(one, _)| is_as_likely(one));
+        let all = self.candidates.iter().filter(|(_, change)| Some(count(change)) == most);
+        let mut candidates = most_likely(all.clone());
+        // One finding is no reason to blame the left side alone.
+        if self.findings().count() == 1 && candidates.iter().all(|(_, change)| change.site == ChangeSite::LeftSide) {
+            candidates.extend(most_likely(all.filter(|(_, change)| change.site != ChangeSite::LeftSide)));
+        }
         candidates.sort_by_key(|(_, change)| (change.growth(), change.site, change.span));
         if candidates.len() > MOST_HINTS {
             return Vec::new();
         }
         candidates.into_iter().map(|(_, change)| change).collect()
     }
+}
+
+/// Those of some changes that are as likely as any other one.
+fn most_likely<'c>(all: impl Iterator<Item = &'c (Likelihood, Change)> + Clone) -> Vec<&'c (Likelihood, Change)> {
+    let Some(best) = all.clone().map(|(likelihood, _)| *likelihood).min() else { return Vec::new() };
+    // One pair of reads in another order is no evidence.
+    let is_as_likely = |one: &Likelihood| {
+        (one.deviation, one.slip) == (best.deviation, best.slip) && one.disorder.0 <= best.disorder.0 + 1
+    };
+    all.filter(|(one, _)| is_as_likely(one)).collect()
 }
 
 /// Adds changes to a finding that they clear.
@@ -126,7 +143,7 @@ struct Likelihood {
 }
 
 /// All changes that may clear every finding.
-fn changes(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<Change> {
+fn changes(input: CheckInput<'_>, judged: &JudgedStatement<'_>, confirmed: &Confirmed) -> Vec<Change> {
     let failing = judged.failing();
     let spans = |array: ArrayId| judged.reads(array).iter().map(|read| read.span).collect::<BTreeSet<Span>>();
     let mut found = Vec::new();
@@ -145,7 +162,16 @@ fn changes(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<Change> {
             }
         }
     }
-    found.extend(definition::changes(input, judged, &all));
-    found.extend(change::of_left_side(input, judged));
+    found.retain(|change| !confirmed.references.contains(&change.span));
+    let is_confirmed = |name: &str| confirmed.indices.contains(&(judged.computation.unit, name.to_owned()));
+    found.extend(definition::changes(input, judged, &all, is_confirmed));
+    // One finding says nothing against the left side where the slip may hide in an index that no change is tried in.
+    let is_computed_index = |one: &WrittenSubscript| one.form == WrittenForm::Computed;
+    let is_computed = |array: &ArrayId| {
+        judged.reads(*array).iter().any(|read| read.ordinal != 0 || read.subscripts.iter().any(is_computed_index))
+    };
+    if !matches!(failing.as_slice(), [array] if is_computed(array)) {
+        found.extend(change::of_left_side(input, judged));
+    }
     found
 }

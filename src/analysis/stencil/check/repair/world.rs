@@ -69,6 +69,11 @@ impl<'s> JudgedStatement<'s> {
         }
     }
 
+    /// The reads of all arrays.
+    pub fn all_reads(&self) -> impl Iterator<Item = &'s ClassifiedRead> {
+        (0..self.computation.arrays.len()).flat_map(|at| self.reads(ArrayId::Read(at)))
+    }
+
     /// Whether the reads of an array have any index in the place of subscripts that are no neighbourhood indices.
     pub fn is_open(&self, array: ArrayId) -> bool {
         let ArrayId::Read(at) = array else { return false };
@@ -87,8 +92,7 @@ impl<'s> JudgedStatement<'s> {
         if statement > self.computation.statement {
             return Vec::new();
         }
-        let reads = (0..self.computation.arrays.len()).flat_map(|at| self.reads(ArrayId::Read(at)));
-        let own = reads.filter(|read| read.statement == statement).flat_map(|read| &read.coordinates);
+        let own = self.all_reads().filter(|read| read.statement == statement).flat_map(|read| &read.coordinates);
         let around = self.computation.loops.iter().filter(|(_, statements)| statements.contains(&statement));
         let all: BTreeSet<Axis> =
             own.filter_map(Coordinate::axis).chain(around.map(|&(symbol, _)| Axis::Variable(symbol))).collect();

@@ -1,0 +1,112 @@
+//! Bounds and sections as text, moved by a number.
+
+/// An integer expression as what it begins with and the numbers that are added at its end: `n`, -1 for `n+1-2`.
+pub fn split_number(text: &str) -> (&str, i64) {
+    let (mut rest, mut sum) = (text, 0_i64);
+    loop {
+        let (head, digits) = rest.split_at(rest.trim_end_matches(|character: char| character.is_ascii_digit()).len());
+        let (head, sign) = match head.as_bytes() {
+            [] => (head, 1),
+            [.., b'*' | b'/', b'+' | b'-'] => return (rest, sum),
+            [.., sign @ (b'+' | b'-')] => (&head[..head.len() - 1], if *sign == b'+' { 1 } else { -1 }),
+            _ => return (rest, sum),
+        };
+        let Some(more) = digits.parse::<i64>().ok().and_then(|value| sum.checked_add(sign * value)) else {
+            return (rest, sum);
+        };
+        (rest, sum) = (head, more);
+    }
+}
+
+/// An integer expression with so much added to it: to the number at its end, if there is one.
+pub fn moved_bound(text: &str, by: i64) -> String {
+    let (head, number) = split_number(text);
+    match number.checked_add(by) {
+        None => format!("{text}{by:+}"),
+        Some(number) if head.is_empty() => number.to_string(),
+        Some(0) => head.to_owned(),
+        Some(number) => format!("{head}{number:+}"),
+    }
+}
+
+/// R922 subscript-triplet, without blanks; what is left out is empty.
+pub struct SectionText<'t> {
+    lower: &'t str,
+    upper: &'t str,
+    /// With its colon.
+    stride: &'t str,
+}
+
+impl<'t> SectionText<'t> {
+    /// The triplet that a subscript is.
+    pub fn parse(text: &'t str) -> Option<Self> {
+        let mut depth = 0;
+        let mut colons = text.bytes().enumerate().filter_map(|(at, byte)| {
+            depth += i32::from(byte == b'(') - i32::from(byte == b')');
+            (byte == b':' && depth == 0).then_some(at)
+        });
+        let (first, second) = (colons.next()?, colons.next().unwrap_or(text.len()));
+        Some(SectionText { lower: &text[..first], upper: &text[first + 1..second], stride: &text[second..] })
+    }
+
+    /// By how much its bounds are farther apart than those of another one, if the texts show it.
+    fn excess(&self, other: &SectionText<'_>) -> Option<i64> {
+        let distance = |one: &str, other: &str| {
+            let ((head, number), (other_head, other_number)) = (split_number(one), split_number(other));
+            let are_alike = head.eq_ignore_ascii_case(other_head) && one.is_empty() == other.is_empty();
+            number.checked_sub(other_number).filter(|_| are_alike)
+        };
+        let excess = distance(self.upper, other.upper)?.checked_sub(distance(self.lower, other.lower)?);
+        excess.filter(|_| self.stride.eq_ignore_ascii_case(other.stride))
+    }
+
+    /// The sections that begin so much farther on and may conform with those of the `others`: the end moves as well,
+    /// unless this section is too long or too short by as much.
+    pub fn moved(&self, by: i64, others: &[String]) -> Vec<String> {
+        let excesses: Vec<i64> = others.iter().filter_map(|other| self.excess(&SectionText::parse(other)?)).collect();
+        let SectionText { lower, upper, stride } = *self;
+        let mut found = Vec::new();
+        if !upper.is_empty() && excesses.iter().all(|&excess| excess == 0) {
+            found.push(moved_bound(upper, by));
+        }
+        // Where the texts show nothing it is never the only hint, which `--fix-code` would apply.
+        if excesses.iter().all(|&excess| excess == by) && !(excesses.is_empty() && upper.is_empty()) {
+            found.push(upper.to_owned());
+        }
+        let ends = found.iter().filter(|_| !lower.is_empty());
+        ends.map(|upper| format!("{}:{upper}{stride}", moved_bound(lower, by))).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_bound_is_moved_in_the_numbers_at_its_end() {
+        for (text, by, expected) in [
+            ("1", 1, "2"),
+            ("-1", 1, "0"),
+            ("n", -1, "n-1"),
+            ("n-1", 1, "n"),
+            ("n-1", -1, "n-2"),
+            ("n-1+1", -1, "n-1"),
+            ("2*n+3", -4, "2*n-1"),
+            ("x2*3", 1, "x2*3+1"),
+            ("n*-3", 1, "n*-3+1"),
+        ] {
+            assert_eq!(moved_bound(text, by), expected);
+        }
+    }
+
+    #[test]
+    fn a_section_that_is_moved_conforms_with_the_others() {
+        let moved =
+            |text: &str, other: &str| SectionText::parse(text).expect("a section").moved(-1, &[other.to_owned()]);
+        assert_eq!(moved("2:n-1", "2:N-1"), ["1:n-2"]);
+        assert_eq!(moved("2:n-2", "2:n-1"), ["1:n-2"]);
+        assert_eq!(moved("f(1:2):n:2", ":"), ["f(1:2)-1:n-1:2", "f(1:2)-1:n:2"]);
+        assert!(moved("2:n", "2:n-2").is_empty() && moved("2:", "2:").is_empty() && moved(":n", ":n").is_empty());
+        assert!(moved("2:", "1:n").is_empty());
+    }
+}

@@ -1,0 +1,37 @@
+//! What the specifications that hold confirm. A read may flow to several statements: where one of them conforms as it
+//! is, a change of that read would only move the error.
+
+use std::collections::BTreeSet;
+
+use super::definition::scalars;
+use super::world::JudgedStatement;
+use crate::analysis::stencil::check::input::CheckInput;
+use crate::analysis::stencil::spec::Approximation;
+use crate::source::Span;
+use crate::syntax::UnitId;
+
+/// What is as exact specifications of a file say.
+#[derive(Default)]
+pub struct Confirmed {
+    /// The references.
+    pub references: BTreeSet<Span>,
+    /// The scalars that are their subscripts, in lower case.
+    pub indices: BTreeSet<(UnitId, String)>,
+}
+
+impl Confirmed {
+    /// What some statements without findings confirm.
+    pub fn new<'j, 's: 'j>(input: CheckInput<'_>, conforming: impl Iterator<Item = &'j JudgedStatement<'s>>) -> Self {
+        let mut confirmed = Confirmed::default();
+        for judged in conforming {
+            let is_exact = |&group: &usize| {
+                judged.groups[group].claims.iter().any(|one| one.specification.approximation == Approximation::Exact)
+            };
+            for read in (0..judged.groups.len()).filter(is_exact).flat_map(|at| judged.reads(judged.array_of(at))) {
+                confirmed.references.insert(read.span);
+                confirmed.indices.extend(scalars(input, read).map(|name| (judged.computation.unit, name)));
+            }
+        }
+        confirmed
+    }
+}
