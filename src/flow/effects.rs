@@ -54,6 +54,11 @@ impl Variables {
         &self.keys[id].1
     }
 
+    /// All of them.
+    pub fn ids(&self) -> impl Iterator<Item = VariableId> {
+        self.keys.indices()
+    }
+
     /// How many there are.
     pub fn len(&self) -> usize {
         self.keys.len()

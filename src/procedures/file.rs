@@ -1,17 +1,18 @@
 //! The procedures of a file, and which procedure a reference means.
 
 use std::path::Path;
+use std::rc::Rc;
 
 use oxc_index::{IndexSlice, IndexVec};
 use rustc_hash::FxHashMap;
 
 use super::effects::effects_knowing;
-use super::known::KnownProcedures;
+use super::known::{KnownProcedures, NonlocalVariables};
 use super::summaries::Summaries;
 use crate::flow::{Effects, own_statements};
 use crate::names::{BoundProcedure, Resolved, ScopeKind, Symbol, SymbolId, SymbolKind};
-use crate::syntax::visit::walk_references;
-use crate::syntax::{DummyArgument, Name, StatementId, StatementKind, Subprogram, Tree, Unit, UnitId, UnitKind};
+use crate::syntax::visit::{Access, walk_references};
+use crate::syntax::{DummyArgument, Name, Part, StatementId, StatementKind, Subprogram, Tree, Unit, UnitId, UnitKind};
 
 /// Where a procedure is.
 #[derive(Clone, Copy, Debug)]
@@ -42,6 +43,8 @@ pub struct FileProcedures<'t> {
     by_name: FxHashMap<(Option<Name>, Name), Option<UnitId>>,
     /// Which functions change nothing, as far as this file tells.
     pub(super) purity: Summaries<UnitId, bool>,
+    /// What procedures have of the variables of others; `None` of those in rings.
+    pub(super) nonlocal: Summaries<UnitId, Option<Rc<NonlocalVariables>>>,
 }
 
 impl<'t> FileProcedures<'t> {
@@ -54,6 +57,7 @@ impl<'t> FileProcedures<'t> {
             by_symbol: FxHashMap::default(),
             by_name: FxHashMap::default(),
             purity: Summaries::default(),
+            nonlocal: Summaries::default(),
         };
         for (id, unit) in tree.units.iter_enumerated() {
             let Some(subprogram) = found.subprogram(id) else { continue };
@@ -217,8 +221,9 @@ impl<'t> FileProcedures<'t> {
     pub fn referenced_procedures(&self, unit: UnitId) -> Vec<UnitId> {
         let mut found = Vec::new();
         for &id in &self.own[unit] {
-            walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, _| {
-                let Some(first) = reference.parts.first().filter(|first| !first.lists.is_empty()) else { return };
+            walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, access| {
+                let is_called = |first: &&Part| access == Access::Called || !first.lists.is_empty();
+                let Some(first) = reference.parts.first().filter(is_called) else { return };
                 let symbol = self.resolved.symbol_at(id, first.name.name);
                 if let Some(ProcedureLocation::Here(unit)) = symbol.and_then(|symbol| self.location(symbol)) {
                     found.push(unit);

@@ -1,5 +1,7 @@
 //! What is known of procedures where they are referenced, beside what their declarations say.
 
+use std::collections::BTreeSet;
+
 use crate::names::SymbolId;
 use crate::syntax::Intent;
 
@@ -34,4 +36,13 @@ pub struct KnownProcedures<'k> {
     pub changes_nothing: &'k dyn Fn(SymbolId) -> bool,
     /// What a subroutine does to its arguments.
     pub arguments: &'k dyn Fn(SymbolId) -> Option<ArgumentEffects>,
+}
+
+/// The variables that are not its own of a procedure, and of those of the file that it refers to.
+#[derive(Clone, Debug, Default)]
+pub struct NonlocalVariables {
+    /// The scalars that are assigned to, as wholes or in components.
+    pub assigned: BTreeSet<SymbolId>,
+    /// The arrays that are read.
+    pub arrays: BTreeSet<SymbolId>,
 }

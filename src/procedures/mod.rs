@@ -14,6 +14,7 @@ mod effects;
 mod file;
 mod known;
 mod namelist;
+mod nonlocal;
 mod purity;
 mod summaries;
 #[cfg(test)]
@@ -22,6 +23,6 @@ mod tests;
 
 pub use effects::{effects, effects_knowing};
 pub use file::{FileProcedures, ProcedureLocation};
-pub use known::{ArgumentEffect, ArgumentEffects, KnownProcedures};
+pub use known::{ArgumentEffect, ArgumentEffects, KnownProcedures, NonlocalVariables};
 pub use namelist::{namelist_read, namelist_symbols};
 pub use summaries::{Dependencies, Summaries};

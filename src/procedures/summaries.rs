@@ -59,7 +59,7 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
         self.get_or_ring(key, conservative, references, summarise, |_| {})
     }
 
-    /// The same; `told_ring` gets the keys of each ring, when all others that they reference are summarised.
+    /// The same; `on_ring` gets the keys of each ring, when all others that they reference are summarised.
     pub fn get_or_ring(
         &self,
         key: K,

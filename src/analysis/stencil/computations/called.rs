@@ -15,7 +15,7 @@ use super::reader::Reader;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
 use crate::flow::{FlowPosition, VariableId, scalar_of};
-use crate::names::{ProcedureInterface, SymbolKind};
+use crate::names::{ProcedureInterface, SymbolId, SymbolKind};
 use crate::source::Span;
 use crate::syntax::visit::walk_subexpressions;
 use crate::syntax::{Argument, ArgumentList, Expression, ExpressionKind, Intent, Reference, StatementKind};
@@ -35,6 +35,8 @@ pub(super) struct SubroutineCall<'a, 't> {
     unit: &'a UnitContext<'t>,
     position: FlowPosition,
     name: &'t str,
+    /// The procedure, if it is called by a name alone.
+    symbol: Option<SymbolId>,
     /// The summary of the procedure, if it has one.
     summary: Option<Arc<SubroutineReads>>,
     /// Its interface, if it has none.
@@ -61,9 +63,11 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         let last = procedure.parts.last();
         let list = last.and_then(|part| part.lists.first()).map_or_else(no_arguments, Cow::Borrowed);
         let name = last.map_or("", |part| tree.names.text(part.name.name));
-        let mut call = SubroutineCall { unit, position, name, summary: None, interface: None, list, span };
+        let mut call =
+            SubroutineCall { unit, position, name, symbol: None, summary: None, interface: None, list, span };
         if let [part] = procedure.parts.as_slice() {
             let symbol = resolved.symbol_at(statement, part.name.name);
+            call.symbol = symbol;
             call.summary = symbol.and_then(|symbol| functions.subroutine(symbol)).filter(|_| unit.may_inline());
             call.interface = symbol.and_then(|symbol| match &resolved.symbol(symbol).kind {
                 SymbolKind::Subroutine { interface } => interface.clone(),
@@ -174,6 +178,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
             }
         }
         reader.found.iter_mut().for_each(|read| read.is_handed_over = true);
+        self.symbol.into_iter().for_each(|procedure| reader.nonlocal_arrays(procedure, self.span));
         reader.found
     }
 

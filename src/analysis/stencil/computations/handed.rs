@@ -3,10 +3,14 @@
 //! An element stands for all elements behind it where the dummy argument is an array (sequence association, clause
 //! 15.5.2.12): `vlmax(a(i), 3)` reads `a` at *i*, *i + 1* and *i + 2*, or anything.
 
+use super::Reason;
 use super::alignment::Alignments;
 use super::reader::Reader;
+use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use crate::names::{BaseType, PartClass, SymbolId, SymbolKind};
+use crate::source::Span;
 use crate::syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part};
+use crate::values::ArrayKey;
 
 /// What is known of a dummy argument.
 enum Taken {
@@ -29,6 +33,31 @@ impl Reader<'_, '_> {
             {
                 self.hand_over(before, argument);
             }
+        }
+        if let Some(function) = function.filter(|_| !self.context().paper) {
+            self.nonlocal_arrays(function, list.span);
+        }
+    }
+
+    /// The arrays that a procedure of the file reads though they are no arguments, as reads of the reference to it.
+    pub(super) fn nonlocal_arrays(&mut self, procedure: SymbolId, span: Span) {
+        let context = self.context();
+        let arrays = self.unit.functions.procedures.nonlocal_variables(context.statement, procedure).arrays;
+        for (symbol, ordinal) in arrays.into_iter().zip(1..) {
+            let of = context.resolved.symbol(symbol);
+            let Some(shape) = &of.shape else { continue };
+            let any = Subscript::new(SubscriptKind::Other(Reason::ProcedureInFlow), span);
+            self.found.push(ArrayReference {
+                array: ArrayKey::new(symbol, &[]),
+                spelling: context.tree.names.text(of.name).to_owned(),
+                span,
+                ordinal,
+                statement: context.statement,
+                subscripts: vec![any; usize::from(shape.rank)],
+                declared: true,
+                is_handed_over: true,
+                is_factor: false,
+            });
         }
     }
 

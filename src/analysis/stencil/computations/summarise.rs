@@ -71,18 +71,17 @@ impl<'t> Functions<'t> {
     /// The effects of a procedure that is summarised.
     fn effects_of(&self, unit: UnitId) -> Effects {
         // What has a summary has no side effects.
-        let changes_nothing = |symbol| self.procedures.is_pure(symbol) || self.reads_of(symbol).is_some();
-        let known =
-            KnownProcedures { changes_nothing: &changes_nothing, arguments: &|symbol| self.argument_effects(symbol) };
-        self.procedures.effects_knowing(unit, &known)
+        self.effects_knowing(unit, &|symbol| self.procedures.is_pure(symbol) || self.reads_of(symbol).is_some())
     }
 
     /// The effects of a unit's own statements.
     pub(super) fn effects(&self, unit: UnitId) -> Effects {
-        let changes_nothing = |symbol| self.procedures.is_pure(symbol);
-        let known =
-            KnownProcedures { changes_nothing: &changes_nothing, arguments: &|symbol| self.argument_effects(symbol) };
-        self.procedures.effects_knowing(unit, &known)
+        self.effects_knowing(unit, &|symbol| self.procedures.is_pure(symbol))
+    }
+
+    fn effects_knowing(&self, unit: UnitId, changes_nothing: &dyn Fn(SymbolId) -> bool) -> Effects {
+        let known = KnownProcedures { changes_nothing, arguments: &|symbol| self.argument_effects(symbol) };
+        self.procedures.with_nonlocal_definitions(unit, self.procedures.effects_knowing(unit, &known))
     }
 
     /// What a subroutine of this file does to its arguments, if its declarations do not say that of all scalars.
