@@ -86,8 +86,8 @@ impl UnitFlow {
         }
     }
 
-    /// The definitions that reach a use through values that are not among those `passed`, in any order. These are added,
-    /// so that the definitions of many uses are found in linear time; gives back how many they were.
+    /// The definitions that reach a use through values that are not among those `passed`, in any order. These are
+    /// added, so that the definitions of many uses are found in linear time; gives back how many they were.
     pub fn reaching_unvisited(
         &self,
         index: usize,

@@ -75,7 +75,8 @@ pub fn associated_element<'t>(
         .then_some((statement, selector))
 }
 
-/// The variable that a name stands for: an associate name of a whole variable is that variable.
+/// The variable that a name stands for: an associate name of a whole variable is that variable, and so is a second name
+/// of a variable of a module.
 pub fn canonical(resolved: &Resolved, symbol: SymbolId) -> SymbolId {
     let mut symbol = symbol;
     // Associations nest; each leads outwards.
@@ -84,5 +85,5 @@ pub fn canonical(resolved: &Resolved, symbol: SymbolId) -> SymbolId {
     {
         symbol = variable;
     }
-    symbol
+    resolved.symbol(symbol).same_as.unwrap_or(symbol)
 }

@@ -35,6 +35,8 @@ pub(super) struct Resolution<'t> {
     absent: IndexVec<ScopeId, FxHashMap<Name, bool>>,
     /// The scopes that headers and guards open.
     opened_by: FxHashMap<StatementId, ScopeId>,
+    /// Whether a variable was imported under another name than its own, or into a construct.
+    may_import_twice: bool,
 }
 
 /// Resolves the names of a tree.
@@ -63,6 +65,7 @@ pub fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
         of_components: FxHashMap::default(),
         absent: index_vec![FxHashMap::default(); count],
         opened_by: FxHashMap::default(),
+        may_import_twice: false,
     };
     resolution.run(declarations);
     resolution.resolved
@@ -90,6 +93,38 @@ impl Resolution<'_> {
         self.decide_statement_functions();
         self.walk();
         self.conclude();
+        if self.may_import_twice {
+            self.join_imports();
+        }
+    }
+
+    /// Finds the variables of modules that are imported a second time where the first import is seen (clause 14.2.2).
+    fn join_imports(&mut self) {
+        let (tree, resolved) = (self.tree, &self.resolved);
+        let variables = resolved.symbols.iter_enumerated().filter(|(_, of)| matches!(of.kind, SymbolKind::Variable));
+        let imported = variables
+            .filter(|(_, of)| of.use_associated)
+            .filter_map(|(id, of)| resolved.origin(tree, id).map(|origin| (id, of, (origin.module, origin.name))));
+        let imported: Vec<_> = imported.collect();
+        let mut first = FxHashMap::default();
+        for &(id, of, origin) in &imported {
+            first.entry((of.scope, origin)).or_insert(id);
+        }
+        let mut joined = Vec::new();
+        for &(id, of, origin) in &imported {
+            let unit = resolved.scopes.unit_scope(of.scope);
+            // What a host imports under the same name is hidden in all of the unit.
+            let is_seen = |&other: &SymbolId| {
+                let other = resolved.symbol(other);
+                other.name != of.name || resolved.scopes.unit_scope(other.scope) == unit
+            };
+            let around = std::iter::successors(Some(of.scope), |&scope| resolved.parent_scope(scope));
+            let outermost = around.filter_map(|scope| first.get(&(scope, origin)).copied()).filter(is_seen).last();
+            joined.push((id, outermost.filter(|&other| other != id)));
+        }
+        for (id, same_as) in joined {
+            self.resolved.symbols[id].same_as = same_as;
+        }
     }
 
     /// The name of the module whose specification part a scope stands in.
@@ -209,6 +244,7 @@ impl Resolution<'_> {
             is_saved: properties.saved,
             is_volatile: properties.volatile,
             equivalenced: properties.equivalenced,
+            same_as: None,
             elements: facts.elements,
         });
         self.evidence.push(NameEvidence::default());
@@ -290,7 +326,11 @@ impl Resolution<'_> {
             return Err(doubtful);
         }
         let (facts, properties, is_external) = match self.resolved.find_used(scope, name, &self.tree.names) {
-            LookUp::Symbol(_, shared) => (shared.facts.clone(), shared.properties, false),
+            LookUp::Symbol(_, shared) => {
+                self.may_import_twice |= matches!(shared.facts.kind, SymbolKind::Variable)
+                    && (shared.name != self.tree.names.text(name) || self.resolved.scopes.unit_scope(scope) != scope);
+                (shared.facts.clone(), shared.properties, false)
+            }
             LookUp::External(value) => {
                 let kind = value.map_or(SymbolKind::Unknown, |value| SymbolKind::Parameter(Some(value)));
                 (EntityProperties { kind, ..EntityProperties::unknown() }, Properties::default(), true)

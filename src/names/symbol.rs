@@ -73,6 +73,8 @@ pub struct Symbol {
     pub is_volatile: bool,
     /// Whether it stands in an EQUIVALENCE set, or is a Cray pointee.
     pub equivalenced: bool,
+    /// The symbol of the same variable of a module that is seen here, too, under another name or from a scope around.
+    pub same_as: Option<SymbolId>,
     /// The elements of a named constant that is an array of integers of rank 1.
     pub elements: Option<Arc<[i64]>>,
 }

@@ -356,13 +356,34 @@ impl DemandCollector {
     ) -> Option<Option<Term>> {
         let shape = self.shape(point, index);
         match shape.as_deref() {
-            Some([extent]) => return Some(Some(extent.clone())),
+            Some([extent]) => {
+                if let ExpressionKind::ArrayConstructor { values, .. } = &index.kind {
+                    for value in values {
+                        if is_scalar(point, value) {
+                            self.within_bounds(point, value, dimension, about);
+                        }
+                    }
+                }
+                return Some(Some(extent.clone()));
+            }
             Some([]) => {}
             Some(_) => return None,
             // An element of an array, or the value of a function.
             None if is_scalar(point, index) => {}
             None => return None,
         }
+        self.within_bounds(point, index, dimension, about);
+        Some(None)
+    }
+
+    /// Demands that a scalar lies within the bounds of a dimension.
+    fn within_bounds(
+        &mut self,
+        point: &mut Point<'_, '_>,
+        index: &Expression,
+        dimension: Option<&DimensionBounds>,
+        about: &About<'_>,
+    ) {
         if let Some(DimensionBounds { lower, upper, .. }) = dimension
             && point.is_integer(index)
         {
@@ -371,7 +392,6 @@ impl DemandCollector {
             let subject = about.subject(point, value, lower, upper.as_ref());
             self.demand(&rules::OUT_OF_BOUNDS, about.item, within, subject);
         }
-        Some(None)
     }
 
     /// A section: its extent.

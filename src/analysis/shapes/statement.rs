@@ -173,8 +173,7 @@ impl DemandCollector {
         let right = self.shape(point, value);
         let left = self.shape(point, &target_expression);
         self.masked_by_construct(point, &left, &target_text, span);
-        // Between a structure and something else a procedure defines it.
-        if takes_shape(point, target) || is_derived(point, &target_expression) != is_derived(point, value) {
+        if takes_shape(point, target) || is_defined_assignment(point, &target_expression, value) {
             return;
         }
         // A scalar on the left takes no array; that is for the compiler.
@@ -220,11 +219,17 @@ impl DemandCollector {
     }
 
     fn call(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
-        for list in procedure.parts.iter().flat_map(|part| &part.lists) {
-            for item in &list.items {
-                let shape = self.argument(point, item);
-                self.found.operands.extend(shape.into_iter().flatten());
-            }
+        let mut shapes = Vec::new();
+        for item in procedure.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
+            let shape = self.argument(point, item);
+            self.found.operands.extend(shape.iter().flatten().cloned());
+            shapes.extend(item.expression().map(|actual| (shape, actual.span)));
+        }
+        // The arguments of an elemental subroutine conform (15.9.3).
+        let symbol = point.symbol(procedure).filter(|_| procedure.parts.len() == 1);
+        let interface = symbol.and_then(|symbol| point.unit.resolved.symbol(symbol).kind.interface());
+        if interface.is_some_and(|interface| interface.is_elemental) {
+            self.elementwise(point, shapes.into_iter());
         }
         self.procedure(point, procedure);
     }
@@ -325,6 +330,19 @@ impl DemandCollector {
         };
         self.demand(&rules::ARGUMENT_TOO_SMALL, value.span, condition, subject);
     }
+}
+
+/// Whether the types of both sides show that a procedure defines an assignment (table 10.8): one of them is a
+/// structure, a truth value or a text, and the other one is not.
+fn is_defined_assignment(point: &Point<'_, '_>, target: &Expression, value: &Expression) -> bool {
+    let class = |side: &Expression| {
+        let ExpressionKind::Reference(reference) = &side.kind else { return None };
+        let base = point.unit.resolved.type_of(point.unit.tree, point.statement, reference)?.base;
+        let is_variable = point.context().intrinsic(reference).is_none();
+        (is_variable && base != BaseType::Unknown).then_some((base == BaseType::Logical, base == BaseType::Character))
+    };
+    is_derived(point, target) != is_derived(point, value)
+        || class(target).zip(class(value)).is_some_and(|(left, right)| left != right)
 }
 
 /// A reference as an expression, with its place.
