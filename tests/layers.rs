@@ -42,7 +42,7 @@ const CIRCLES: [(&str, usize, &str); 11] = [
     ("analysis/preconditions", 12, "making an expression simplifies its parts, which makes expressions"),
     ("names", 5, "`symbol`, `declared` and `constant`; `resolve` and `evidence`"),
     ("source", 1, "`prescan` and `preprocess` read files for each other"),
-    ("source/preprocess", 6, "what `mod.rs` defines is used by the files that it uses"),
+    ("source/preprocess", 3, "the prescanner holds their state, and they go on with its lines"),
     ("syntax/ast", 2, "declarations hold expressions, and type specifications stand in expressions"),
     ("syntax/nesting", 2, "what `mod.rs` defines is used by the file that it uses"),
     ("syntax/parse", 7, "the grammar is recursive"),

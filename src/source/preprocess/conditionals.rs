@@ -1,7 +1,7 @@
 //! `#if`, `#ifdef`, `#ifndef`, `#elif`, `#else`, `#endif`.
 
 use super::expression::evaluate;
-use super::{is_word_byte, split_word};
+use super::identifier::{is_word_byte, split_word};
 use crate::source::prescan::{Prescanner, ScanFrame};
 use crate::source::prescanned::{SourceForm, SourceNote};
 use crate::source::span::Span;

@@ -7,7 +7,7 @@
 
 use std::rc::Rc;
 
-use super::is_word_byte;
+use super::identifier::is_word_byte;
 use super::macros::{BodyPiece, Macro, MacroTable, trim};
 use crate::source::classes::first_nonblank;
 

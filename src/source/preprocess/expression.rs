@@ -1,7 +1,7 @@
 //! The conditions of `#if` and `#elif`: integer expressions as in C.
 
+use super::identifier::{is_word_byte, split_word};
 use super::macros::MacroTable;
-use super::{is_word_byte, split_word};
 use crate::source::classes::first_nonblank;
 
 /// Brackets and signs nest this deep at most.

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::path::Path;
 use std::rc::Rc;
 
-use super::is_word_byte;
+use super::identifier::is_word_byte;
 use crate::source::classes::{first_nonblank, trim_end};
 
 /// A part of a macro's body.

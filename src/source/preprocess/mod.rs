@@ -11,6 +11,7 @@ mod conditionals;
 mod expand;
 mod expression;
 mod fypp;
+mod identifier;
 mod includes;
 mod kinds;
 mod macros;
@@ -27,11 +28,12 @@ use memchr::memmem;
 
 use super::classes::{first_nonblank, trim_end};
 use super::preprocess::conditionals::Conditional;
+use super::preprocess::identifier::split_word;
 use super::preprocess::kinds::{is_fypp, is_pfunit};
 use super::preprocess::macros::{Macro, MacroTable};
 use super::preprocess::uses::PendingUse;
 use super::prescan::{PrescanOptions, Prescanner, ScanFrame};
-use super::prescanned::{SourceForm, SourceNote, is_name_byte};
+use super::prescanned::{SourceForm, SourceNote};
 use super::span::Span;
 
 /// The state of the preprocessor.
@@ -171,18 +173,6 @@ const DIRECTIVES: [&[u8]; 13] = [
     b"if", b"ifdef", b"ifndef", b"elif", b"else", b"endif", b"define", b"undef", b"include", b"error", b"warning",
     b"pragma", b"line",
 ];
-
-/// Whether a byte can be part of a macro's name.
-fn is_word_byte(byte: u8) -> bool {
-    is_name_byte(byte) && !matches!(byte, b'$' | b'@')
-}
-
-/// The word at the start of a text, and what is behind it. Blanks before the word are skipped.
-fn split_word(text: &[u8]) -> (&[u8], &[u8]) {
-    let text = &text[first_nonblank(text).unwrap_or(text.len())..];
-    let length = text.iter().take_while(|&&byte| is_word_byte(byte)).count();
-    text.split_at(length)
-}
 
 /// A directive line with those that a backslash at its end adds to it.
 fn join_lines<'b>(line: &'b [u8], bytes: &'b [u8], frame: &mut ScanFrame) -> Cow<'b, [u8]> {
