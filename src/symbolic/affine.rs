@@ -7,11 +7,11 @@ use smallvec::{SmallVec, smallvec};
 /// A sum of atoms of type `A`, each with its coefficient, and a constant.
 ///
 /// The form is canonical: atoms are in ascending order, each occurs once, and no coefficient is 0. So two sums are
-/// equal as functions of their atoms exactly if they are identical. Most have one atom (`i + 1`), which is stored in
-/// place.
+/// equal as functions of their atoms exactly if they are identical. `N` terms are stored in place: most subscripts have one
+/// (`i + 1`).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Affine<A> {
-    terms: SmallVec<[(A, i64); 1]>,
+pub struct Affine<A, const N: usize = 1> {
+    terms: SmallVec<[(A, i64); N]>,
     constant: i64,
 }
 
@@ -23,7 +23,7 @@ pub fn gcd(mut left: u64, mut right: u64) -> u64 {
     left
 }
 
-impl<A> Affine<A> {
+impl<A, const N: usize> Affine<A, N> {
     /// A number.
     pub fn constant(value: i64) -> Self {
         Affine { terms: SmallVec::new(), constant: value }
@@ -81,6 +81,9 @@ impl<A> Affine<A> {
     /// The sum divided by a common divisor of its coefficients, which is positive; the constant is rounded down.
     #[must_use]
     pub fn divided(mut self, divisor: i64) -> Self {
+        if divisor == 1 {
+            return self;
+        }
         self.terms.iter_mut().for_each(|(_, coefficient)| *coefficient /= divisor);
         let constant = self.constant.div_euclid(divisor);
         self.with_constant(constant)
@@ -107,7 +110,7 @@ impl<A> Affine<A> {
     }
 }
 
-impl<A: Ord> Affine<A> {
+impl<A: Ord, const N: usize> Affine<A, N> {
     /// The coefficient of an atom, 0 if it does not occur.
     pub fn coefficient(&self, atom: &A) -> i64 {
         self.terms.iter().find(|(other, _)| other == atom).map_or(0, |&(_, coefficient)| coefficient)
@@ -166,14 +169,14 @@ impl<A: Ord> Affine<A> {
     }
 }
 
-impl<A> Default for Affine<A> {
+impl<A, const N: usize> Default for Affine<A, N> {
     fn default() -> Self {
         Affine::constant(0)
     }
 }
 
 /// As atoms with their coefficients, and the constant: `{i: 2, n: 1} - 1`.
-impl<A: fmt::Debug> fmt::Debug for Affine<A> {
+impl<A: fmt::Debug, const N: usize> fmt::Debug for Affine<A, N> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_map().entries(self.terms()).finish()?;
         write!(f, "{:+}", self.constant)
@@ -259,7 +262,7 @@ mod tests {
 
     #[test]
     fn overflow_gives_nothing() {
-        let most = Affine::atom('i').checked_mul(i64::MAX).expect("fits");
+        let most: Affine<char> = Affine::atom('i').checked_mul(i64::MAX).expect("fits");
         assert_eq!(most.clone().checked_add_multiple(&Affine::atom('i'), 1), None);
         assert_eq!(most.clone().checked_mul(2), None);
         assert_eq!(most.checked_mul(0), Some(Affine::constant(0)));
@@ -271,7 +274,7 @@ mod tests {
 
     #[test]
     fn single_terms_and_constants_are_told_from_sums() {
-        let shifted = Affine::atom('i').checked_add_constant(-1).expect("fits");
+        let shifted: Affine<char> = Affine::atom('i').checked_add_constant(-1).expect("fits");
         assert_eq!(shifted.single_term(), Some((&'i', 1)));
         assert_eq!(shifted.as_constant(), None);
         assert_eq!(format!("{shifted:?}"), "{'i': 1}-1");

@@ -83,7 +83,7 @@ pub fn verdicts(text: &str, name: &str) -> Verdicts {
     let options =
         ShapeOptions { solver: DecisionProcedure::Z3, possible: true, rules: RULES, levels: Levels::default() };
     let session = Session::<Shapes>::new(&project, options.clone());
-    let dump = session.with(|_, context| shapes::dump(&view, &context.summaries, DecisionProcedure::Z3));
+    let dump = session.ask(|_, context| shapes::dump(&view, &context.summaries, DecisionProcedure::Z3));
     let mut found = Verdicts { of: of_dump(&dump), ..Verdicts::default() };
     for (line, verdict) in &found.of {
         let lines = verdict.guilty().filter_map(|demand| demand.of_procedure()).collect();

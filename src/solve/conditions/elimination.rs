@@ -3,8 +3,8 @@
 
 use super::answer::{Preference, preferred};
 use super::conjunction::Conjunction;
-use super::linear::Variable;
-use super::rows::{SparseRow, SparseRows};
+use super::linear::{Row, Variable};
+use super::rows::Inequalities;
 use crate::symbolic::gcd;
 
 /// Rows of one conjunction.
@@ -24,22 +24,22 @@ pub enum Eliminated {
 /// How a variable was eliminated.
 enum EliminationStep {
     /// It is this, over variables that are eliminated later.
-    Equals(Variable, SparseRow),
+    Equals(Variable, Row),
     /// These sums, in which it occurs, are not negative.
-    Bounded(Variable, Vec<SparseRow>),
+    Bounded(Variable, Vec<Row>),
 }
 
 /// Eliminates all variables from the rows of a conjunction, and gives them values with which the rows hold; variables
 /// that occur in none keep theirs.
 pub fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: Preference) -> Eliminated {
-    let mut zero: Vec<SparseRow> = conjunction.zero.iter().map(|row| SparseRow::new(row)).collect();
-    let mut sums = SparseRows::default();
+    let mut zero: Vec<Row> = conjunction.zero.iter().map(|&row| row.clone()).collect();
+    let mut sums = Inequalities::default();
     for &row in &conjunction.not_negative {
-        if sums.add(SparseRow::new(row)).is_none() {
+        if sums.add(row.clone()).is_none() {
             return Eliminated::Impossible;
         }
     }
-    for &(variable, _) in zero.iter().chain(sums.iter()).flat_map(SparseRow::terms) {
+    for &variable in zero.iter().chain(sums.iter()).flat_map(Row::atoms) {
         values[variable as usize] = preferred(variable, preference);
     }
     let mut steps = Vec::new();
@@ -53,8 +53,8 @@ pub fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: 
     let mut counts = vec![(0, 0); values.len()];
     while let Some(variable) = sums.cheapest(&mut counts) {
         let with = sums.take(variable);
-        for below in with.iter().filter(|sum| sum.coefficient(variable) > 0) {
-            for above in with.iter().filter(|sum| sum.coefficient(variable) < 0) {
+        for below in with.iter().filter(|sum| sum.coefficient(&variable) > 0) {
+            for above in with.iter().filter(|sum| sum.coefficient(&variable) < 0) {
                 let Some(combined) = combine(below, above, variable) else { return Eliminated::Unclear };
                 if sums.add(combined).is_none() {
                     return Eliminated::Impossible;
@@ -70,34 +70,35 @@ pub fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: 
 }
 
 /// The equality that is eliminated next: one with a coefficient of 1 or -1, if there is one.
-fn take_equality(zero: &mut Vec<SparseRow>) -> Option<SparseRow> {
-    let has_unit = |sum: &SparseRow| sum.terms().iter().any(|(_, factor)| factor.abs() == 1);
+fn take_equality(zero: &mut Vec<Row>) -> Option<Row> {
+    let has_unit = |sum: &Row| sum.terms().any(|(_, factor)| factor.abs() == 1);
     let at = zero.iter().position(has_unit).or(if zero.is_empty() { None } else { Some(0) })?;
     Some(zero.swap_remove(at))
 }
 
 /// Eliminates a variable of an equality; `Some(false)` if it can't hold, `None` on overflow.
 fn eliminate_equality(
-    sum: SparseRow,
-    zero: &mut [SparseRow],
-    sums: &mut SparseRows,
+    sum: Row,
+    zero: &mut [Row],
+    sums: &mut Inequalities,
     steps: &mut Vec<EliminationStep>,
 ) -> Option<bool> {
-    if sum.terms().is_empty() {
-        return Some(sum.constant() == 0);
+    if let Some(number) = sum.as_constant() {
+        return Some(number == 0);
     }
     let divisor = sum.divisor()?;
-    if sum.constant() % divisor != 0 {
+    if sum.constant_term() % divisor != 0 {
         return Some(false);
     }
     let sum = sum.divided(divisor);
-    let Some(&(variable, factor)) = sum.terms().iter().find(|(_, factor)| factor.abs() == 1) else {
-        let opposite = sum.combined(-1, &sum, 0)?;
+    let Some((&variable, factor)) = sum.terms().find(|(_, factor)| factor.abs() == 1) else {
+        let opposite = sum.clone().checked_mul(-1)?;
         return Some(sums.add(sum).is_some() && sums.add(opposite).is_some());
     };
     // With the coefficient 1 or -1 a multiple of the equality takes the variable out of another sum.
-    let without = |other: &SparseRow| other.combined(1, &sum, other.coefficient(variable).checked_mul(-factor)?);
-    for other in zero.iter_mut().filter(|other| other.coefficient(variable) != 0) {
+    let without =
+        |other: &Row| other.clone().checked_add_multiple(&sum, other.coefficient(&variable).checked_mul(-factor)?);
+    for other in zero.iter_mut().filter(|other| other.coefficient(&variable) != 0) {
         *other = without(other)?;
     }
     for other in sums.take(variable) {
@@ -110,10 +111,10 @@ fn eliminate_equality(
 }
 
 /// What two sums say together in which a variable has a positive and a negative coefficient.
-fn combine(below: &SparseRow, above: &SparseRow, variable: Variable) -> Option<SparseRow> {
-    let (positive, negative) = (below.coefficient(variable), above.coefficient(variable).checked_neg()?);
+fn combine(below: &Row, above: &Row, variable: Variable) -> Option<Row> {
+    let (positive, negative) = (below.coefficient(&variable), above.coefficient(&variable).checked_neg()?);
     let divisor = i64::try_from(gcd(positive.unsigned_abs(), negative.unsigned_abs())).ok()?;
-    below.combined(negative / divisor, above, positive / divisor)
+    below.clone().checked_mul(negative / divisor)?.checked_add_multiple(above, positive / divisor)
 }
 
 /// Gives values to all variables, the last eliminated first; `None` if there is no integer where one is needed.
@@ -121,13 +122,13 @@ fn give_values(steps: &[EliminationStep], values: &mut [i64]) -> Option<()> {
     for step in steps.iter().rev() {
         match step {
             EliminationStep::Equals(variable, sum) => {
-                let rest = sum.value(values, Some(*variable))?;
-                values[*variable as usize] = rest.checked_mul(-sum.coefficient(*variable))?;
+                let rest = value_without(sum, *variable, values)?;
+                values[*variable as usize] = rest.checked_mul(-sum.coefficient(variable))?;
             }
             EliminationStep::Bounded(variable, sums) => {
                 let (mut least, mut most) = (i64::MIN, i64::MAX);
                 for sum in sums {
-                    let (factor, rest) = (sum.coefficient(*variable), sum.value(values, Some(*variable))?);
+                    let (factor, rest) = (sum.coefficient(variable), value_without(sum, *variable, values)?);
                     if factor > 0 {
                         let opposite = rest.checked_neg()?;
                         let rounded_up = opposite.div_euclid(factor) + i64::from(opposite.rem_euclid(factor) != 0);
@@ -144,4 +145,12 @@ fn give_values(steps: &[EliminationStep], values: &mut [i64]) -> Option<()> {
         }
     }
     Some(())
+}
+
+/// The value of a row without the term of one variable; `None` on overflow.
+fn value_without(row: &Row, variable: Variable, values: &[i64]) -> Option<i64> {
+    let mut others = row.terms().filter(|(other, _)| **other != variable);
+    others.try_fold(row.constant_term(), |sum, (&other, factor)| {
+        sum.checked_add(factor.checked_mul(*values.get(other as usize)?)?)
+    })
 }

@@ -10,7 +10,7 @@ use crate::symbolic::{Affine, Applied, Atom, Condition, Operation, Place, Relati
 pub type Variable = u32;
 
 /// A sum over variables.
-pub type Row = Affine<Variable>;
+pub type Row = Affine<Variable, 4>;
 
 /// A formula over rows.
 #[derive(Clone, Debug)]
