@@ -124,3 +124,32 @@ fn one_finding_does_not_blame_the_left_side_alone() {
     let output = checked("y(i+1) = x(i+1) - x(i)", "x(i)", "x(i+2)");
     assert!(output.contains("conforms if 'x(i+2)' is made 'x(i)', or 'y(i+1)' is made 'y(i+2)'\n"), "{output}");
 }
+
+#[test]
+fn nor_where_a_read_is_of_a_form_that_no_change_is_tried_in() {
+    for (body, right, wrong) in [
+        ("y(i) = sum(x(i-1:i+1))", "i-1:i+1", "i:i+2"),
+        ("y(1:n-1) = x(1:n-1) + 1", "x(1:n-1)", "x(2:)"),
+        ("t = x(i+1)\ny(i) = t\nz(i) = t", "forward(depth=1, dim=1, nonpointed) :: x\ny", "pointed(dim=1) :: x\ny"),
+    ] {
+        let output = checked(body, right, wrong);
+        assert!(output.contains("S010") && !output.contains("conforms if"), "{output}");
+    }
+}
+
+#[test]
+fn a_repair_that_breaks_another_statement_is_not_made_and_others_are() {
+    let text = "subroutine s(x, y, z, n)\nreal :: x(n), y(n), z(n)\ndo i = 2, n-1\nm = i+1\n\
+                != stencil readOnce, backward(depth=1, dim=1) :: x\ny(i) = x(i) - x(m)\n\
+                != stencil readOnce, pointed(dim=1) :: x\nz(i) = x(m-1)\n\
+                != stencil readOnce, centered(depth=1, dim=1) :: x\ny(i) = x(i-1) + x(i) + x(i+2)\nend do\nend\n";
+    let folder = Folder::with(&[("a.f90", text)]);
+    assert_eq!(folder.run(&["check", "--fix", "--fix-code", "a.f90"]).status, 1);
+    assert_eq!(folder.text("a.f90"), text.replace("x(i+2)", "x(i+1)"));
+}
+
+#[test]
+fn a_section_in_a_constructor_is_not_taken_for_the_whole_operand() {
+    let output = checked("y(1:n-1) = [x(2:n-1), 0.0] + x(1:n-1)", "x(2:n-1)", "x(3:n)");
+    assert!(output.contains("is made 'x(2:n-1)'"), "{output}");
+}

@@ -138,7 +138,8 @@ impl CheckTask {
         result: &CheckOutcome,
         outcome: &mut FileOutcome,
     ) -> anyhow::Result<Option<(FileView<'p>, CheckOutcome)>> {
-        let changes = FileFixes::new(self.extent, view, &result.findings);
+        let check = |text: &[u8]| session.analyse(&session.project().view(view.path(), text)).findings;
+        let changes = FileFixes::new(self.extent, view, &result.findings, &check);
         let (path, bytes) = (view.path(), view.bytes());
         outcome.summary.other_fixes = changes.others;
         if changes.lines.is_empty() {
@@ -154,7 +155,7 @@ impl CheckTask {
         let fixed_view = session.project().view(path, fixed.as_slice());
         let after = self.analyse(session, &fixed_view);
         // What is left may be more: a region variable that nothing uses any more.
-        if FileFixes::new(self.extent, &fixed_view, &after.findings).findings >= changes.findings {
+        if FileFixes::new(self.extent, &fixed_view, &after.findings, &check).findings >= changes.findings {
             bail!("'{}' is left as it is: fixing would not help (please report this)", path.display());
         }
         // First of all, so that nothing is told of a change that is not made.

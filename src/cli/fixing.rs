@@ -1,9 +1,10 @@
 //! Which changes `check` makes of a file, and whether they may be made.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::diagnostics::edit::{self, LineChange};
-use crate::diagnostics::{Finding, Suggestion};
+use crate::diagnostics::{Finding, Severity, Suggestion};
 use crate::source::SourceText;
 use crate::workspace::FileView;
 
@@ -17,6 +18,9 @@ pub enum FixScope {
     /// Those of comments that are safe, and repairs of the code.
     Code,
 }
+
+/// Gives all findings on another text of a file.
+pub type Recheck<'c> = dyn Fn(&[u8]) -> Vec<Finding> + 'c;
 
 /// The changes of a file.
 #[derive(Debug, Default)]
@@ -32,9 +36,13 @@ pub struct FileFixes {
 }
 
 impl FileFixes {
-    /// The changes for what was found in a file.
-    pub fn new(extent: FixScope, view: &FileView<'_>, findings: &[Finding]) -> FileFixes {
-        let repairs = if extent == FixScope::Code { repairs(view, findings) } else { BTreeMap::new() };
+    /// The changes for what was found in a file; `check` gives the findings on another text of it.
+    pub fn new(extent: FixScope, view: &FileView<'_>, findings: &[Finding], check: &Recheck<'_>) -> FileFixes {
+        let mut repairs = if extent == FixScope::Code { repairs(view, findings) } else { BTreeMap::new() };
+        let line_change = |(line, parts): (&u32, &BTreeSet<Repair>)| repaired_line(view.texts().root(), *line, parts);
+        let proposed: Vec<LineChange> = repairs.iter().map(line_change).collect();
+        let in_code = without_new_errors(view, &proposed, check);
+        repairs.retain(|line, _| in_code.binary_search_by_key(line, |change| change.first_line).is_ok());
         let of_finding = |finding: &Finding| match (&finding.fix, extent) {
             (Some(fix), FixScope::Unsafe) => Some(fix.changes.clone()),
             (Some(fix), FixScope::Safe | FixScope::Code) => fix.safe_changes.clone(),
@@ -42,8 +50,6 @@ impl FileFixes {
         };
         let fixed: Vec<Vec<LineChange>> = findings.iter().filter_map(of_finding).collect();
         let of_code = findings.iter().filter(|finding| is_repaired(finding, &repairs)).count();
-        let in_code = repairs.iter().map(|(line, parts)| repaired_line(view.texts().root(), *line, parts));
-        let in_code: Vec<LineChange> = in_code.collect();
         let is_other = |finding: &&Finding| {
             finding.fix.is_some() && of_finding(finding).is_none() && !is_repaired(finding, &repairs)
         };
@@ -63,6 +69,26 @@ impl FileFixes {
         };
         is_program && edit::is_change_of(edited, view.bytes(), &self.lines)
     }
+}
+
+/// Those of some repaired lines after which there is no error that was not there before. A hint is for one statement,
+/// and what it changes may flow to others. The lines are tried together, and in halves where that fails.
+fn without_new_errors(view: &FileView<'_>, lines: &[LineChange], check: &Recheck<'_>) -> Vec<LineChange> {
+    let errors = |text: &[u8]| -> BTreeSet<_> {
+        let errors = check(text).into_iter().filter(|finding| finding.severity == Severity::Error);
+        errors.map(|finding| (finding.location.path, finding.location.start.line, finding.message)).collect()
+    };
+    let before = LazyCell::new(|| errors(view.bytes()));
+    let (mut kept, mut pending) = (Vec::new(), vec![lines]);
+    while let Some(some) = pending.pop() {
+        if some.is_empty() || errors(&edit::change(view.bytes(), some)).is_subset(&before) {
+            kept.extend_from_slice(some);
+        } else if some.len() > 1 {
+            let (first, last) = some.split_at(some.len() / 2);
+            pending.extend([last, first]);
+        }
+    }
+    kept
 }
 
 /// The one change of the code that a finding suggests.

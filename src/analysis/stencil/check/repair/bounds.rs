@@ -49,6 +49,11 @@ impl<'t> SectionText<'t> {
         Some(SectionText { lower: &text[..first], upper: &text[first + 1..second], stride: &text[second..] })
     }
 
+    /// Whether its lower bound is written and its upper one is not, so that it can't be moved as a whole.
+    pub fn is_open(&self) -> bool {
+        !self.lower.is_empty() && self.upper.is_empty()
+    }
+
     /// By how much its bounds are farther apart than those of another one, if the texts show it.
     fn excess(&self, other: &SectionText<'_>) -> Option<i64> {
         let distance = |one: &str, other: &str| {
@@ -69,8 +74,8 @@ impl<'t> SectionText<'t> {
         if !upper.is_empty() && excesses.iter().all(|&excess| excess == 0) {
             found.push(moved_bound(upper, by));
         }
-        // Where the texts show nothing it is never the only hint, which `--fix-code` would apply.
-        if excesses.iter().all(|&excess| excess == by) && !(excesses.is_empty() && upper.is_empty()) {
+        // Where the texts show nothing both are offered, or none: `--fix-code` applies a hint that is the only one.
+        if excesses.iter().all(|&excess| excess == by) && !(excesses.is_empty() && self.is_open()) {
             found.push(upper.to_owned());
         }
         let ends = found.iter().filter(|_| !lower.is_empty());

@@ -7,8 +7,11 @@ use crate::analysis::stencil::check::notation;
 use crate::analysis::stencil::computations::{
     AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenForm, WrittenSubscript,
 };
+use crate::flow::assignment_of;
 use crate::region::DecodedIndex;
 use crate::source::Span;
+use crate::syntax::ExpressionKind;
+use crate::syntax::visit::walk_subexpressions;
 use crate::values::ArrayKey;
 
 /// How far the constant of an index may be off.
@@ -135,6 +138,19 @@ pub fn of_reference(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: 
     found
 }
 
+/// Whether all subscripts of a read are such that changes of their offsets are tried.
+pub fn is_movable(input: CheckInput<'_>, read: &ClassifiedRead) -> bool {
+    let is_movable = |(written, coordinate): (&WrittenSubscript, &Coordinate)| match (written.form, coordinate.axis()) {
+        (WrittenForm::Direct, _) | (_, None) => true,
+        (WrittenForm::Computed, Some(_)) | (WrittenForm::Several, Some(Axis::Variable(_))) => false,
+        (WrittenForm::Several, Some(Axis::Section(_))) => {
+            let text = notation::compact(input.scopes.tree, written.span).unwrap_or_default();
+            !SectionText::parse(&text).is_some_and(|section| section.is_open())
+        }
+    };
+    read.ordinal == 0 && read.subscripts.iter().zip(&read.coordinates).all(is_movable)
+}
+
 /// The changes of the subscripts of the left side.
 pub fn of_left_side(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<Change> {
     let left = &judged.computation.left;
@@ -200,6 +216,16 @@ fn texts_of(input: CheckInput<'_>, written: &[WrittenSubscript]) -> Option<Vec<S
 
 /// The sections along an axis that the statement of a computation has outside of a reference.
 fn sections(input: CheckInput<'_>, judged: &JudgedStatement<'_>, axis: Axis, reference: Span) -> Vec<String> {
+    // What stands in an array constructor is only a part of what conforms.
+    let mut has_constructor = false;
+    if let Some((_, value, _)) = assignment_of(&input.scopes.tree.statements[judged.computation.statement].kind) {
+        walk_subexpressions(value, &mut |part| {
+            has_constructor |= matches!(part.kind, ExpressionKind::ArrayConstructor { .. })
+        });
+    }
+    if has_constructor {
+        return Vec::new();
+    }
     let left = &judged.computation.left;
     let on_left = left.written.iter().flat_map(|one| one.subscripts.iter().zip(left.subscripts.iter().copied()));
     let reads = judged.all_reads().filter(|read| read.statement == judged.computation.statement && read.ordinal == 0);

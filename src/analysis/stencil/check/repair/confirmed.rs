@@ -10,7 +10,7 @@ use crate::analysis::stencil::spec::Approximation;
 use crate::source::Span;
 use crate::syntax::UnitId;
 
-/// What is as exact specifications of a file say.
+/// The reads that agree with an exact specification, in statements without findings.
 #[derive(Default)]
 pub struct Confirmed {
     /// The references.

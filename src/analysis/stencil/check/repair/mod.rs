@@ -20,7 +20,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use super::input::CheckInput;
 use super::notation;
-use crate::analysis::stencil::computations::{WrittenForm, WrittenSubscript};
+use crate::analysis::stencil::computations::ClassifiedRead;
 use crate::diagnostics::{Finding, Location, Note, Suggestion};
 use crate::source::Span;
 
@@ -162,15 +162,15 @@ fn changes(input: CheckInput<'_>, judged: &JudgedStatement<'_>, confirmed: &Conf
             }
         }
     }
-    found.retain(|change| !confirmed.references.contains(&change.span));
+    // Which variable a subscript has, specifications often leave open.
+    let is_open = |change: &Change| matches!(change.slip, Slip::Variable | Slip::Swap);
+    found.retain(|change| is_open(change) || !confirmed.references.contains(&change.span));
     let is_confirmed = |name: &str| confirmed.indices.contains(&(judged.computation.unit, name.to_owned()));
     found.extend(definition::changes(input, judged, &all, is_confirmed));
-    // One finding says nothing against the left side where the slip may hide in an index that no change is tried in.
-    let is_computed_index = |one: &WrittenSubscript| one.form == WrittenForm::Computed;
-    let is_computed = |array: &ArrayId| {
-        judged.reads(*array).iter().any(|read| read.ordinal != 0 || read.subscripts.iter().any(is_computed_index))
-    };
-    if !matches!(failing.as_slice(), [array] if is_computed(array)) {
+    // One finding says nothing against the left side where the cause may be a read that no change is tried in.
+    let is_tried =
+        |read: &ClassifiedRead| change::is_movable(input, read) && !confirmed.references.contains(&read.span);
+    if !matches!(failing.as_slice(), [array] if !judged.reads(*array).iter().all(is_tried)) {
         found.extend(change::of_left_side(input, judged));
     }
     found
