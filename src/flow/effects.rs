@@ -126,6 +126,15 @@ pub struct Effects {
 }
 
 impl Effects {
+    /// Puts what was added at the ends of the lists in its place.
+    pub fn sort(&mut self) {
+        self.definitions.sort_by_key(|definition| definition.position);
+        self.changes.sort_unstable();
+        // What flows stays before what does not.
+        self.uses.sort_unstable_by_key(|used| (used.position, used.variable, !used.flows));
+        self.uses.dedup_by_key(|used| (used.position, used.variable));
+    }
+
     /// Leaves each variable that is used at a position, the last one so far, once.
     pub fn use_once(&mut self, position: FlowPosition) {
         let first = self.uses.iter().rposition(|used| used.position != position).map_or(0, |before| before + 1);

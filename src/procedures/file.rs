@@ -1,7 +1,7 @@
 //! The procedures of a file, and which procedure a reference means.
 
+use std::cell::OnceCell;
 use std::path::Path;
-use std::rc::Rc;
 
 use oxc_index::{IndexSlice, IndexVec};
 use rustc_hash::FxHashMap;
@@ -43,8 +43,8 @@ pub struct FileProcedures<'t> {
     by_name: FxHashMap<(Option<Name>, Name), Option<UnitId>>,
     /// Which functions change nothing, as far as this file tells.
     pub(super) purity: Summaries<UnitId, bool>,
-    /// What procedures have of the variables of others; `None` of those in rings.
-    pub(super) nonlocal: Summaries<UnitId, Option<Rc<NonlocalVariables>>>,
+    /// The non-local variables that each unit names and the procedures that it refers to, once they are asked for.
+    pub(super) nonlocal: IndexVec<UnitId, OnceCell<(NonlocalVariables, Vec<UnitId>)>>,
 }
 
 impl<'t> FileProcedures<'t> {
@@ -57,7 +57,7 @@ impl<'t> FileProcedures<'t> {
             by_symbol: FxHashMap::default(),
             by_name: FxHashMap::default(),
             purity: Summaries::default(),
-            nonlocal: Summaries::default(),
+            nonlocal: tree.units.iter().map(|_| OnceCell::new()).collect(),
         };
         for (id, unit) in tree.units.iter_enumerated() {
             let Some(subprogram) = found.subprogram(id) else { continue };

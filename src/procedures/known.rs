@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::names::SymbolId;
-use crate::syntax::Intent;
+use crate::syntax::{Intent, Name};
 
 /// What a subroutine does to a scalar that it gets for an argument.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -38,11 +38,13 @@ pub struct KnownProcedures<'k> {
     pub arguments: &'k dyn Fn(SymbolId) -> Option<ArgumentEffects>,
 }
 
-/// The variables that are not its own of a procedure, and of those of the file that it refers to.
+/// What a procedure does with variables of hosts, modules and COMMON blocks.
 #[derive(Clone, Debug, Default)]
 pub struct NonlocalVariables {
-    /// The scalars that are assigned to, as wholes or in components.
-    pub assigned: BTreeSet<SymbolId>,
-    /// The arrays that are read.
-    pub arrays: BTreeSet<SymbolId>,
+    /// The scalars that it may define, as wholes or in components.
+    pub defined: BTreeSet<SymbolId>,
+    /// The scalars whose values flow into something.
+    pub used: BTreeSet<SymbolId>,
+    /// The arrays that it reads, each by its first name and the components behind that.
+    pub arrays: BTreeSet<(SymbolId, Vec<Name>)>,
 }

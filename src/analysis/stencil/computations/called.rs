@@ -178,7 +178,9 @@ impl<'a, 't> SubroutineCall<'a, 't> {
             }
         }
         reader.found.iter_mut().for_each(|read| read.is_handed_over = true);
-        self.symbol.into_iter().for_each(|procedure| reader.nonlocal_arrays(procedure, self.span));
+        if let Some(procedure) = self.symbol {
+            reader.nonlocal_arrays(procedure, self.span);
+        }
         reader.found
     }
 

@@ -43,17 +43,15 @@ impl Reader<'_, '_> {
     pub(super) fn nonlocal_arrays(&mut self, procedure: SymbolId, span: Span) {
         let context = self.context();
         let arrays = self.unit.functions.procedures.nonlocal_variables(context.statement, procedure).arrays;
-        for (symbol, ordinal) in arrays.into_iter().zip(1..) {
-            let of = context.resolved.symbol(symbol);
-            let Some(shape) = &of.shape else { continue };
-            let any = Subscript::new(SubscriptKind::Other(Reason::ProcedureInFlow), span);
+        for ((symbol, components), ordinal) in arrays.into_iter().zip(1..) {
+            let names = std::iter::once(context.resolved.symbol(symbol).name).chain(components.iter().copied());
             self.found.push(ArrayReference {
-                array: ArrayKey::new(symbol, &[]),
-                spelling: context.tree.names.text(of.name).to_owned(),
+                spelling: names.map(|name| context.tree.names.text(name)).collect::<Vec<_>>().join("%"),
+                array: ArrayKey { symbol, components },
                 span,
                 ordinal,
                 statement: context.statement,
-                subscripts: vec![any; usize::from(shape.rank)],
+                subscripts: vec![Subscript::new(SubscriptKind::Other(Reason::ProcedureInFlow), span)],
                 declared: true,
                 is_handed_over: true,
                 is_factor: false,

@@ -81,7 +81,7 @@ impl<'t> Functions<'t> {
 
     fn effects_knowing(&self, unit: UnitId, changes_nothing: &dyn Fn(SymbolId) -> bool) -> Effects {
         let known = KnownProcedures { changes_nothing, arguments: &|symbol| self.argument_effects(symbol) };
-        self.procedures.with_nonlocal_definitions(unit, self.procedures.effects_knowing(unit, &known))
+        self.procedures.with_nonlocal_effects(unit, self.procedures.effects_knowing(unit, &known))
     }
 
     /// What a subroutine of this file does to its arguments, if its declarations do not say that of all scalars.
