@@ -7,8 +7,8 @@ use smallvec::{SmallVec, smallvec};
 /// A sum of atoms of type `A`, each with its coefficient, and a constant.
 ///
 /// The form is canonical: atoms are in ascending order, each occurs once, and no coefficient is 0. So two sums are
-/// equal as functions of their atoms exactly if they are identical. `N` terms are stored in place: most subscripts have one
-/// (`i + 1`).
+/// equal as functions of their atoms exactly if they are identical. `N` terms are stored in place: most subscripts have
+/// one (`i + 1`).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Affine<A, const N: usize = 1> {
     terms: SmallVec<[(A, i64); N]>,

@@ -17,6 +17,7 @@ mod call_effects;
 mod called;
 mod counts;
 mod declared;
+mod defined;
 mod definition;
 mod demand;
 mod dump;

@@ -155,7 +155,7 @@ impl<'t> SymbolicUnit<'t> {
             Some(PartClass::Array { rank: 1.. }) if !last_has_list && self.is_allocatable(id, target) => {
                 let mut point = self.point(before, at, id);
                 let (old, whole) = (point.dimensions(target), point.whole_array(value));
-                let shape = point.shape(value);
+                let shape = point.shape(value).filter(|_| !point.is_defined_assignment(target, value));
                 let new = match shape {
                     // A scalar leaves the shape as it is.
                     Some(extents) if extents.is_empty() => old,

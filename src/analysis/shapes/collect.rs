@@ -8,7 +8,7 @@ use crate::analysis::obligations::{
 };
 use crate::diagnostics::Rule;
 use crate::flow::selector_of;
-use crate::names::{BaseType, PartClass};
+use crate::names::PartClass;
 use crate::source::Span;
 use crate::symbolic::{Condition, Term, constant, difference, maximum, product, quotient, sum};
 use crate::syntax::{
@@ -87,7 +87,7 @@ impl DemandCollector {
             ExpressionKind::Literal(_) | ExpressionKind::Complex(_) => Some(Vec::new()),
             ExpressionKind::Parenthesised(inner) => self.shape(point, inner),
             ExpressionKind::Unary(operator, inner) => {
-                let is_defined = matches!(operator, UnaryOperator::Defined(_)) || is_derived(point, inner);
+                let is_defined = matches!(operator, UnaryOperator::Defined(_)) || point.is_derived(inner);
                 self.shape(point, inner).filter(|_| !is_defined)
             }
             ExpressionKind::Binary(operations) => self.operations(point, operations),
@@ -137,12 +137,9 @@ impl DemandCollector {
     }
 
     fn operations(&mut self, point: &mut Point<'_, '_>, operations: &Operations) -> Extents {
-        // Operators between values of derived types are defined by procedures, too; `//` of arrays mostly is.
-        let is_defined = operations
-            .rest
-            .iter()
-            .any(|(operator, _)| matches!(operator, BinaryOperator::Defined(_) | BinaryOperator::Concatenate))
-            || operations.operands().any(|operand| is_derived(point, operand));
+        // Of arrays `//` is mostly defined by a procedure, too.
+        let is_defined = point.has_defined_operation(operations)
+            || operations.rest.iter().any(|(operator, _)| *operator == BinaryOperator::Concatenate);
         let mut result = self.shape(point, &operations.first);
         let mut before = Vec::new();
         let mut last = &operations.first;
@@ -279,7 +276,7 @@ impl DemandCollector {
         for item in part.lists.iter().flat_map(|list| &list.items) {
             let shape = self.argument(point, item);
             if let Some(expression) = item.expression() {
-                shapes.push((shape, expression.span));
+                shapes.push((shape.filter(|_| !may_be_absent(point, expression)), expression.span));
             }
         }
         self.procedure(point, reference);
@@ -503,14 +500,12 @@ fn is_unused(point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBo
     is_declared && dimensions.iter().any(is_without)
 }
 
-/// Whether an expression is a variable of a derived type.
-pub fn is_derived(point: &Point<'_, '_>, expression: &Expression) -> bool {
-    if let ExpressionKind::Parenthesised(inner) = &expression.kind {
-        return is_derived(point, inner);
-    }
-    let ExpressionKind::Reference(reference) = &expression.kind else { return false };
-    let type_ = point.unit.resolved.type_of(point.unit.tree, point.statement, reference);
-    type_.is_some_and(|type_| matches!(type_.base, BaseType::Derived(_) | BaseType::Class(_) | BaseType::Unlimited))
+/// Whether an actual argument is an optional dummy argument: an elemental procedure asks nothing of it where it is
+/// absent.
+pub fn may_be_absent(point: &Point<'_, '_>, actual: &Expression) -> bool {
+    let ExpressionKind::Reference(reference) = &actual.kind else { return false };
+    let symbol = point.symbol(reference).filter(|_| reference.as_name().is_some());
+    symbol.is_some_and(|symbol| point.unit.resolved.symbol(symbol).is_optional)
 }
 
 /// Whether a reference begins with the name of a selector whose rank is not known.

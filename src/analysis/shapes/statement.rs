@@ -12,7 +12,7 @@ use crate::syntax::{
     Reference, StatementId, StatementKind,
 };
 
-use super::collect::{DemandCollector, Extents, is_derived};
+use super::collect::{DemandCollector, Extents, may_be_absent};
 use super::rules;
 
 /// What the statement at a point demands.
@@ -173,7 +173,7 @@ impl DemandCollector {
         let right = self.shape(point, value);
         let left = self.shape(point, &target_expression);
         self.masked_by_construct(point, &left, &target_text, span);
-        if takes_shape(point, target) || is_defined_assignment(point, &target_expression, value) {
+        if takes_shape(point, target) || point.is_defined_assignment(target, value) {
             return;
         }
         // A scalar on the left takes no array; that is for the compiler.
@@ -223,7 +223,8 @@ impl DemandCollector {
         for item in procedure.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
             let shape = self.argument(point, item);
             self.found.operands.extend(shape.iter().flatten().cloned());
-            shapes.extend(item.expression().map(|actual| (shape, actual.span)));
+            shapes
+                .extend(item.expression().map(|actual| (shape.filter(|_| !may_be_absent(point, actual)), actual.span)));
         }
         // The arguments of an elemental subroutine conform (15.9.3).
         let symbol = point.symbol(procedure).filter(|_| procedure.parts.len() == 1);
@@ -330,19 +331,6 @@ impl DemandCollector {
         };
         self.demand(&rules::ARGUMENT_TOO_SMALL, value.span, condition, subject);
     }
-}
-
-/// Whether the types of both sides show that a procedure defines an assignment (table 10.8): one of them is a
-/// structure, a truth value or a text, and the other one is not.
-fn is_defined_assignment(point: &Point<'_, '_>, target: &Expression, value: &Expression) -> bool {
-    let class = |side: &Expression| {
-        let ExpressionKind::Reference(reference) = &side.kind else { return None };
-        let base = point.unit.resolved.type_of(point.unit.tree, point.statement, reference)?.base;
-        let is_variable = point.context().intrinsic(reference).is_none();
-        (is_variable && base != BaseType::Unknown).then_some((base == BaseType::Logical, base == BaseType::Character))
-    };
-    is_derived(point, target) != is_derived(point, value)
-        || class(target).zip(class(value)).is_some_and(|(left, right)| left != right)
 }
 
 /// A reference as an expression, with its place.

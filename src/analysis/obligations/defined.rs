@@ -1,0 +1,106 @@
+//! Operations and assignments that a procedure defines, as the types of their operands show: the intrinsic ones are for
+//! those of tables 10.2 and 10.8 only. What such a procedure does with shapes is its own affair.
+
+use crate::names::BaseType;
+use crate::syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, Reference, UnaryOperator};
+
+use super::point::Point;
+
+/// Types between which there are intrinsic operations and assignments.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum TypeFamily {
+    Numeric,
+    Logical,
+    Character,
+    Derived,
+}
+
+impl Point<'_, '_> {
+    /// Whether an assignment is certainly a defined one.
+    pub fn is_defined_assignment(&self, target: &Reference, value: &Expression) -> bool {
+        match (self.family_of_reference(target), self.family(value)) {
+            (Some(left), Some(right)) => left != right,
+            (Some(one), None) | (None, Some(one)) => one == TypeFamily::Derived,
+            (None, None) => false,
+        }
+    }
+
+    /// Whether some of the operations of one level are certainly defined ones.
+    pub fn has_defined_operation(&self, operations: &Operations) -> bool {
+        let mut left = self.family(&operations.first);
+        for (operator, operand) in &operations.rest {
+            let right = self.family(operand);
+            let Some((of_operands, of_result)) = intrinsic_families(operator) else { return true };
+            let is_other = |family: TypeFamily| match of_operands {
+                Some(wanted) => family != wanted,
+                None => family == TypeFamily::Derived,
+            };
+            if left.is_some_and(is_other) || right.is_some_and(is_other) {
+                return true;
+            }
+            left = Some(of_result);
+        }
+        false
+    }
+
+    /// Whether an expression is of a derived type, or polymorphic.
+    pub fn is_derived(&self, expression: &Expression) -> bool {
+        self.family(expression) == Some(TypeFamily::Derived)
+    }
+
+    /// The family of the type of an expression, if it can be seen; operations are taken for intrinsic ones.
+    fn family(&self, expression: &Expression) -> Option<TypeFamily> {
+        match &expression.kind {
+            ExpressionKind::Literal(literal) => match literal.kind {
+                LiteralKind::Integer(_) | LiteralKind::Real => Some(TypeFamily::Numeric),
+                LiteralKind::Logical(_) => Some(TypeFamily::Logical),
+                LiteralKind::Character => Some(TypeFamily::Character),
+                LiteralKind::Boz | LiteralKind::Hollerith => None,
+            },
+            ExpressionKind::Complex(_) => Some(TypeFamily::Numeric),
+            ExpressionKind::Substring(..) => Some(TypeFamily::Character),
+            ExpressionKind::Parenthesised(inner) => self.family(inner),
+            ExpressionKind::Unary(UnaryOperator::Plus | UnaryOperator::Minus, _) => Some(TypeFamily::Numeric),
+            ExpressionKind::Unary(UnaryOperator::Not, _) => Some(TypeFamily::Logical),
+            ExpressionKind::Binary(operations) => Some(intrinsic_families(&operations.rest.last()?.0)?.1),
+            ExpressionKind::Reference(reference) => self.family_of_reference(reference),
+            ExpressionKind::ArrayConstructor { values, .. } => self.family(values.first()?),
+            ExpressionKind::Unary(UnaryOperator::Defined(_), _)
+            | ExpressionKind::ImpliedDo(_)
+            | ExpressionKind::Conditional(..)
+            | ExpressionKind::PercentFunction(..)
+            | ExpressionKind::Nil
+            | ExpressionKind::Star
+            | ExpressionKind::Repeat(..) => None,
+        }
+    }
+
+    fn family_of_reference(&self, reference: &Reference) -> Option<TypeFamily> {
+        if self.context().intrinsic(reference).is_some() {
+            return None;
+        }
+        match self.unit.resolved.type_of(self.unit.tree, self.statement, reference)?.base {
+            BaseType::Integer
+            | BaseType::Byte
+            | BaseType::Real
+            | BaseType::DoublePrecision
+            | BaseType::Complex
+            | BaseType::DoubleComplex => Some(TypeFamily::Numeric),
+            BaseType::Logical => Some(TypeFamily::Logical),
+            BaseType::Character => Some(TypeFamily::Character),
+            BaseType::Derived(_) | BaseType::Class(_) | BaseType::Unlimited => Some(TypeFamily::Derived),
+            BaseType::Unknown => None,
+        }
+    }
+}
+
+/// Of an intrinsic operator, the family of its operands, if there is only one, and that of its result.
+fn intrinsic_families(operator: &BinaryOperator) -> Option<(Option<TypeFamily>, TypeFamily)> {
+    match operator {
+        BinaryOperator::Defined(_) => None,
+        BinaryOperator::Concatenate => Some((Some(TypeFamily::Character), TypeFamily::Character)),
+        _ if operator.is_numeric() => Some((Some(TypeFamily::Numeric), TypeFamily::Numeric)),
+        _ if operator.is_relational() => Some((None, TypeFamily::Logical)),
+        _ => Some((Some(TypeFamily::Logical), TypeFamily::Logical)),
+    }
+}
