@@ -73,7 +73,10 @@ impl FileProcedures<'_> {
                 let variable = resolved.symbol(*symbol);
                 matches!(variable.kind, SymbolKind::Variable) && (variable.in_common || !self.is_local(unit, variable))
             };
-            let defined = effects.definitions.iter().map(|one| effects.variables.symbol(one.variable));
+            // That a function may change its arguments is left out: nothing flows through that, and few do.
+            let is_evident = |one: &&Definition| one.kind != DefinitionKind::Other || one.kills;
+            let defined =
+                effects.definitions.iter().filter(is_evident).map(|one| effects.variables.symbol(one.variable));
             let used = effects.uses.iter().filter(|one| one.flows).map(|one| effects.variables.symbol(one.variable));
             let (defined, used) = (defined.filter(is_nonlocal).collect(), used.filter(is_nonlocal).collect());
             let mut arrays = BTreeSet::new();
