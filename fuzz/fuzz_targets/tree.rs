@@ -37,8 +37,8 @@ fuzz_target!(|bytes: &[u8]| {
 /// A tree as text, without the statements that were not understood; the tree of that text as text again: the same.
 fn survives(tree: &Tree) {
     let text = unparse(tree);
-    // A predefined macro would be expanded, and `#` begin a directive.
-    if text.windows(2).any(|pair| pair == b"__") || text.contains(&b'#') {
+    // A predefined macro would be expanded, `/*` in a format begin a comment, and `#` a directive.
+    if text.windows(2).any(|pair| pair == b"__" || pair == b"/*") || text.contains(&b'#') {
         return;
     }
     let written = lines(&text);
