@@ -182,3 +182,10 @@ fn another_folder_round_trips() {
         eprintln!("{understood} of {} files", files.len());
     }
 }
+
+#[test]
+fn a_macro_may_follow_the_prefix_module() {
+    let text = b"module m\ninterface\nmodule KPP_REAL function f(a)\nend function\nend interface\nend\n";
+    let tree = camfort_rs::workspace::parse(std::path::Path::new("m.F90"), text, &Default::default());
+    assert_eq!((tree.not_understood().count(), tree.unbalanced.len()), (0, 0));
+}

@@ -50,7 +50,9 @@ pub fn module<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stateme
             return Ok((rest, StatementKind::ModuleProcedure { module: true, names }));
         }
     }
-    if header_behind_prefix(cx, rest) {
+    // `module KPP_REAL function f(x)`; in fixed form no blank shows where the name of a module would end.
+    let is_behind_macro = || macro_word(cx, rest).is_some_and(|(_, behind)| header_behind_prefix(cx, behind));
+    if header_behind_prefix(cx, rest) || !cx.fixed_form() && is_behind_macro() {
         return header(cx, input);
     }
     let (rest, name) = identifier(cx, rest)?;
