@@ -182,6 +182,12 @@ impl DemandCollector {
         operands.reduce(|before, operand| self.with_operand(point, before, operand)).map_or(Some(Vec::new()), |it| it.0)
     }
 
+    /// The same of the arguments of an elemental procedure, which conform as far as they are present (15.9).
+    pub fn elemental_arguments(&mut self, point: &Point<'_, '_>, all: Vec<(Extents, &Expression)>) -> Extents {
+        let present = all.into_iter().map(|(shape, one)| (shape.filter(|_| !may_be_absent(point, one)), one.span));
+        self.elementwise(point, present)
+    }
+
     /// The same with one more operand, and where the one stands that has given the shape: the first array.
     fn with_operand(
         &mut self,
@@ -276,7 +282,7 @@ impl DemandCollector {
         for item in part.lists.iter().flat_map(|list| &list.items) {
             let shape = self.argument(point, item);
             if let Some(expression) = item.expression() {
-                shapes.push((shape.filter(|_| !may_be_absent(point, expression)), expression.span));
+                shapes.push((shape, expression));
             }
         }
         self.procedure(point, reference);
@@ -286,7 +292,7 @@ impl DemandCollector {
         };
         let is_scalar = interface.result.as_ref().is_some_and(|result| result.shape.is_none());
         if interface.is_elemental {
-            return self.elementwise(point, shapes.into_iter());
+            return self.elemental_arguments(point, shapes);
         }
         if is_scalar { Some(Vec::new()) } else { result_shape(point, reference) }
     }
@@ -500,9 +506,8 @@ fn is_unused(point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBo
     is_declared && dimensions.iter().any(is_without)
 }
 
-/// Whether an actual argument is an optional dummy argument: an elemental procedure asks nothing of it where it is
-/// absent.
-pub fn may_be_absent(point: &Point<'_, '_>, actual: &Expression) -> bool {
+/// Whether an actual argument is an optional dummy argument.
+fn may_be_absent(point: &Point<'_, '_>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(reference) = &actual.kind else { return false };
     let symbol = point.symbol(reference).filter(|_| reference.as_name().is_some());
     symbol.is_some_and(|symbol| point.unit.resolved.symbol(symbol).is_optional)

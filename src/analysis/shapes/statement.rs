@@ -12,7 +12,7 @@ use crate::syntax::{
     Reference, StatementId, StatementKind,
 };
 
-use super::collect::{DemandCollector, Extents, may_be_absent};
+use super::collect::{DemandCollector, Extents};
 use super::rules;
 
 /// What the statement at a point demands.
@@ -223,14 +223,12 @@ impl DemandCollector {
         for item in procedure.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
             let shape = self.argument(point, item);
             self.found.operands.extend(shape.iter().flatten().cloned());
-            shapes
-                .extend(item.expression().map(|actual| (shape.filter(|_| !may_be_absent(point, actual)), actual.span)));
+            shapes.extend(item.expression().map(|actual| (shape, actual)));
         }
-        // The arguments of an elemental subroutine conform (15.9.3).
         let symbol = point.symbol(procedure).filter(|_| procedure.parts.len() == 1);
         let interface = symbol.and_then(|symbol| point.unit.resolved.symbol(symbol).kind.interface());
         if interface.is_some_and(|interface| interface.is_elemental) {
-            self.elementwise(point, shapes.into_iter());
+            self.elemental_arguments(point, shapes);
         }
         self.procedure(point, procedure);
     }
