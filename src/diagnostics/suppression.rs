@@ -9,6 +9,9 @@ use super::rules::UNUSED_ALLOW;
 use super::{Finding, Level, Levels, Location, Registry, Rule};
 use crate::source::{Comment, Prescanned, SourceTexts, Span};
 
+/// With what a comment begins that allows something.
+const KEY: &[u8] = b"camfort:";
+
 /// The comments that allow something.
 #[derive(Debug, Default)]
 pub struct Allowances {
@@ -52,6 +55,9 @@ impl Allowances {
     pub fn read(source: &Prescanned, registry: Registry) -> Self {
         let texts = &source.texts;
         let mut read = Allowances::default();
+        if !texts.all().iter().any(|text| has_key(&text.bytes)) {
+            return read;
+        }
         let comments: Vec<&Comment> = source.comments.iter().filter(|comment| comment.own_line).collect();
         let place = |comment: &Comment| (comment.statements_before, texts.text_at(comment.span.start).base);
         for block in comments.chunk_by(|one, next| place(one) == place(next)) {
@@ -146,9 +152,14 @@ impl Allowances {
     }
 }
 
+/// Whether a text has the word with which a comment that allows something begins, in any case.
+fn has_key(text: &[u8]) -> bool {
+    let ends_key = |colon: usize| text[(colon + 1).saturating_sub(KEY.len())..=colon].eq_ignore_ascii_case(KEY);
+    memchr::memchr_iter(b':', text).any(ends_key)
+}
+
 /// The names of rules in a comment that begins with `camfort:`, each with its offset; `None` for any other comment.
 fn entries(comment: &[u8]) -> Option<Result<Vec<(usize, &str)>, &'static str>> {
-    const KEY: &[u8] = b"camfort:";
     let text = comment.get(1..)?;
     let start = 1 + text.len() - text.trim_ascii_start().len();
     let key = comment.get(start..start + KEY.len())?;

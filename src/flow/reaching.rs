@@ -12,7 +12,7 @@ use rustc_hash::FxHashSet;
 use smallvec::SmallVec;
 
 use super::UnitFlow;
-use super::effects::DefinitionId;
+use super::effects::{DefinitionId, VariableId};
 use super::graph::BlockId;
 use super::loops::LoopId;
 use super::position::FlowPosition;
@@ -36,13 +36,14 @@ impl UnitFlow {
 
     /// The same, if they are not more than so many.
     pub fn reaching_at_most(&self, index: usize, most: usize) -> Option<Vec<Reaching>> {
-        let scope = self.loops.innermost(self.effects.uses[index].position);
+        let used = self.effects.uses[index];
+        let scope = self.loops.innermost(used.position);
         let mut found = Vec::new();
         match self.values.of_use[index] {
             None => {}
             Some(value) => match self.values.all[value] {
                 SsaValue::Defined(definition) => found.push(self.reached(definition, scope)),
-                SsaValue::Perhaps(..) | SsaValue::Joined(..) => self.go_back(value, scope, most, &mut found),
+                SsaValue::Perhaps(..) | SsaValue::Joined(..) => found = self.go_back(used.variable, value, scope, most),
             },
         }
         found.sort_unstable();
@@ -51,20 +52,25 @@ impl UnitFlow {
 
     /// Goes back from a value through all that it is made of, the innermost scopes first: so each value is met in its
     /// best scope first. It ends when more than `most` definitions are found.
-    fn go_back(&self, value: ValueId, scope: Option<LoopId>, most: usize, found: &mut Vec<Reaching>) {
-        let mut met: FxHashSet<ValueId> = FxHashSet::default();
-        // By depth of the scope; the scopes of one depth are one loop, as all are around the use.
-        let mut pending: BinaryHeap<(u32, ValueId, Option<LoopId>)> = BinaryHeap::new();
-        pending.push((self.depth(scope), value, scope));
+    fn go_back(&self, variable: VariableId, value: ValueId, scope: Option<LoopId>, most: usize) -> Vec<Reaching> {
+        let of_variable = self.values.of_variable(variable);
+        let mut met = FixedBitSet::with_capacity(of_variable.len());
+        let mut found = Vec::new();
+        // Those in the scope at hand; and those further out, by the depth of their scope. The scopes of one depth are
+        // one loop, as all are around the use.
+        let mut pending = vec![(value, scope)];
+        let mut outer: BinaryHeap<(u32, ValueId, Option<LoopId>)> = BinaryHeap::new();
         while found.len() <= most
-            && let Some((_, value, scope)) = pending.pop()
+            && let Some((value, scope)) = pending.pop().or_else(|| outer.pop().map(|(_, value, scope)| (value, scope)))
         {
-            if !met.insert(value) {
+            if met.put(value.index() - of_variable.start) {
                 continue;
             }
-            let mut push = |value: ValueId, scope: Option<LoopId>| {
-                if !met.contains(&value) {
-                    pending.push((self.depth(scope), value, scope));
+            let mut push = |value: ValueId, next: Option<LoopId>| {
+                if next == scope {
+                    pending.push((value, next));
+                } else {
+                    outer.push((self.depth(next), value, next));
                 }
             };
             match self.values.all[value] {
@@ -84,31 +90,36 @@ impl UnitFlow {
                 }
             }
         }
+        found
     }
 
-    /// The definitions that reach a use through values that are not among those `passed`, in any order. These are
-    /// added, so that the definitions of many uses are found in linear time; gives back how many they were.
+    /// The definitions that reach a use through values that are not among those `passed`, a set of all values of the
+    /// unit, in any order. These are added, so that the definitions of many uses are found in linear time; gives back
+    /// how many they were.
     pub fn reaching_unvisited(
         &self,
         index: usize,
         passed: &mut FixedBitSet,
         mut found: impl FnMut(DefinitionId),
     ) -> usize {
-        passed.grow(self.values.all.len());
         let mut count = 0;
-        let mut pending: SmallVec<[ValueId; 16]> = self.values.of_use[index].into_iter().collect();
-        while let Some(value) = pending.pop() {
-            if passed.put(value.index()) {
-                continue;
-            }
+        let mut pending: SmallVec<[ValueId; 16]> = SmallVec::new();
+        let mut next = self.values.of_use[index].filter(|value| !passed.put(value.index()));
+        while let Some(value) = next.take().or_else(|| pending.pop()) {
             count += 1;
             match self.values.all[value] {
                 SsaValue::Defined(definition) => found(definition),
                 SsaValue::Perhaps(definition, before) => {
                     found(definition);
-                    pending.extend(before);
+                    next = before.filter(|value| !passed.put(value.index()));
                 }
-                SsaValue::Joined(_, ways) => pending.extend(self.values.ways(ways).iter().map(|&(_, value)| value)),
+                SsaValue::Joined(_, ways) => {
+                    for &(_, value) in self.values.ways(ways) {
+                        if !passed.put(value.index()) {
+                            pending.push(value);
+                        }
+                    }
+                }
             }
         }
         count

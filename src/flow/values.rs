@@ -10,6 +10,8 @@
 //! needs one join for each place where two ways meet, not a list of definitions for each use. Each variable is treated
 //! alone; joins that no use reads are dropped.
 
+use std::ops::Range;
+
 use oxc_index::{IndexVec, define_index_type, index_vec};
 
 use super::dominators::Dominators;
@@ -50,10 +52,17 @@ pub struct SsaValues {
     pub of_use: Vec<Option<ValueId>>,
     /// For each variable its definitions, in order.
     pub definitions: Grouped<VariableId, DefinitionId>,
+    /// For each variable where its values end in `all`; they begin where those of the one before end.
+    ends: IndexVec<VariableId, usize>,
     ways: Vec<(BlockId, ValueId)>,
 }
 
 impl SsaValues {
+    /// The indices of the values of a variable in [`SsaValues::all`].
+    pub(super) fn of_variable(&self, variable: VariableId) -> Range<usize> {
+        variable.index().checked_sub(1).map_or(0, |before| self.ends.raw[before])..self.ends[variable]
+    }
+
     /// For each way to a join the block it comes from and the value.
     pub fn ways(&self, ways: Ways) -> &[(BlockId, ValueId)] {
         &self.ways[ways.first as usize..ways.end as usize]
@@ -78,12 +87,14 @@ pub fn values(flow: &ControlFlow, dominators: &Dominators, effects: &Effects) ->
         around: Vec::new(),
         reach: Vec::new(),
         final_id: Vec::new(),
+        pending: Vec::new(),
     };
     for variable in (0..count).map(VariableId::new) {
         work.definitions = definitions.items(variable);
         if !work.definitions.is_empty() && !uses.items(variable).is_empty() {
             work.find(uses.items(variable), &mut values);
         }
+        values.ends.push(values.all.len());
     }
     values.definitions = definitions;
     values
@@ -94,7 +105,7 @@ struct DefiningBlock {
     block: BlockId,
     is_join: bool,
     /// Range of the block's definitions in [`OneVariable::definitions`].
-    definitions: std::ops::Range<u32>,
+    definitions: Range<u32>,
     /// The nearest site above in the dominator tree.
     above: Option<u32>,
 }
@@ -127,6 +138,8 @@ struct OneVariable<'a> {
     reach: Vec<(u32, Option<u32>)>,
     /// The ids that values got: first those of the definitions, then those of the sites' joins.
     final_id: Vec<Option<ValueId>>,
+    /// The values that are kept, and whose parts are still to be found.
+    pending: Vec<(Local, ValueId)>,
 }
 
 impl OneVariable<'_> {
@@ -278,13 +291,12 @@ impl OneVariable<'_> {
 
     /// The final id of a value; it and what it is made of are kept.
     fn keep(&mut self, local: Local, values: &mut SsaValues) -> ValueId {
-        let mut pending = Vec::new();
-        let id = self.reserve(local, &mut pending, values);
-        while let Some((local, id)) = pending.pop() {
+        let id = self.reserve(local, values);
+        while let Some((local, id)) = self.pending.pop() {
             match local {
                 Local::Definition(definition) => {
                     let before = self.value_before(self.block(definition), definition);
-                    let before = before.map(|before| self.reserve(before, &mut pending, values));
+                    let before = before.map(|before| self.reserve(before, values));
                     if let SsaValue::Perhaps(_, known) = &mut values.all[id] {
                         *known = before;
                     }
@@ -293,7 +305,7 @@ impl OneVariable<'_> {
                     let first = values.ways.len() as u32;
                     for from in self.flow.predecessors(self.sites[site as usize].block) {
                         if let Some(value) = self.at_exit(from) {
-                            let value = self.reserve(value, &mut pending, values);
+                            let value = self.reserve(value, values);
                             values.ways.push((from, value));
                         }
                     }
@@ -307,7 +319,7 @@ impl OneVariable<'_> {
     }
 
     /// The final id of a value; a new one is put into the list of those whose parts are still to be found.
-    fn reserve(&mut self, local: Local, pending: &mut Vec<(Local, ValueId)>, values: &mut SsaValues) -> ValueId {
+    fn reserve(&mut self, local: Local, values: &mut SsaValues) -> ValueId {
         let slot = self.slot(local);
         if let Some(id) = self.final_id[slot] {
             return id;
@@ -322,7 +334,7 @@ impl OneVariable<'_> {
             Local::Join(site) => SsaValue::Joined(self.sites[site as usize].block, Ways::default()),
         };
         if !matches!(value, SsaValue::Defined(_)) {
-            pending.push((local, id));
+            self.pending.push((local, id));
         }
         values.all.push(value);
         id

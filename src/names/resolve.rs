@@ -193,7 +193,9 @@ impl Resolution<'_> {
         self.evidence.reserve(declared);
         for scope in self.resolved.scopes.all.indices() {
             let is_type = matches!(self.resolved.scopes.all[scope].kind, ScopeKind::Type(_));
-            for index in 0..self.resolved.scopes.all[scope].symbols.len() {
+            let count = self.resolved.scopes.all[scope].symbols.len();
+            self.resolved.maps[scope].reserve(count);
+            for index in 0..count {
                 let declared = &self.resolved.scopes.all[scope].symbols[index];
                 let (name, place, properties) = (declared.name, declared.declared, declared.properties);
                 let is_constant = matches!(declared.kind, super::declared::DeclaredKind::Parameter(_));
@@ -416,7 +418,7 @@ impl Resolution<'_> {
 
     /// Notes how a name is used that occurs in a scope; if none is declared, it is declared by its use.
     fn occur(&mut self, scope: ScopeId, name: Name) -> &mut NameEvidence {
-        let id = match self.lookup(scope, name) {
+        let id = match self.resolved.own_symbol(scope, name).map_or_else(|| self.lookup(scope, name), Ok) {
             Ok(id) => id,
             Err(doubtful) => {
                 let unit = self.resolved.scopes.unit_scope(scope);

@@ -84,7 +84,19 @@ impl Resolved {
     }
 
     /// The symbol that a name means in a scope.
+    #[inline]
     pub fn find(&self, scope: ScopeId, name: Name) -> Option<SymbolId> {
+        self.own_symbol(scope, name).or_else(|| self.find_outward(scope, name))
+    }
+
+    /// The symbol of a name that a scope owns.
+    #[inline]
+    pub(super) fn own_symbol(&self, scope: ScopeId, name: Name) -> Option<SymbolId> {
+        self.maps.get(scope)?.get(&name).copied()
+    }
+
+    /// The symbol that a name means in a scope, by the whole way. Most names don't need that: they are the scope's own.
+    fn find_outward(&self, scope: ScopeId, name: Name) -> Option<SymbolId> {
         let mut at = Some(scope);
         while let Some(id) = at {
             match self.find_to_gate(id, name) {
@@ -101,7 +113,7 @@ impl Resolved {
         if self.maps.get(scope).is_none() {
             return Err(None);
         }
-        self.chains.find(&self.scopes, scope, name, |scope| self.maps[scope].get(&name).copied()).map_err(Some)
+        self.chains.find(&self.scopes, scope, name, |scope| self.own_symbol(scope, name)).map_err(Some)
     }
 
     /// The next scope in which to look for a name that a scope does not own.

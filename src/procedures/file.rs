@@ -12,7 +12,9 @@ use super::summaries::Summaries;
 use crate::flow::{Effects, own_statements};
 use crate::names::{BoundProcedure, Resolved, ScopeKind, Symbol, SymbolId, SymbolKind};
 use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{DummyArgument, Name, Part, StatementId, StatementKind, Subprogram, Tree, Unit, UnitId, UnitKind};
+use crate::syntax::{
+    DummyArgument, Name, Reference, StatementId, StatementKind, Subprogram, Tree, Unit, UnitId, UnitKind,
+};
 
 /// Where a procedure is.
 #[derive(Clone, Copy, Debug)]
@@ -222,15 +224,24 @@ impl<'t> FileProcedures<'t> {
         let mut found = Vec::new();
         for &id in &self.own[unit] {
             walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, access| {
-                let is_called = |first: &&Part| access == Access::Called || !first.lists.is_empty();
-                let Some(first) = reference.parts.first().filter(is_called) else { return };
-                let symbol = self.resolved.symbol_at(id, first.name.name);
-                if let Some(ProcedureLocation::Here(unit)) = symbol.and_then(|symbol| self.location(symbol)) {
-                    found.push(unit);
-                }
+                found.extend(self.referenced_procedure(id, reference, access));
             });
         }
         found
+    }
+
+    /// The procedure of the file that a reference in a statement refers to.
+    pub(super) fn referenced_procedure(
+        &self,
+        id: StatementId,
+        reference: &Reference,
+        access: Access,
+    ) -> Option<UnitId> {
+        let first = reference.parts.first().filter(|first| access == Access::Called || !first.lists.is_empty())?;
+        match self.location(self.resolved.symbol_at(id, first.name.name)?)? {
+            ProcedureLocation::Here(unit) => Some(unit),
+            ProcedureLocation::OtherFile { .. } => None,
+        }
     }
 
     /// Whether a unit has internal procedures.

@@ -79,9 +79,10 @@ impl FileProcedures<'_> {
                 effects.definitions.iter().filter(is_evident).map(|one| effects.variables.symbol(one.variable));
             let used = effects.uses.iter().filter(|one| one.flows).map(|one| effects.variables.symbol(one.variable));
             let (defined, used) = (defined.filter(is_nonlocal).collect(), used.filter(is_nonlocal).collect());
-            let mut arrays = BTreeSet::new();
+            let (mut arrays, mut referenced) = (BTreeSet::new(), Vec::new());
             for &id in self.statements(unit) {
                 walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
+                    referenced.extend(self.referenced_procedure(id, reference, access));
                     if matches!(access, Access::Read | Access::Argument | Access::Selector)
                         && let Some((first, components)) = reference.parts.split_first()
                         && let Some(symbol) = resolved.symbol_at(id, first.name.name).filter(is_nonlocal)
@@ -91,7 +92,7 @@ impl FileProcedures<'_> {
                     }
                 });
             }
-            (NonlocalVariables { defined, used, arrays }, self.referenced_procedures(unit))
+            (NonlocalVariables { defined, used, arrays }, referenced)
         };
         self.nonlocal[unit].get_or_init(find)
     }

@@ -57,7 +57,22 @@ pub(super) fn is_blank(byte: u8) -> bool {
 
 /// Index of the first byte that is no blank.
 pub(super) fn first_nonblank(text: &[u8]) -> Option<usize> {
-    text.iter().position(|&byte| !is_blank(byte))
+    let spaces = indentation(text);
+    text[spaces..].iter().position(|&byte| !is_blank(byte)).map(|at| spaces + at)
+}
+
+/// A number of spaces with which a text begins: all of them, but for those among its last seven bytes. A third of
+/// Fortran is indentation, so it is passed over a word at a time.
+#[inline]
+pub fn indentation(text: &[u8]) -> usize {
+    let (words, _) = text.as_chunks::<8>();
+    for (index, &word) in words.iter().enumerate() {
+        let others = u64::from_le_bytes(word) ^ u64::from_le_bytes([b' '; 8]);
+        if others != 0 {
+            return 8 * index + others.trailing_zeros() as usize / 8;
+        }
+    }
+    8 * words.len()
 }
 
 /// The text without the blanks at its end.

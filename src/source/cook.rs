@@ -306,13 +306,10 @@ impl Cooker {
 
     /// Copies code up to the next sign that means something here; gives back its index.
     fn code(&mut self, text: &[u8], from: usize, origin: TextOrigin) -> usize {
-        let mut at = from;
-        if self.cooked.len() == self.start && self.label.is_none() {
-            at += first_nonblank(&text[at..]).unwrap_or(text.len() - at);
-            self.pending_blank |= at > from;
-            if text.get(at).is_some_and(u8::is_ascii_digit) {
-                at = self.take_label(text, at, origin);
-            }
+        let mut at = first_nonblank(&text[from..]).map_or(text.len(), |blanks| from + blanks);
+        self.pending_blank |= at > from;
+        if self.cooked.len() == self.start && self.label.is_none() && text.get(at).is_some_and(u8::is_ascii_digit) {
+            at = self.take_label(text, at, origin);
         }
         loop {
             at = match origin {

@@ -21,6 +21,7 @@ pub mod span;
 #[cfg(test)]
 mod tests;
 
+pub use classes::indentation;
 pub use dump::dump;
 pub use lookback::hollerith_length;
 pub use preprocess::{HIDDEN_STATEMENT, is_preprocessed, paths_of_included};

@@ -6,6 +6,7 @@
 //! which file it lies in, and an AST node needs no file id.
 
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 
 /// A half-open range of byte offsets in a translation unit's offset space, always of *original* text: a token that came
 /// out of a macro lies where the macro was used.
@@ -48,8 +49,8 @@ pub struct SourceText {
     pub bytes: Vec<u8>,
     /// Offset of the first byte in the unit's offset space.
     pub base: u32,
-    /// Offsets (from the start of this text) of the first byte of each line.
-    line_starts: Vec<u32>,
+    /// Offsets (from the start of this text) of the first byte of each line, once a line is asked for.
+    line_starts: OnceLock<Vec<u32>>,
     /// The last byte of a line end.
     line_end: u8,
 }
@@ -63,16 +64,18 @@ pub fn line_end(text: &[u8]) -> u8 {
 
 impl SourceText {
     fn new(path: PathBuf, bytes: Vec<u8>, base: u32) -> Self {
-        let line_end = line_end(&bytes);
-        let mut line_starts = vec![0];
-        line_starts.extend(memchr::memchr_iter(line_end, &bytes).map(|at| at as u32 + 1));
-        SourceText { path, bytes, base, line_starts, line_end }
+        SourceText { path, line_end: line_end(&bytes), bytes, base, line_starts: OnceLock::new() }
+    }
+
+    fn line_starts(&self) -> &[u32] {
+        let behind_ends = || memchr::memchr_iter(self.line_end, &self.bytes).map(|at| at as u32 + 1);
+        self.line_starts.get_or_init(|| std::iter::once(0).chain(behind_ends()).collect())
     }
 
     /// Number of lines; a last line without a newline counts.
     pub fn line_count(&self) -> u32 {
-        let last = *self.line_starts.last().unwrap_or(&0);
-        self.line_starts.len() as u32 - u32::from(last as usize == self.bytes.len())
+        let last = *self.line_starts().last().unwrap_or(&0);
+        self.line_starts().len() as u32 - u32::from(last as usize == self.bytes.len())
     }
 
     /// Bytes of a line (from 1), without its line end.
@@ -86,13 +89,13 @@ impl SourceText {
 
     /// Offset, from the start of this text, of the first byte of a line (from 1; behind the last line: the end).
     pub fn line_start(&self, line: u32) -> u32 {
-        self.line_starts.get(line.saturating_sub(1) as usize).copied().unwrap_or(self.bytes.len() as u32)
+        self.line_starts().get(line.saturating_sub(1) as usize).copied().unwrap_or(self.bytes.len() as u32)
     }
 
     /// Line and column of a byte of this text.
     pub fn line_column(&self, local: u32) -> LineColumn {
-        let line = self.line_starts.partition_point(|&start| start <= local).max(1);
-        let start = self.line_starts[line - 1] as usize;
+        let line = self.line_starts().partition_point(|&start| start <= local).max(1);
+        let start = self.line_starts()[line - 1] as usize;
         let end = (local as usize).min(self.bytes.len());
         let before = &self.bytes[start..end];
         // A byte order mark is no character of the text.

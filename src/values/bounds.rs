@@ -83,7 +83,9 @@ impl<'t> LowerBounds<'t> {
                 self.note(context, target, given.or_else(|| bounds_of_target(context, value)));
             }
             StatementKind::Assignment { target, value } => {
-                if let (Some(key), Some(bounds)) = (allocatable(context, target), bounds_of_value(context, value)) {
+                if let Some(key) = allocatable(context, target)
+                    && let Some(bounds) = bounds_of_value(context, value)
+                {
                     self.assigned.entry(key).or_default().push(bounds);
                 }
             }

@@ -2,7 +2,7 @@
 
 use memchr::memmem;
 
-use crate::source::is_name_byte;
+use crate::source::{indentation, is_name_byte};
 
 /// The word that opens a module.
 pub const MODULE: &[u8] = b"module";
@@ -52,6 +52,7 @@ impl Openings {
 
     /// Notes what a statement may be that begins here, perhaps behind a label.
     fn note(&mut self, text: &[u8]) {
+        let text = &text[indentation(text)..];
         let begin = text.iter().position(|byte| *byte > b' ' && !byte.is_ascii_digit());
         let text = &text[begin.unwrap_or(text.len())..];
         let Some(first) = text.first().map(u8::to_ascii_lowercase) else { return };

@@ -10,7 +10,7 @@ use super::record::units;
 use super::rules;
 use super::snapshot::{Snapshot, UnitSnapshot};
 use crate::analysis::stencil::computations::{self, FileFunctions};
-use crate::analysis::stencil::infer::{self, InferenceOptions, Language};
+use crate::analysis::stencil::infer::{self, DraftCache, InferenceOptions, Language};
 use crate::analysis::stencil::summarise;
 use crate::analysis::{Analysis, Context, Session};
 use crate::diagnostics::{Allowances, Registry, Rule, paths};
@@ -63,7 +63,7 @@ impl Analysis for Guard {
             computations::computations(tree, names, self.options.paper, &BTreeSet::new(), &context.summaries);
         let language = Language { paper: true, fixed: false };
         let options = InferenceOptions { language, ..InferenceOptions::default() };
-        let inference = infer::infer(tree, &computations, options);
+        let inference = infer::infer(tree, &computations, options, &DraftCache::default());
         RecordedFile {
             units: units(tree, names, &inference, &paths::text(view.path())),
             allowances: Allowances::read(&tree.source, self.options.rules),

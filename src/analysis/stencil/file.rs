@@ -6,7 +6,7 @@ use std::path::Path;
 use super::attach::{self, ModuleRegions, RegionScopes, RegionsByFile, Specifications};
 use super::check::CheckInput;
 use super::computations::{self, Computation, FileFunctions, Library};
-use super::infer::{self, Inference, InferenceOptions, Language};
+use super::infer::{self, DraftCache, Inference, InferenceOptions, Language};
 use super::rules;
 use crate::analysis::Context;
 use crate::diagnostics::{self, Levels, Registry};
@@ -79,6 +79,7 @@ pub struct Stencils {
     /// What it was asked.
     pub options: StencilOptions,
     decided: Memo,
+    drafts: DraftCache,
     regions: RegionsByFile,
 }
 
@@ -97,7 +98,7 @@ pub fn summarise(view: &FileView<'_>, others: &SummaryLookup<'_, FileFunctions>)
 impl Stencils {
     /// Nothing is known yet.
     pub fn new(options: StencilOptions) -> Self {
-        Stencils { options, decided: Memo::default(), regions: RegionsByFile::default() }
+        Stencils { options, decided: Memo::default(), drafts: DraftCache::default(), regions: RegionsByFile::default() }
     }
 
     /// A solver that asks what was not decided yet.
@@ -122,7 +123,7 @@ impl Stencils {
         };
         let inference = match depth {
             Depth::Specified | Depth::Computations => Inference::default(),
-            Depth::Inference => infer::infer(tree, &computations, self.options.inference()),
+            Depth::Inference => infer::infer(tree, &computations, self.options.inference(), &self.drafts),
         };
         StencilFile { view, modules, specifications, computations, inference, paper: self.options.paper }
     }

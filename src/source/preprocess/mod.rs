@@ -70,7 +70,8 @@ impl Preprocessor {
             let (name, value) = definition.split_once('=').unwrap_or((definition, "1"));
             self.macros.define(Macro::object(name.trim().as_bytes(), value.as_bytes()));
         }
-        if [&b"__LINE__"[..], b"__FILE__"].iter().any(|name| memmem::find(bytes, name).is_some()) {
+        let is_place = |at: usize| bytes[..at].ends_with(b"__LIN") || bytes[..at].ends_with(b"__FIL");
+        if memmem::find_iter(bytes, b"E__").any(is_place) {
             self.macros.enable_places();
         }
         self.macros.set_fuel(bytes.len());

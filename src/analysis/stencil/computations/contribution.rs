@@ -28,6 +28,8 @@ pub struct Root {
     pub position: FlowPosition,
     /// Whether it is a root; else it was asked for.
     pub is_root: bool,
+    /// The left side, if it is an array; in paper mode one for each part with a list.
+    pub written: Vec<Rc<ArrayReference>>,
     /// The reads in source order.
     pub contributions: Vec<Contribution>,
     /// Positions of statements that were not understood and may define a scalar on the way.
@@ -48,6 +50,7 @@ impl Root {
         Root {
             position,
             is_root: true,
+            written: Vec::new(),
             contributions: Vec::new(),
             unparsed: Vec::new(),
             is_incomplete: false,

@@ -12,8 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use smallvec::{SmallVec, smallvec};
 
 use super::Reason;
-use super::contribution::Contribution;
-use super::reads::array_references;
+use super::contribution::{Contribution, Root};
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
 use crate::analysis::stencil::spec::ComputationKind;
@@ -311,8 +310,9 @@ fn together(
     (found.len() <= READS && !found.is_empty()).then_some(found)
 }
 
-/// Classifies the left side of the assignment at a position.
-pub(super) fn left_side(unit: &UnitContext<'_>, position: FlowPosition) -> LeftSide {
+/// Classifies the left side of a root.
+pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
+    let Root { position, written: ref references, .. } = *root;
     let mut left = LeftSide {
         kind: ComputationKind::Access,
         axes: BTreeMap::new(),
@@ -324,7 +324,6 @@ pub(super) fn left_side(unit: &UnitContext<'_>, position: FlowPosition) -> LeftS
     };
     let Some((target, _)) = unit.values.assignment(position) else { return left };
     let span = unit.values.tree.statements[unit.values.flow.statements[position]].span;
-    let references = array_references(unit, position, target, span);
     if let [reference] = references.as_slice() {
         left.array = Some(reference.array.clone());
         let subscripts = reference.subscripts.iter().map(WrittenSubscript::new).collect();

@@ -8,7 +8,6 @@ use super::Computation;
 use super::Reason;
 use super::contribution::{Contribution, Root};
 use super::coordinate::{Axis, Coordinate, classify_one, coordinates};
-use super::reads::array_references;
 use super::relative;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
@@ -62,7 +61,7 @@ pub(super) fn describe(unit: &UnitContext<'_>, root: &Root) -> FormedComputation
         contributions.iter().flat_map(|contribution| formed_reads(&unit.values, root.position, contribution)).collect()
     });
     FormedComputation {
-        left: left_forms(unit, root.position),
+        left: left_forms(unit, root),
         reads: reads.collect(),
         flowing: root.flowing,
         computation: relative::relativise(unit, root, &by_array),
@@ -97,11 +96,9 @@ fn formed_reads(values: &ValueContext<'_>, root: FlowPosition, contribution: &Co
     vec![formed(indices)]
 }
 
-/// The indices of the left side of the assignment at a position; `None` if it is a scalar.
-fn left_forms(unit: &UnitContext<'_>, position: FlowPosition) -> Option<Vec<IndexForm>> {
-    let (target, _) = unit.values.assignment(position)?;
-    let span = unit.values.tree.statements[unit.values.flow.statements[position]].span;
-    let references = array_references(unit, position, target, span);
+/// The indices of the left side of a root; `None` if it is a scalar.
+fn left_forms(unit: &UnitContext<'_>, root: &Root) -> Option<Vec<IndexForm>> {
+    let Root { position, written: ref references, .. } = *root;
     let path = FlowPath { root: position, read: position, distance: Distance::new() };
     let form_of = |subscript: &Subscript| match &subscript.kind {
         // The sections of the left side are what those of the right side are aligned with.

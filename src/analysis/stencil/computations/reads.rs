@@ -6,7 +6,7 @@
 //! - *alignment* of a dimension of an expression: which axis it is aligned with, or whether a function such as SUM runs
 //!   over all of it.
 //!
-//! Entry points: [`Reader`] for a right side, [`array_references`] for a left side.
+//! Entry points: [`references`] for an assignment, [`Reader`] for any expression.
 
 use rustc_hash::FxHashMap;
 
@@ -25,13 +25,14 @@ use crate::syntax::{
 };
 use crate::values::{ArrayKey, Evaluator, ExpressionContext, Index, Inside};
 
-/// The array reads of an assignment: of its right side, subscripts included, and in the subscripts of its left side.
-pub fn reads(
+/// The references to arrays in an assignment. First what it writes: one array, or none if its left side is a scalar; in
+/// paper mode one for each part with a list. Then what it reads, in its right side and in the subscripts of both sides.
+pub fn references(
     unit: &UnitContext<'_>,
     position: FlowPosition,
     target: &Reference,
     value: &Expression,
-) -> Vec<ArrayReference> {
+) -> (Vec<ArrayReference>, Vec<ArrayReference>) {
     let evaluator = Evaluator::new(&unit.values, position);
     let mut reader = Reader { unit, evaluator, axes: Vec::new(), found: Vec::new(), depth: 0 };
     if !evaluator.context.paper {
@@ -39,14 +40,13 @@ pub fn reads(
     }
     let aligned = Alignments::aligned(reader.axes.len());
     let span = reader.context().tree.statements[reader.context().statement].span;
-    if reader.array(target, span, &aligned) {
-        reader.found.retain(|read| read.span != span);
-    }
+    reader.array(target, span, &aligned);
+    let written = reader.found.extract_if(.., |reference| reference.span == span).collect();
     reader.expression(value, &aligned);
     if evaluator.context.is_from_macro() {
         number_expanded(&mut reader.found);
     }
-    reader.found
+    (written, reader.found)
 }
 
 /// Tells apart the reads that one macro use became, all of which have its place, by their order in the expanded text.
@@ -60,22 +60,6 @@ fn number_expanded(found: &mut [ArrayReference]) {
             read.ordinal = ordinal;
         }
     }
-}
-
-/// The array that a left side is: one, or none if it is a scalar; in paper mode one for each part with a list.
-pub fn array_references(
-    unit: &UnitContext<'_>,
-    position: FlowPosition,
-    target: &Reference,
-    span: Span,
-) -> Vec<ArrayReference> {
-    let evaluator = Evaluator::new(&unit.values, position);
-    let mut reader = Reader { unit, evaluator, axes: Vec::new(), found: Vec::new(), depth: 0 };
-    reader.axes = reader.sections(target);
-    reader.array(target, span, &Alignments::aligned(reader.axes.len()));
-    // Not what its subscripts read.
-    reader.found.retain(|read| read.span == span);
-    reader.found
 }
 
 impl Reader<'_, '_> {

@@ -35,7 +35,7 @@ pub fn by_array(root: &Root) -> Vec<(ArrayKey, Vec<&Contribution>)> {
 
 /// Describes what a root reads of each array.
 pub fn relativise(unit: &UnitContext<'_>, root: &Root, by_array: &[(ArrayKey, Vec<&Contribution>)]) -> Computation {
-    let left = left_side(unit, root.position);
+    let left = left_side(unit, root);
     let arrays = by_array.iter().map(|(array, contributions)| match mention(unit, root, array.symbol) {
         Some(span) => Err(undescribed(contributions, Reason::UnparsedStatementInFlow, span)),
         None if root.is_incomplete => {

@@ -1,6 +1,9 @@
 //! From computations to specifications (paper, section 6.3).
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use rustc_hash::FxHashMap;
 
 use super::place::InsertionPoints;
 use super::{Border, Inference, InferredComputation, InferredSpecification, ListedRead, Reason, Unspecified};
@@ -36,18 +39,17 @@ pub struct Language {
 }
 
 /// Infers the specifications of all computations of a file.
-pub fn infer(tree: &Tree, computations: &[Computation], options: InferenceOptions) -> Inference {
+pub fn infer(tree: &Tree, computations: &[Computation], options: InferenceOptions, known: &DraftCache) -> Inference {
     let roots = computations.iter().filter(|computation| computation.is_root);
     let places = InsertionPoints::new(tree, computations.iter());
-    let mut known = RegionCache::new(options.language);
-    Inference {
-        computations: roots.map(|computation| infer_one(tree, computation, &places, options, &mut known)).collect(),
-    }
+    Inference { computations: roots.map(|computation| infer_one(tree, computation, &places, options, known)).collect() }
 }
 
 /// One line in the making, apart from its variables.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 struct SpecificationDraft {
+    /// The text before the variables: arrays for which it is the same share a line, whatever their ranks.
+    head: String,
     kind: ComputationKind,
     read_once: bool,
     approximation: Approximation,
@@ -55,11 +57,70 @@ struct SpecificationDraft {
     constant_names: ConstantNames,
 }
 
-impl SpecificationDraft {
-    /// What the line says of a variable: arrays of which the same is said share a line, whatever their ranks.
-    fn text(&self, variables: &[String]) -> Option<String> {
-        let name = |dimension: usize, code| self.constant_names.get(&(dimension - 1, code)).map(ToString::to_string);
-        specification_text(self.kind, self.read_once, self.approximation, &self.region, &name, variables)
+/// All that the lines for an array depend on.
+#[derive(PartialEq, Eq, Hash, Debug)]
+struct ReadPattern {
+    reads: Vec<SubscriptScheme>,
+    paper: bool,
+    kind: ComputationKind,
+    read_once: bool,
+    is_partial: bool,
+    constant_names: ConstantNames,
+}
+
+impl ReadPattern {
+    fn new(access: &ArrayAccess, language: Language) -> Self {
+        let reads = if language.paper {
+            access.reads.iter().map(|read| scheme(&on_paper(&read.offsets))).collect()
+        } else {
+            spoken(&access.reads, |_| language.fixed).iter().map(scheme).collect()
+        };
+        let ArrayAccess { kind, read_once, is_partial, ref constant_names, .. } = *access;
+        ReadPattern {
+            reads,
+            paper: language.paper,
+            kind,
+            read_once,
+            is_partial,
+            constant_names: constant_names.clone(),
+        }
+    }
+
+    /// One region that is exact, or one or two bounds; none when there is nothing to say.
+    fn regions(&self) -> Vec<(Approximation, Unf<Interval>)> {
+        let language = if self.paper { RegionLanguage::Paper } else { RegionLanguage::Extended };
+        said(infer_regions(&self.reads, language), self.is_partial)
+    }
+
+    /// The lines for these regions; `None` for one that no text denotes.
+    fn drafts(&self) -> Vec<Option<SpecificationDraft>> {
+        let ReadPattern { kind, read_once, ref constant_names, .. } = *self;
+        let name = |dimension: usize, code| constant_names.get(&(dimension - 1, code)).map(ToString::to_string);
+        let draft = |(approximation, region)| {
+            let head = specification_text(kind, read_once, approximation, &region, &name, &[""])?;
+            let constant_names = constant_names.clone();
+            Some(SpecificationDraft { head, kind, read_once, approximation, region, constant_names })
+        };
+        self.regions().into_iter().map(draft).collect()
+    }
+}
+
+/// The lines for the patterns of reads that were met, by any thread. Code repeats itself, and what the reads are
+/// does not depend on where they stand.
+#[derive(Debug, Default)]
+pub struct DraftCache(Mutex<FxHashMap<ReadPattern, Arc<[Option<SpecificationDraft>]>>>);
+
+impl DraftCache {
+    fn drafts(&self, access: &ArrayAccess, language: Language) -> Arc<[Option<SpecificationDraft>]> {
+        let lock = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let pattern = ReadPattern::new(access, language);
+        let known = lock().get(&pattern).cloned();
+        known.unwrap_or_else(|| {
+            // Without the lock: other threads go on meanwhile.
+            let drafts: Arc<[_]> = pattern.drafts().into();
+            lock().insert(pattern, Arc::clone(&drafts));
+            drafts
+        })
     }
 }
 
@@ -68,7 +129,7 @@ fn infer_one(
     computation: &Computation,
     places: &InsertionPoints<'_>,
     options: InferenceOptions,
-    known: &mut RegionCache,
+    known: &DraftCache,
 ) -> InferredComputation {
     let mut inferred = InferredComputation {
         statement: computation.statement,
@@ -86,7 +147,7 @@ fn infer_one(
         let access = match array {
             Ok(access) => access,
             Err(Undescribed { partial: Some(partial), .. })
-                if options.partial_dimensions && !known.lines_of(partial).is_empty() =>
+                if options.partial_dimensions && !known.drafts(partial, options.language).is_empty() =>
             {
                 &**partial
             }
@@ -99,7 +160,7 @@ fn infer_one(
                 continue;
             }
         };
-        let of_array = known.lines_of(access);
+        let of_array = known.drafts(access, options.language);
         let obstacle = places.obstacle(computation.statement, &access.spelling);
         let reason = obstacle.or(of_array.is_empty().then_some(Reason::AbsoluteOnly));
         match reason {
@@ -110,19 +171,19 @@ fn infer_one(
             None => {
                 let border = access.border.map(|span| Border { variable: access.spelling.clone(), span });
                 inferred.borders.extend(border);
-                for line in of_array {
-                    let Some(text) = line.text(&[String::new()]) else { continue };
-                    let (shared, variables) = lines.entry(text).or_insert_with(|| (line.clone(), Vec::new()));
+                for line in of_array.iter().flatten() {
+                    let (shared, variables) =
+                        lines.entry(line.head.clone()).or_insert_with(|| (line.clone(), Vec::new()));
                     variables.push(access.spelling.clone());
                     // Of arrays of different rank the highest one's region holds for all.
                     if line.region.rank() > shared.region.rank() {
-                        *shared = line;
+                        *shared = line.clone();
                     }
                 }
             }
         }
     }
-    let specifications = lines.into_values().filter_map(|(line, variables)| specification(line, variables));
+    let specifications = lines.into_values().map(|(line, variables)| specification(line, variables));
     inferred.specifications =
         specifications.filter(|specification| !(options.nontrivial && specification.is_trivial())).collect();
     inferred.specifications.sort_by_cached_key(InferredSpecification::order);
@@ -136,44 +197,7 @@ pub fn scheme(offsets: &Offsets) -> SubscriptScheme {
 
 /// What regions say of one array: one that is exact, or one or two bounds; none when there is nothing to say.
 pub fn regions_of(access: &ArrayAccess, language: Language) -> Vec<(Approximation, Unf<Interval>)> {
-    RegionCache::new(language).regions_of(access)
-}
-
-/// What regions say of sets of reads. Code repeats itself, and what the reads are does not depend on where they stand.
-struct RegionCache {
-    language: Language,
-    by_reads: HashMap<Vec<SubscriptScheme>, Inferred>,
-}
-
-impl RegionCache {
-    fn new(language: Language) -> Self {
-        RegionCache { language, by_reads: HashMap::new() }
-    }
-
-    fn regions_of(&mut self, access: &ArrayAccess) -> Vec<(Approximation, Unf<Interval>)> {
-        let (reads, language) = match self.language.paper {
-            true => (access.reads.iter().map(|read| scheme(&on_paper(&read.offsets))).collect(), RegionLanguage::Paper),
-            false => {
-                let reads = spoken(&access.reads, |_| self.language.fixed).iter().map(scheme).collect();
-                (reads, RegionLanguage::Extended)
-            }
-        };
-        let reads: Vec<SubscriptScheme> = reads;
-        let inferred = self.by_reads.entry(reads).or_insert_with_key(|reads| infer_regions(reads, language));
-        said(inferred.clone(), access.is_partial)
-    }
-
-    /// The lines for one array.
-    fn lines_of(&mut self, access: &ArrayAccess) -> Vec<SpecificationDraft> {
-        let line = |(approximation, region)| SpecificationDraft {
-            kind: access.kind,
-            read_once: access.read_once,
-            approximation,
-            region,
-            constant_names: access.constant_names.clone(),
-        };
-        self.regions_of(access).into_iter().map(line).collect()
-    }
+    ReadPattern::new(access, language).regions()
 }
 
 /// What is said of regions, of arrays of which all reads are known or only part of their indices.
@@ -194,8 +218,8 @@ fn said(inferred: Inferred, is_partial: bool) -> Vec<(Approximation, Unf<Interva
 
 /// What is inferred for one array alone, a text for each line.
 pub fn specifications_of(access: &ArrayAccess, language: Language) -> Vec<String> {
-    let variable = std::slice::from_ref(&access.spelling);
-    RegionCache::new(language).lines_of(access).iter().filter_map(|line| line.text(variable)).collect()
+    let drafts = ReadPattern::new(access, language).drafts();
+    drafts.into_iter().flatten().map(|line| line.head + &access.spelling).collect()
 }
 
 /// The read that leaves nothing to say of an array: one with absolute indices only.
@@ -204,18 +228,17 @@ fn blamed(access: &ArrayAccess) -> Option<Span> {
     access.reads.iter().find(absolute).or(access.reads.first()).map(|read| read.span)
 }
 
-fn specification(line: SpecificationDraft, mut variables: Vec<String>) -> Option<InferredSpecification> {
+fn specification(line: SpecificationDraft, mut variables: Vec<String>) -> InferredSpecification {
     variables.sort_by_cached_key(|name| (name.to_ascii_lowercase(), name.clone()));
-    let text = line.text(&variables)?;
-    Some(InferredSpecification {
-        text,
+    InferredSpecification {
+        text: line.head + &variables.join(", "),
         variables,
         kind: line.kind,
         read_once: line.read_once,
         approximation: line.approximation,
         region: line.region,
         constant_names: line.constant_names,
-    })
+    }
 }
 
 /// The reads of a computation, array by array.

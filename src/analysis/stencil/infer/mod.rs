@@ -13,7 +13,7 @@ mod report;
 mod tests;
 
 pub use analysis::{Infer, InferOptions, InferOutcome};
-pub use convert::{InferenceOptions, Language, infer, regions_of, scheme, specifications_of};
+pub use convert::{DraftCache, InferenceOptions, Language, infer, regions_of, scheme, specifications_of};
 pub use included::IncludedInsertions;
 pub use insertions::{Covered, InsertionPoint, insertion_point, insertions, remaining};
 pub use narrowing::InferenceFilter;

@@ -25,7 +25,12 @@ fn inferred_in(language: Language, assignment: &str) -> InferredComputation {
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new("s.f90"), text.clone());
     let found = computations(view.tree(), view.names(), false, &BTreeSet::new(), &NoLibrary);
-    let mut inference = infer(view.tree(), &found, InferenceOptions { language, ..InferenceOptions::default() });
+    let mut inference = infer(
+        view.tree(),
+        &found,
+        InferenceOptions { language, ..InferenceOptions::default() },
+        &DraftCache::default(),
+    );
     assert_eq!(inference.computations.len(), 1, "{text}");
     inference.computations.remove(0)
 }

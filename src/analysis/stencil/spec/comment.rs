@@ -5,6 +5,8 @@
 
 use std::ops::Range;
 
+use crate::source::indentation;
+
 /// The words that a specification begins with.
 const KEYWORDS: [&str; 3] = ["stencil", "access", "region"];
 
@@ -169,7 +171,8 @@ fn continues(head: &CommentText<'_>, next: &CommentText<'_>) -> bool {
 }
 
 fn blanks(text: &[u8]) -> usize {
-    text.iter().take_while(|byte| matches!(byte, b' ' | b'\t')).count()
+    let spaces = indentation(text);
+    spaces + text[spaces..].iter().take_while(|byte| matches!(byte, b' ' | b'\t')).count()
 }
 
 pub(super) fn is_word_byte(byte: u8) -> bool {

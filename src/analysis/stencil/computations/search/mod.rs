@@ -30,6 +30,7 @@ mod tests;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
+use fixedbitset::FixedBitSet;
 use oxc_index::{IndexVec, index_vec};
 use rustc_hash::FxHashMap;
 
@@ -41,7 +42,7 @@ use state::{DISTANCES, PathStep, SearchState};
 
 use super::called::SubroutineCall;
 use super::contribution::{Contribution, Root, SharedDistance};
-use super::reads::reads;
+use super::reads::references;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
 use crate::flow::{FlowPosition, VariableId, scalar_of};
@@ -82,6 +83,8 @@ pub struct FlowSearch<'a, 't> {
 /// What a node reads itself.
 #[derive(Default)]
 struct Own {
+    /// The left side of an assignment, if it is an array.
+    written: Vec<Rc<ArrayReference>>,
     reads: Vec<Rc<ArrayReference>>,
     /// Of a call, the scalars that flow to what it gives, if that is known.
     taken: Option<BTreeSet<VariableId>>,
@@ -131,6 +134,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
 
     fn search(&mut self, node: FlowNodeId, variable: Option<VariableId>) -> (Root, Vec<FlowPosition>) {
         let mut root = Root::new(self.nodes.get(node).position());
+        root.written = self.own(node).written.clone();
         let mut through = Vec::new();
         self.state.meet(node, 0);
         self.enter(&mut root, node, variable, 0);
@@ -150,6 +154,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 None => self.state.leave(),
             }
         }
+        self.hand_over(&mut root);
         root.contributions.sort_by(|left, right| key(left).cmp(&key(right)));
         root.contributions.dedup_by(|left, right| key(left) == key(right));
         root.unparsed.sort_unstable();
@@ -290,7 +295,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
     fn note(&mut self, root: &mut Root, node: FlowNodeId, distance: DistanceId) -> Rc<Inflow> {
         let own = self.own(node);
         if own.unknown_call.is_some() {
-            self.hand_over(root, node);
+            self.state.unknown_calls.push(node);
             return Rc::default();
         }
         let position = self.nodes.get(node).position();
@@ -313,40 +318,66 @@ impl<'a, 't> FlowSearch<'a, 't> {
         reaching
     }
 
-    /// Notes all that flows into a call of which it is not known what it reads.
-    fn hand_over(&mut self, root: &mut Root, node: FlowNodeId) {
-        root.has_unknown_call = true;
-        if self.unit.values.summarises {
-            // There is no summary then, whatever is handed over.
+    /// Notes all that flows into the calls that were met of which it is not known what they read.
+    fn hand_over(&mut self, root: &mut Root) {
+        let calls = std::mem::take(&mut self.state.unknown_calls);
+        root.has_unknown_call = !calls.is_empty();
+        // Of a procedure there is no summary then, whatever is handed over.
+        if calls.is_empty() || self.unit.values.summarises {
             return;
         }
         let none = self.distances.get(0);
-        let mut pending = vec![node];
-        while let Some(node) = pending.pop() {
-            if self.state.handed_over.put(node.index()) {
-                continue;
-            }
-            let own = self.own(node);
-            if let Some(call) = own.unknown_call.filter(|&call| call != node) {
-                pending.push(call);
-                continue;
-            }
-            self.visits += 1;
+        for node in self.flowing_into(root, calls).ones().map(FlowNodeId::new) {
             let position = self.nodes.get(node).position();
-            let belonging = own.reads.iter().filter(|read| belongs(self.unit, root.position, position, read));
+            let own = self.own[node].iter().filter(|own| own.unknown_call.is_none_or(|call| call == node));
+            let reads = own.flat_map(|own| &own.reads);
+            let belonging = reads.filter(|read| belongs(self.unit, root.position, position, read));
             root.contributions.extend(belonging.map(|read| Contribution {
                 read: Rc::clone(read),
                 position,
                 distance: Rc::clone(&none),
                 is_handed_over: true,
             }));
-            if self.visits > VISITS || self.hops > HOPS {
-                root.is_incomplete = true;
-                continue;
-            }
-            let (taken, passed) = (own.taken.as_ref(), &mut self.state.passed);
-            self.hops += reaching_unvisited(self.unit, &self.nodes, self.nodes.get(node), taken, passed, &mut pending);
         }
+    }
+
+    /// Some nodes in the loops around a root, and all that flow into them.
+    ///
+    /// A node is reached from its own loop and from those around it. So the loops are taken from the inside out, and no
+    /// value is passed twice: what an outer node would find behind it, an inner one has found.
+    fn flowing_into(&mut self, root: &mut Root, mut outer: Vec<FlowNodeId>) -> FixedBitSet {
+        let flow = self.unit.values.flow;
+        let mut found = FixedBitSet::with_capacity(self.nodes.count());
+        let mut passed = FixedBitSet::with_capacity(flow.values.all.len());
+        for around in flow.loops.chain(flow.loops.innermost(root.position)).map(Some).chain([None]) {
+            let mut pending = std::mem::take(&mut outer);
+            while let Some(id) = pending.pop() {
+                if found.contains(id.index()) {
+                    continue;
+                }
+                let node = self.nodes.get(id);
+                if flow.loops.innermost(node.position()) != around {
+                    outer.push(id);
+                    continue;
+                }
+                found.insert(id.index());
+                let own = self.own(id);
+                if let Some(call) = own.unknown_call.filter(|&call| call != id) {
+                    pending.push(call);
+                    continue;
+                }
+                self.visits += 1;
+                if self.visits > VISITS || self.hops > HOPS {
+                    root.is_incomplete = true;
+                    continue;
+                }
+                let taken = own.taken.as_ref();
+                self.hops += reaching_unvisited(self.unit, &self.nodes, node, taken, &mut passed, &mut pending);
+            }
+            outer.sort_unstable();
+            outer.dedup();
+        }
+        found
     }
 
     /// What a node reads itself.
@@ -358,8 +389,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         let own = match self.nodes.get(node) {
             FlowNode::Statement(position) => match unit.values.assignment(position) {
                 Some((target, value)) => {
-                    let reads = reads(unit, position, target, value).into_iter().map(Rc::new).collect();
-                    Own { reads, ..Own::default() }
+                    let (written, reads) = references(unit, position, target, value);
+                    Own { written: shared(written), reads: shared(reads), ..Own::default() }
                 }
                 None => Own::default(),
             },
@@ -368,8 +399,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 let Some(known) = call.as_ref().and_then(|call| call.known(variable)) else {
                     return self.unknown_call(node, position, call.as_ref());
                 };
-                let reads = known.reads.into_iter().map(Rc::new).collect();
-                Own { reads, taken: Some(known.taken), unknown_call: None }
+                Own { reads: shared(known.reads), taken: Some(known.taken), ..Own::default() }
             }
             FlowNode::Returned(..) => Own::default(),
         };
@@ -384,8 +414,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         call: Option<&SubroutineCall<'_, '_>>,
     ) -> Rc<Own> {
         let own = self.unknown_calls.entry(position).or_insert_with(|| {
-            let reads = call.map_or(Vec::new(), SubroutineCall::all_reads).into_iter().map(Rc::new).collect();
-            Rc::new(Own { reads, taken: None, unknown_call: Some(node) })
+            let reads = shared(call.map_or(Vec::new(), SubroutineCall::all_reads));
+            Rc::new(Own { reads, unknown_call: Some(node), ..Own::default() })
         });
         Rc::clone(self.own[node].insert(Rc::clone(own)))
     }
@@ -419,6 +449,10 @@ impl<'a, 't> FlowSearch<'a, 't> {
         }
         Some(found)
     }
+}
+
+fn shared(references: Vec<ArrayReference>) -> Vec<Rc<ArrayReference>> {
+    references.into_iter().map(Rc::new).collect()
 }
 
 /// What contributions are sorted and told apart by.

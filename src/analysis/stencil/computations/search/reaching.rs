@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use fixedbitset::FixedBitSet;
-use rustc_hash::FxHashMap;
 
 use super::distances::{DistanceId, Distances};
 use super::node::{FlowNode, FlowNodeId, Nodes};
@@ -66,9 +65,6 @@ pub(super) fn reaching(
     found
 }
 
-/// The values that were gone through, by the loop around the use for which that was: one of those around the root.
-pub(super) type PassedValues = FxHashMap<Option<LoopId>, FixedBitSet>;
-
 /// Adds the nodes that reach one through values that were not passed yet. Each of n calls in a loop is reached by all
 /// of them, as all may define their arguments: to ask [`reaching`] for each would take n² steps. Gives
 /// back how many values were passed now.
@@ -77,12 +73,11 @@ pub(super) fn reaching_unvisited(
     nodes: &Nodes,
     node: FlowNode,
     taken: Option<&BTreeSet<VariableId>>,
-    passed: &mut PassedValues,
+    passed: &mut FixedBitSet,
     found: &mut Vec<FlowNodeId>,
 ) -> usize {
     let flow = unit.values.flow;
     let around = flow.loops.innermost(node.position());
-    let passed = passed.entry(around).or_default();
     let mut count = 0;
     for index in uses(unit, node, taken) {
         let add = |id| {

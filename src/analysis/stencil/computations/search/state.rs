@@ -2,14 +2,13 @@
 
 use std::rc::Rc;
 
-use fixedbitset::FixedBitSet;
 use oxc_index::{IndexVec, index_vec};
 use smallvec::SmallVec;
 
 use super::distances::DistanceId;
 use super::levels::{LeftOut, insert, remove};
 use super::node::FlowNodeId;
-use super::reaching::{Hop, Inflow, PassedValues};
+use super::reaching::{Hop, Inflow};
 use crate::flow::VariableId;
 
 /// A statement may flow to a root from this many different distances; beyond, the root is given up.
@@ -41,10 +40,8 @@ pub(super) struct SearchState {
     pub(super) met: IndexVec<FlowNodeId, SmallVec<[Met; 1]>>,
     /// The nodes at which something was met.
     met_at: Vec<FlowNodeId>,
-    /// The nodes whose reads were handed over to a call.
-    pub(super) handed_over: FixedBitSet,
-    /// The values that lead to them.
-    pub(super) passed: PassedValues,
+    /// The calls that were met of which it is not known what they read.
+    pub(super) unknown_calls: Vec<FlowNodeId>,
 }
 
 /// A distance at which a statement was met.
@@ -63,8 +60,7 @@ impl SearchState {
             defined_at: index_vec![None; variables],
             met: (0..nodes).map(|_| SmallVec::new()).collect(),
             met_at: Vec::new(),
-            handed_over: FixedBitSet::with_capacity(nodes),
-            passed: PassedValues::default(),
+            unknown_calls: Vec::new(),
         }
     }
 
@@ -72,7 +68,6 @@ impl SearchState {
     pub(super) fn add_node(&mut self) {
         self.level.push(None);
         self.met.push(SmallVec::new());
-        self.handed_over.grow(self.met.len());
     }
 
     /// Notes that a statement is met at a distance, unless there are too many; gives all at which it was met.
@@ -90,8 +85,6 @@ impl SearchState {
     /// Forgets what was met.
     pub(super) fn forget(&mut self) {
         self.met_at.drain(..).for_each(|node| self.met[node].clear());
-        self.handed_over.clear();
-        self.passed.clear();
     }
 
     /// Puts a statement on the path.

@@ -298,7 +298,7 @@ impl<'a, 't> AllPaths<'a, 't> {
             FlowNode::Called(..) => self.known(node).unwrap_or_default().reads,
             FlowNode::Statement(_) | FlowNode::Returned(..) => {
                 let assignment = self.unit.values.assignment(position);
-                assignment.map_or(Vec::new(), |(target, value)| reads(self.unit, position, target, value))
+                assignment.map_or(Vec::new(), |(target, value)| references(self.unit, position, target, value).1)
             }
         }
     }
