@@ -22,26 +22,25 @@ define_index_type! {
 /// The scalar variables that a unit mentions.
 #[derive(Clone, Debug, Default)]
 pub struct Variables {
-    ids: FxHashMap<(SymbolId, Vec<Name>), VariableId>,
+    /// Those without components, which nearly all are.
+    plain: FxHashMap<SymbolId, VariableId>,
+    components: FxHashMap<(SymbolId, Vec<Name>), VariableId>,
     keys: IndexVec<VariableId, (SymbolId, Vec<Name>)>,
 }
 
 impl Variables {
     /// The variable with this base and components.
     pub fn intern(&mut self, symbol: SymbolId, components: Vec<Name>) -> VariableId {
-        let next = self.keys.next_idx();
-        let key = (symbol, components);
-        if let Some(&id) = self.ids.get(&key) {
-            return id;
+        if components.is_empty() {
+            return *self.plain.entry(symbol).or_insert_with(|| self.keys.push((symbol, Vec::new())));
         }
-        self.keys.push(key.clone());
-        self.ids.insert(key, next);
-        next
+        *self.components.entry((symbol, components)).or_insert_with_key(|key| self.keys.push(key.clone()))
     }
 
     /// The variable with this base and components, if the unit mentions it.
     pub fn get(&self, symbol: SymbolId, components: Vec<Name>) -> Option<VariableId> {
-        self.ids.get(&(symbol, components)).copied()
+        if components.is_empty() { self.plain.get(&symbol) } else { self.components.get(&(symbol, components)) }
+            .copied()
     }
 
     /// The base of a variable.
@@ -152,7 +151,7 @@ impl Effects {
 
     /// A definition of `d` defines `d%x`, and one of `d%x` a part of `d`.
     pub fn define_parts_and_wholes(&mut self) {
-        if self.variables.keys.iter().all(|(_, components)| components.is_empty()) {
+        if self.variables.components.is_empty() {
             return;
         }
         let mut by_base: FxHashMap<SymbolId, Vec<VariableId>> = FxHashMap::default();

@@ -32,17 +32,14 @@ pub fn scalar_at(
         return None;
     }
     let is_plain = |class| matches!(class, PartClass::Scalar | PartClass::Unknown | PartClass::Substring);
+    if let [part] = reference.parts.as_slice() {
+        let class = resolved.class_of(symbol, part);
+        let is_scalar = class == PartClass::Substring || part.lists.is_empty() && is_plain(class);
+        return is_scalar.then(|| (canonical(resolved, symbol), Vec::new()));
+    }
     let without_lists = reference.parts.iter().all(|part| part.lists.is_empty());
-    let is_scalar = match reference.parts.as_slice() {
-        [part] => {
-            let class = resolved.class_of(symbol, part);
-            class == PartClass::Substring || without_lists && is_plain(class)
-        }
-        _ => {
-            let classes = resolved.classify(tree, id, reference);
-            classes.iter().copied().all(is_plain) && (without_lists || classes.contains(&PartClass::Substring))
-        }
-    };
+    let classes = resolved.classify(tree, id, reference);
+    let is_scalar = classes.iter().copied().all(is_plain) && (without_lists || classes.contains(&PartClass::Substring));
     let components = || reference.parts[1..].iter().map(|part| part.name.name).collect();
     is_scalar.then(|| (canonical(resolved, symbol), components()))
 }

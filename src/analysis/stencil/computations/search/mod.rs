@@ -45,7 +45,7 @@ use super::contribution::{Contribution, Root, SharedDistance};
 use super::reads::references;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
-use crate::flow::{FlowPosition, VariableId, scalar_of};
+use crate::flow::{FlowPosition, LoopId, VariableId, scalar_of};
 use crate::source::Span;
 use crate::values::ArrayKey;
 
@@ -68,7 +68,9 @@ pub struct FlowSearch<'a, 't> {
     unknown_calls: FxHashMap<FlowPosition, Rc<Own>>,
     /// For each node what reaches it.
     reaching: IndexVec<FlowNodeId, Option<Rc<Inflow>>>,
-    /// How many definitions these are.
+    /// What is handed to sets of unknown calls, by the loop around the root: most roots of a loop meet the same.
+    handed_over: FxHashMap<(Option<LoopId>, Vec<FlowNodeId>), Vec<Contribution>>,
+    /// How many definitions, calls and reads these two hold.
     remembered: usize,
     /// For each node whether it is plain, once that is known.
     plain: IndexVec<FlowNodeId, Option<bool>>,
@@ -105,6 +107,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
             own: index_vec![None; count],
             unknown_calls: FxHashMap::default(),
             reaching: index_vec![None; count],
+            handed_over: FxHashMap::default(),
             remembered: 0,
             plain: index_vec![None; count],
             distances: Distances::new(),
@@ -320,14 +323,23 @@ impl<'a, 't> FlowSearch<'a, 't> {
 
     /// Notes all that flows into the calls that were met of which it is not known what they read.
     fn hand_over(&mut self, root: &mut Root) {
-        let calls = std::mem::take(&mut self.state.unknown_calls);
+        let mut calls = std::mem::take(&mut self.state.unknown_calls);
         root.has_unknown_call = !calls.is_empty();
         // Of a procedure there is no summary then, whatever is handed over.
         if calls.is_empty() || self.unit.values.summarises {
             return;
         }
-        let none = self.distances.get(0);
-        for node in self.flowing_into(root, calls).ones().map(FlowNodeId::new) {
+        calls.sort_unstable();
+        calls.dedup();
+        let key = (self.unit.values.flow.loops.innermost(root.position), calls);
+        if let Some(known) = self.handed_over.get(&key) {
+            self.visits += known.len();
+            root.is_incomplete |= self.visits > VISITS;
+            root.contributions.extend(known.iter().filter(|_| self.visits <= VISITS).cloned());
+            return;
+        }
+        let (before, none) = (root.contributions.len(), self.distances.get(0));
+        for node in self.flowing_into(root, key.1.clone()).ones().map(FlowNodeId::new) {
             let position = self.nodes.get(node).position();
             let own = self.own[node].iter().filter(|own| own.unknown_call.is_none_or(|call| call == node));
             let reads = own.flat_map(|own| &own.reads);
@@ -338,6 +350,11 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 distance: Rc::clone(&none),
                 is_handed_over: true,
             }));
+        }
+        let found = &root.contributions[before..];
+        if !root.is_incomplete && self.remembered < REMEMBERED {
+            self.remembered += key.1.len() + found.len();
+            self.handed_over.insert(key, found.to_vec());
         }
     }
 
