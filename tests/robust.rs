@@ -315,3 +315,15 @@ fn a_long_chain_of_functions() {
     let printed = run_text("chain.f90", function_chain(500, "0.5 * g(a, i)"));
     assert!(printed.contains("stencil readOnce, backward(depth=1, dim=1) :: a"), "{printed}");
 }
+
+/// What a scalar stands for is found once, also where its chain is too long to be followed to the end: the rest of the
+/// unit has its budget still.
+#[test]
+fn scalars_that_use_the_one_before_twice() {
+    let links: String = (1..=100).map(|link| format!("k{link} = 2*k{0} - k{0}\n", link - 1)).collect();
+    let text = format!(
+        "real a(99), b(99), c(99)\ndo i = 2, 98\nk0 = i\n{links}c(i) = c(k100)\nip = i + 1\nb(i) = a(ip)\nend do\nend\n"
+    );
+    let printed = run_text("chain.f90", text);
+    assert!(printed.contains("stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a"), "{printed}");
+}

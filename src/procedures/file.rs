@@ -9,11 +9,11 @@ use rustc_hash::FxHashMap;
 use super::effects::effects_knowing;
 use super::known::{KnownProcedures, NonlocalVariables};
 use super::summaries::Summaries;
-use crate::flow::{Effects, own_statements};
+use crate::flow::{Effects, FlowPosition, own_statements};
 use crate::names::{BoundProcedure, Resolved, ScopeKind, Symbol, SymbolId, SymbolKind};
 use crate::syntax::visit::{Access, walk_references};
 use crate::syntax::{
-    DummyArgument, Name, Reference, StatementId, StatementKind, Subprogram, Tree, Unit, UnitId, UnitKind,
+    DummyArgument, Name, Part, Reference, StatementId, StatementKind, Subprogram, Tree, Unit, UnitId, UnitKind,
 };
 
 /// Where a procedure is.
@@ -32,6 +32,16 @@ pub enum ProcedureLocation<'a> {
     },
 }
 
+impl ProcedureLocation<'_> {
+    /// Its unit, if it is in this file.
+    fn here(self) -> Option<UnitId> {
+        match self {
+            ProcedureLocation::Here(unit) => Some(unit),
+            ProcedureLocation::OtherFile { .. } => None,
+        }
+    }
+}
+
 /// The procedures of a file with what is known of them.
 pub struct FileProcedures<'t> {
     /// The tree.
@@ -45,8 +55,10 @@ pub struct FileProcedures<'t> {
     by_name: FxHashMap<(Option<Name>, Name), Option<UnitId>>,
     /// Which functions change nothing, as far as this file tells.
     pub(super) purity: Summaries<UnitId, bool>,
-    /// The non-local variables that each unit names and the procedures that it refers to, once they are asked for.
-    pub(super) nonlocal: IndexVec<UnitId, OnceCell<(NonlocalVariables, Vec<UnitId>)>>,
+    /// The non-local variables that each unit names, once they are asked for.
+    pub(super) nonlocal: IndexVec<UnitId, OnceCell<NonlocalVariables>>,
+    /// The procedures of the file that each unit may refer to, each with the position, once they are asked for.
+    pub(super) callees: IndexVec<UnitId, OnceCell<Vec<(FlowPosition, UnitId)>>>,
 }
 
 impl<'t> FileProcedures<'t> {
@@ -60,6 +72,7 @@ impl<'t> FileProcedures<'t> {
             by_name: FxHashMap::default(),
             purity: Summaries::default(),
             nonlocal: tree.units.iter().map(|_| OnceCell::new()).collect(),
+            callees: tree.units.iter().map(|_| OnceCell::new()).collect(),
         };
         for (id, unit) in tree.units.iter_enumerated() {
             let Some(subprogram) = found.subprogram(id) else { continue };
@@ -224,24 +237,34 @@ impl<'t> FileProcedures<'t> {
         let mut found = Vec::new();
         for &id in &self.own[unit] {
             walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, access| {
-                found.extend(self.referenced_procedure(id, reference, access));
+                let is_called = |first: &&Part| access == Access::Called || !first.lists.is_empty();
+                let Some(first) = reference.parts.first().filter(is_called) else { return };
+                let symbol = self.resolved.symbol_at(id, first.name.name);
+                found.extend(symbol.and_then(|symbol| self.location(symbol)?.here()));
             });
         }
         found
     }
 
-    /// The procedure of the file that a reference in a statement refers to.
-    pub(super) fn referenced_procedure(
-        &self,
-        id: StatementId,
-        reference: &Reference,
-        access: Access,
-    ) -> Option<UnitId> {
-        let first = reference.parts.first().filter(|first| access == Access::Called || !first.lists.is_empty())?;
-        match self.location(self.resolved.symbol_at(id, first.name.name)?)? {
-            ProcedureLocation::Here(unit) => Some(unit),
-            ProcedureLocation::OtherFile { .. } => None,
-        }
+    /// The procedures of the file that a reference to a procedure may mean: by its name, as one of those behind a generic
+    /// name, or as it is bound to a type.
+    pub fn candidates(&self, statement: StatementId, reference: &Reference) -> Vec<UnitId> {
+        let (tree, resolved) = (self.tree, self.resolved);
+        let [part] = reference.parts.as_slice() else {
+            let bound = resolved.binding_of(tree, statement, reference);
+            return bound.and_then(|bound| self.location_of_bound(&bound)?.here()).into_iter().collect();
+        };
+        let Some(symbol) = resolved.symbol_at(statement, part.name.name) else { return Vec::new() };
+        let generic = resolved.symbol(symbol);
+        let SymbolKind::Generic { specifics } = &generic.kind else {
+            return self.location(symbol).and_then(ProcedureLocation::here).into_iter().collect();
+        };
+        let origin = resolved.origin(tree, symbol);
+        let unit_of = |specific: &String| match origin {
+            Some(origin) => self.location_in(origin.module, None, specific)?.here(),
+            None => self.location(resolved.find(generic.scope, tree.names.get(specific)?)?)?.here(),
+        };
+        specifics.iter().filter_map(unit_of).collect()
     }
 
     /// Whether a unit has internal procedures.

@@ -5,44 +5,49 @@
 
 use std::collections::BTreeSet;
 
-use super::file::{FileProcedures, ProcedureLocation};
+use super::file::FileProcedures;
 use super::known::NonlocalVariables;
-use crate::flow::{Definition, DefinitionKind, Effects, Use, canonical};
+use crate::flow::{Definition, DefinitionKind, Effects, FlowPosition, Use, canonical};
 use crate::names::{PartClass, SymbolId, SymbolKind};
 use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{StatementId, StatementKind, UnitId};
+use crate::syntax::{StatementId, UnitId};
 
 impl FileProcedures<'_> {
-    /// The non-local variables of a procedure and of all that it refers to in this file, as a statement that refers to
-    /// it sees them under the same names; none of a procedure that is not in this file.
-    pub fn nonlocal_variables(&self, statement: StatementId, procedure: SymbolId) -> NonlocalVariables {
+    /// The non-local variables of some procedures and of all that they refer to in this file, as a statement sees them
+    /// under the same names.
+    pub fn nonlocal_variables(&self, statement: StatementId, procedures: Vec<UnitId>) -> NonlocalVariables {
         let mut all = NonlocalVariables::default();
-        let Some(ProcedureLocation::Here(unit)) = self.location(procedure) else { return all };
         let seen_as = |symbol: &SymbolId| {
             let seen = self.resolved.symbol_at(statement, self.resolved.symbol(*symbol).name)?;
             let variable = self.resolved.symbol(seen);
             (seen == *symbol || variable.in_common || variable.use_associated).then(|| canonical(self.resolved, seen))
         };
-        let (mut met, mut pending) = (BTreeSet::from([unit]), vec![unit]);
+        let (mut met, mut pending) = (procedures.iter().copied().collect::<BTreeSet<_>>(), procedures);
         while let Some(unit) = pending.pop() {
-            let (own, referenced) = self.own_nonlocal(unit);
+            let own = self.own_nonlocal(unit);
             all.defined.extend(own.defined.iter().filter_map(seen_as));
             all.used.extend(own.used.iter().filter_map(seen_as));
             all.arrays.extend(own.arrays.iter().filter_map(|(symbol, path)| Some((seen_as(symbol)?, path.clone()))));
-            pending.extend(referenced.iter().filter(|&&other| met.insert(other)));
+            pending.extend(self.callees(unit).iter().map(|&(_, callee)| callee).filter(|&callee| met.insert(callee)));
         }
         all
     }
 
-    /// The effects of a unit, with the scalars that its CALL statements define and use beside their arguments.
+    /// The procedures of the file that the statement at a position of a unit may refer to.
+    pub fn callees_at(&self, unit: UnitId, position: FlowPosition) -> Vec<UnitId> {
+        let callees = self.callees(unit);
+        let from_there = &callees[callees.partition_point(|&(at, _)| at < position)..];
+        from_there.iter().take_while(|&&(at, _)| at == position).map(|&(_, callee)| callee).collect()
+    }
+
+    /// The effects of a unit, with the scalars that the procedures to which it refers define and use beside their
+    /// arguments.
     pub fn with_nonlocal_effects(&self, unit: UnitId, mut effects: Effects) -> Effects {
         let mut is_sorted = true;
-        for &position in &effects.calls {
-            let id = self.statements(unit)[position.index()];
-            let StatementKind::Call { procedure } = self.tree.statements[id].kind.executed() else { continue };
-            let [part] = procedure.parts.as_slice() else { continue };
-            let Some(procedure) = self.resolved.symbol_at(id, part.name.name) else { continue };
-            let NonlocalVariables { defined, used, .. } = self.nonlocal_variables(id, procedure);
+        for callees in self.callees(unit).chunk_by(|one, next| one.0 == next.0) {
+            let (position, procedures) = (callees[0].0, callees.iter().map(|&(_, callee)| callee).collect());
+            let statement = self.statements(unit)[position.index()];
+            let NonlocalVariables { defined, used, .. } = self.nonlocal_variables(statement, procedures);
             if defined.is_empty() && used.is_empty() {
                 continue;
             }
@@ -65,8 +70,25 @@ impl FileProcedures<'_> {
         effects
     }
 
-    /// The non-local variables that the statements of a unit name, and the procedures of the file that they refer to.
-    fn own_nonlocal(&self, unit: UnitId) -> &(NonlocalVariables, Vec<UnitId>) {
+    /// The procedures of the file that a unit may refer to, each with the position, in order.
+    fn callees(&self, unit: UnitId) -> &[(FlowPosition, UnitId)] {
+        let find = || {
+            let mut found = Vec::new();
+            for (position, &id) in (0..).map(FlowPosition::new).zip(self.statements(unit)) {
+                walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, access| {
+                    if access == Access::Called || reference.parts.last().is_some_and(|last| !last.lists.is_empty()) {
+                        found.extend(self.candidates(id, reference).into_iter().map(|callee| (position, callee)));
+                    }
+                });
+            }
+            found
+        };
+        // A procedure that is alone in its file shares variables with nothing that is seen.
+        if self.tree.units.len() > 1 { self.callees[unit].get_or_init(find) } else { &[] }
+    }
+
+    /// The non-local variables that the statements of a unit name.
+    fn own_nonlocal(&self, unit: UnitId) -> &NonlocalVariables {
         let find = || {
             let (tree, resolved, effects) = (self.tree, self.resolved, self.effects(unit));
             let is_nonlocal = |symbol: &SymbolId| {
@@ -79,10 +101,9 @@ impl FileProcedures<'_> {
                 effects.definitions.iter().filter(is_evident).map(|one| effects.variables.symbol(one.variable));
             let used = effects.uses.iter().filter(|one| one.flows).map(|one| effects.variables.symbol(one.variable));
             let (defined, used) = (defined.filter(is_nonlocal).collect(), used.filter(is_nonlocal).collect());
-            let (mut arrays, mut referenced) = (BTreeSet::new(), Vec::new());
+            let mut arrays = BTreeSet::new();
             for &id in self.statements(unit) {
                 walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
-                    referenced.extend(self.referenced_procedure(id, reference, access));
                     if matches!(access, Access::Read | Access::Argument | Access::Selector)
                         && let Some((first, components)) = reference.parts.split_first()
                         && let Some(symbol) = resolved.symbol_at(id, first.name.name).filter(is_nonlocal)
@@ -92,7 +113,7 @@ impl FileProcedures<'_> {
                     }
                 });
             }
-            (NonlocalVariables { defined, used, arrays }, referenced)
+            NonlocalVariables { defined, used, arrays }
         };
         self.nonlocal[unit].get_or_init(find)
     }

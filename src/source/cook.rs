@@ -360,31 +360,34 @@ impl Cooker {
         let origins = &mut self.origins[begin..begin + room];
         let (keep_blanks, mut pending_blank) = (self.keep_blanks, self.pending_blank);
         let (mut at, mut to) = (from, 0);
-        for &byte in &text[from..] {
-            let mut lower = PLAIN[usize::from(byte)];
-            if lower == 0 {
-                match class(byte) {
-                    ByteClass::Blank => {
-                        pending_blank = true;
-                        at += 1;
-                        continue;
-                    }
-                    ByteClass::LetterH if !last.is_ascii_digit() || keep_blanks && pending_blank => lower = b'h',
-                    _ => break,
+        while let Some(&byte) = text.get(at) {
+            match class(byte) {
+                ByteClass::Blank => {
+                    pending_blank = true;
+                    at += 1;
+                    continue;
                 }
+                ByteClass::Plain => {}
+                ByteClass::LetterH if !last.is_ascii_digit() || keep_blanks && pending_blank => {}
+                _ => break,
             }
-            let next = origin(at);
-            if pending_blank {
-                pending_blank = false;
-                if keep_blanks && is_name_byte(last) && is_name_byte(lower) {
-                    (cooked[to], origins[to]) = (b' ', blank_between(last_origin, next));
-                    to += 1;
+            if std::mem::take(&mut pending_blank) && keep_blanks && is_name_byte(last) && is_name_byte(byte) {
+                (cooked[to], origins[to]) = (b' ', blank_between(last_origin, origin(at)));
+                to += 1;
+            }
+            (cooked[to], origins[to]) = (byte.to_ascii_lowercase(), origin(at));
+            (at, to) = (at + 1, to + 1);
+            // What follows and stands for itself is copied without a look at what is before it.
+            let run = at;
+            for ((&byte, cooked), source) in text[at..].iter().zip(&mut cooked[to..]).zip(&mut origins[to..]) {
+                if PLAIN[usize::from(byte)] == 0 {
+                    break;
                 }
+                (*cooked, *source) = (PLAIN[usize::from(byte)], origin(at));
+                at += 1;
             }
-            (last, last_origin) = (lower, next);
-            (cooked[to], origins[to]) = (last, last_origin);
-            to += 1;
-            at += 1;
+            to += at - run;
+            (last, last_origin) = (cooked[to - 1], origins[to - 1]);
         }
         self.pending_blank = pending_blank;
         self.cooked.truncate(begin + to);

@@ -32,7 +32,7 @@ pub fn form_of_extension(path: &Path) -> Option<SourceForm> {
 /// Whether the content of a file allows to read it in this form although it is not the one that it was read in first,
 /// and whether there is a line that demands it.
 pub fn may_be_in(form: SourceForm, bytes: &[u8]) -> (bool, bool) {
-    let evidence = FormEvidence::gather(bytes, u32::MAX, usize::MAX);
+    let evidence = FormEvidence::gather(bytes, usize::MAX, |_, _| false);
     let (in_favour, against) = match form {
         SourceForm::Fixed => (evidence.fixed, evidence.free),
         SourceForm::Free => (evidence.free, evidence.fixed),
@@ -43,26 +43,36 @@ pub fn may_be_in(form: SourceForm, bytes: &[u8]) -> (bool, bool) {
 /// The form in which a file should be read first.
 pub fn guess_form(path: &Path, bytes: &[u8]) -> SourceForm {
     let suggested = form_of_extension(path);
-    let evidence = FormEvidence::gather(bytes, SAMPLE_LINES, SAMPLE_BYTES);
-    match suggested {
-        Some(SourceForm::Fixed) if evidence.free > 2 * evidence.fixed => SourceForm::Free,
-        Some(SourceForm::Free) if evidence.fixed > 2 * evidence.free => SourceForm::Fixed,
-        Some(form) => form,
-        None if evidence.fixed > evidence.free => SourceForm::Fixed,
-        None => SourceForm::Free,
-    }
+    // The sample ends where the rest of it can't change the verdict. A line speaks at most twice for a form.
+    let is_decided = |FormEvidence { fixed, free }, lines: u32| {
+        let rest = 2 * (SAMPLE_LINES - lines);
+        FormEvidence { fixed: fixed + rest, free }.verdict(suggested)
+            == FormEvidence { fixed, free: free + rest }.verdict(suggested)
+    };
+    FormEvidence::gather(bytes, SAMPLE_BYTES, is_decided).verdict(suggested)
 }
 
 /// Lines that speak for one form and against the other.
-#[derive(Default, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Default, Debug, PartialEq, Eq)]
 struct FormEvidence {
     fixed: u32,
     free: u32,
 }
 
 impl FormEvidence {
-    /// What so many lines of code, and at most so many bytes, say.
-    fn gather(bytes: &[u8], lines: u32, size: usize) -> FormEvidence {
+    /// The form of a file with this evidence, whose extension perhaps suggests one.
+    fn verdict(self, suggested: Option<SourceForm>) -> SourceForm {
+        match suggested {
+            Some(SourceForm::Fixed) if self.free > 2 * self.fixed => SourceForm::Free,
+            Some(SourceForm::Free) if self.fixed > 2 * self.free => SourceForm::Fixed,
+            Some(form) => form,
+            None if self.fixed > self.free => SourceForm::Fixed,
+            None => SourceForm::Free,
+        }
+    }
+
+    /// What at most so many bytes say, until that is enough behind some number of lines of code.
+    fn gather(bytes: &[u8], size: usize, is_enough: impl Fn(FormEvidence, u32) -> bool) -> FormEvidence {
         let line_end = line_end(bytes);
         let bytes = &bytes[..bytes.len().min(size)];
         let mut evidence = FormEvidence::default();
@@ -74,7 +84,7 @@ impl FormEvidence {
         let mut unfinished = false;
         // Whether C comments may end, as far as it is known.
         let mut c_comments = true;
-        while position < bytes.len() && code_lines < lines {
+        while position < bytes.len() && !is_enough(evidence, code_lines) {
             let end = memchr::memchr(line_end, &bytes[position..]).map_or(bytes.len(), |length| position + length);
             let line = trim_end(&bytes[position..end]);
             position = end + 1;

@@ -28,6 +28,4 @@ pub struct ScalarMemo {
     pub(super) jumps: OnceCell<Vec<Jump>>,
     /// Number of questions so far.
     pub(super) asked: Cell<usize>,
-    /// Whether a chain of assignments was not followed to its end.
-    pub(super) was_cut: Cell<bool>,
 }

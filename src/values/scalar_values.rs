@@ -97,23 +97,18 @@ impl ValueContext<'_> {
         let asked = self.memo.asked.get() + 1;
         self.memo.asked.set(asked);
         if asked > QUESTIONS || self.memo.under_way.borrow().len() > DEPTH {
-            self.memo.was_cut.set(true);
             return None;
         }
         if !self.memo.under_way.borrow_mut().insert(key) {
             // It depends on itself.
             return None;
         }
-        let cut_before = self.memo.was_cut.replace(false);
         let found =
             if is_associated { self.selected(position, symbol) } else { self.defined(position, symbol, extent) };
         self.memo.under_way.borrow_mut().remove(&key);
         let found: Option<Rc<[Index]>> = found.map(Rc::from);
-        // What was not followed to its end is not kept: from elsewhere it may be.
-        if !self.memo.was_cut.get() {
-            self.memo.known.borrow_mut().insert(key, found.clone());
-        }
-        self.memo.was_cut.set(self.memo.was_cut.get() || cut_before);
+        // Also what was not followed to its end is kept: else a chain that forks would take the whole budget.
+        self.memo.known.borrow_mut().insert(key, found.clone());
         found
     }
 

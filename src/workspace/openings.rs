@@ -35,14 +35,15 @@ impl Openings {
     pub fn from_text(text: &[u8]) -> Openings {
         let mut openings = Openings::default();
         let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
-        let has_semicolons = memchr::memchr(b';', text).is_some();
+        let mut semicolons = memchr::memchr_iter(b';', text).peekable();
         let mut rest = text;
         while !rest.is_empty() {
             let length = memchr::memchr2(b'\n', b'\r', rest).unwrap_or(rest.len());
             let line = &rest[..length];
             openings.note(line);
-            if has_semicolons {
-                memchr::memchr_iter(b';', line).for_each(|at| openings.note(&line[at + 1..]));
+            let end = text.len() - rest.len() + length;
+            while let Some(semicolon) = semicolons.next_if(|&at| at < end) {
+                openings.note(&text[semicolon + 1..end]);
             }
             rest = rest.get(length + 1..).unwrap_or_default();
         }

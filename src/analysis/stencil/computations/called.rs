@@ -15,11 +15,11 @@ use super::reader::Reader;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
 use crate::flow::{FlowPosition, VariableId, scalar_of};
-use crate::names::{ProcedureInterface, SymbolId, SymbolKind};
+use crate::names::{ProcedureInterface, SymbolKind};
 use crate::source::Span;
-use crate::syntax::visit::walk_subexpressions;
+use crate::syntax::visit::{walk_references, walk_subexpressions};
 use crate::syntax::{Argument, ArgumentList, Expression, ExpressionKind, Intent, Reference, StatementKind};
-use crate::values::{Evaluator, ValueContext};
+use crate::values::ValueContext;
 
 /// What a call reads for one variable.
 #[derive(Default)]
@@ -30,13 +30,34 @@ pub(super) struct CallReads {
     pub taken: BTreeSet<VariableId>,
 }
 
+/// All that the procedures may read to which the statement at a position refers: it is this CALL, or has references to
+/// functions that define variables of a host or module.
+pub(super) fn handed_reads(
+    unit: &UnitContext<'_>,
+    position: FlowPosition,
+    call: Option<&SubroutineCall<'_, '_>>,
+) -> Vec<ArrayReference> {
+    let ValueContext { tree, flow, .. } = unit.values;
+    let (statement, procedures) = (flow.statements[position], unit.functions.procedures);
+    let mut reader = Reader::new(unit, position);
+    match call {
+        Some(call) => call.read_arguments(&mut reader),
+        None => walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
+            if !procedures.candidates(statement, reference).is_empty() {
+                reference.arguments().for_each(|item| reader.argument(&item.value, &Alignments::unclear()));
+            }
+        }),
+    }
+    reader.nonlocal_arrays(procedures.callees_at(flow.unit, position), tree.statements[statement].span);
+    reader.found.iter_mut().for_each(|read| read.is_handed_over = true);
+    reader.found
+}
+
 /// A CALL.
 pub(super) struct SubroutineCall<'a, 't> {
     unit: &'a UnitContext<'t>,
     position: FlowPosition,
     name: &'t str,
-    /// The procedure, if it is called by a name alone.
-    symbol: Option<SymbolId>,
     /// The summary of the procedure, if it has one.
     summary: Option<Arc<SubroutineReads>>,
     /// Its interface, if it has none.
@@ -63,11 +84,9 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         let last = procedure.parts.last();
         let list = last.and_then(|part| part.lists.first()).map_or_else(no_arguments, Cow::Borrowed);
         let name = last.map_or("", |part| tree.names.text(part.name.name));
-        let mut call =
-            SubroutineCall { unit, position, name, symbol: None, summary: None, interface: None, list, span };
+        let mut call = SubroutineCall { unit, position, name, summary: None, interface: None, list, span };
         if let [part] = procedure.parts.as_slice() {
             let symbol = resolved.symbol_at(statement, part.name.name);
-            call.symbol = symbol;
             call.summary = symbol.and_then(|symbol| functions.subroutine(symbol)).filter(|_| unit.may_inline());
             call.interface = symbol.and_then(|symbol| match &resolved.symbol(symbol).kind {
                 SymbolKind::Subroutine { interface } => interface.clone(),
@@ -86,11 +105,6 @@ impl<'a, 't> SubroutineCall<'a, 't> {
             call.list.to_mut().items.insert(0, object_argument(&object, span));
         }
         call
-    }
-
-    fn reader(&self) -> Reader<'a, 't> {
-        let evaluator = Evaluator::new(&self.unit.values, self.position);
-        Reader { unit: self.unit, evaluator, axes: Vec::new(), found: Vec::new(), depth: 0 }
     }
 
     /// What is read for a variable that it may define; `None` if that is not known.
@@ -135,7 +149,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     /// What the procedure reads for one result. Of an element or section that is handed to a dummy array it is not told
     /// what is read.
     fn reads(&self, summary: &FunctionReads) -> Option<Vec<ArrayReference>> {
-        let mut reader = self.reader();
+        let mut reader = Reader::new(self.unit, self.position);
         if !reader.is_closed(summary) {
             return None;
         }
@@ -169,19 +183,13 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         found
     }
 
-    /// All that the call may read.
-    pub(super) fn all_reads(&self) -> Vec<ArrayReference> {
-        let mut reader = self.reader();
+    /// Notes all that the call may read of its arguments.
+    fn read_arguments(&self, reader: &mut Reader<'_, '_>) {
         for (position, item) in self.list.items.iter().enumerate() {
             if self.intent(position, item) != Some(Intent::Out) {
                 reader.argument(&item.value, &Alignments::unclear());
             }
         }
-        reader.found.iter_mut().for_each(|read| read.is_handed_over = true);
-        if let Some(procedure) = self.symbol {
-            reader.nonlocal_arrays(procedure, self.span);
-        }
-        reader.found
     }
 
     /// The intent of the dummy argument that one at a position is for, if that is known.

@@ -9,7 +9,7 @@ use super::reader::Reader;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use crate::names::{BaseType, PartClass, SymbolId, SymbolKind};
 use crate::source::Span;
-use crate::syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part};
+use crate::syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, Reference, UnitId};
 use crate::values::ArrayKey;
 
 /// What is known of a dummy argument.
@@ -34,15 +34,20 @@ impl Reader<'_, '_> {
                 self.hand_over(before, argument);
             }
         }
-        if let Some(function) = function.filter(|_| !self.context().paper) {
-            self.nonlocal_arrays(function, list.span);
+    }
+
+    /// The arrays that the procedure of a reference reads though they are no arguments, if it is one of the file.
+    pub(super) fn beside_arguments(&mut self, reference: &Reference) {
+        let context = self.context();
+        if let Some(list) = reference.parts.last().and_then(|last| last.lists.first()).filter(|_| !context.paper) {
+            self.nonlocal_arrays(self.unit.functions.procedures.candidates(context.statement, reference), list.span);
         }
     }
 
-    /// The arrays that a procedure of the file reads though they are no arguments, as reads of the reference to it.
-    pub(super) fn nonlocal_arrays(&mut self, procedure: SymbolId, span: Span) {
+    /// The arrays that procedures of the file read though they are no arguments, as reads at a place.
+    pub(super) fn nonlocal_arrays(&mut self, procedures: Vec<UnitId>, span: Span) {
         let context = self.context();
-        let arrays = self.unit.functions.procedures.nonlocal_variables(context.statement, procedure).arrays;
+        let arrays = self.unit.functions.procedures.nonlocal_variables(context.statement, procedures).arrays;
         for ((symbol, components), ordinal) in arrays.into_iter().zip(1..) {
             let names = std::iter::once(context.resolved.symbol(symbol).name).chain(components.iter().copied());
             self.found.push(ArrayReference {

@@ -4,6 +4,7 @@
 use super::dimension::Start;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
+use crate::flow::FlowPosition;
 use crate::values::{Evaluator, ExpressionContext, ValueContext};
 
 /// Collects the array reads of one assignment.
@@ -20,6 +21,17 @@ pub struct Reader<'a, 't> {
 }
 
 impl<'a, 't> Reader<'a, 't> {
+    /// For the expressions of the statement at a position, which are aligned with nothing so far.
+    pub(super) fn new(unit: &'a UnitContext<'t>, position: FlowPosition) -> Self {
+        Reader {
+            unit,
+            evaluator: Evaluator::new(&unit.values, position),
+            axes: Vec::new(),
+            found: Vec::new(),
+            depth: 0,
+        }
+    }
+
     pub(super) fn values(&self) -> &'a ValueContext<'t> {
         self.evaluator.values
     }

@@ -33,9 +33,8 @@ pub fn references(
     target: &Reference,
     value: &Expression,
 ) -> (Vec<ArrayReference>, Vec<ArrayReference>) {
-    let evaluator = Evaluator::new(&unit.values, position);
-    let mut reader = Reader { unit, evaluator, axes: Vec::new(), found: Vec::new(), depth: 0 };
-    if !evaluator.context.paper {
+    let mut reader = Reader::new(unit, position);
+    if !unit.values.paper {
         reader.axes = reader.sections(target);
     }
     let aligned = Alignments::aligned(reader.axes.len());
@@ -43,7 +42,7 @@ pub fn references(
     reader.array(target, span, &aligned);
     let written = reader.found.extract_if(.., |reference| reference.span == span).collect();
     reader.expression(value, &aligned);
-    if evaluator.context.is_from_macro() {
+    if reader.context().is_from_macro() {
         number_expanded(&mut reader.found);
     }
     (written, reader.found)
@@ -128,13 +127,17 @@ impl Reader<'_, '_> {
 
     fn reference(&mut self, reference: &Reference, span: Span, alignments: &Alignments) {
         let context = self.context();
-        if context.is_inquiry(reference) {
+        if self.is_plain_scalar(reference) {
+            return;
+        }
+        let intrinsic = context.intrinsic(reference);
+        if intrinsic.is_some_and(|(function, _)| function.is_inquiry()) {
             let lists = reference.parts.iter().flat_map(|part| &part.lists);
             let others = lists.flat_map(|list| list.items.iter().skip(1)).filter_map(Argument::expression);
             others.for_each(|argument| self.expression(argument, &Alignments::scalar()));
             return;
         }
-        if let Some((function, list)) = context.intrinsic(reference).filter(|_| !context.paper) {
+        if let Some((function, list)) = intrinsic.filter(|_| !context.paper) {
             return self.intrinsic(function, list, alignments);
         }
         if self.array(reference, span, alignments) {
@@ -157,11 +160,21 @@ impl Reader<'_, '_> {
                     let function = std::ptr::eq(part, &reference.parts[0]).then_some(part.name.name);
                     let function = function.and_then(|name| context.resolved.symbol_at(context.statement, name));
                     self.handed(function, list, of_arguments);
+                    self.beside_arguments(reference);
                 } else {
                     self.arguments(list, of_arguments);
                 }
             }
         }
+    }
+
+    /// Whether a reference is the name of a scalar variable, as most are: it reads no array.
+    fn is_plain_scalar(&self, reference: &Reference) -> bool {
+        let ExpressionContext { resolved, statement, .. } = self.context();
+        let symbol = reference.as_name().and_then(|name| resolved.symbol_at(statement, name.name));
+        symbol
+            .map(|symbol| resolved.symbol(symbol))
+            .is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Variable) && symbol.shape.is_none())
     }
 
     pub(super) fn arguments(&mut self, list: &ArgumentList, alignments: &Alignments) {

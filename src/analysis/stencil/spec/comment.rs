@@ -119,9 +119,11 @@ pub fn recognise(comment: &[u8]) -> Option<(Marker, usize)> {
 
 /// A word behind the marker `=` that is almost a keyword: where it stands in the text of a comment, and the keyword.
 pub fn misspelt_keyword(comment: &[u8]) -> Option<(Range<usize>, &'static str)> {
-    let (Marker::Equals, start) = behind_marker(comment)? else { return None };
+    comment.get(blanks(comment)).filter(|&&sign| Marker::from_sign(sign) == Some(Marker::Equals))?;
+    let (_, start) = behind_marker(comment)?;
     let length = comment[start..].iter().take_while(|byte| is_word_byte(**byte)).count();
-    let word = std::str::from_utf8(&comment[start..start + length]).ok()?.to_ascii_lowercase();
+    let word = std::str::from_utf8(&comment[start..start + length]).ok().filter(|word| !word.is_empty())?;
+    let word = word.to_ascii_lowercase();
     let distance = |keyword: &&str| strsim::levenshtein(&word, keyword);
     let nearest = KEYWORDS.into_iter().min_by_key(distance)?;
     (1..=MISSPELT_BY).contains(&distance(&nearest)).then_some((start..start + length, nearest))

@@ -32,6 +32,8 @@ use std::rc::Rc;
 
 use fixedbitset::FixedBitSet;
 use oxc_index::{IndexVec, index_vec};
+use petgraph::algo::kosaraju_scc;
+use petgraph::graph::{DiGraph, NodeIndex};
 use rustc_hash::FxHashMap;
 
 use distances::{DistanceId, Distances};
@@ -40,7 +42,7 @@ use node::{FlowNode, FlowNodeId, Nodes};
 use reaching::{Hop, Inflow, reaching, reaching_unvisited};
 use state::{DISTANCES, PathStep, SearchState};
 
-use super::called::SubroutineCall;
+use super::called::{SubroutineCall, handed_reads};
 use super::contribution::{Contribution, Root, SharedDistance};
 use super::reads::references;
 use super::subscript::ArrayReference;
@@ -133,6 +135,31 @@ impl<'a, 't> FlowSearch<'a, 't> {
         self.state.add_node();
         let (root, _) = self.search(node, None);
         root
+    }
+
+    /// Some assignments, which are given in source order, each before those that flow to it; of those that flow to each
+    /// other, the last one first.
+    pub fn consumers_first(&mut self, assignments: &[FlowPosition]) -> Vec<FlowPosition> {
+        let mut graph: DiGraph<FlowNodeId, ()> = DiGraph::new();
+        let nodes = assignments.iter().map(|&position| self.nodes.statement(position));
+        let mut in_graph: FxHashMap<FlowNodeId, NodeIndex> = nodes.map(|node| (node, graph.add_node(node))).collect();
+        // It grows by the nodes through which they flow to each other.
+        let mut consumer = NodeIndex::new(0);
+        while let Some(&node) = graph.node_weight(consumer) {
+            for hop in &self.followed(node).unwrap_or_default().hops {
+                if !self.is_unknown_call(hop.node) {
+                    let producer = *in_graph.entry(hop.node).or_insert_with(|| graph.add_node(hop.node));
+                    graph.add_edge(producer, consumer, ());
+                }
+            }
+            consumer = NodeIndex::new(consumer.index() + 1);
+        }
+        let mut ordered = Vec::with_capacity(assignments.len());
+        for mut ring in kosaraju_scc(&graph) {
+            ring.sort_unstable();
+            ordered.extend(ring.iter().rev().filter_map(|node| assignments.get(node.index())));
+        }
+        ordered
     }
 
     fn search(&mut self, node: FlowNodeId, variable: Option<VariableId>) -> (Root, Vec<FlowPosition>) {
@@ -431,7 +458,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         call: Option<&SubroutineCall<'_, '_>>,
     ) -> Rc<Own> {
         let own = self.unknown_calls.entry(position).or_insert_with(|| {
-            let reads = shared(call.map_or(Vec::new(), SubroutineCall::all_reads));
+            let reads = shared(handed_reads(self.unit, position, call));
             Rc::new(Own { reads, unknown_call: Some(node), ..Own::default() })
         });
         Rc::clone(self.own[node].insert(Rc::clone(own)))
@@ -440,11 +467,12 @@ impl<'a, 't> FlowSearch<'a, 't> {
     /// What is followed from a node: all that reaches it, but of a call of which it is not known what it reads nothing,
     /// as that is handed over; `None` where too much was looked for already.
     fn followed(&mut self, node: FlowNodeId) -> Option<Rc<Inflow>> {
-        let is_call = matches!(self.nodes.get(node), FlowNode::Called(..));
-        if is_call && self.own(node).unknown_call.is_some() {
-            return Some(Rc::default());
-        }
-        self.reaching(node)
+        if self.is_unknown_call(node) { Some(Rc::default()) } else { self.reaching(node) }
+    }
+
+    /// Whether a node is a call of which it is not known what it reads.
+    fn is_unknown_call(&mut self, node: FlowNodeId) -> bool {
+        self.nodes.position_of_statement(node).is_none() && self.own(node).unknown_call.is_some()
     }
 
     /// What reaches a node; `None` where too much was looked for already.
