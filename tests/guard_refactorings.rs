@@ -12,7 +12,6 @@ use std::path::Path;
 use camfort_rs::analysis::analyse;
 use camfort_rs::analysis::guard::{Guard, GuardOptions};
 use camfort_rs::analysis::guard::{Snapshot, UseClass, compare};
-use camfort_rs::analysis::stencil::computations::unit_path;
 use camfort_rs::names::{self, PartClass, Resolved, ScopeKind, SymbolId};
 use camfort_rs::source::Span;
 use camfort_rs::syntax::print::unparse;
@@ -323,7 +322,7 @@ impl Program {
         let name = tree.names.text(part.name.name);
         let unit = (tree.units.indices()).find(|&unit| {
             let is_body = tree.units[unit].kind == UnitKind::InterfaceBody;
-            !is_body && unit_path(tree, unit).rsplit("::").next() == Some(name)
+            !is_body && tree.unit_path(unit).rsplit("::").next() == Some(name)
         });
         for (at, item) in part.lists.iter().flat_map(|list| &list.items).enumerate() {
             let Some(array) = any_array(tree, resolved, id, item) else { continue };
@@ -335,9 +334,9 @@ impl Program {
                     return None;
                 };
                 match (item.keyword, subprogram.dummies.get(at)) {
-                    (Some(keyword), _) => Some(format!("{}::{}", unit_path(tree, unit), tree.names.text(keyword.name))),
+                    (Some(keyword), _) => Some(format!("{}::{}", tree.unit_path(unit), tree.names.text(keyword.name))),
                     (None, Some(DummyArgument::Name(dummy))) => {
-                        Some(format!("{}::{}", unit_path(tree, unit), tree.names.text(dummy.name)))
+                        Some(format!("{}::{}", tree.unit_path(unit), tree.names.text(dummy.name)))
                     }
                     _ => None,
                 }
@@ -480,7 +479,7 @@ fn key(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> String {
         // Modules of the same file.
         let scope = resolved.used_modules(of.scope);
         for (module, _) in scope {
-            let unit = (tree.units.indices()).find(|&unit| unit_path(tree, unit) == module);
+            let unit = (tree.units.indices()).find(|&unit| tree.unit_path(unit) == module);
             let scope = unit.map(|unit| resolved.scope_of(tree.units[unit].first));
             if let Some(found) = scope.and_then(|scope| resolved.find(scope, of.name))
                 && resolved.symbol(found).declared.is_some()
@@ -490,7 +489,7 @@ fn key(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> String {
         }
     }
     match resolved.scope_kind(of.scope) {
-        ScopeKind::Unit(unit) => format!("{}::{name}", unit_path(tree, unit)),
+        ScopeKind::Unit(unit) => format!("{}::{name}", tree.unit_path(unit)),
         _ => format!("?::{name}"),
     }
 }

@@ -2,14 +2,14 @@
 //!
 //! An [`Analysis`] says something of one file at a time. What it must know of other files it asks its [`Context`] for:
 //! a *summary* of each, plain data that the same analysis makes and that is kept for the run. [`Session`] is an
-//! analysis over the files of a project, and all that a command or a server needs to run it. [`ALL`] lists the
-//! analyses, and [`RULES`] what they report.
+//! analysis over the files of a project, and all that a command or a server needs to run it. [`RULES`] lists the
+//! analyses by what they report.
 //!
 //! An analysis is a value with methods and not a type with functions, because it holds its options and what it keeps
 //! over a run (stencils: what the solver decided); and it is known by its type and not behind a `dyn`, because each
 //! gives another outcome and whoever runs it prints that.
 
-use crate::diagnostics::{Registry, Rule, rules};
+use crate::diagnostics::{Registry, rules};
 
 pub mod guard;
 pub mod inputs;
@@ -23,46 +23,17 @@ pub mod survey;
 
 pub use session::{Analysis, Context, Session, analyse};
 
-/// What is known of an analysis without running it.
-#[derive(Clone, Copy, Debug)]
-pub struct Description {
-    /// Its name.
-    pub name: &'static str,
-    /// What it says, in one line.
-    pub about: &'static str,
-    /// The rules of its findings.
-    pub rules: &'static [&'static Rule],
-}
-
-impl Description {
-    const fn new<A: Analysis>() -> Self {
-        Description { name: A::NAME, about: A::ABOUT, rules: A::RULES }
-    }
-}
-
-/// The analyses.
-pub const ALL: [Description; 7] = [
-    Description::new::<stencil::Infer>(),
-    Description::new::<stencil::Check>(),
-    Description::new::<guard::Guard>(),
-    Description::new::<survey::Survey>(),
-    Description::new::<shapes::Shapes>(),
-    Description::new::<requires::Requires>(),
-    Description::new::<inputs::Inputs>(),
-];
-
-/// The rules of all analyses, and those of the source itself.
-pub const RULES: Registry = Registry::new(&RULE_LISTS);
-
-const RULE_LISTS: [&[&Rule]; ALL.len() + 1] = {
-    let mut lists = [rules::ALL; ALL.len() + 1];
-    let mut number = 0;
-    while number < ALL.len() {
-        lists[number + 1] = ALL[number].rules;
-        number += 1;
-    }
-    lists
-};
+/// The rules of all analyses, and those of the source itself: the one list in which an analysis is entered.
+pub const RULES: Registry = Registry::new(&[
+    rules::ALL,
+    stencil::Infer::RULES,
+    stencil::Check::RULES,
+    guard::Guard::RULES,
+    survey::Survey::RULES,
+    shapes::Shapes::RULES,
+    requires::Requires::RULES,
+    inputs::Inputs::RULES,
+]);
 
 #[cfg(test)]
 mod tests {

@@ -7,8 +7,6 @@ use crate::workspace::{Asks, FileSummaries, FileView, Project, SummaryLookup};
 pub trait Analysis: Sync {
     /// What it is called: the name of its command.
     const NAME: &'static str;
-    /// What it says, in one line.
-    const ABOUT: &'static str;
     /// The rules of its findings, those of the source itself apart.
     const RULES: &'static [&'static Rule];
     /// Gives the files that a file asks for, if what others must know of a file takes more than to read it once more:

@@ -24,7 +24,6 @@ pub struct PathArguments {
     #[arg(long, help_heading = "Files")]
     pub show_files: bool,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub exclude: ExcludeArguments,
     /// Look for modules in these files only, not in the rest of the project: the nearest directory upward that holds
     /// `camfort.toml`, `fpm.toml` or `.git`
@@ -229,7 +228,6 @@ pub struct FileArguments {
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub source: SourceArguments,
 }
 
@@ -240,7 +238,6 @@ pub struct DebugArguments {
     #[arg(value_enum, value_name = "PHASE")]
     pub phase: Phase,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub file: FileArguments,
 }
 

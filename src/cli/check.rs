@@ -8,12 +8,13 @@ use super::arguments::{OutputArguments, PathArguments, SourceArguments};
 use super::fixing::{FileFixes, FixScope};
 use super::flags::Flags;
 use super::narrowing::{FindingFilter, NarrowingArguments};
-use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
+use super::run::{self, FileOutcome, OutputSettings, Task};
 use super::settings::Settings;
+use super::summary::Summary;
 use super::terminal::Terminal;
 use crate::analysis::Session;
 use crate::analysis::stencil::check::Require;
-use crate::analysis::stencil::{Check, CheckOptions, CheckOutcome, Summary};
+use crate::analysis::stencil::{Check, CheckCounts, CheckOptions, CheckOutcome};
 use crate::diagnostics::counts::counted;
 use crate::diagnostics::edit;
 use crate::diagnostics::{Contents, Report};
@@ -35,7 +36,6 @@ Exit status: 0 no error found, 1 an error in the code or its specifications, 2 t
 #[derive(Args, Debug)]
 pub struct CheckArguments {
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub paths: PathArguments,
 
     /// Change comments where that is safe (what is written means the same, or is added), after showing the change; then
@@ -57,13 +57,10 @@ pub struct CheckArguments {
     pub require: Option<Require>,
 
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub narrowing: NarrowingArguments,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub source: SourceArguments,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub output_options: OutputArguments,
 }
 
@@ -136,12 +133,12 @@ impl CheckTask {
         session: &Session<'p, Check>,
         view: &FileView<'_>,
         result: &CheckOutcome,
-        outcome: &mut FileOutcome,
+        outcome: &mut FileOutcome<CheckCounts>,
     ) -> anyhow::Result<Option<(FileView<'p>, CheckOutcome)>> {
         let check = |text: &[u8]| session.analyse(&session.project().view(view.path(), text)).findings;
         let changes = FileFixes::new(self.extent, view, &result.findings, &check);
         let (path, bytes) = (view.path(), view.bytes());
-        outcome.summary.other_fixes = changes.others;
+        outcome.summary.counts.other_fixes = changes.others;
         if changes.lines.is_empty() {
             if edit == FixDestination::Filter {
                 outcome.data = bytes.to_vec();
@@ -163,7 +160,6 @@ impl CheckTask {
             edit::write_atomically(path, bytes, &fixed)?;
         }
         outcome.summary.changed_files = 1;
-        outcome.summary.insertions = changes.lines.len();
         if self.output_settings.verbose {
             outcome.notes.push(format!("{}: {}", path.display(), counted(changes.lines.len(), "change")));
         }
@@ -181,12 +177,13 @@ impl CheckTask {
 
 impl Task for CheckTask {
     type Analysis = Check;
+    type Counts = CheckCounts;
 
     fn options(&self) -> CheckOptions {
         self.options.clone()
     }
 
-    fn act(&self, session: &Session<'_, Check>, view: &FileView<'_>) -> FileOutcome {
+    fn act(&self, session: &Session<'_, Check>, view: &FileView<'_>) -> FileOutcome<CheckCounts> {
         let mut outcome = FileOutcome::default();
         let result = self.analyse(session, view);
         let mut left = None;
@@ -200,10 +197,8 @@ impl Task for CheckTask {
             Some((view, left)) => (view, left.clone()),
             None => (view, result),
         };
-        let CheckOutcome { findings, specifications: checked, holding, inference } = result;
-        let not_understood = view.not_understood();
-        let counts = Summary::new(file_summary(view, &not_understood), &inference);
-        outcome.summary.add(&Summary { checked, holding, ..counts });
+        let CheckOutcome { findings, specifications: checked, holding, .. } = result;
+        outcome.summary.add(&Summary::new(view, CheckCounts { checked, holding, other_fixes: 0 }));
         let report = Report::of_findings(view.path(), Some(view.texts()), findings);
         outcome.report = self.output_settings.output.render(report);
         outcome
@@ -213,11 +208,7 @@ impl Task for CheckTask {
         &self.output_settings
     }
 
-    fn table(&self, summary: &Summary) -> String {
-        summary.findings.table()
-    }
-
-    fn closing(&self, summary: &Summary, failed: bool) -> String {
+    fn closing(&self, summary: &Summary<CheckCounts>, failed: bool) -> String {
         let files = counted(summary.changed_files, "file");
         let edit_line = match self.mode {
             CheckMode::Report | CheckMode::Edit(FixDestination::Filter) => String::new(),
@@ -226,11 +217,11 @@ impl Task for CheckTask {
             CheckMode::Edit(FixDestination::InPlace) => format!("{files} fixed"),
             CheckMode::Edit(FixDestination::Diff) => format!("{files} would be fixed"),
         };
-        let others = match summary.other_fixes {
+        let others = match summary.counts.other_fixes {
             0 => String::new(),
             count => format!("{} could be fixed with --unsafe-fixes", counted(count, "finding")),
         };
-        let mut lines = vec![summary.check_line(), others, edit_line];
+        let mut lines = vec![summary.sentence(&summary.counts.sentence()), others, edit_line];
         lines.retain(|line| !line.is_empty());
         lines.join("\n")
     }

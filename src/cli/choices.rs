@@ -4,20 +4,21 @@ use clap::ValueEnum;
 use clap::builder::PossibleValue;
 
 use crate::analysis::stencil::check::Require;
+use crate::analysis::survey::render::SurveyFormat;
 use crate::diagnostics::{Format, Level};
 use crate::solve::DecisionProcedure;
 
 /// The names of the values of a type, each with its meaning.
 macro_rules! choices {
-    ($($type:ident { $($value:ident = $name:literal: $help:literal,)* })*) => {$(
+    ($($type:ident { $($(#[$condition:meta])? $value:ident = $name:literal: $help:literal,)* })*) => {$(
         impl ValueEnum for $type {
             fn value_variants<'a>() -> &'a [Self] {
-                &[$($type::$value),*]
+                &[$($(#[$condition])? $type::$value),*]
             }
 
             fn to_possible_value(&self) -> Option<PossibleValue> {
                 Some(match self {
-                    $($type::$value => PossibleValue::new($name).help($help),)*
+                    $($(#[$condition])? $type::$value => PossibleValue::new($name).help($help),)*
                 })
             }
         }
@@ -35,6 +36,15 @@ choices! {
         Gitlab = "gitlab": "The Code Quality report of GitLab",
         Junit = "junit": "JUnit's XML",
         Rdjsonl = "rdjsonl": "reviewdog's diagnostics, a line of JSON each",
+    }
+    SurveyFormat {
+        Full = "full": "The tables, for a person",
+        Json = "json": "The tables as one JSON document",
+        Csv = "csv": "The tables as CSV",
+        Html = "html": "A page that stands alone",
+        Rows = "rows": "CSV, a row for each array computation",
+        #[cfg(feature = "parquet")]
+        Parquet = "parquet": "Parquet, a row for each array computation",
     }
     Level {
         Off = "off": "Findings are left out",

@@ -56,7 +56,7 @@ fn dump(phase: Phase, path: &Path, bytes: Vec<u8>, settings: Settings) -> Vec<u8
             let text = units.map(|(unit, statements)| {
                 let effects = procedures::effects(tree, resolved, &statements);
                 let flow = flow::unit_flow(tree, resolved, unit, statements, effects);
-                format!("{}\n{}", computations::unit_path(tree, unit), flow::dump(tree, resolved, &flow))
+                format!("{}\n{}", tree.unit_path(unit), flow::dump(tree, resolved, &flow))
             });
             text.collect::<Vec<_>>().join("\n")
         }

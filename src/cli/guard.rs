@@ -15,13 +15,13 @@ use super::settings::Settings;
 use super::terminal::{Progress, Terminal};
 use crate::analysis::RULES;
 use crate::analysis::guard::base::{self, Base};
-use crate::analysis::guard::fixes::{self, Comments};
+use crate::analysis::guard::fixes;
 use crate::analysis::guard::{
-    self, ArrayFindings, GuardOptions, ProgramComparison, ProgramRecorder, Recorded, Sides, lock,
+    self, ArrayFindings, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, Recorded, Sides, lock,
 };
 use crate::analysis::stencil::CheckOptions;
 use crate::diagnostics::counts::counted;
-use crate::diagnostics::edit::{self, LineChange, NewFile};
+use crate::diagnostics::edit::{LineChange, NewFile};
 use crate::diagnostics::{Contents, Document, Finding, FindingCounts, Output, Report, Severity};
 use crate::source::SourceTexts;
 use crate::workspace::discovery::{self, Exclusions};
@@ -59,14 +59,11 @@ pub struct GuardArguments {
     #[arg(long, group = "mode")]
     pub diff: bool,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub exclude: ExcludeArguments,
 
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub source: SourceArguments,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub output_options: OutputArguments,
 }
 
@@ -199,14 +196,10 @@ fn compare(
     };
     let failures: Vec<&String> = sides.before.failures.iter().chain(&sides.now.failures).collect();
     failures.iter().for_each(|failure| terminal.note(&format!("error: {failure}")));
-    let comparison = driver.install(|| guard::compare(&mut sides.before.snapshot, &mut sides.now.snapshot));
+    let failures = failures.len();
     let options = CheckOptions { stencils: settings.stencils.clone(), ..CheckOptions::default() };
-    let comments = Comments { driver, program: &program, options };
-    let mut comments = comments.out_of_date(&sides.project, &sides.now.snapshot, &comparison);
-    let allowances = &mut sides.now.allowances;
-    comments.retain(|finding| !allowances.silence(finding, None));
-    let groups: Vec<ArrayFindings> =
-        guard::groups(&comparison).into_iter().map(|group| group.without(allowances)).collect();
+    let GuardOutcome { comparison, groups, comments, unused_allowances } =
+        guard::examine(driver, &mut sides, &program, options);
     let edits = arguments.fix || arguments.diff;
     let contents = Contents::Findings;
     let output_settings =
@@ -217,8 +210,8 @@ fn compare(
     };
     // What was made or shown is told by that.
     let mut reported: Vec<Finding> = comments.into_iter().filter(|finding| !edits || finding.fix.is_none()).collect();
-    reported.extend(sides.now.allowances.unused(|rule| rule.is_reported_by("guard")));
-    let failed = !failures.is_empty() || fixed.as_ref().is_some_and(|applied| applied.failed);
+    reported.extend(unused_allowances);
+    let failed = failures > 0 || fixed.as_ref().is_some_and(|applied| applied.failed);
     let counts = report(groups, reported, &output_settings, terminal)?;
     if !quiet {
         if let Some(applied) = &fixed {
@@ -250,7 +243,7 @@ fn apply(
     terminal: &mut Terminal,
 ) -> anyhow::Result<EditedFiles> {
     let mut applied = EditedFiles::default();
-    let change = |(path, changes): &(PathBuf, Vec<LineChange>)| changed(project, path, changes, only_show);
+    let change = |(path, changes): &(PathBuf, Vec<LineChange>)| fixes::rewrite(project, path, changes, only_show);
     let ended = driver.each(&fixes::changes(comments), change, |shown| {
         let printed = match shown {
             Ok(shown) => {
@@ -277,20 +270,6 @@ struct EditedFiles {
     failed: bool,
 }
 
-/// Makes the changes of one file: them as a diff.
-fn changed(project: &Project, path: &Path, changes: &[LineChange], only_show: bool) -> anyhow::Result<Vec<u8>> {
-    let view = project.read(path)?;
-    let original = view.bytes();
-    let fixed = edit::change(original, changes);
-    if !edit::is_change_of(&fixed, original, changes) || !view.is_same_program(&fixed) {
-        bail!("'{}' is left as it is: fixing would change the program (please report this)", path.display());
-    }
-    if !only_show {
-        edit::write_atomically(path, original, &fixed)?;
-    }
-    Ok(edit::unified_diff(path, original, &fixed))
-}
-
 /// What was done.
 fn edit_line(files: usize, only_show: bool) -> String {
     match (files, only_show) {
@@ -307,8 +286,8 @@ fn report(
     output_settings: &OutputSettings,
     terminal: &mut Terminal,
 ) -> anyhow::Result<FindingCounts> {
-    let mut teller =
-        Teller { output: &output_settings.output, texts: HashMap::new(), counts: FindingCounts::default() };
+    let mut printer =
+        FindingPrinter { output: &output_settings.output, texts: HashMap::new(), counts: FindingCounts::default() };
     let mut document = Document::new(&output_settings.output, output_settings.contents);
     terminal.print(document.head().as_bytes())?;
     // What changed heads its findings, for a person too, unless only errors are wanted.
@@ -320,28 +299,28 @@ fn report(
         ..output_settings.output.clone()
     };
     for ArrayFindings { heading, uses, is_harmless } in groups {
-        let output = if is_harmless { teller.output } else { &of_heading };
-        let mut text = teller.report(output, heading.into_iter().collect(), &mut document)?;
-        text.push_str(&teller.report(teller.output, uses, &mut document)?);
+        let output = if is_harmless { printer.output } else { &of_heading };
+        let mut text = printer.report(output, heading.into_iter().collect(), &mut document)?;
+        text.push_str(&printer.report(printer.output, uses, &mut document)?);
         output_settings.print(&text, terminal)?;
         if terminal.output_closed() {
             break;
         }
     }
-    let text = teller.report(teller.output, comments, &mut document)?;
+    let text = printer.report(printer.output, comments, &mut document)?;
     output_settings.print(&text, terminal)?;
     document.tail(|text| output_settings.print(text, terminal))?;
-    Ok(teller.counts)
+    Ok(printer.counts)
 }
 
 /// Findings on their way to the document, with the texts that they stand in.
-struct Teller<'m> {
+struct FindingPrinter<'m> {
     output: &'m Output,
     texts: HashMap<PathBuf, SourceTexts>,
     counts: FindingCounts,
 }
 
-impl Teller<'_> {
+impl FindingPrinter<'_> {
     fn report(&mut self, output: &Output, findings: Vec<Finding>, document: &mut Document) -> io::Result<String> {
         let mut text = String::new();
         for mut finding in findings {

@@ -14,12 +14,13 @@ use super::arguments::{MarkerArgument, OutputArguments, PathArguments, SourceArg
 use super::flags::Flags;
 use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
+use super::summary::Summary;
 use super::terminal::{Terminal, confirmed, is_interactive};
 use crate::analysis::Session;
 use crate::analysis::stencil::infer::{
     IncludedInsertions, InferenceFilter, ListedComputation, ReportSelection, remaining,
 };
-use crate::analysis::stencil::{Infer, InferOptions, InferOutcome, Summary};
+use crate::analysis::stencil::{Infer, InferOptions, InferOutcome, InferenceCounts};
 use crate::diagnostics::counts::counted;
 use crate::diagnostics::edit::{self, LineInsertion};
 use crate::diagnostics::render::quotation::{self, printable};
@@ -40,7 +41,6 @@ Exit status: 0 no error found, 1 an error in the code or its specifications, 2 t
 #[derive(Args, Debug)]
 pub struct InferArguments {
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub paths: PathArguments,
 
     /// Print the change as a unified diff and write nothing
@@ -85,10 +85,8 @@ pub struct InferArguments {
     pub marker: Option<MarkerArgument>,
 
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub source: SourceArguments,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub output_options: OutputArguments,
 }
 
@@ -178,8 +176,8 @@ impl InferTask {
     }
 
     /// Counts what was inserted into a file, and says it if that was asked for.
-    fn count(&self, path: &Path, insertions: &[LineInsertion], outcome: &mut FileOutcome) {
-        outcome.summary.insertions += insertions.len();
+    fn count(&self, path: &Path, insertions: &[LineInsertion], outcome: &mut FileOutcome<InferenceCounts>) {
+        outcome.summary.counts.insertions += insertions.len();
         outcome.summary.changed_files += usize::from(!insertions.is_empty());
         if self.output_settings.verbose && !insertions.is_empty() {
             outcome.notes.push(format!("{}: {}", path.display(), counted(insertions.len(), "specification")));
@@ -187,12 +185,12 @@ impl InferTask {
     }
 
     /// What was, or would be, done to files.
-    fn edit_line(&self, summary: &Summary, failed: bool) -> String {
-        if summary.insertions == 0 && self.mode != InferMode::Filter && self.mode != InferMode::Report {
+    fn edit_line(&self, summary: &Summary<InferenceCounts>, failed: bool) -> String {
+        if summary.counts.insertions == 0 && self.mode != InferMode::Filter && self.mode != InferMode::Report {
             // Where something went wrong, there may have been something to insert.
             return if failed { String::new() } else { "nothing to insert".to_owned() };
         }
-        let lines = counted(summary.insertions, "line");
+        let lines = counted(summary.counts.insertions, "line");
         let files = counted(summary.changed_files, "file");
         match &self.mode {
             InferMode::Report | InferMode::Filter => String::new(),
@@ -208,12 +206,13 @@ impl InferTask {
 
 impl Task for InferTask {
     type Analysis = Infer;
+    type Counts = InferenceCounts;
 
     fn options(&self) -> InferOptions {
         self.options.clone()
     }
 
-    fn act(&self, session: &Session<'_, Infer>, view: &FileView<'_>) -> FileOutcome {
+    fn act(&self, session: &Session<'_, Infer>, view: &FileView<'_>) -> FileOutcome<InferenceCounts> {
         let mut result = session.analyse(view);
         let findings = std::mem::take(&mut result.findings);
         let computations = result.inference.computations.iter();
@@ -227,8 +226,11 @@ impl Task for InferTask {
         let listing = Some((summary, entries.collect()));
         let report = Report { path: view.path(), texts: Some(view.texts()), findings, listing };
         let report = self.output_settings.output.render(report);
-        let mut outcome =
-            FileOutcome { report, summary: Summary::new(summary, &result.inference), ..FileOutcome::default() };
+        let mut outcome = FileOutcome {
+            report,
+            summary: Summary::new(view, InferenceCounts::new(&result.inference)),
+            ..FileOutcome::default()
+        };
         if let Err(error) = act(self, view, &result, &mut outcome) {
             outcome.failures.push(format!("{error:#}"));
         }
@@ -273,7 +275,7 @@ impl Task for InferTask {
         }
     }
 
-    fn finish(&self) -> FileOutcome {
+    fn finish(&self) -> FileOutcome<InferenceCounts> {
         let included = std::mem::take(&mut *self.included.lock().unwrap_or_else(PoisonError::into_inner));
         let mut outcome = FileOutcome::default();
         for one in included {
@@ -286,15 +288,13 @@ impl Task for InferTask {
         outcome
     }
 
-    fn table(&self, summary: &Summary) -> String {
-        match self.has_shares {
-            true => summary.shares() + &summary.table(),
-            false => summary.table(),
-        }
+    fn table(&self, summary: &Summary<InferenceCounts>) -> String {
+        let shares = if self.has_shares { summary.counts.shares() } else { String::new() };
+        shares + &summary.counts.table() + &summary.findings.table()
     }
 
-    fn closing(&self, summary: &Summary, failed: bool) -> String {
-        format!("{}\n{}", summary.line(), self.edit_line(summary, failed))
+    fn closing(&self, summary: &Summary<InferenceCounts>, failed: bool) -> String {
+        format!("{}\n{}", summary.sentence(&summary.counts.sentence()), self.edit_line(summary, failed))
     }
 }
 
@@ -355,7 +355,12 @@ fn narrowing(arguments: &InferArguments) -> anyhow::Result<InferenceFilter> {
 }
 
 /// Edits, as the mode says.
-fn act(plan: &InferTask, view: &FileView<'_>, result: &InferOutcome, outcome: &mut FileOutcome) -> anyhow::Result<()> {
+fn act(
+    plan: &InferTask,
+    view: &FileView<'_>,
+    result: &InferOutcome,
+    outcome: &mut FileOutcome<InferenceCounts>,
+) -> anyhow::Result<()> {
     if plan.mode == InferMode::Report {
         if plan.is_digest {
             outcome.data = digest(view.path(), result).into_bytes();
@@ -393,7 +398,7 @@ fn act_on_included(
     plan: &InferTask,
     view: &FileView<'_>,
     included: &IncludedInsertions,
-    outcome: &mut FileOutcome,
+    outcome: &mut FileOutcome<InferenceCounts>,
 ) -> anyhow::Result<()> {
     let IncludedInsertions { path, bytes, insertions } = included;
     let edited = edit::apply(bytes, insertions);

@@ -10,15 +10,14 @@ use clap::Args;
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
-use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
+use super::run::{self, FileOutcome, OutputSettings, Task};
 use super::settings::Settings;
+use super::summary::Summary;
 use super::terminal::Terminal;
 use crate::analysis::Session;
 use crate::analysis::inputs::{
     DataPath, InputOptions, Inputs, Plan, check, data_path, files, findings, is_known, plan_text, reads_nothing, split,
 };
-use crate::analysis::stencil::Summary;
-use crate::analysis::stencil::infer::Inference;
 use crate::diagnostics::{Contents, Document, Finding, FindingCounts, Format, Location, Report};
 use crate::source::SourceTexts;
 use crate::workspace::FileView;
@@ -43,7 +42,6 @@ const LARGEST_QUOTED: u64 = 8 << 20;
 #[derive(Args, Debug)]
 pub struct InputsArguments {
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub paths: PathArguments,
 
     /// Hold a data file against the plan. NAME is a unit, `*` for standard input, or what FILE= of the OPEN is; it may
@@ -58,10 +56,8 @@ pub struct InputsArguments {
     pub approximate: bool,
 
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub source: SourceArguments,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub output_options: OutputArguments,
 }
 
@@ -84,16 +80,15 @@ struct InputsTask {
 
 impl Task for InputsTask {
     type Analysis = Inputs;
+    type Counts = ();
 
     fn options(&self) -> InputOptions {
         self.options.clone()
     }
 
-    fn act(&self, session: &Session<'_, Inputs>, view: &FileView<'_>) -> FileOutcome {
+    fn act(&self, session: &Session<'_, Inputs>, view: &FileView<'_>) -> FileOutcome<()> {
         let plans = session.analyse(view).plans;
-        let not_understood = view.not_understood();
-        let summary = Summary::new(file_summary(view, &not_understood), &Inference::default());
-        let mut outcome = FileOutcome { summary, ..FileOutcome::default() };
+        let mut outcome = FileOutcome { summary: Summary::new(view, ()), ..FileOutcome::default() };
         if self.check.is_empty() {
             for plan in &plans {
                 if !self.is_json && !self.is_verbose && reads_nothing(plan) {
@@ -137,7 +132,7 @@ impl Task for InputsTask {
         &self.output_settings
     }
 
-    fn finish(&self) -> FileOutcome {
+    fn finish(&self) -> FileOutcome<()> {
         let mut outcome = FileOutcome::default();
         if let Ok(silent) = self.silent.lock() {
             outcome.data = match &*silent {
@@ -154,11 +149,7 @@ impl Task for InputsTask {
         outcome
     }
 
-    fn table(&self, summary: &Summary) -> String {
-        summary.findings.table()
-    }
-
-    fn closing(&self, summary: &Summary, failed: bool) -> String {
+    fn closing(&self, summary: &Summary<()>, failed: bool) -> String {
         let unchecked = self.unchecked.lock().unwrap_or_else(PoisonError::into_inner);
         if self.check.is_empty() || failed {
             String::new()

@@ -31,6 +31,7 @@ mod run;
 mod server;
 mod settings;
 mod shapes;
+mod summary;
 mod survey;
 mod terminal;
 

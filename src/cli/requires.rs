@@ -11,14 +11,13 @@ use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
 use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
+use super::summary::Summary;
 use super::terminal::Terminal;
 use crate::analysis::Session;
 use crate::analysis::requires::{
     ProcedureRequirements, REQUIREMENT_UNDOCUMENTED, RequireOptions, RequirementCounts, RequirementsEntry, Requires,
     RequiresOutcome, schema,
 };
-use crate::analysis::stencil::Summary;
-use crate::analysis::stencil::infer::Inference;
 use crate::diagnostics::{Contents, Entry, Level, Report};
 use crate::workspace::FileView;
 
@@ -35,7 +34,6 @@ Exit status: 0 no error found, 1 an error in the code, 2 the run itself failed."
 #[derive(Args, Debug)]
 pub struct RequiresArguments {
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub paths: PathArguments,
 
     /// List this procedure, instead of all that no other procedure of their file calls
@@ -59,10 +57,8 @@ pub struct RequiresArguments {
     pub undocumented: bool,
 
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub source: SourceArguments,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub output_options: OutputArguments,
 }
 
@@ -85,19 +81,19 @@ struct SchemaPrinting {
 
 impl Task for RequiresTask {
     type Analysis = Requires;
+    type Counts = RequirementCounts;
 
     fn options(&self) -> RequireOptions {
         self.options.clone()
     }
 
-    fn act(&self, session: &Session<'_, Requires>, view: &FileView<'_>) -> FileOutcome {
+    fn act(&self, session: &Session<'_, Requires>, view: &FileView<'_>) -> FileOutcome<RequirementCounts> {
         let RequiresOutcome { findings, procedures } = session.analyse(view);
         let not_understood = view.not_understood();
         let file = file_summary(view, &not_understood);
-        let mut summary = Summary::new(file, &Inference::default());
         let is_asked = |procedure: &&ProcedureRequirements| Some(&procedure.name) == self.entry.as_ref();
         let counts_them = |it: &&ProcedureRequirements| self.entry.is_none() || is_asked(it);
-        summary.requirements = RequirementCounts::from_procedures(procedures.iter().filter(counts_them));
+        let summary = Summary::new(view, RequirementCounts::from_procedures(procedures.iter().filter(counts_them)));
         if let Some(printing) = &self.schema {
             if let Some(procedure) = procedures.iter().find(is_asked) {
                 let text = format!("{:#}\n", schema(procedure, printing.approximate));
@@ -121,12 +117,8 @@ impl Task for RequiresTask {
         &self.output_settings
     }
 
-    fn table(&self, summary: &Summary) -> String {
-        summary.findings.table()
-    }
-
-    fn closing(&self, summary: &Summary, _: bool) -> String {
-        summary.requires_line()
+    fn closing(&self, summary: &Summary<RequirementCounts>, _: bool) -> String {
+        summary.sentence(&summary.counts.sentence())
     }
 }
 

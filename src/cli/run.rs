@@ -1,4 +1,4 @@
-//! A run over files: what `infer` and `check` have in common.
+//! A run over files: what the commands of analyses have in common.
 //!
 //! [`run`] finds the files, indexes their modules, lets a [`Task`] work on each of them in parallel, prints what came
 //! of them in the order of their paths, and gives the exit status. What comes of one file is a [`FileOutcome`]: text
@@ -15,9 +15,10 @@ use super::arguments::{Color, OutputArguments, PathArguments, SourceArguments};
 use super::config;
 use super::flags::Flags;
 use super::settings::{ExitSettings, Settings};
+use super::summary::Summary;
 use super::terminal::{Progress, Terminal, coloured, coloured_notes};
-use crate::analysis::stencil::Summary;
 use crate::analysis::{Analysis, RULES, Session};
+use crate::diagnostics::counts::Additive;
 use crate::diagnostics::{
     Causes, Contents, Document, Emitted, FileSummary, Finding, FindingCounts, Location, Output, Palette, Rendered,
     Report, Severity, rules,
@@ -30,10 +31,12 @@ use crate::workspace::{Driver, FileFailure, FileView, Project, SourceOptions};
 pub trait Task: Sync {
     /// The analysis that it runs.
     type Analysis: Analysis<Options: Clone, Outcome: Send>;
-    /// What it asks of it.
+    /// What it counts in a file.
+    type Counts: Additive;
+    /// What it asks of the analysis.
     fn options(&self) -> <Self::Analysis as Analysis>::Options;
     /// Analyses a file, and acts on it.
-    fn act(&self, session: &Session<'_, Self::Analysis>, view: &FileView<'_>) -> FileOutcome;
+    fn act(&self, session: &Session<'_, Self::Analysis>, view: &FileView<'_>) -> FileOutcome<Self::Counts>;
     /// How its results are printed.
     fn output_settings(&self) -> &OutputSettings;
     /// A directory in which the run writes, to be passed over.
@@ -55,24 +58,26 @@ pub trait Task: Sync {
         Ok(())
     }
     /// What is left to do when all files were acted on.
-    fn finish(&self) -> FileOutcome {
+    fn finish(&self) -> FileOutcome<Self::Counts> {
         FileOutcome::default()
     }
     /// The table of `--statistics`.
-    fn table(&self, summary: &Summary) -> String;
+    fn table(&self, summary: &Summary<Self::Counts>) -> String {
+        summary.findings.table()
+    }
     /// The sentences that close the run; `failed`: not all that was asked could be done, as was said.
-    fn closing(&self, summary: &Summary, failed: bool) -> String;
+    fn closing(&self, summary: &Summary<Self::Counts>, failed: bool) -> String;
 }
 
 /// What came of one file.
 #[derive(Debug, Default)]
-pub struct FileOutcome {
+pub struct FileOutcome<C> {
     /// Findings and, as selected, specifications and reasons.
     pub report: Rendered,
     /// The diff, or the edited text of standard input: bytes as they are in the file.
     pub data: Vec<u8>,
     /// The counts, but for the findings: the report has them.
-    pub summary: Summary,
+    pub summary: Summary<C>,
     /// Whether the file could not be read. The run has failed then, whatever the severity of the finding.
     pub is_unreadable: bool,
     /// Notes for standard error, a line each.
@@ -247,11 +252,11 @@ fn standard_input() -> anyhow::Result<Vec<u8>> {
 }
 
 /// A run under way.
-struct Run<'a, T> {
+struct Run<'a, T: Task> {
     task: &'a T,
     terminal: &'a mut Terminal,
     document: Document,
-    summary: Summary,
+    summary: Summary<T::Counts>,
     failed: bool,
 }
 
@@ -297,7 +302,7 @@ impl<T: Task> Run<'_, T> {
     }
 
     /// Prints what came of one file, and counts it.
-    fn print(&mut self, outcome: FileOutcome) -> anyhow::Result<()> {
+    fn print(&mut self, outcome: FileOutcome<T::Counts>) -> anyhow::Result<()> {
         let Emitted { text: report, findings } = self.document.add(outcome.report)?;
         findings.iter().for_each(|finding| self.summary.findings.add(finding));
         self.terminal.print(&outcome.data)?;
@@ -336,7 +341,7 @@ impl<T: Task> Run<'_, T> {
 }
 
 /// The outcome for a file that could not be analysed.
-fn failed(task: &impl Task, path: &Path, failure: &FileFailure) -> FileOutcome {
+fn failed<T: Task>(task: &T, path: &Path, failure: &FileFailure) -> FileOutcome<T::Counts> {
     match failure {
         FileFailure::Unreadable(reason) => unreadable(task, path, reason),
         FileFailure::Internal => FileOutcome { failures: vec![failure.message(path)], ..FileOutcome::default() },
@@ -344,7 +349,7 @@ fn failed(task: &impl Task, path: &Path, failure: &FileFailure) -> FileOutcome {
 }
 
 /// The outcome for a path that is missing or can't be read.
-fn unreadable(task: &impl Task, path: &Path, reason: &str) -> FileOutcome {
+fn unreadable<T: Task>(task: &T, path: &Path, reason: &str) -> FileOutcome<T::Counts> {
     let start = LineColumn { line: 1, column: 1 };
     let location = Location { path: path.to_path_buf(), start, end: start };
     let message = format!("Cannot read '{}': {reason}", path.display());

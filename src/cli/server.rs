@@ -22,10 +22,8 @@ pub struct ServerArguments {
     #[arg(long, hide = true)]
     pub stdio: bool,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub exclude: ExcludeArguments,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub source: SourceArguments,
 }
 

@@ -6,11 +6,11 @@ use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
 use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
+use super::summary::Summary;
 use super::terminal::Terminal;
 use crate::analysis::Session;
+use crate::analysis::obligations::VerdictCounts;
 use crate::analysis::shapes::{ListedProcedure, ShapeOptions, Shapes, ShapesOutcome, Shown};
-use crate::analysis::stencil::Summary;
-use crate::analysis::stencil::infer::Inference;
 use crate::diagnostics::{Contents, Entry, Report};
 use crate::workspace::FileView;
 
@@ -28,7 +28,6 @@ Exit status: 0 no error found, 1 an error in the code, 2 the run itself failed."
 #[derive(Args, Debug)]
 pub struct ShapesArguments {
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub paths: PathArguments,
 
     /// Report also what fails for some values, in main programs and procedures that nothing calls
@@ -42,10 +41,8 @@ pub struct ShapesArguments {
     pub undecided: bool,
 
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub source: SourceArguments,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub output_options: OutputArguments,
 }
 
@@ -59,33 +56,29 @@ struct ShapesTask {
 
 impl Task for ShapesTask {
     type Analysis = Shapes;
+    type Counts = VerdictCounts;
 
     fn options(&self) -> ShapeOptions {
         self.options.clone()
     }
 
-    fn act(&self, session: &Session<'_, Shapes>, view: &FileView<'_>) -> FileOutcome {
+    fn act(&self, session: &Session<'_, Shapes>, view: &FileView<'_>) -> FileOutcome<VerdictCounts> {
         let ShapesOutcome { findings, counts, mut procedures } = session.analyse(view);
         let not_understood = view.not_understood();
         let file = file_summary(view, &not_understood);
-        let of_file = Summary::new(file, &Inference::default());
         procedures.iter_mut().for_each(|procedure| procedure.shown = self.shown);
         let listing = self.shown.is_any().then_some((file, procedures));
         let report = Report { path: view.path(), texts: Some(view.texts()), findings, listing };
         let report = self.output_settings.output.render(report);
-        FileOutcome { report, summary: Summary { obligations: counts, ..of_file }, ..FileOutcome::default() }
+        FileOutcome { report, summary: Summary::new(view, counts), ..FileOutcome::default() }
     }
 
     fn output_settings(&self) -> &OutputSettings {
         &self.output_settings
     }
 
-    fn table(&self, summary: &Summary) -> String {
-        summary.findings.table()
-    }
-
-    fn closing(&self, summary: &Summary, _: bool) -> String {
-        summary.shapes_line()
+    fn closing(&self, summary: &Summary<VerdictCounts>, _: bool) -> String {
+        summary.sentence(&summary.counts.sentence())
     }
 }
 

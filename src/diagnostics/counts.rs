@@ -1,9 +1,20 @@
-//! How often what was reported.
+//! How often what was reported, and the words for that.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use super::{Reported, Rule, Severity};
+
+/// Counts of one file, which add up to those of a run.
+pub trait Additive: Default + Send {
+    /// Adds other counts.
+    fn add(&mut self, other: &Self);
+}
+
+/// Where nothing is counted.
+impl Additive for () {
+    fn add(&mut self, (): &()) {}
+}
 
 /// The findings of a run, counted.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -52,6 +63,12 @@ pub fn table(thing: &str, said_of_it: &str, mut rows: Vec<(usize, &str, &str)>) 
         let _ = writeln!(text, "{count:>8}  {name:<width$}  {explanation}");
     }
     text
+}
+
+/// A text with a capital first letter.
+pub fn capitalised(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().map_or_else(String::new, |first| first.to_uppercase().chain(letters).collect())
 }
 
 /// `1 file`, `2 files`.

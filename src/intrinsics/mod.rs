@@ -1,9 +1,9 @@
 //! The intrinsic procedures: one row each, with all that any part of this program knows of it.
 //!
-//! A row gives the arguments, the [`IntrinsicClass`] (Fortran 2023, table 16.1), the [`ResultShape`] and, where an
-//! integer can be had of it, the [`Evaluation`]. There are the procedures of the standard, the specific names of
-//! Fortran 77 (table 16.2), which stand for their generic one, and the extensions that the common compilers know. Entry
-//! points: [`function`], [`subroutine`] and [`procedure`].
+//! A row gives the arguments, the [`IntrinsicClass`] (Fortran 2023, table 16.1), the [`ResultType`], the
+//! [`ResultShape`] and, where an integer can be had of it, the [`Evaluation`]. There are the procedures of the
+//! standard, the specific names of Fortran 77 (table 16.2), which stand for their generic one, and the extensions that
+//! the common compilers know. Entry points: [`function`], [`subroutine`] and [`procedure`].
 //!
 //! No intrinsic procedure changes a variable of the program other than an argument; which of these, their INTENT says.
 
@@ -18,7 +18,7 @@ mod tests;
 
 pub use evaluate::Evaluation;
 pub use libraries::{LibraryProcedure, MPI, NETCDF, OPENMP, library_procedure};
-pub use row::{Intrinsic, IntrinsicClass, IntrinsicDummy, ResultShape};
+pub use row::{Intrinsic, IntrinsicClass, IntrinsicDummy, ResultShape, ResultType};
 
 /// The intrinsic function with this generic or specific name, lower case.
 pub fn function(name: &str) -> Option<&'static Intrinsic> {

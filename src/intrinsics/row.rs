@@ -12,6 +12,8 @@ pub struct Intrinsic {
     pub class: IntrinsicClass,
     /// The dummy arguments in order, those that are optional last. MAX and MIN take any number of further ones.
     pub arguments: &'static [IntrinsicDummy],
+    /// The type of the result of a function.
+    pub result: ResultType,
     /// The shape of the result; of a subroutine, whether it works element by element.
     pub shape: ResultShape,
     /// How the value follows from integers.
@@ -57,6 +59,25 @@ pub enum IntrinsicClass {
     LibrarySubroutine,
     /// A subroutine that ends the program (GNU, DEC).
     Terminating,
+}
+
+/// The type of a function's result. Its kind is the default one unless an argument KIND says another.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ResultType {
+    /// That of the first argument, with its kind; ABS of a complex number is real.
+    OfArgument,
+    /// INTEGER.
+    Integer,
+    /// REAL.
+    Real,
+    /// DOUBLE PRECISION.
+    Double,
+    /// LOGICAL.
+    Logical,
+    /// CHARACTER.
+    Character,
+    /// Another type or kind.
+    Other,
 }
 
 /// How the shape of a function's result follows from its arguments.
@@ -120,12 +141,12 @@ impl Intrinsic {
     }
 }
 
-/// Rows of a table: `Class name(required, … [optional, …]) -> Shape = Evaluation;`. An argument without a word behind
-/// it has INTENT(IN). Without a shape it follows from the class.
+/// Rows of a table: `Class name(required, … [optional, …]): Type -> Shape = Evaluation;`. An argument without a word
+/// behind it has INTENT(IN). Without a type it is the first argument's, and without a shape that follows from the class.
 macro_rules! rows {
     ($($class:ident $name:ident(
         $($required:ident $(: $intent:ident)?),* $([$($optional:ident $(: $intent_of_optional:ident)?),*])?
-    ) $(-> $shape:ident)? $(= $evaluation:ident)?;)*) => {
+    ) $(: $result:ident)? $(-> $shape:ident)? $(= $evaluation:ident)?;)*) => {
         &[$($crate::intrinsics::row::Intrinsic {
             name: stringify!($name),
             class: $crate::intrinsics::row::IntrinsicClass::$class,
@@ -141,6 +162,7 @@ macro_rules! rows {
                     is_optional: true,
                 },)*)?
             ],
+            result: $crate::intrinsics::row::result!($($result)?),
             shape: $crate::intrinsics::row::shape!($class $($shape)?),
             evaluation: $crate::intrinsics::row::evaluation!($($evaluation)?),
         },)*]
@@ -156,6 +178,15 @@ macro_rules! intent {
     };
     (inout) => {
         $crate::syntax::Intent::InOut
+    };
+}
+
+macro_rules! result {
+    () => {
+        $crate::intrinsics::row::ResultType::OfArgument
+    };
+    ($result:ident) => {
+        $crate::intrinsics::row::ResultType::$result
     };
 }
 
@@ -183,4 +214,4 @@ macro_rules! evaluation {
     };
 }
 
-pub(super) use {evaluation, intent, rows, shape};
+pub(super) use {evaluation, intent, result, rows, shape};

@@ -6,7 +6,6 @@ use super::resolved::Resolved;
 use super::scopes::ScopeKind;
 use super::symbol::*;
 use crate::syntax::Tree;
-use crate::syntax::nesting::unbalanced::unit_name;
 
 impl Resolved {
     /// All scopes with their symbols, and the notes.
@@ -111,7 +110,7 @@ fn scope_title(tree: &Tree, kind: ScopeKind) -> String {
     match kind {
         ScopeKind::File => "file".into(),
         ScopeKind::Unit(unit) => {
-            let name = unit_name(tree, unit);
+            let name = tree.unit_name(unit);
             format!("{:?} {}", tree.units[unit].kind, name.map_or("", |name| tree.names.text(name)))
         }
         ScopeKind::Block(_) => "block".into(),

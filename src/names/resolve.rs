@@ -131,10 +131,7 @@ impl Resolution<'_> {
     fn module_around(&self, scope: ScopeId) -> Option<&'_ str> {
         let unit = self.resolved.scopes.unit_scope(scope);
         let ScopeKind::Unit(unit) = self.resolved.scope_kind(unit) else { return None };
-        let StatementKind::Module(name) = &self.tree.statements[self.tree.units[unit].opening?].kind else {
-            return None;
-        };
-        Some(self.tree.names.text(name.name))
+        Some(self.tree.names.text(self.tree.module_name(unit)?))
     }
 
     pub(super) fn view(&self, scope: ScopeId) -> ScopeView<'_> {

@@ -12,9 +12,7 @@ use super::summaries::Summaries;
 use crate::flow::{Effects, FlowPosition, own_statements};
 use crate::names::{BoundProcedure, Resolved, ScopeKind, Symbol, SymbolId, SymbolKind};
 use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{
-    DummyArgument, Name, Part, Reference, StatementId, StatementKind, Subprogram, Tree, Unit, UnitId, UnitKind,
-};
+use crate::syntax::{DummyArgument, Name, Part, Reference, StatementId, Subprogram, Tree, Unit, UnitId, UnitKind};
 
 /// Where a procedure is.
 #[derive(Clone, Copy, Debug)]
@@ -76,11 +74,7 @@ impl<'t> FileProcedures<'t> {
         };
         for (id, unit) in tree.units.iter_enumerated() {
             let Some(subprogram) = found.subprogram(id) else { continue };
-            let host = unit.parent.map(|host| &tree.units[host]);
-            let module = host.and_then(|host| {
-                let StatementKind::Module(name) = &tree.statements[host.opening?].kind else { return None };
-                Some(name.name)
-            });
+            let module = unit.parent.and_then(|host| tree.module_name(host));
             if unit.parent.is_none() || module.is_some() {
                 let named = found.by_name.entry((module, subprogram.name.name));
                 named.and_modify(|several| *several = None).or_insert(Some(id));
@@ -121,15 +115,7 @@ impl<'t> FileProcedures<'t> {
 
     /// The statement that opens a unit, if that is a function or a subroutine.
     pub fn subprogram(&self, unit: UnitId) -> Option<&'t Subprogram> {
-        let of = &self.tree.units[unit];
-        let is_procedure = matches!(of.kind, UnitKind::Function | UnitKind::Subroutine);
-        let opening = of.opening.filter(|_| is_procedure)?;
-        let (StatementKind::Function(subprogram) | StatementKind::Subroutine(subprogram)) =
-            &self.tree.statements[opening].kind
-        else {
-            return None;
-        };
-        Some(subprogram)
+        self.tree.subprogram(unit).filter(|_| self.tree.units[unit].kind != UnitKind::InterfaceBody)
     }
 
     /// The dummy arguments of the procedure of this file that a symbol stands for, in order: the name, lower case, and

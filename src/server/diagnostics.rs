@@ -8,6 +8,7 @@ use gen_lsp_types::{
 };
 
 use super::lines::PositionMap;
+use crate::diagnostics::counts::capitalised;
 use crate::diagnostics::{Finding, Severity, rules};
 
 /// What is told of a document: the findings in it. (Those in files that it includes are told of these.)
@@ -48,9 +49,4 @@ fn severity(severity: Severity) -> DiagnosticSeverity {
         Severity::Warning => DiagnosticSeverity::Warning,
         Severity::Note => DiagnosticSeverity::Information,
     }
-}
-
-fn capitalised(text: &str) -> String {
-    let mut characters = text.chars();
-    characters.next().map_or_else(String::new, |first| first.to_uppercase().chain(characters).collect())
 }

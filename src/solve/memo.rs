@@ -18,6 +18,7 @@ type Query = (Unf<IntegerSet>, Unf<IntegerSet>);
 
 impl Memo {
     /// How many queries have been put to a solver.
+    #[cfg(test)]
     pub fn queries(&self) -> usize {
         self.lock().len()
     }

@@ -140,12 +140,8 @@ fn is_comment_in_fixed_form(line: &[u8]) -> bool {
 fn is_no_statement(line: &[u8]) -> bool {
     match line {
         [b'*', ..] | [b'c' | b'C'] => true,
-        // A specification.
-        [b'c' | b'C', b'=', b' ', rest @ ..]
-            if [&b"stencil "[..], b"access "].iter().any(|word| rest.starts_with(word)) =>
-        {
-            true
-        }
+        // No expression begins with two names: `c= stencil readOnce`.
+        [b'c' | b'C', b'=', b' ', rest @ ..] if begins_with_two_names(rest) => true,
         [b'c' | b'C', rest @ ..] => {
             let next = first_nonblank(rest).map_or(b' ', |at| rest[at]);
             // `c = 1`, `c(i) = 1`, `c%x = 1`, `c => d`, `c: do`, or a longer name: `call`.
@@ -154,6 +150,11 @@ fn is_no_statement(line: &[u8]) -> bool {
         }
         _ => false,
     }
+}
+
+fn begins_with_two_names(text: &[u8]) -> bool {
+    let length = text.iter().take_while(|byte| byte.is_ascii_alphabetic()).count();
+    length > 0 && matches!(text[length..], [b' ', next, ..] if next.is_ascii_alphabetic())
 }
 
 /// Whether the text is digits, a blank and a letter: a labelled statement of free form, rather than a continuation

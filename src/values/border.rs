@@ -14,6 +14,7 @@ const SMALLEST_RING: i64 = 6;
 
 impl Evaluator<'_, '_> {
     /// The values of a reference to an intrinsic function away from the border; `None` if it is no such function.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other function is opaque")]
     pub(super) fn border_function(&self, function: &Intrinsic, list: &ArgumentList) -> Option<Vec<Index>> {
         let argument = |keyword: &str| function.argument(keyword, list, &self.context.tree.names);
         let evaluation = function.evaluation?;

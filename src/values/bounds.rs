@@ -12,6 +12,7 @@ use super::bounded::{Bounded, BoundedKey, GivenBound};
 use super::expression::ExpressionContext;
 use super::index::{Index, Inside};
 use crate::names::{PartClass, Resolved, ScopeKind, SymbolId};
+use crate::syntax::declarative;
 use crate::syntax::{
     ArgumentValue, ArraySpec, DimensionSpec, Expression, ExpressionKind, Identifier, Reference, StatementId,
     StatementKind, Tree,
@@ -90,7 +91,46 @@ impl<'t> LowerBounds<'t> {
                 }
             }
             StatementKind::If { action, .. } => self.note_statement(context, copies, &action.kind),
-            _ => {}
+            declarative!()
+            | StatementKind::Call { .. }
+            | StatementKind::Deallocate { .. }
+            | StatementKind::Nullify(_)
+            | StatementKind::GoTo(_)
+            | StatementKind::ComputedGoTo(..)
+            | StatementKind::AssignedGoTo(..)
+            | StatementKind::Assign(..)
+            | StatementKind::ArithmeticIf(..)
+            | StatementKind::Continue
+            | StatementKind::Cycle(_)
+            | StatementKind::Exit(_)
+            | StatementKind::Return(_)
+            | StatementKind::Stop { .. }
+            | StatementKind::Pause(_)
+            | StatementKind::InputOutput(_)
+            | StatementKind::ImageControl { .. }
+            | StatementKind::IfThen(_)
+            | StatementKind::ElseIf(..)
+            | StatementKind::Else(_)
+            | StatementKind::Do { .. }
+            | StatementKind::SelectCase(_)
+            | StatementKind::Case { .. }
+            | StatementKind::SelectType(_)
+            | StatementKind::TypeGuard(..)
+            | StatementKind::SelectRank(_)
+            | StatementKind::RankCase(..)
+            | StatementKind::Where { .. }
+            | StatementKind::WhereConstruct(_)
+            | StatementKind::ElseWhere(..)
+            | StatementKind::Forall { .. }
+            | StatementKind::ForallConstruct(_)
+            | StatementKind::Associate(_)
+            | StatementKind::Block
+            | StatementKind::Critical(_)
+            | StatementKind::ChangeTeam { .. }
+            | StatementKind::End { .. }
+            | StatementKind::CrayPointer(_)
+            | StatementKind::MacroStatement(_)
+            | StatementKind::Unparsed(_) => {}
         }
     }
 
@@ -174,7 +214,10 @@ fn bounds_of(context: ExpressionContext<'_>, copies: &BoundCopies, array: &Refer
             None => GivenBound::Known(1),
             Some(lower) => written_bound(context, copies, lower),
         },
-        _ => GivenBound::Known(1),
+        ArgumentValue::Expression(_)
+        | ArgumentValue::AlternateReturn(_)
+        | ArgumentValue::Omitted
+        | ArgumentValue::Multiple(_) => GivenBound::Known(1),
     });
     Some(bounds.collect())
 }

@@ -9,6 +9,7 @@ use super::index::{Index, IndexAtom, IndexSelection, combined};
 use super::jump::jumps;
 use crate::flow::{FlowPosition, LoopId};
 use crate::names::SymbolId;
+use crate::syntax::declarative;
 use crate::syntax::{
     BinaryOperator, CaseRange, ConstructId, Expression, ExpressionKind, StatementId, StatementKind, UnaryOperator,
 };
@@ -17,10 +18,7 @@ impl ValueContext<'_> {
     /// What decides whether control comes to one position on the way to another one.
     pub fn selection(&self, position: FlowPosition, used: FlowPosition) -> IndexSelection {
         let (id, used) = (self.flow.statements[position], self.flow.statements[used]);
-        let mut selection = match &self.tree.statements[id].kind {
-            StatementKind::If { condition, .. } => self.selects(id, condition),
-            _ => IndexSelection::Always,
-        };
+        let mut selection = self.selects_by(id, &[]);
         let mut around = self.tree.construct_of[id];
         while let Some(construct) = around {
             let of = &self.tree.constructs[construct];
@@ -32,11 +30,11 @@ impl ValueContext<'_> {
         }
         let jumps = self.memo.jumps.get_or_init(|| jumps(self.tree, self.flow));
         let over = jumps.iter().filter(|jump| jump.from < id && id < jump.to && jump.to <= used);
-        over.map(|jump| self.jumps_by(jump.from)).fold(selection, IndexSelection::max)
+        over.map(|jump| self.selects_by(jump.from, &[])).fold(selection, IndexSelection::max)
     }
 
-    /// What a conditional jump decides by.
-    fn jumps_by(&self, statement: StatementId) -> IndexSelection {
+    /// What a statement decides by that chooses a way; `headers` are those of its construct, if it is one of them.
+    fn selects_by(&self, statement: StatementId, headers: &[StatementId]) -> IndexSelection {
         let place = |value: &Expression| {
             let evaluator = self.flow.position(statement).map(|position| Evaluator::new(self, position));
             let tells = |evaluator: Evaluator<'_, '_>| {
@@ -45,10 +43,48 @@ impl ValueContext<'_> {
             if evaluator.is_some_and(tells) { IndexSelection::Border } else { IndexSelection::Data }
         };
         match &self.tree.statements[statement].kind {
-            StatementKind::If { condition, .. } => self.selects(statement, condition),
-            StatementKind::ArithmeticIf(value, _) => place(value),
-            StatementKind::ComputedGoTo(_, value) => place(value),
-            _ => IndexSelection::Always,
+            StatementKind::If { condition, .. }
+            | StatementKind::IfThen(condition)
+            | StatementKind::ElseIf(condition, _) => self.selects(statement, condition),
+            StatementKind::ArithmeticIf(value, _) | StatementKind::ComputedGoTo(_, value) => place(value),
+            StatementKind::SelectCase(selector) => self.selects_case(statement, selector, headers),
+            StatementKind::SelectType(_) | StatementKind::SelectRank(_) => IndexSelection::Data,
+            declarative!()
+            | StatementKind::Assignment { .. }
+            | StatementKind::PointerAssignment { .. }
+            | StatementKind::Call { .. }
+            | StatementKind::Allocate { .. }
+            | StatementKind::Deallocate { .. }
+            | StatementKind::Nullify(_)
+            | StatementKind::GoTo(_)
+            | StatementKind::AssignedGoTo(..)
+            | StatementKind::Assign(..)
+            | StatementKind::Continue
+            | StatementKind::Cycle(_)
+            | StatementKind::Exit(_)
+            | StatementKind::Return(_)
+            | StatementKind::Stop { .. }
+            | StatementKind::Pause(_)
+            | StatementKind::InputOutput(_)
+            | StatementKind::ImageControl { .. }
+            | StatementKind::Else(_)
+            | StatementKind::Do { .. }
+            | StatementKind::Case { .. }
+            | StatementKind::TypeGuard(..)
+            | StatementKind::RankCase(..)
+            | StatementKind::Where { .. }
+            | StatementKind::WhereConstruct(_)
+            | StatementKind::ElseWhere(..)
+            | StatementKind::Forall { .. }
+            | StatementKind::ForallConstruct(_)
+            | StatementKind::Associate(_)
+            | StatementKind::Block
+            | StatementKind::Critical(_)
+            | StatementKind::ChangeTeam { .. }
+            | StatementKind::End { .. }
+            | StatementKind::CrayPointer(_)
+            | StatementKind::MacroStatement(_)
+            | StatementKind::Unparsed(_) => IndexSelection::Always,
         }
     }
 
@@ -57,13 +93,7 @@ impl ValueContext<'_> {
     fn branch(&self, construct: ConstructId, statement: StatementId) -> IndexSelection {
         let headers = &self.tree.constructs[construct].headers;
         let before = headers.iter().filter(|&&header| header <= statement);
-        let one = |&header: &StatementId| match &self.tree.statements[header].kind {
-            StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _) => self.selects(header, condition),
-            StatementKind::SelectCase(selector) => self.selects_case(header, selector, headers),
-            StatementKind::SelectType(_) | StatementKind::SelectRank(_) => IndexSelection::Data,
-            _ => IndexSelection::Always,
-        };
-        before.map(one).max().unwrap_or_default()
+        before.map(|&header| self.selects_by(header, headers)).max().unwrap_or_default()
     }
 
     /// What a condition decides by.
@@ -114,7 +144,18 @@ impl Evaluator<'_, '_> {
                 }
                 _ => false,
             },
-            _ => false,
+            ExpressionKind::Literal(_)
+            | ExpressionKind::Complex(_)
+            | ExpressionKind::Reference(_)
+            | ExpressionKind::Substring(..)
+            | ExpressionKind::Unary(..)
+            | ExpressionKind::ArrayConstructor { .. }
+            | ExpressionKind::ImpliedDo(_)
+            | ExpressionKind::Conditional(..)
+            | ExpressionKind::PercentFunction(..)
+            | ExpressionKind::Nil
+            | ExpressionKind::Star
+            | ExpressionKind::Repeat(..) => false,
         }
     }
 

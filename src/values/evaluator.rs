@@ -66,7 +66,17 @@ impl<'a, 't> Evaluator<'a, 't> {
                 self.one_of(cases.into_iter())
             }
             ExpressionKind::Reference(reference) => self.reference(expression, reference),
-            _ => Some(self.folded(expression)),
+            ExpressionKind::Literal(_)
+            | ExpressionKind::Complex(_)
+            | ExpressionKind::Substring(..)
+            | ExpressionKind::Unary(..)
+            | ExpressionKind::ArrayConstructor { .. }
+            | ExpressionKind::ImpliedDo(_)
+            | ExpressionKind::Conditional(..)
+            | ExpressionKind::PercentFunction(..)
+            | ExpressionKind::Nil
+            | ExpressionKind::Star
+            | ExpressionKind::Repeat(..) => Some(self.folded(expression)),
         }
     }
 
@@ -96,6 +106,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         }
     }
 
+    #[expect(clippy::wildcard_enum_match_arm, reason = "what is not linear is opaque")]
     fn operations(
         &self,
         whole: &Expression,

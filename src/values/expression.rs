@@ -5,7 +5,6 @@ use crate::flow::canonical;
 use crate::intrinsics::{self, Intrinsic};
 use crate::names::{PartClass, Resolved};
 use crate::source::Span;
-use crate::syntax::visit::walk_subexpressions;
 use crate::syntax::{ArgumentList, Expression, ExpressionKind, Literal, LiteralKind, Reference, StatementId, Tree};
 
 /// Where an expression stands, for looking names up.
@@ -62,40 +61,30 @@ impl ExpressionContext<'_> {
                 let classes = self.resolved.classify(self.tree, self.statement, reference);
                 matches!(classes.as_slice(), [PartClass::Array { rank: 1.. }])
             }
-            _ => self.resolved.rank(self.tree, self.statement, expression).is_some_and(|rank| rank > 0),
+            ExpressionKind::Complex(_)
+            | ExpressionKind::Reference(_)
+            | ExpressionKind::Substring(..)
+            | ExpressionKind::ArrayConstructor { .. }
+            | ExpressionKind::ImpliedDo(_)
+            | ExpressionKind::Conditional(..)
+            | ExpressionKind::PercentFunction(..)
+            | ExpressionKind::Nil
+            | ExpressionKind::Star
+            | ExpressionKind::Repeat(..) => {
+                self.resolved.rank(self.tree, self.statement, expression).is_some_and(|rank| rank > 0)
+            }
         }
     }
 
     /// The value of an integer constant expression.
     pub fn constant(&self, expression: &Expression) -> Option<i64> {
-        match &expression.kind {
-            // With a kind the value may be too large for it.
-            ExpressionKind::Literal(Literal { kind: LiteralKind::Integer(Some(value)), text })
-                if !self.tree.names.text(*text).contains('_') =>
-            {
-                Some(*value)
-            }
-            _ => self.resolved.constant(self.tree, self.statement, expression),
+        // With a kind the value may be too large for it.
+        if let ExpressionKind::Literal(Literal { kind: LiteralKind::Integer(Some(value)), text }) = &expression.kind
+            && !self.tree.names.text(*text).contains('_')
+        {
+            return Some(*value);
         }
-    }
-
-    /// Whether a condition depends on more than integers and logical flags: on arrays, functions of the program, or
-    /// real numbers.
-    pub fn depends_on_data(&self, condition: &Expression) -> bool {
-        let mut found = false;
-        walk_subexpressions(condition, &mut |inner| {
-            let ExpressionKind::Reference(reference) = &inner.kind else { return };
-            let classes = self.resolved.classify(self.tree, self.statement, reference);
-            found |= classes.iter().any(|class| {
-                matches!(class, PartClass::Array { .. } | PartClass::Function | PartClass::StatementFunction)
-            });
-            if let ([PartClass::Scalar], [part]) = (classes.as_slice(), reference.parts.as_slice()) {
-                let symbol = self.resolved.symbol_at(self.statement, part.name.name);
-                let type_ = symbol.and_then(|symbol| self.resolved.symbol(symbol).type_);
-                found |= type_.is_some_and(|type_| type_.is_real());
-            }
-        });
-        found
+        self.resolved.constant(self.tree, self.statement, expression)
     }
 
     /// The array that a reference is of.

@@ -3,6 +3,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::flow::UnitFlow;
+use crate::syntax::declarative;
 use crate::syntax::{StatementId, StatementKind, Tree};
 
 /// A conditional jump over what stands between two statements.
@@ -20,14 +21,53 @@ pub(super) fn jumps(tree: &Tree, flow: &UnitFlow) -> Vec<Jump> {
     let targets: FxHashMap<u32, StatementId> = labelled.collect();
     let mut found = Vec::new();
     for &from in &flow.statements {
-        let labels: &[u32] = match &tree.statements[from].kind {
-            StatementKind::If { action, .. } => match &action.kind {
-                StatementKind::GoTo(label) => std::slice::from_ref(label),
-                _ => &[],
-            },
+        let kind = &tree.statements[from].kind;
+        let labels: &[u32] = match kind.executed() {
+            StatementKind::GoTo(label) if kind.action().is_some() => std::slice::from_ref(label),
             StatementKind::ArithmeticIf(_, labels) => labels,
             StatementKind::ComputedGoTo(labels, _) => labels,
-            _ => &[],
+            declarative!()
+            | StatementKind::Assignment { .. }
+            | StatementKind::PointerAssignment { .. }
+            | StatementKind::Call { .. }
+            | StatementKind::Allocate { .. }
+            | StatementKind::Deallocate { .. }
+            | StatementKind::Nullify(_)
+            | StatementKind::GoTo(_)
+            | StatementKind::AssignedGoTo(..)
+            | StatementKind::Assign(..)
+            | StatementKind::Continue
+            | StatementKind::Cycle(_)
+            | StatementKind::Exit(_)
+            | StatementKind::Return(_)
+            | StatementKind::Stop { .. }
+            | StatementKind::Pause(_)
+            | StatementKind::InputOutput(_)
+            | StatementKind::ImageControl { .. }
+            | StatementKind::If { .. }
+            | StatementKind::IfThen(_)
+            | StatementKind::ElseIf(..)
+            | StatementKind::Else(_)
+            | StatementKind::Do { .. }
+            | StatementKind::SelectCase(_)
+            | StatementKind::Case { .. }
+            | StatementKind::SelectType(_)
+            | StatementKind::TypeGuard(..)
+            | StatementKind::SelectRank(_)
+            | StatementKind::RankCase(..)
+            | StatementKind::Where { .. }
+            | StatementKind::WhereConstruct(_)
+            | StatementKind::ElseWhere(..)
+            | StatementKind::Forall { .. }
+            | StatementKind::ForallConstruct(_)
+            | StatementKind::Associate(_)
+            | StatementKind::Block
+            | StatementKind::Critical(_)
+            | StatementKind::ChangeTeam { .. }
+            | StatementKind::End { .. }
+            | StatementKind::CrayPointer(_)
+            | StatementKind::MacroStatement(_)
+            | StatementKind::Unparsed(_) => &[],
         };
         let targets = labels.iter().filter_map(|label| targets.get(label));
         found.extend(targets.filter(|&&to| from < to).map(|&to| Jump { from, to }));

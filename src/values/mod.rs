@@ -12,6 +12,8 @@
 //! the values that the expression may have, at least one. What an expression is by its place alone, without the flow,
 //! an [`ExpressionContext`] says.
 
+#![deny(clippy::wildcard_enum_match_arm)]
+
 mod array;
 mod border;
 mod bound_copies;

@@ -7,7 +7,7 @@ use super::project::Project;
 use super::view::FileView;
 use crate::names::{Specific, SymbolId, SymbolKind};
 use crate::procedures::{FileProcedures, ProcedureLocation};
-use crate::syntax::{Name, StatementId, StatementKind, Tree, UnitId, UnitKind};
+use crate::syntax::{Name, StatementId, Tree, UnitId, UnitKind};
 
 /// The procedures of a file, and those of the other files of its project that it may call.
 pub struct LinkedProcedures<'v> {
@@ -23,13 +23,9 @@ impl<'v> LinkedProcedures<'v> {
     /// Those of a file.
     pub fn new(view: &'v FileView<'_>) -> Self {
         let tree = view.tree();
-        let bodies = tree.units.iter().filter(|unit| unit.kind == UnitKind::InterfaceBody);
-        let labelled = bodies.filter_map(|unit| match &tree.statements[unit.opening?].kind {
-            StatementKind::Subroutine(body) | StatementKind::Function(body) => {
-                body.suffix.bind.is_some().then_some(body.name.name)
-            }
-            _ => None,
-        });
+        let bodies = tree.units.indices().filter(|&unit| tree.units[unit].kind == UnitKind::InterfaceBody);
+        let bodies = bodies.filter_map(|unit| tree.subprogram(unit));
+        let labelled = bodies.filter(|body| body.suffix.bind.is_some()).map(|body| body.name.name);
         LinkedProcedures {
             own: FileProcedures::new(tree, view.names()),
             project: view.project(),

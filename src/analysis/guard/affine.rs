@@ -3,6 +3,8 @@
 //! An atom is the text, without blanks, of whatever is no sum: a name, a reference, a product. Lock files hold the text
 //! of a sum ([`SumText`]), of which [`parse_sum`] makes the sum again.
 
+#![deny(clippy::wildcard_enum_match_arm)]
+
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::fmt::{Display, Formatter};
@@ -45,7 +47,18 @@ fn add(sum: TextualSum, expression: &Expression, factor: i64, names: &NameTable)
             }
             _ => atom(sum),
         },
-        _ => match integer(expression) {
+        ExpressionKind::Literal(_)
+        | ExpressionKind::Complex(_)
+        | ExpressionKind::Reference(_)
+        | ExpressionKind::Substring(..)
+        | ExpressionKind::Unary(..)
+        | ExpressionKind::ArrayConstructor { .. }
+        | ExpressionKind::ImpliedDo(_)
+        | ExpressionKind::Conditional(..)
+        | ExpressionKind::PercentFunction(..)
+        | ExpressionKind::Nil
+        | ExpressionKind::Star
+        | ExpressionKind::Repeat(..) => match integer(expression) {
             Some(number) => sum.checked_add_constant(factor.checked_mul(number)?),
             None => atom(sum),
         },
@@ -57,11 +70,13 @@ fn text_of(expression: &Expression, names: &NameTable) -> String {
 }
 
 fn integer(expression: &Expression) -> Option<i64> {
-    match &expression.kind {
-        ExpressionKind::Literal(Literal { kind: LiteralKind::Integer(value), .. }) => *value,
-        ExpressionKind::Parenthesised(inner) => integer(inner),
-        _ => None,
+    if let ExpressionKind::Parenthesised(inner) = &expression.kind {
+        return integer(inner);
     }
+    let ExpressionKind::Literal(Literal { kind: LiteralKind::Integer(value), .. }) = expression.kind else {
+        return None;
+    };
+    value
 }
 
 /// The sum and a number, the greatest or least there is where it would be beyond.
@@ -286,7 +301,9 @@ impl SymbolicSubscript {
     pub fn lower(&self) -> TextualSum {
         match self {
             SymbolicSubscript::Section(Some(lower), ..) | SymbolicSubscript::Star(Some(lower)) => lower.clone(),
-            _ => TextualSum::constant(1),
+            SymbolicSubscript::Index(_) | SymbolicSubscript::Section(..) | SymbolicSubscript::Star(_) => {
+                TextualSum::constant(1)
+            }
         }
     }
 
@@ -294,7 +311,7 @@ impl SymbolicSubscript {
     pub fn upper(&self) -> Option<&TextualSum> {
         match self {
             SymbolicSubscript::Index(upper) | SymbolicSubscript::Section(_, Some(upper), _) => Some(upper),
-            _ => None,
+            SymbolicSubscript::Section(..) | SymbolicSubscript::Star(_) => None,
         }
     }
 

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 
 use crate::analysis::stencil::attach::{CommentLines, DeclaredRegion, RegionScopes, RegionSource, whole_span};
 use crate::analysis::stencil::check::{self, CheckInput};
-use crate::analysis::stencil::computations::{ArrayAccess, Computation, Offsets, on_paper, unit_path};
+use crate::analysis::stencil::computations::{ArrayAccess, Computation, Offsets, on_paper};
 use crate::analysis::stencil::infer::{Reason, is_included_or_expanded};
 use crate::analysis::stencil::spec::{self, HIGHEST_RANK, Region, RegionDeclaration, Specification, SpecificationText};
 use crate::diagnostics::Location;
@@ -211,7 +211,7 @@ fn id(scopes: &RegionScopes<'_>, declared: &DeclaredRegion) -> RegionVariableId 
     let tree = scopes.tree;
     let is_module = declared.unit.is_some_and(|unit| tree.units[unit].kind == UnitKind::Module);
     RegionVariableId {
-        unit: declared.unit.map(|unit| unit_path(tree, unit)).unwrap_or_default(),
+        unit: declared.unit.map(|unit| tree.unit_path(unit)).unwrap_or_default(),
         file: (!is_module).then(|| tree.source.texts.root().path.clone()),
         name: declared.declaration.name.key(),
     }

@@ -279,6 +279,24 @@ fn out_of_date(finding: &Finding) -> Finding {
     stale
 }
 
+/// Makes the changes of one file, unless they are only to be shown; gives them as a diff.
+///
+/// # Errors
+///
+/// When the file can't be read or written, or they would change more than comments.
+pub fn rewrite(project: &Project, path: &Path, changes: &[LineChange], only_show: bool) -> anyhow::Result<Vec<u8>> {
+    let view = project.read(path)?;
+    let original = view.bytes();
+    let fixed = edit::change(original, changes);
+    if !edit::is_change_of(&fixed, original, changes) || !view.is_same_program(&fixed) {
+        anyhow::bail!("'{}' is left as it is: fixing would change the program (please report this)", path.display());
+    }
+    if !only_show {
+        edit::write_atomically(path, original, &fixed)?;
+    }
+    Ok(edit::unified_diff(path, original, &fixed))
+}
+
 /// The changes of the files that findings ask for, by file.
 pub fn changes(findings: &[Finding]) -> Vec<(PathBuf, Vec<LineChange>)> {
     let mut by_file: BTreeMap<&PathBuf, Vec<&LineChange>> = BTreeMap::new();

@@ -9,9 +9,9 @@
 //! of the loops around it); it is *still old* when it is as it was and may not be; it *differs otherwise* when it
 //! changed in a way that the layout doesn't explain.
 //!
-//! Entry point: [`compare()`]; result: [`ProgramComparison`], by array. Text decides first: subscripts are compared as
-//! sums with a constant. Where they are written in another way the specifications that inference gives decide, and they
-//! also find what changed outside of the subscripts.
+//! Entry point: [`examine`]; result: [`GuardOutcome`], by array. Text decides first: subscripts are compared as sums
+//! with a constant. Where they are written in another way the specifications that inference gives decide, and they also
+//! find what changed outside of the subscripts.
 
 pub mod affected;
 mod affine;
@@ -29,6 +29,7 @@ mod layout;
 pub mod lock;
 mod matching;
 mod out_of_date;
+mod outcome;
 mod record;
 mod recording;
 mod region;
@@ -47,6 +48,7 @@ pub use compare::{ProgramComparison, compare};
 pub use findings::{ArrayFindings, closing, groups};
 pub use layout::Layout;
 pub use out_of_date::UseOutcomes;
+pub use outcome::{GuardOutcome, examine};
 pub use recording::{Guard, GuardOptions, ProgramRecorder, Recorded, RecordedFile, Sides};
 pub use report::{ArrayReport, ComparedUse, UseClass};
 pub use snapshot::Snapshot;

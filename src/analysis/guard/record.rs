@@ -1,5 +1,7 @@
 //! From an analysed file to its units with their arrays and uses.
 
+#![deny(clippy::wildcard_enum_match_arm)]
+
 use std::collections::HashMap;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -11,7 +13,6 @@ use super::affine::SymbolicSubscript;
 use super::collect::UseCollector;
 use super::disambiguate::plain_name;
 use super::snapshot::{ArrayDeclaration, Pool, Provenance, StatementSnapshot, UnitSnapshot, exact};
-use crate::analysis::stencil::computations::unit_path;
 use crate::analysis::stencil::infer::Inference;
 use crate::diagnostics::fingerprint::fnv1a;
 use crate::names::{BaseType, Resolved, ScopeKind, Symbol, SymbolId, SymbolType};
@@ -24,10 +25,10 @@ pub fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, file: &str
     let recorder =
         FileRecorder { tree, resolved, blocks: common_blocks(tree), paths: paths(tree), texts, subscripts, bounds };
     let of_unit = |(id, unit): (UnitId, &crate::syntax::Unit)| UnitSnapshot {
-        name: unit_path(tree, id),
+        name: tree.unit_path(id),
         kind: kind_name(unit.kind).to_owned(),
         file: file.to_owned(),
-        dummies: dummies(tree, unit),
+        dummies: dummies(tree, id),
         arrays: Vec::new(),
         statements: Arc::default(),
         not_understood: 0,
@@ -79,12 +80,8 @@ fn kind_name(kind: UnitKind) -> &'static str {
     }
 }
 
-fn dummies(tree: &Tree, unit: &crate::syntax::Unit) -> Vec<String> {
-    let Some(opening) = unit.opening else { return Vec::new() };
-    let (StatementKind::Subroutine(subprogram) | StatementKind::Function(subprogram)) = &tree.statements[opening].kind
-    else {
-        return Vec::new();
-    };
+fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
+    let Some(subprogram) = tree.subprogram(unit) else { return Vec::new() };
     let name = |dummy: &DummyArgument| match dummy {
         DummyArgument::Name(name) => tree.names.text(name.name).to_owned(),
         DummyArgument::Star => "*".to_owned(),
@@ -155,7 +152,7 @@ impl FileRecorder<'_> {
                     };
                 }
                 ScopeKind::Block(construct) => block = format!("::block {}{block}", self.number_of_block(construct)),
-                _ => {}
+                ScopeKind::File | ScopeKind::Associate(_) | ScopeKind::Guard(..) | ScopeKind::Type(_) => {}
             }
             scope = self.resolved.parent_scope(at);
         }
@@ -167,15 +164,15 @@ impl FileRecorder<'_> {
     fn declaring_unit(&self, unit: UnitId, symbol: &Symbol) -> String {
         let of = &self.tree.units[unit];
         if of.kind != UnitKind::ModuleProcedure || symbol.declared.is_some() {
-            return unit_path(self.tree, unit);
+            return self.tree.unit_path(unit);
         }
-        let host = of.parent.and_then(|host| self.tree.units[host].opening);
-        let module = host.and_then(|opening| match &self.tree.statements[opening].kind {
-            StatementKind::Submodule { ancestor, .. } => Some(ancestor.name),
-            StatementKind::Module(name) => Some(name.name),
-            _ => None,
+        let module = of.parent.and_then(|host| {
+            let Some(StatementKind::Submodule { ancestor, .. }) = self.tree.opening(host) else {
+                return self.tree.module_name(host);
+            };
+            Some(ancestor.name)
         });
-        let path = unit_path(self.tree, unit);
+        let path = self.tree.unit_path(unit);
         module.map_or(path.clone(), |module| format!("{}::{}", self.text(module), plain_name(&path)))
     }
 
@@ -223,10 +220,12 @@ impl FileRecorder<'_> {
         let scope = self.resolved.scope_of(id);
         if let ScopeKind::Type(construct) = self.resolved.scope_kind(scope) {
             let header = *self.tree.constructs[construct].headers.first()?;
-            let type_name = match &self.tree.statements[header].kind {
-                StatementKind::DerivedType { name, .. } => self.text(name.name),
-                StatementKind::Structure { name, .. } => name.map_or("", |name| self.text(name.name)),
-                _ => "",
+            let type_name = if let StatementKind::DerivedType { name, .. }
+            | StatementKind::Structure { name: Some(name), .. } = &self.tree.statements[header].kind
+            {
+                self.text(name.name)
+            } else {
+                ""
             };
             let kind = match shape.dimensions.first() {
                 Some(DimensionSpec::Colon(_)) => "deferred shape",
@@ -327,6 +326,7 @@ fn kind_of(symbol: &Symbol, shape: &ArraySpec) -> &'static str {
 }
 
 /// What a statement does, in few words.
+#[expect(clippy::wildcard_enum_match_arm, reason = "heads only help to match statements, and lock files hold them")]
 fn head(kind: &StatementKind, names: &NameTable) -> String {
     let path = |reference: &Reference| {
         let parts: Vec<&str> = reference.parts.iter().map(|part| names.text(part.name.name)).collect();

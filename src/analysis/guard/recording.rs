@@ -43,7 +43,6 @@ pub struct Guard {
 
 impl Analysis for Guard {
     const NAME: &'static str = "guard";
-    const ABOUT: &'static str = "what a change of array layouts leaves behind";
     const RULES: &'static [&'static Rule] = rules::ALL;
     type Options = GuardOptions;
     type Summary = FileFunctions;

@@ -61,17 +61,17 @@ fn compared(before: &str, now: &str) -> ProgramComparison {
 }
 
 /// The suspicious and the doubtful uses: line, class and sentence.
-fn told(comparison: &ProgramComparison) -> Vec<(u32, UseClass, String)> {
+fn reported(comparison: &ProgramComparison) -> Vec<(u32, UseClass, String)> {
     let uses = comparison.arrays.iter().flat_map(|array| &array.uses).filter(|used| used.class < UseClass::Follows);
-    let mut told: Vec<_> = uses
+    let mut reported: Vec<_> = uses
         .map(|used| (used.place.location().map_or(0, |place| place.start.line), used.class, used.why.clone()))
         .collect();
-    told.sort();
-    told
+    reported.sort();
+    reported
 }
 
 fn lines(comparison: &ProgramComparison, class: UseClass) -> Vec<u32> {
-    told(comparison).into_iter().filter(|(_, one, _)| *one == class).map(|(line, ..)| line).collect()
+    reported(comparison).into_iter().filter(|(_, one, _)| *one == class).map(|(line, ..)| line).collect()
 }
 
 const STEP: &str = "\
@@ -136,7 +136,7 @@ fn a_lock_file_says_what_the_sources_say() {
             }
         }
         assert_eq!(lock_text(&read), locked);
-        assert!(told(&compare(read, before)).is_empty());
+        assert!(reported(&compare(read, before)).is_empty());
     }
 }
 
@@ -168,7 +168,7 @@ fn moved_lines_and_statements_are_the_same() {
     // The second pair of loops now stands before the first.
     let rows: Vec<&str> = exchanged.lines().collect();
     let moved = [&rows[..3], &["  ! moved"], &rows[8..13], &rows[3..8], &rows[13..]].concat().join("\n");
-    assert!(told(&compared(STEP, &moved)).is_empty(), "{:?}", told(&compared(STEP, &moved)));
+    assert!(reported(&compared(STEP, &moved)).is_empty(), "{:?}", reported(&compared(STEP, &moved)));
     let slip = moved.replace("temp(j-1,i)", "temp(j+2,i)");
     assert_eq!(lines(&compared(STEP, &slip), UseClass::DiffersOtherwise), [12]);
 }
@@ -191,7 +191,7 @@ subroutine step(temp, new, nx, ny)
   end do
 end subroutine
 ";
-    assert!(told(&compared(STEP, now)).is_empty(), "{:?}", told(&compared(STEP, now)));
+    assert!(reported(&compared(STEP, now)).is_empty(), "{:?}", reported(&compared(STEP, now)));
     let slip = now.replace("temp(iy-1,ix)", "temp(iy,ix-1)");
     assert_eq!(lines(&compared(STEP, &slip), UseClass::DiffersOtherwise), [6]);
 }
@@ -205,20 +205,20 @@ fn renamed_units_files_and_arrays_are_the_same() {
     // Where the old one is still there, the other is new.
     let both = format!("{STEP}{now}");
     let comparison = compare(snapshot(&[("old.f90", STEP)]), snapshot(&[("old.f90", &both)]));
-    assert!(told(&comparison).is_empty(), "{:?}", told(&comparison));
+    assert!(reported(&comparison).is_empty(), "{:?}", reported(&comparison));
     let renamed = STEP.replace("temp", "theta").replace("new", "theta_new");
     let comparison = compared(STEP, &renamed);
-    assert!(told(&comparison).is_empty());
+    assert!(reported(&comparison).is_empty());
 }
 
 #[test]
 fn a_lower_bound_that_moves_alone_moves_no_index_and_adds_elements() {
     let before = &format!("{LOOP}  b = a\n  write (9) a\nend subroutine\n");
     let comparison = compared(before, &before.replace("a(n)", "a(0:n)"));
-    assert_eq!(lines(&comparison, UseClass::StillOld), [7], "{:?}", told(&comparison));
+    assert_eq!(lines(&comparison, UseClass::StillOld), [7], "{:?}", reported(&comparison));
     assert_eq!(lines(&comparison, UseClass::NotCompared), [8]);
     let both = compared(before, &before.replace("a(n)", "a(0:n)").replace("b(n)", "b(0:n)"));
-    assert!(lines(&both, UseClass::StillOld).is_empty(), "{:?}", told(&both));
+    assert!(lines(&both, UseClass::StillOld).is_empty(), "{:?}", reported(&both));
 }
 
 #[test]
@@ -235,7 +235,7 @@ subroutine step(t, n, m)
 end subroutine
 ";
     let now = before.replace("t(n,m)", "t(m,n)").replace("j = 1, m", "i = 1, m").replace("i = 2, n", "j = 2, n");
-    assert!(told(&compared(before, &now)).is_empty());
+    assert!(reported(&compared(before, &now)).is_empty());
     assert_eq!(lines(&compared(before, &now.replace("t(i,j)", "t(j,i)")), UseClass::StillOld), [6]);
 }
 
@@ -260,7 +260,7 @@ contains
 end subroutine
 ";
     let comparison = compared(before, &before.replace("t(4,5)", "t(5,4)").replace("t(1,2)", "t(2,1)"));
-    assert_eq!(lines(&comparison, UseClass::NotCompared), [6, 7, 8], "{:?}", told(&comparison));
+    assert_eq!(lines(&comparison, UseClass::NotCompared), [6, 7, 8], "{:?}", reported(&comparison));
     assert_eq!(lines(&comparison, UseClass::StillOld), [9]);
 }
 
@@ -275,7 +275,7 @@ subroutine step(t)
 end subroutine
 ";
     let now = before.replace("t(4,5,6)", "t(5,4,6)").replace("t(3,4,5)", "t(4,3,5)").replace("t(2,3,4)", "t(3,2,4)");
-    assert!(told(&compared(before, &now.replace("  t(1,2,3) = 0\n", ""))).is_empty());
+    assert!(reported(&compared(before, &now.replace("  t(1,2,3) = 0\n", ""))).is_empty());
     assert_eq!(lines(&compared(before, &now), UseClass::StillOld), [3]);
 }
 
@@ -302,7 +302,7 @@ fn the_order_of_many_dimensions_is_told_by_their_extents() {
     let before = "subroutine step(t)\n  real :: t(2,3,4,5,6)\n  t(1,2,3,4,5) = 0\nend subroutine\n";
     let now = before.replace("t(2,3,4,5,6)", "t(6,2,3,4,5)");
     assert_eq!(lines(&compared(before, &now), UseClass::StillOld), [3]);
-    assert!(told(&compared(before, &now.replace("t(1,2,3,4,5)", "t(5,1,2,3,4)"))).is_empty());
+    assert!(reported(&compared(before, &now.replace("t(1,2,3,4,5)", "t(5,1,2,3,4)"))).is_empty());
 }
 
 #[test]
@@ -312,12 +312,12 @@ fn a_shifted_array_is_followed_by_indices_or_by_loops() {
         .replace("a(n), b(n)", "a(0:n-1), b(n)")
         .replace("a(i) + a(i-1)", "a(i-1) + a(i-2)")
         .replace("a(1) = 0", "a(0) = 0");
-    assert!(told(&compared(before, &by_index)).is_empty(), "{:?}", told(&compared(before, &by_index)));
+    assert!(reported(&compared(before, &by_index)).is_empty(), "{:?}", reported(&compared(before, &by_index)));
     let by_loop = before
         .replace("a(n), b(n)", "a(0:n-1), b(0:n-1)")
         .replace("do i = 2, n", "do i = 1, n - 1")
         .replace("a(1) = 0", "a(0) = 0");
-    assert!(told(&compared(before, &by_loop)).is_empty(), "{:?}", told(&compared(before, &by_loop)));
+    assert!(reported(&compared(before, &by_loop)).is_empty(), "{:?}", reported(&compared(before, &by_loop)));
     // The loop moved, and 'b', which did not, is no more where it was.
     let half = by_loop.replace("b(0:n-1)", "b(n)");
     assert_eq!(lines(&compared(before, &half), UseClass::DiffersOtherwise), [5]);
@@ -333,7 +333,7 @@ fn an_index_may_be_written_otherwise_if_the_specification_follows() {
     let now = ["temp(i-1,j)", "temp(i+1,j)", "temp(i,j-1)", "temp(i,j+1)", "temp(i,j)"]
         .iter()
         .fold(now, |text, one| text.replace(one, &one.replace(')', ",1)")));
-    assert!(told(&compared(&before, &now)).is_empty(), "{:?}", told(&compared(&before, &now)));
+    assert!(reported(&compared(&before, &now)).is_empty(), "{:?}", reported(&compared(&before, &now)));
     let slip = now.replace("temp(i-1,j,1)", "temp(i-2,j,1)");
     assert_eq!(lines(&compared(&before, &slip), UseClass::DiffersOtherwise), [6]);
 }
@@ -368,7 +368,7 @@ end subroutine
     assert_eq!(lines(&comparison, UseClass::StillOld), [4, 5, 7, 7]);
     assert_eq!(lines(&comparison, UseClass::NotCompared), [8]);
     let both = now.replace("b(nx,ny)", "b(ny,nx)").replace("size(a, 2)", "size(a, 1)").replace("dim=1", "dim=2");
-    assert!(lines(&compared(before, &both), UseClass::StillOld).is_empty(), "{:?}", told(&compared(before, &both)));
+    assert!(lines(&compared(before, &both), UseClass::StillOld).is_empty(), "{:?}", reported(&compared(before, &both)));
 }
 
 #[test]
@@ -390,7 +390,7 @@ end program
     let exchanged = before.replace("x(4,5)", "x(5,4)").replace("x(1,2)", "x(2,1)");
     assert_eq!(lines(&compared(before, &exchanged), UseClass::Argument), [3, 4]);
     let sliced = more.replace("step(t)", "step(t(:,:,2))");
-    assert!(told(&compared(before, &sliced)).is_empty(), "{:?}", told(&compared(before, &sliced)));
+    assert!(reported(&compared(before, &sliced)).is_empty(), "{:?}", reported(&compared(before, &sliced)));
 }
 
 #[test]
@@ -407,7 +407,7 @@ end
 ";
     let now = before.replacen("t(10,20)", "t(20,10)", 1).replacen("t(1,2)", "t(2,1)", 1);
     let comparison = compared(before, &now);
-    assert_eq!(lines(&comparison, UseClass::StillOld), [6, 7], "{:?}", told(&comparison));
+    assert_eq!(lines(&comparison, UseClass::StillOld), [6, 7], "{:?}", reported(&comparison));
 }
 
 #[test]
@@ -426,11 +426,11 @@ subroutine step(nx, ny)
 end subroutine
 ";
     let now = before.replace("a(nx,ny)", "a(ny,nx)").replace("a(i,j)", "a(j,i)");
-    assert_eq!(lines(&compared(before, &now), UseClass::StillOld), [10], "{:?}", told(&compared(before, &now)));
+    assert_eq!(lines(&compared(before, &now), UseClass::StillOld), [10], "{:?}", reported(&compared(before, &now)));
     let now = now.replace("[nx, ny]", "[ny, nx]");
     assert!(lines(&compared(before, &now), UseClass::StillOld).is_empty());
     let more = before.replace("a(:,:)", "a(:,:,:)").replace("a(nx,ny)", "a(nx,ny,4)").replace("a(i,j)", "a(i,j,1)");
-    assert_eq!(lines(&compared(before, &more), UseClass::StillOld), [10], "{:?}", told(&compared(before, &more)));
+    assert_eq!(lines(&compared(before, &more), UseClass::StillOld), [10], "{:?}", reported(&compared(before, &more)));
 }
 
 #[test]
@@ -471,10 +471,10 @@ program main
 end program
 ";
     let now = before.replace("x(4,5)", "x(5,4)").replace("x(1,2)", "x(2,1)").replace("t(4,5)", "t(5,4)");
-    assert_eq!(lines(&compared(before, &now), UseClass::StillOld), [8], "{:?}", told(&compared(before, &now)));
+    assert_eq!(lines(&compared(before, &now), UseClass::StillOld), [8], "{:?}", reported(&compared(before, &now)));
     let both = now.replace("y(4,5)", "y(5,4)");
     assert_eq!(
-        told(&compared(before, &both)).iter().map(|(line, class, _)| (*line, *class)).collect::<Vec<_>>(),
+        reported(&compared(before, &both)).iter().map(|(line, class, _)| (*line, *class)).collect::<Vec<_>>(),
         [(12, UseClass::NotCompared)]
     );
 }
@@ -491,10 +491,10 @@ fn programs_beside_each_other_are_kept_apart() {
     let before = snapshot(&[("one/a.f90", &one)]);
     // A second program of the same names is no change of the first.
     let beside = snapshot(&[("one/a.f90", &one), ("other/a.f90", &other)]);
-    assert!(told(&compare(before, beside.clone())).is_empty());
+    assert!(reported(&compare(before, beside.clone())).is_empty());
     let changed = program("(20,10)", "(1,2)");
     let comparison = compare(beside, snapshot(&[("one/a.f90", &changed), ("other/a.f90", &other)]));
-    assert_eq!(lines(&comparison, UseClass::StillOld), [4, 8], "{:?}", told(&comparison));
+    assert_eq!(lines(&comparison, UseClass::StillOld), [4, 8], "{:?}", reported(&comparison));
 }
 
 #[test]
@@ -509,8 +509,8 @@ subroutine step(a, map, n)
 end subroutine
 ";
     let now = before.replace("map(n)", "map(n,2)");
-    assert_eq!(told(&compared(before, &now)).len(), 1);
-    assert!(told(&compared(before, &now.replace("map(i)", "map(i,1)"))).is_empty());
+    assert_eq!(reported(&compared(before, &now)).len(), 1);
+    assert!(reported(&compared(before, &now.replace("map(i)", "map(i,1)"))).is_empty());
     let slip = now.replace("map(i)+1", "map(i,1)+2");
     assert_eq!(lines(&compared(before, &slip), UseClass::DiffersOtherwise), [5]);
 }
@@ -526,7 +526,7 @@ end subroutine
 ";
     let now = before.replace("a(n,m,n,m)", "a(n*m,n*m)").replace("a(1,2,3,4)", "a(n+1,2*n+4)");
     let comparison = compared(before, &now);
-    assert_eq!(lines(&comparison, UseClass::NotCompared), [4], "{:?}", told(&comparison));
+    assert_eq!(lines(&comparison, UseClass::NotCompared), [4], "{:?}", reported(&comparison));
     assert!(comparison.arrays.iter().all(|array| !array.layout.is_known));
 }
 
@@ -563,7 +563,7 @@ contains
 end submodule
 ";
     let now = before.replacen("t(4,5)", "t(5,4)", 1).replace("x(4,5)", "x(5,4)").replace("x(1,2)", "x(2,1)");
-    assert_eq!(lines(&compared(before, &now), UseClass::StillOld), [14, 26], "{:?}", told(&compared(before, &now)));
+    assert_eq!(lines(&compared(before, &now), UseClass::StillOld), [14, 26], "{:?}", reported(&compared(before, &now)));
 }
 
 #[test]
@@ -571,7 +571,7 @@ fn what_was_not_understood_is_told() {
     let before = "subroutine step\n  real :: t(4,5)\n  t(1,2) =* 0\n  t(1,2) = 0\nend subroutine\n";
     let now = before.replace("t(4,5)", "t(5,4)").replace("t(1,2) = 0", "t(2,1) = 0");
     let comparison = compared(before, &now);
-    assert_eq!(lines(&comparison, UseClass::NotCompared), [3], "{:?}", told(&comparison));
+    assert_eq!(lines(&comparison, UseClass::NotCompared), [3], "{:?}", reported(&comparison));
     assert_eq!(comparison.not_understood, 1);
 }
 

@@ -41,7 +41,6 @@ pub struct Inputs {
 
 impl Analysis for Inputs {
     const NAME: &'static str = "inputs";
-    const ABOUT: &'static str = "what a program assumes of the data that it reads";
     const RULES: &'static [&'static Rule] = rules::ALL;
     type Options = InputOptions;
     type Summary = FileCode;

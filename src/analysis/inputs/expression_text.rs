@@ -1,25 +1,12 @@
 //! Expressions as Fortran text.
 
 use super::expression::{DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId};
-
-/// How strongly an expression binds; what binds less than its surroundings is put into brackets.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum Strength {
-    Equivalence,
-    Or,
-    And,
-    Not,
-    Comparison,
-    Sum,
-    Product,
-    Power,
-    Primary,
-}
+use crate::analysis::preconditions::BindingStrength;
 
 /// The text of an expression. A comparison that is negated because a NaN decides it otherwise is written as its
 /// opposite if `is_loose`.
 pub fn text(expression: &DataExpression, variables: &[DataVariable], is_loose: bool) -> String {
-    Printer { variables, is_loose }.text(expression, Strength::Equivalence)
+    Printer { variables, is_loose }.text(expression, BindingStrength::Equivalence)
 }
 
 struct Printer<'v> {
@@ -32,98 +19,113 @@ impl Printer<'_> {
         self.variables.get(variable.index()).map_or("?", |variable| &variable.name)
     }
 
-    fn text(&self, expression: &DataExpression, around: Strength) -> String {
+    fn text(&self, expression: &DataExpression, around: BindingStrength) -> String {
         let (text, strength) = self.piece(expression);
         if strength < around { format!("({text})") } else { text }
     }
 
     fn list(&self, parts: &[DataExpression]) -> String {
-        parts.iter().map(|part| self.text(part, Strength::Equivalence)).collect::<Vec<_>>().join(", ")
+        parts.iter().map(|part| self.text(part, BindingStrength::Equivalence)).collect::<Vec<_>>().join(", ")
     }
 
-    fn joined(&self, parts: &[DataExpression], word: &str, strength: Strength) -> (String, Strength) {
+    fn joined(&self, parts: &[DataExpression], word: &str, strength: BindingStrength) -> (String, BindingStrength) {
         let parts: Vec<String> = parts.iter().map(|part| self.text(part, strength)).collect();
         (parts.join(word), strength)
     }
 
-    fn piece(&self, expression: &DataExpression) -> (String, Strength) {
+    fn piece(&self, expression: &DataExpression) -> (String, BindingStrength) {
         match expression {
             DataExpression::Constant(value) => {
                 let text = value.to_string();
-                let strength = if text.starts_with('-') { Strength::Sum } else { Strength::Primary };
+                let strength = if text.starts_with('-') { BindingStrength::Sum } else { BindingStrength::Primary };
                 (text, strength)
             }
-            DataExpression::Variable(variable) => (self.name(*variable).to_owned(), Strength::Primary),
+            DataExpression::Variable(variable) => (self.name(*variable).to_owned(), BindingStrength::Primary),
             DataExpression::Element(variable, subscripts) => {
-                let subscripts: Vec<_> = subscripts.iter().map(|it| self.text(it, Strength::Equivalence)).collect();
-                (subscripted(self.name(*variable), &subscripts), Strength::Primary)
+                let subscripts: Vec<_> =
+                    subscripts.iter().map(|it| self.text(it, BindingStrength::Equivalence)).collect();
+                (subscripted(self.name(*variable), &subscripts), BindingStrength::Primary)
             }
             DataExpression::Section(variable, subscripts) => {
                 let subscripts: Vec<_> = subscripts.iter().map(|it| self.subscript(it)).collect();
-                (subscripted(self.name(*variable), &subscripts), Strength::Primary)
+                (subscripted(self.name(*variable), &subscripts), BindingStrength::Primary)
             }
             DataExpression::Substring(of, from, to) => {
-                let of = self.text(of, Strength::Primary);
-                let from = self.text(from, Strength::Equivalence);
-                let to = to.as_ref().map_or(String::new(), |to| self.text(to, Strength::Equivalence));
-                (format!("{of}({from}:{to})"), Strength::Primary)
+                let of = self.text(of, BindingStrength::Primary);
+                let from = self.text(from, BindingStrength::Equivalence);
+                let to = to.as_ref().map_or(String::new(), |to| self.text(to, BindingStrength::Equivalence));
+                (format!("{of}({from}:{to})"), BindingStrength::Primary)
             }
             DataExpression::Not(of) => self.negated(of),
-            DataExpression::Negate(of) => (format!("-{}", self.text(of, Strength::Product)), Strength::Sum),
-            DataExpression::Binary(operator, left, right) => self.operation(*operator, left, right),
-            DataExpression::And(parts) => self.joined(parts, " .and. ", Strength::And),
-            DataExpression::Or(parts) => self.joined(parts, " .or. ", Strength::Or),
-            DataExpression::Call(name, arguments) => (format!("{name}({})", self.list(arguments)), Strength::Primary),
-            DataExpression::Array(parts) => (format!("[{}]", self.list(parts)), Strength::Primary),
-            DataExpression::All { variable, lower, upper, step, condition } => {
-                let inner = self.text(condition, Strength::Equivalence);
-                let (lower, upper) = (self.text(lower, Strength::Equivalence), self.text(upper, Strength::Equivalence));
-                let step = if *step == 1 { String::new() } else { format!(", {step}") };
-                (format!("all([({inner}, {} = {lower}, {upper}{step})])", self.name(*variable)), Strength::Primary)
+            DataExpression::Negate(of) => {
+                (format!("-{}", self.text(of, BindingStrength::Product)), BindingStrength::Sum)
             }
-            DataExpression::Unknown => ("?".to_owned(), Strength::Primary),
+            DataExpression::Binary(operator, left, right) => self.operation(*operator, left, right),
+            DataExpression::And(parts) => self.joined(parts, " .and. ", BindingStrength::And),
+            DataExpression::Or(parts) => self.joined(parts, " .or. ", BindingStrength::Or),
+            DataExpression::Call(name, arguments) => {
+                (format!("{name}({})", self.list(arguments)), BindingStrength::Primary)
+            }
+            DataExpression::Array(parts) => (format!("[{}]", self.list(parts)), BindingStrength::Primary),
+            DataExpression::All { variable, lower, upper, step, condition } => {
+                let inner = self.text(condition, BindingStrength::Equivalence);
+                let (lower, upper) =
+                    (self.text(lower, BindingStrength::Equivalence), self.text(upper, BindingStrength::Equivalence));
+                let step = if *step == 1 { String::new() } else { format!(", {step}") };
+                (
+                    format!("all([({inner}, {} = {lower}, {upper}{step})])", self.name(*variable)),
+                    BindingStrength::Primary,
+                )
+            }
+            DataExpression::Unknown => ("?".to_owned(), BindingStrength::Primary),
         }
     }
 
-    fn negated(&self, of: &DataExpression) -> (String, Strength) {
+    fn negated(&self, of: &DataExpression) -> (String, BindingStrength) {
         if self.is_loose
             && let DataExpression::Binary(operator, left, right) = of
             && let Some(opposite) = operator.opposite()
         {
             return self.operation(opposite, left, right);
         }
-        (format!(".not. {}", self.text(of, Strength::Comparison)), Strength::Not)
+        (format!(".not. {}", self.text(of, BindingStrength::Comparison)), BindingStrength::Not)
     }
 
-    fn operation(&self, operator: DataOperator, left: &DataExpression, right: &DataExpression) -> (String, Strength) {
+    fn operation(
+        &self,
+        operator: DataOperator,
+        left: &DataExpression,
+        right: &DataExpression,
+    ) -> (String, BindingStrength) {
         let (strength, space) = match operator {
-            DataOperator::Add | DataOperator::Subtract => (Strength::Sum, " "),
-            DataOperator::Multiply | DataOperator::Divide => (Strength::Product, ""),
-            DataOperator::Power => (Strength::Power, ""),
-            DataOperator::Equivalent | DataOperator::NotEquivalent => (Strength::Equivalence, " "),
-            _ => (Strength::Comparison, " "),
+            DataOperator::Add | DataOperator::Subtract => (BindingStrength::Sum, " "),
+            DataOperator::Multiply | DataOperator::Divide => (BindingStrength::Product, ""),
+            DataOperator::Power => (BindingStrength::Power, ""),
+            DataOperator::Equivalent | DataOperator::NotEquivalent => (BindingStrength::Equivalence, " "),
+            _ => (BindingStrength::Comparison, " "),
         };
         let above = match strength {
-            Strength::Equivalence => Strength::Or,
-            Strength::Comparison => Strength::Sum,
-            Strength::Sum => Strength::Product,
-            Strength::Product => Strength::Power,
-            _ => Strength::Primary,
+            BindingStrength::Equivalence => BindingStrength::Or,
+            BindingStrength::Comparison => BindingStrength::Sum,
+            BindingStrength::Sum => BindingStrength::Product,
+            BindingStrength::Product => BindingStrength::Power,
+            _ => BindingStrength::Primary,
         };
         // Sums and products go on to the left, powers to neither side.
-        let first = if matches!(strength, Strength::Sum | Strength::Product) { strength } else { above };
+        let first = if matches!(strength, BindingStrength::Sum | BindingStrength::Product) { strength } else { above };
         let (left, right) = (self.text(left, first), self.text(right, above));
         (format!("{left}{space}{}{space}{right}", operator.text()), strength)
     }
 
     fn subscript(&self, subscript: &DataSubscript) -> String {
         match subscript {
-            DataSubscript::Index(index) => self.text(index, Strength::Equivalence),
+            DataSubscript::Index(index) => self.text(index, BindingStrength::Equivalence),
             DataSubscript::Range(lower, upper, step) => {
                 let text = |part: &Option<DataExpression>| {
-                    part.as_ref().map_or(String::new(), |part| self.text(part, Strength::Equivalence))
+                    part.as_ref().map_or(String::new(), |part| self.text(part, BindingStrength::Equivalence))
                 };
-                let step = step.as_ref().map_or(String::new(), |step| format!(":{}", self.text(step, Strength::Sum)));
+                let step =
+                    step.as_ref().map_or(String::new(), |step| format!(":{}", self.text(step, BindingStrength::Sum)));
                 format!("{}:{}{step}", text(lower), text(upper))
             }
         }

@@ -14,7 +14,6 @@ use super::code::{
 use super::expression::{DataExpression, DataOperator};
 use super::lower_expression::{Lowering, character};
 use super::value::Value;
-use crate::analysis::obligations::module_name;
 use crate::analysis::preconditions::{FailureOptions, InitialValues};
 use crate::flow::{Effects, FlowPosition, is_statement_function};
 use crate::names::{Resolved, SymbolId};
@@ -47,7 +46,7 @@ pub fn lower_file(view: &FileView<'_>, failures: &FailureOptions) -> FileCode {
         } else if of.kind == UnitKind::Module {
             let lower =
                 Lower::new(&procedures, (&initial, &blocks, &entries), failures, unit, Effects::default(), view);
-            code.modules.insert(module_name(tree, unit).to_owned(), lower.module());
+            code.modules.insert(tree.unit_path(unit), lower.module());
         }
     }
     code
@@ -66,19 +65,13 @@ fn entries(tree: &Tree) -> FxHashMap<Name, UnitId> {
 
 /// The procedures of modules that submodules define: interface bodies with MODULE.
 fn separate(tree: &Tree) -> Vec<(String, String)> {
-    let module_of = |unit: UnitId| match &tree.statements[tree.units[unit].opening?].kind {
-        StatementKind::Module(name) => Some(tree.names.text(name.name).to_owned()),
-        _ => None,
+    let text = |name| tree.names.text(name).to_owned();
+    let separate = |(id, unit): (UnitId, &Unit)| {
+        let body = tree.subprogram(id).filter(|body| body.prefixes.contains(&Prefix::Module))?;
+        let module = tree.module_name(unit.parent?).filter(|_| unit.kind == UnitKind::InterfaceBody)?;
+        Some((text(module), text(body.name.name)))
     };
-    let separate = |unit: &Unit| match &tree.statements[unit.opening?].kind {
-        StatementKind::Function(of) | StatementKind::Subroutine(of)
-            if unit.kind == UnitKind::InterfaceBody && of.prefixes.contains(&Prefix::Module) =>
-        {
-            Some((module_of(unit.parent?)?, tree.names.text(of.name.name).to_owned()))
-        }
-        _ => None,
-    };
-    tree.units.iter().filter_map(separate).collect()
+    tree.units.iter_enumerated().filter_map(separate).collect()
 }
 
 /// A construct that CYCLE and EXIT may name.
@@ -291,11 +284,7 @@ impl<'t> Lower<'t> {
         self.keep_local(unit);
         let tree = self.tree();
         let subprogram = self.procedures.subprogram(unit);
-        let module = tree.units[unit].parent.and_then(|host| {
-            let opening = tree.units[host].opening?;
-            let StatementKind::Module(name) = &tree.statements[opening].kind else { return None };
-            Some(self.text(name.name).to_owned())
-        });
+        let module = tree.units[unit].parent.and_then(|host| Some(self.text(tree.module_name(host)?).to_owned()));
         let entry = |id: &StatementId| match &tree.statements[*id].kind {
             StatementKind::Entry { name, .. } => Some(tree.names.text(name.name).to_owned()),
             _ => None,

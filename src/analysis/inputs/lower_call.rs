@@ -74,8 +74,8 @@ impl<'t> Lower<'t> {
                 if let [_, rank, ..] = items
                     && rank.keyword.is_none() =>
             {
-                let next = self.set_to_zero(id, Some(rank), next);
-                return self.set_to_zero(id, items.get(2), next);
+                let next = self.set_status(id, Some(rank).and_then(SyntaxArgument::expression), 0, next);
+                return self.set_status(id, items.get(2).and_then(SyntaxArgument::expression), 0, next);
             }
             ("move_alloc", None) => {
                 let next = self.forget(id, at, None, next);
@@ -176,22 +176,12 @@ impl<'t> Lower<'t> {
             Some(keyword) => self.text(keyword.name) == "ierror",
             None => *position == 5,
         };
-        self.set_to_zero(id, items.iter().enumerate().find(is_status).map(|(_, item)| item), next)
-    }
-
-    /// Gives an argument the value 0, if it is there.
-    fn set_to_zero(&mut self, id: StatementId, argument: Option<&SyntaxArgument>, next: CodeNodeId) -> CodeNodeId {
-        let status = argument.and_then(SyntaxArgument::expression);
-        let Some(ExpressionKind::Reference(status)) = status.map(|status| &status.kind) else { return next };
-        match self.lowering.reference(id, status) {
-            place @ (DataExpression::Variable(_) | DataExpression::Element(..)) => {
-                self.add(self.site(id), NodeKind::Assign(place, DataExpression::integer(0), next))
-            }
-            _ => {
-                let symbol = self.resolved().symbol_at(id, status.parts[0].name.name);
-                self.forget_symbols(self.site(id), symbol.into_iter().collect(), next)
-            }
-        }
+        self.set_status(
+            id,
+            items.iter().enumerate().find(is_status).map(|(_, item)| item).and_then(SyntaxArgument::expression),
+            0,
+            next,
+        )
     }
 
     /// What is passed, by position.

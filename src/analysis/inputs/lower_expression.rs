@@ -109,11 +109,7 @@ impl<'t> Lowering<'t> {
     /// The module that declares a symbol.
     fn module_of(&self, of: &Symbol) -> Option<String> {
         let crate::names::ScopeKind::Unit(unit) = self.resolved.scope_kind(of.scope) else { return None };
-        let opening = self.tree.units[unit].opening?;
-        match &self.tree.statements[opening].kind {
-            crate::syntax::StatementKind::Module(name) => Some(self.text(name.name).to_owned()),
-            _ => None,
-        }
+        Some(self.text(self.tree.module_name(unit)?).to_owned())
     }
 
     /// The variable of a symbol and the components behind it.

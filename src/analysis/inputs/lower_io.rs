@@ -10,7 +10,7 @@ use super::value::{DataType, Value};
 use crate::flow::FlowPosition;
 use crate::names::{BaseType, SymbolId, SymbolKind};
 use crate::syntax::{
-    BinaryOperator, Expression as Syntax, ExpressionKind, InputOutput, IoOperation, LiteralKind, Reference,
+    BinaryOperator, Expression, Expression as Syntax, ExpressionKind, InputOutput, IoOperation, LiteralKind, Reference,
     StatementId, StatementKind,
 };
 
@@ -83,9 +83,15 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// Sets IOSTAT.
-    fn set_status(&mut self, id: StatementId, control: &Control<'t>, value: i64, next: CodeNodeId) -> CodeNodeId {
-        let Some(ExpressionKind::Reference(status)) = control.get("iostat").map(|it| &it.kind) else { return next };
+    /// Gives a value to the variable that gets a status, IOSTAT for one, if there is one.
+    pub(super) fn set_status(
+        &mut self,
+        id: StatementId,
+        status: Option<&Expression>,
+        value: i64,
+        next: CodeNodeId,
+    ) -> CodeNodeId {
+        let Some(ExpressionKind::Reference(status)) = status.map(|it| &it.kind) else { return next };
         match self.lowering.reference(id, status) {
             place @ (DataExpression::Variable(_) | DataExpression::Element(..)) => {
                 self.add(self.site(id), NodeKind::Assign(place, DataExpression::integer(value), next))
@@ -99,7 +105,7 @@ impl<'t> Lower<'t> {
 
     /// What follows a statement other than READ: it is taken to succeed.
     fn succeeded(&mut self, id: StatementId, control: &Control<'t>, next: CodeNodeId) -> CodeNodeId {
-        self.set_status(id, control, 0, next)
+        self.set_status(id, control.get("iostat"), 0, next)
     }
 
     /// The label of `err=` or `end=`.
@@ -155,10 +161,12 @@ impl<'t> Lower<'t> {
             items.extend(found);
         }
         let has_status = has("iostat");
-        let ok = self.set_status(id, control, 0, next);
+        let ok = self.set_status(id, control.get("iostat"), 0, next);
         let (end, error) = (self.branch(control, "end"), self.branch(control, "err"));
-        let end = end.or(has_status.then_some(next)).map(|end| self.set_status(id, control, END_OF_FILE, end));
-        let error = error.or(has_status.then_some(next)).map(|error| self.set_status(id, control, ERROR, error));
+        let end =
+            end.or(has_status.then_some(next)).map(|end| self.set_status(id, control.get("iostat"), END_OF_FILE, end));
+        let error =
+            error.or(has_status.then_some(next)).map(|error| self.set_status(id, control.get("iostat"), ERROR, error));
         let decimal_comma = self.text_of(control.get("decimal")).map(|mode| mode == "comma");
         // What it gives no value to by its items: variables that are not represented.
         let after = match form {

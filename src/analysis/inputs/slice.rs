@@ -135,27 +135,11 @@ fn only_jump(step: &Step) -> Option<Step> {
     }
 }
 
-/// Leaves out that a block is left where it ends.
-fn drop_last_exit(steps: &mut Vec<Step>) {
-    match steps.last_mut() {
-        Some(Step::Exit(_, 1)) => {
-            steps.pop();
-            drop_last_exit(steps);
-        }
-        Some(Step::Either(branches)) => branches.iter_mut().for_each(|it| drop_last_exit(&mut it.of)),
-        _ => {}
-    }
-}
-
-/// Leaves out that the next round begins where a round ends.
-fn drop_last_cycle(steps: &mut Vec<Step>) {
-    match steps.last_mut() {
-        Some(Step::Cycle(_, 1)) => {
-            steps.pop();
-            drop_last_cycle(steps);
-        }
-        Some(Step::Either(branches)) => branches.iter_mut().for_each(|it| drop_last_cycle(&mut it.of)),
-        _ => {}
+/// Leaves out the jumps at the end of steps that lead where the end does: out of a block, or to the next round.
+fn drop_last_jump(steps: &mut Vec<Step>, is_idle: fn(&Step) -> bool) {
+    while steps.pop_if(|last| is_idle(last)).is_some() {}
+    if let Some(Step::Either(branches)) = steps.last_mut() {
+        branches.iter_mut().for_each(|branch| drop_last_jump(&mut branch.of, is_idle));
     }
 }
 
@@ -164,8 +148,8 @@ fn prune(steps: &mut Vec<Step>) {
     for step in steps.iter_mut() {
         step.parts_mut().into_iter().for_each(prune);
         match step {
-            Step::Repeat(Repeat { of, .. }) => drop_last_cycle(of),
-            Step::Block(of) => drop_last_exit(of),
+            Step::Repeat(Repeat { of, .. }) => drop_last_jump(of, |step| matches!(step, Step::Cycle(_, 1))),
+            Step::Block(of) => drop_last_jump(of, |step| matches!(step, Step::Exit(_, 1))),
             Step::Either(branches) => while branches.pop_if(|it| it.of.is_empty()).is_some() {},
             _ => {}
         }

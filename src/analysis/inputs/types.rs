@@ -2,6 +2,7 @@
 
 use super::expression::{DataExpression, DataOperator, DataVariable};
 use super::value::{DataType, Value};
+use crate::intrinsics::{self, ResultType};
 
 /// The type of an expression, if it can be said.
 pub fn type_of(expression: &DataExpression, variables: &[DataVariable]) -> Option<DataType> {
@@ -39,23 +40,23 @@ pub fn type_of(expression: &DataExpression, variables: &[DataVariable]) -> Optio
             _ => Some(DataType::Logical(4)),
         },
         DataExpression::Array(parts) => type_of(parts.first()?, variables),
-        DataExpression::Call(name, arguments) => match (name.as_str(), arguments.as_slice()) {
-            ("abs" | "max" | "min" | "mod" | "modulo" | "sign" | "maxval" | "minval" | "sum" | "sqrt", [of, ..]) => {
-                type_of(of, variables)
+        DataExpression::Call(name, arguments) => {
+            let function = intrinsics::function(name)?;
+            let kind = match function.position("kind").and_then(|at| arguments.get(at)) {
+                Some(DataExpression::Constant(Value::Integer(kind))) => Some(u8::try_from(*kind).ok()?),
+                Some(_) => return None,
+                None => None,
+            };
+            match function.result {
+                ResultType::OfArgument => type_of(arguments.first()?, variables),
+                ResultType::Integer => Some(DataType::Integer(kind.unwrap_or(4))),
+                // Without KIND, REAL of a complex number has that one's.
+                ResultType::Real => kind.map(DataType::Real),
+                ResultType::Double => Some(DataType::Real(8)),
+                ResultType::Logical => Some(DataType::Logical(kind.unwrap_or(4))),
+                ResultType::Character | ResultType::Other => None,
             }
-            ("int", [_, DataExpression::Constant(Value::Integer(kind))]) => {
-                Some(DataType::Integer(u8::try_from(*kind).ok()?))
-            }
-            ("int" | "nint" | "floor" | "ceiling" | "size" | "count" | "len_trim" | "index", _) => {
-                Some(DataType::Integer(4))
-            }
-            ("real", [_, DataExpression::Constant(Value::Integer(kind))]) => {
-                Some(DataType::Real(u8::try_from(*kind).ok()?))
-            }
-            ("dble", _) => Some(DataType::Real(8)),
-            ("all" | "any", _) => Some(DataType::Logical(4)),
-            _ => None,
-        },
+        }
         DataExpression::Substring(..) | DataExpression::Unknown => None,
     }
 }

@@ -1,6 +1,7 @@
 //! How often what became of demands.
 
-use super::judge::{Judged, Verdict};
+use super::verdict::{Judged, Verdict};
+use crate::diagnostics::counts::Additive;
 
 /// What became of demands.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -19,9 +20,8 @@ pub struct VerdictCounts {
     pub undecided: usize,
 }
 
-impl VerdictCounts {
-    /// Adds other counts.
-    pub fn add(&mut self, other: &VerdictCounts) {
+impl Additive for VerdictCounts {
+    fn add(&mut self, other: &VerdictCounts) {
         self.demands += other.demands;
         self.hold += other.hold;
         self.fail += other.fail;
@@ -29,7 +29,9 @@ impl VerdictCounts {
         self.assumed += other.assumed;
         self.undecided += other.undecided;
     }
+}
 
+impl VerdictCounts {
     /// Counts the demands of a statement.
     pub fn note(&mut self, judged: &Judged) {
         let (all, open) = (judged.demands.len(), judged.open.len());

@@ -74,6 +74,20 @@ impl<'t> DeclaredArrays<'t> {
         self.common.get(&symbol).cloned()
     }
 
+    /// A name that all units share for a variable of a module or a scalar in a COMMON block.
+    pub fn global_name(&self, tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> Option<String> {
+        let variable = resolved.symbol(symbol);
+        if variable.in_common {
+            return self.common_name(symbol);
+        }
+        if let Some(origin) = resolved.origin(tree, symbol) {
+            return Some(format!("{}::{}", origin.module, origin.name));
+        }
+        let ScopeKind::Unit(unit) = resolved.scope_kind(variable.scope) else { return None };
+        let module = tree.module_name(unit).map_or("", |name| tree.names.text(name));
+        variable.use_associated.then(|| format!("{module}::{}", tree.names.text(variable.name)))
+    }
+
     /// The variables that a unit has in COMMON blocks.
     pub fn in_common(&self, unit: UnitId) -> &[SymbolId] {
         self.members.get(&Some(unit)).map_or(&[], Vec::as_slice)
@@ -87,15 +101,6 @@ impl<'t> DeclaredArrays<'t> {
 
 fn block_name(tree: &Tree, group: &NamedGroup) -> String {
     group.name.map_or(String::new(), |name| tree.names.text(name.name).to_owned())
-}
-
-/// The name of the module that a unit is.
-pub fn module_name(tree: &Tree, unit: UnitId) -> &str {
-    let opening = tree.units[unit].opening.map(|opening| &tree.statements[opening].kind);
-    match opening {
-        Some(StatementKind::Module(name)) => tree.names.text(name.name),
-        _ => "",
-    }
 }
 
 /// What a unit mentions.

@@ -121,7 +121,7 @@ pub struct NamedArray {
 
 /// What an analysis says of a statement.
 #[derive(Clone, Debug, Default)]
-pub struct Demands {
+pub struct StatementObligations {
     /// What must hold, in order of evaluation.
     pub demands: Vec<Demand>,
     /// Extents of operands that are taken to be at least 1, where that can be.
@@ -151,7 +151,7 @@ pub struct Oddity {
 /// An analysis that says what statements demand.
 pub trait DemandSource {
     /// What a statement demands.
-    fn demands(&self, point: &mut Point<'_, '_>) -> Demands;
+    fn demands(&self, point: &mut Point<'_, '_>) -> StatementObligations;
 
     /// The extents of an expression: none of a scalar; `None` if they are not known.
     fn shape(&self, point: &mut Point<'_, '_>, expression: &crate::syntax::Expression) -> Option<Vec<Term>>;

@@ -3,8 +3,8 @@
 use std::fmt::Write;
 
 use super::demand::Demand;
-use super::judge::{Judged, Verdict};
 use super::unit::SymbolicUnit;
+use super::verdict::{Judged, Verdict};
 
 /// The demands of each statement: the rule, what is demanded, under what, and the verdict.
 pub fn dump(unit: &SymbolicUnit<'_>, judged: &[Judged], text: &dyn Fn(&SymbolicUnit<'_>, &Demand) -> String) -> String {

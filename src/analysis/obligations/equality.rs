@@ -9,9 +9,9 @@ use crate::solve::conditions::Satisfiable;
 use crate::symbolic::{Atom, Condition, Relation, Term, any_place, constant};
 
 use super::demand::NamedArray;
-use super::judge::{Equality, within};
 use super::place::{Aspect, EntryValue, PlaceOrigin};
 use super::unit::SymbolicUnit;
+use super::verdict::{Equality, within};
 
 /// The most by which extents may differ that are said to be nearly equal: borders of stencils are not wider.
 const LARGEST_SLACK: i64 = 8;

@@ -7,12 +7,12 @@ use thin_vec::ThinVec;
 
 use crate::symbolic::{Condition, Place, Term, place_term, substitute};
 
-use super::judge::{Judged, Verdict};
 use super::place::{PlaceInfo, PlaceOrigin};
 use super::region::LoopRegionId;
 use super::state::DimensionBounds;
 use super::summary::{Assumption, DummySummary, ProcedureSummary, Returns, SummaryParts};
 use super::unit::SymbolicUnit;
+use super::verdict::{Judged, Verdict};
 
 /// Assumptions of a procedure that are told to its callers.
 const MOST_ASSUMPTIONS: usize = 40;

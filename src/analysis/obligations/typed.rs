@@ -1,5 +1,6 @@
 //! Of which kind of type an expression is: integers are followed, data is not, and says nothing of sizes.
 
+use crate::intrinsics::ResultType;
 use crate::syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, Reference, UnaryOperator};
 
 use super::point::Point;
@@ -37,17 +38,9 @@ impl Point<'_, '_> {
         }
         if let Some((function, list)) = self.context().intrinsic(reference) {
             let first = || list.items.iter().find_map(|item| item.expression());
-            return match function.name {
-                "size" | "lbound" | "ubound" | "int" | "nint" | "floor" | "ceiling" | "len" | "len_trim" | "count"
-                | "index" | "ichar" | "iachar" | "shape" | "kind" | "maxloc" | "minloc" | "findloc" | "idint"
-                | "ifix" => true,
-                "max" | "min" | "abs" | "mod" | "modulo" | "sign" | "merge" | "iand" | "ior" | "ieor" | "ishft"
-                | "dim" | "sum" | "product" | "maxval" | "minval" => {
-                    first().is_some_and(|argument| self.is_integer(argument))
-                }
-                "max0" | "min0" | "iabs" => true,
-                _ => false,
-            };
+            return function.result == ResultType::Integer
+                || function.result == ResultType::OfArgument
+                    && first().is_some_and(|argument| self.is_integer(argument));
         }
         self.unit.resolved.type_of(self.unit.tree, self.statement, reference).is_some_and(|type_| type_.is_integer())
     }

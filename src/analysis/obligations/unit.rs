@@ -220,24 +220,7 @@ impl<'t> SymbolicUnit<'t> {
         if let Some(at) = self.dummies.iter().position(|dummy| *dummy == Some(symbol)) {
             return EntryVariable::Dummy(at);
         }
-        let of = self.resolved.symbol(symbol);
-        let names = &self.tree.names;
-        if of.in_common {
-            return self.declared.common_name(symbol).map_or(EntryVariable::Local, EntryVariable::Global);
-        }
-        if let Some(origin) = self.resolved.origin(self.tree, symbol) {
-            return EntryVariable::Global(format!("{}::{}", origin.module, origin.name));
-        }
-        if of.use_associated
-            && let ScopeKind::Unit(unit) = self.resolved.scope_kind(of.scope)
-        {
-            return EntryVariable::Global(format!(
-                "{}::{}",
-                super::declared::module_name(self.tree, unit),
-                names.text(of.name)
-            ));
-        }
-        EntryVariable::Local
+        self.declared.global_name(self.tree, self.resolved, symbol).map_or(EntryVariable::Local, EntryVariable::Global)
     }
 
     /// What a variable that all units know by this name is, if this one mentions it.

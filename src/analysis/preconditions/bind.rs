@@ -230,7 +230,7 @@ impl<'c> ArgumentAssociation<'c> {
 
     /// A variable of the unit that hosts the procedure.
     fn of_host(&self, unit: &str, name: &str) -> Option<Formula> {
-        let own = crate::analysis::stencil::computations::unit_path(self.unit.tree, self.unit.unit());
+        let own = self.unit.tree.unit_path(self.unit.unit());
         if own != unit {
             return None;
         }

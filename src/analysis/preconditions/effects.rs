@@ -243,7 +243,7 @@ impl PreconditionContext<'_> {
         };
         match symbol {
             Some(symbol) => {
-                let path = crate::analysis::stencil::computations::unit_path(self.tree, self.unit());
+                let path = self.tree.unit_path(self.unit());
                 let name = self.tree.names.text(self.resolved.symbol(symbol).name);
                 VariableRoot::Host(path.into(), name.into())
             }

@@ -2,7 +2,6 @@
 
 use rustc_hash::FxHashMap;
 
-use crate::analysis::obligations::module_name;
 use crate::names::{Resolved, ScopeKind, SymbolId, TypeId};
 use crate::syntax::{
     DataSet, Expression, ExpressionKind, Identifier, Initializer, StatementId, StatementKind, Tree, UnitKind,
@@ -63,8 +62,7 @@ impl<'t> InitialValues<'t> {
         for (&symbol, &value) in &found.variables {
             let unit = tree.unit_of[value.0].filter(|&unit| tree.units[unit].kind == UnitKind::Module);
             if let Some(unit) = unit {
-                let key =
-                    (module_name(tree, unit).to_owned(), tree.names.text(resolved.symbol(symbol).name).to_owned());
+                let key = (tree.unit_path(unit), tree.names.text(resolved.symbol(symbol).name).to_owned());
                 found.modules.insert(key, value);
             }
         }

@@ -64,4 +64,5 @@ pub use relation::{RelationalOperator, SignedRelation};
 pub use sections::as_section;
 pub use substitute::{replace, substitute};
 pub use summary::{FailingCall, UnitRequirements};
+pub(super) use text::BindingStrength;
 pub use unit::{Callee, CalleeLookup, PreconditionContext, type_of};

@@ -335,7 +335,7 @@ fn changed_by_callees(
     let mut has_unknown = false;
     let mut has_any = false;
     let own = |root: &VariableRoot| match root {
-        VariableRoot::Host(of, _) => crate::analysis::stencil::computations::unit_path(unit.tree, unit.unit()) != **of,
+        VariableRoot::Host(of, _) => unit.tree.unit_path(unit.unit()) != **of,
         _ => true,
     };
     let mut note = |reference: &crate::syntax::Reference| {

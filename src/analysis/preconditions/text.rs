@@ -4,9 +4,10 @@ use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Quantifie
 use super::relation::SignedRelation;
 use super::sections::as_section;
 
-/// How strongly operators bind, from the weakest (clause 10.1.2).
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum BindingStrength {
+/// How strongly operators bind, from the weakest (clause 10.1.2); what binds less than its surroundings is put into
+/// brackets.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum BindingStrength {
     Equivalence,
     Or,
     And,

@@ -1,6 +1,7 @@
 //! Type and rank of an expression.
 
 use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type};
+use crate::intrinsics::{self, ResultShape, ResultType};
 
 /// The type and the rank of an expression of this form.
 pub fn type_and_rank(kind: &Kind) -> (Type, u8) {
@@ -67,35 +68,32 @@ fn stronger(left: Type, right: Type) -> Type {
 fn of_call(name: &str, arguments: &[Formula]) -> (Type, u8) {
     let first = arguments.first().map_or(Type::Other, Formula::type_);
     let most = arguments.iter().map(Formula::rank).max().unwrap_or(0);
-    let rank_of_reduction =
-        || if arguments.len() > 1 && arguments[1].rank() == 0 && most > 0 { most.saturating_sub(1) } else { 0 };
-    match name {
-        "present" | "allocated" | "associated" => (Type::Logical, 0),
-        "all" | "any" => (Type::Logical, rank_of_reduction()),
-        "size" | "len" | "len_trim" | "command_argument_count" => {
-            (Type::Integer(4), if name == "len_trim" { most } else { 0 })
+    let Some(function) = intrinsics::function(name) else {
+        // Those of the module IEEE_ARITHMETIC.
+        let is_test = matches!(name, "is_nan" | "ieee_is_nan" | "ieee_is_finite");
+        return (if is_test { Type::Logical } else { first }, most);
+    };
+    let type_ = match function.result {
+        ResultType::OfArgument => first,
+        ResultType::Integer => Type::Integer(4),
+        ResultType::Real => Type::Real(4),
+        ResultType::Double => Type::Real(8),
+        ResultType::Logical => Type::Logical,
+        ResultType::Character => Type::Character(None),
+        ResultType::Other => Type::Other,
+    };
+    let has_dim = function.position("dim").and_then(|at| arguments.get(at)).is_some_and(|dim| dim.rank() == 0);
+    let rank = match function.shape {
+        ResultShape::Reduction | ResultShape::Location if has_dim => most.saturating_sub(1),
+        ResultShape::Scalar | ResultShape::Reduction | ResultShape::VectorProduct => 0,
+        ResultShape::Bounds => u8::from(!has_dim),
+        ResultShape::Location | ResultShape::Packed => 1,
+        ResultShape::Spread => most.saturating_add(1),
+        ResultShape::MatrixProduct => arguments.iter().map(Formula::rank).min().unwrap_or(0),
+        ResultShape::Reshaped if let Some(Kind::Array(extents)) = arguments.get(1).map(Formula::kind) => {
+            u8::try_from(extents.len()).unwrap_or(u8::MAX)
         }
-        "index" | "scan" | "verify" | "ichar" | "iachar" | "int" | "nint" | "floor" | "ceiling" => {
-            (Type::Integer(4), most)
-        }
-        "count" => (Type::Integer(4), rank_of_reduction()),
-        "lbound" | "ubound" => (Type::Integer(4), u8::from(arguments.len() < 2)),
-        "minloc" | "maxloc" if arguments.len() > 1 => (Type::Integer(4), rank_of_reduction()),
-        "shape" | "minloc" | "maxloc" => (Type::Integer(4), 1),
-        "sum" | "product" | "minval" | "maxval" => (first, rank_of_reduction()),
-        "real" => (Type::Real(4), most),
-        "dble" => (Type::Real(8), most),
-        "trim" | "adjustl" | "adjustr" | "repeat" | "char" | "achar" => (Type::Character(None), most),
-        "is_nan" | "isnan" | "ieee_is_nan" | "ieee_is_finite" | "lge" | "lgt" | "lle" | "llt" | "logical" => {
-            (Type::Logical, most)
-        }
-        "spread" => (first, most.saturating_add(1)),
-        "pack" => (first, 1),
-        "dot_product" => (first, 0),
-        "matmul" => (first, arguments.iter().map(Formula::rank).min().unwrap_or(0)),
-        "reshape" if let Some(Kind::Array(extents)) = arguments.get(1).map(Formula::kind) => {
-            (first, u8::try_from(extents.len()).unwrap_or(u8::MAX))
-        }
-        _ => (first, most),
-    }
+        _ => most,
+    };
+    (type_, rank)
 }

@@ -234,22 +234,12 @@ impl<'t> PreconditionContext<'t> {
         let of = self.resolved.symbol(symbol);
         let name = self.tree.names.text(of.name);
         let local = VariableRoot::Local(symbol.raw());
-        if of.in_common {
-            return self.declared.common_name(symbol).map_or(local, |name| VariableRoot::Global(Arc::from(name)));
+        if let Some(name) = self.declared.global_name(self.tree, self.resolved, symbol) {
+            return VariableRoot::Global(Arc::from(name));
         }
-        if let Some(origin) = self.resolved.origin(self.tree, symbol) {
-            return VariableRoot::Global(Arc::from(format!("{}::{}", origin.module, origin.name)));
-        }
-        let ScopeKind::Unit(owner) = self.resolved.scope_kind(of.scope) else { return local };
-        if of.use_associated {
-            let module = crate::analysis::obligations::module_name(self.tree, owner);
-            return VariableRoot::Global(Arc::from(format!("{module}::{name}")));
-        }
+        let (false, ScopeKind::Unit(owner)) = (of.in_common, self.resolved.scope_kind(of.scope)) else { return local };
         if owner != self.unit() {
-            return VariableRoot::Host(
-                Arc::from(crate::analysis::stencil::computations::unit_path(self.tree, owner)),
-                name.into(),
-            );
+            return VariableRoot::Host(Arc::from(self.tree.unit_path(owner)), name.into());
         }
         local
     }

@@ -9,7 +9,6 @@ use super::{findings, rules};
 use crate::analysis::preconditions::{
     CalleeDummy, FailureOptions, FileConditions, Options, PreconditionSummary, UnitRequirements, asks,
 };
-use crate::analysis::stencil::computations::unit_path;
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::{Allowances, Finding, Levels, Registry, Rule};
 use crate::procedures::{namelist_read, namelist_symbols};
@@ -48,7 +47,6 @@ pub struct Requires {
 
 impl Analysis for Requires {
     const NAME: &'static str = "requires";
-    const ABOUT: &'static str = "what must be true of arguments and settings, or the program stops";
     const RULES: &'static [&'static Rule] = rules::ALL;
     const ASKS: Option<Asks> = Some(asks);
     type Options = RequireOptions;
@@ -78,7 +76,7 @@ impl Analysis for Requires {
         for unit in units {
             let Some(outcome) = conditions.outcome(unit) else { continue };
             findings.extend(findings::of_unit(view.tree(), unit, &outcome));
-            let path = unit_path(view.tree(), unit);
+            let path = view.tree().unit_path(unit);
             let of = &view.tree().units[unit];
             procedures.push(ProcedureRequirements {
                 name: path.rsplit("::").next().unwrap_or_default().to_ascii_lowercase(),

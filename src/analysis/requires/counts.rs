@@ -1,7 +1,7 @@
 //! How many requirements are found, and of which kind.
 
 use super::entry::ProcedureRequirements;
-use crate::diagnostics::counts::counted;
+use crate::diagnostics::counts::{Additive, counted};
 
 /// How many requirements procedures have.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -12,6 +12,14 @@ pub struct RequirementCounts {
     pub approximate: usize,
     /// Those whose conditions were given up.
     pub undecided: usize,
+}
+
+impl Additive for RequirementCounts {
+    fn add(&mut self, other: &RequirementCounts) {
+        self.exact += other.exact;
+        self.approximate += other.approximate;
+        self.undecided += other.undecided;
+    }
 }
 
 impl RequirementCounts {
@@ -26,13 +34,6 @@ impl RequirementCounts {
             counts.undecided += procedure.undecided.len();
         }
         counts
-    }
-
-    /// Adds other counts.
-    pub fn add(&mut self, other: &RequirementCounts) {
-        self.exact += other.exact;
-        self.approximate += other.approximate;
-        self.undecided += other.undecided;
     }
 
     /// `12 requirements: 9 exact, 2 approximate, 1 undecided`.

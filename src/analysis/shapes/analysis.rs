@@ -46,7 +46,6 @@ pub struct Shapes {
 
 impl Analysis for Shapes {
     const NAME: &'static str = "shapes";
-    const ABOUT: &'static str = "whether arrays fit: shapes, bounds, arguments";
     const RULES: &'static [&'static Rule] = rules::ALL;
     const ASKS: Option<Asks> = Some(asks);
     type Options = ShapeOptions;

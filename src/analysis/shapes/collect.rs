@@ -3,8 +3,8 @@
 use smallvec::SmallVec;
 
 use crate::analysis::obligations::{
-    BoundedSubscript, Demand, Demands, DimensionBounds, Dimensions, LoopRegionId, NamedArray, Oddity, Point, Subject,
-    extent_between, result_shape, step_of,
+    BoundedSubscript, Demand, DimensionBounds, Dimensions, LoopRegionId, NamedArray, Oddity, Point,
+    StatementObligations, Subject, extent_between, result_shape, step_of,
 };
 use crate::diagnostics::Rule;
 use crate::flow::selector_of;
@@ -25,7 +25,7 @@ pub type Extents = Option<Vec<Term>>;
 #[derive(Default)]
 pub struct DemandCollector {
     /// What is found.
-    pub found: Demands,
+    pub found: StatementObligations,
     /// Under what the part is executed that is looked at.
     guard: Vec<Condition>,
     /// The loops inside the statement around it.

@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use crate::analysis::obligations::{
-    Callees, DeclaredArrays, DemandSource, Demands, Judged, NotAnalysed, Point, PointVisitor, ProcedureSummary,
-    SymbolicUnit, UnitParts, Verdict, VerdictCounts, may_mean, note_equalities, regions,
+    Callees, DeclaredArrays, DemandSource, Judged, NotAnalysed, Point, PointVisitor, ProcedureSummary,
+    StatementObligations, SymbolicUnit, UnitParts, Verdict, VerdictCounts, may_mean, note_equalities, regions,
 };
-use crate::analysis::stencil::computations::unit_path;
 use crate::diagnostics::Finding;
+use crate::diagnostics::counts::Additive;
 use crate::flow::{canonical, unit_flow};
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::{Dependencies, ProcedureLocation, Summaries};
@@ -31,7 +31,7 @@ use super::{rules, statement, text};
 struct ShapeSource;
 
 impl DemandSource for ShapeSource {
-    fn demands(&self, point: &mut Point<'_, '_>) -> Demands {
+    fn demands(&self, point: &mut Point<'_, '_>) -> StatementObligations {
         statement::demands(point)
     }
 
@@ -219,7 +219,7 @@ pub fn dump(view: &FileView<'_>, others: &SummaryLookup<'_, ShapesOfFile>, solve
     let shapes =
         FileShapes::new(view, others, FileRequest { solver, answers: Arc::default(), possible: false, dump: true });
     let texts =
-        shapes.outcomes.iter().map(|(&unit, outcome)| format!("{}\n{}", unit_path(shapes.tree, unit), outcome.dump));
+        shapes.outcomes.iter().map(|(&unit, outcome)| format!("{}\n{}", shapes.tree.unit_path(unit), outcome.dump));
     texts.collect::<Vec<_>>().join("\n")
 }
 

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use crate::analysis::obligations::{Assumption, ProcedureSummary};
-use crate::analysis::stencil::computations::unit_path;
 use crate::diagnostics::render::json::path_text;
 use crate::diagnostics::{Entry, Palette, Rule};
 use crate::source::{SourceTexts, Span};
@@ -63,7 +62,7 @@ impl ListedProcedure {
     ) -> Self {
         let of = &tree.units[unit];
         let span = tree.statements[of.opening.unwrap_or(of.first)].span;
-        ListedProcedure { unit: unit_path(tree, unit), span, procedure, undecided, shown: Shown::default() }
+        ListedProcedure { unit: tree.unit_path(unit), span, procedure, undecided, shown: Shown::default() }
     }
 
     fn name(&self) -> &str {

@@ -1,7 +1,7 @@
 //! What a statement demands.
 
 use crate::analysis::obligations::{
-    Amount, Demand, Demands, Point, Subject, callee_demands, concurrent, explicit_arguments,
+    Amount, Demand, Point, StatementObligations, Subject, callee_demands, concurrent, explicit_arguments,
 };
 use crate::flow::{is_statement_function, may_be_scalar};
 use crate::names::{BaseType, PartClass};
@@ -16,7 +16,7 @@ use super::collect::{DemandCollector, Extents};
 use super::rules;
 
 /// What the statement at a point demands.
-pub fn demands(point: &mut Point<'_, '_>) -> Demands {
+pub fn demands(point: &mut Point<'_, '_>) -> StatementObligations {
     let mut collector = DemandCollector::default();
     let tree = point.unit.tree;
     let kind = &tree.statements[point.statement].kind;

@@ -3,6 +3,7 @@
 use crate::analysis::obligations::{
     BoundedSubscript, Demand, Equality, Instance, Judged, Subject, SymbolicUnit, Verdict, is_of_callee,
 };
+use crate::diagnostics::counts::capitalised;
 use crate::diagnostics::{Finding, Location, Mark, Severity};
 use crate::solve::conditions::Model;
 use crate::source::Span;
@@ -139,11 +140,6 @@ fn described(unit: &SymbolicUnit<'_>, demand: &Demand, instance: Option<&Instanc
             format!("The call of '{procedure}'{at} breaks what it takes for granted ({place}): {text}")
         }
     }
-}
-
-fn capitalised(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
 }
 
 fn bounds_text(unit: &SymbolicUnit<'_>, of: &BoundedSubscript) -> String {

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 
 use super::attach::{Attached, RegionScopes, RegionSource, Specifications, mentioned, span_of, whole_span};
 use super::check::{CheckInput, CheckOptions, CheckRequest, Require, check, offsets};
-use super::computations::{Computation, FileFunctions, unit_path};
+use super::computations::{Computation, FileFunctions};
 use super::infer::{Inference, InferredComputation, insertions};
 use super::spec::{Region, SpecificationText};
 use super::{Depth, Stencils, attach, summarise};
@@ -133,7 +133,6 @@ pub struct Assist {
 
 impl Analysis for Assist {
     const NAME: &'static str = "server";
-    const ABOUT: &'static str = "what an editor shows of a file";
     /// They are those of `check`.
     const RULES: &'static [&'static Rule] = &[];
     type Options = AssistOptions;
@@ -198,7 +197,7 @@ fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineIns
         let alone = Inference { computations: inferred.cloned().into_iter().collect() };
         AssistedComputation {
             location: input.place_of(computation.statement),
-            unit: unit_path(tree, computation.unit),
+            unit: tree.unit_path(computation.unit),
             arrays: arrays(&tree.source.texts, computation, inferred),
             insertions: lines(&alone),
         }
@@ -336,7 +335,7 @@ fn uses(
 fn own_variable(tree: &Tree, declared: &attach::DeclaredRegion) -> RegionVariable {
     let of_module = declared.unit.filter(|unit| tree.units[*unit].kind == UnitKind::Module);
     let scope = match of_module {
-        Some(unit) => unit_path(tree, unit).to_ascii_lowercase(),
+        Some(unit) => tree.unit_path(unit).to_ascii_lowercase(),
         None => {
             let Location { path, start, .. } = Location::from_span(&tree.source.texts, declared.name_span());
             format!("{}:{}:{}", path.display(), start.line, start.column)

@@ -7,17 +7,17 @@ pub mod assist;
 pub mod attach;
 pub mod check;
 pub mod computations;
+mod counts;
 mod file;
 mod index_record;
 pub mod infer;
 pub mod rules;
 pub mod spec;
-mod summary;
 #[cfg(test)]
 mod tests;
 
 pub use assist::{Assist, AssistOptions, AssistOutcome};
 pub use check::{Check, CheckOptions, CheckOutcome};
+pub use counts::{CheckCounts, InferenceCounts};
 pub use file::{Depth, StencilFile, StencilOptions, Stencils, summarise};
 pub use infer::{Infer, InferOptions, InferOutcome};
-pub use summary::Summary;

@@ -22,7 +22,6 @@ pub struct Survey {
 
 impl Analysis for Survey {
     const NAME: &'static str = "survey";
-    const ABOUT: &'static str = "the classes of every array computation, for an empirical study";
     const RULES: &'static [&'static Rule] = &[];
     type Options = SurveyOptions;
     type Summary = FileFunctions;

@@ -31,7 +31,7 @@ pub use outcome::{SpecificationClass, SpecificationOutcome};
 pub use pattern::{MOST_POINTS, OffsetVector, points};
 pub use size::Sizes;
 
-use super::stencil::computations::{FormedComputation, Reason, unit_path};
+use super::stencil::computations::{FormedComputation, Reason};
 use super::stencil::infer::{InsertionPoints, Language};
 use crate::syntax::Tree;
 
@@ -122,7 +122,7 @@ fn assignment(tree: &Tree, formed: &FormedComputation, places: &InsertionPoints<
     Assignment {
         line: start.line,
         column: start.column,
-        unit: unit_path(tree, computation.unit),
+        unit: tree.unit_path(computation.unit),
         is_root: computation.is_root,
         flow_length: formed.flowing as u32,
         arrays: arrays.collect(),

@@ -216,11 +216,6 @@ impl PartialMerge {
         Ok(true)
     }
 
-    /// The header that all had, if there were any.
-    pub fn common_header(&self) -> Option<&PartialHeader> {
-        self.header.as_ref()
-    }
-
     /// The digests of the files.
     pub fn known(&self) -> &BTreeMap<FileName, Digest> {
         &self.known

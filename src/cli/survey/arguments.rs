@@ -30,7 +30,6 @@ pub struct SurveyArguments {
     #[arg(long, help_heading = "Files")]
     pub packages: bool,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub exclude: ExcludeArguments,
     /// Of the files of each package classify every N-th only, beginning with the K-th: the shares 1/N to N/N are the
     /// whole
@@ -41,7 +40,6 @@ pub struct SurveyArguments {
     #[arg(long, value_name = "FILE")]
     pub partial: Option<PathBuf>,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub output: SurveyOutput,
     /// No progress, no notes
     #[arg(short, long)]
@@ -50,7 +48,6 @@ pub struct SurveyArguments {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub source: SourceArguments,
 }
 
@@ -71,7 +68,6 @@ pub struct MergeArguments {
     #[arg(long, value_name = "FILE")]
     pub partial: Option<PathBuf>,
     #[command(flatten)]
-    #[allow(missing_docs, reason = "documented at its type")]
     pub output: SurveyOutput,
 }
 

@@ -8,8 +8,8 @@ use super::expression::{Expression, ExpressionKind};
 use oxc_index::{IndexVec, define_index_type};
 
 use super::declaration::Prefix;
-use super::names::NameTable;
-use super::statement::{Statement, StatementKind};
+use super::names::{Name, NameTable};
+use super::statement::{Statement, StatementKind, Subprogram};
 use crate::source::{Prescanned, Span};
 
 define_index_type! {
@@ -92,17 +92,60 @@ impl Tree {
     /// Whether a unit is, or lies in, a template, a requirement or a generic subprogram: a pattern of code, of which
     /// instances are made.
     pub fn is_generic(&self, unit: UnitId) -> bool {
-        let is_pattern = |unit: &UnitId| {
-            let unit = &self.units[*unit];
-            let opening = unit.opening.map(|opening| &self.statements[opening].kind);
-            match opening {
-                Some(StatementKind::Subroutine(subprogram) | StatementKind::Function(subprogram)) => {
-                    subprogram.prefixes.contains(&Prefix::Generic) || !subprogram.deferred.is_empty()
-                }
-                _ => unit.kind == UnitKind::Template,
-            }
+        let is_pattern = |unit: &UnitId| match self.subprogram(*unit) {
+            Some(subprogram) => subprogram.prefixes.contains(&Prefix::Generic) || !subprogram.deferred.is_empty(),
+            None => self.units[*unit].kind == UnitKind::Template,
         };
         std::iter::successors(Some(unit), |&unit| self.units[unit].parent).any(|unit| is_pattern(&unit))
+    }
+
+    /// The statement that opens a unit; a main program need not have one.
+    pub fn opening(&self, unit: UnitId) -> Option<&StatementKind> {
+        Some(&self.statements.get(self.units.get(unit)?.opening?)?.kind)
+    }
+
+    /// The FUNCTION or SUBROUTINE statement that opens a unit, which may be an interface body.
+    pub fn subprogram(&self, unit: UnitId) -> Option<&Subprogram> {
+        let (StatementKind::Subroutine(subprogram) | StatementKind::Function(subprogram)) = self.opening(unit)? else {
+            return None;
+        };
+        Some(subprogram)
+    }
+
+    /// The name of a unit that is a module.
+    pub fn module_name(&self, unit: UnitId) -> Option<Name> {
+        if let StatementKind::Module(name) = self.opening(unit)? { Some(name.name) } else { None }
+    }
+
+    /// The name in the opening statement of a unit.
+    pub fn unit_name(&self, unit: UnitId) -> Option<Name> {
+        let opening = self.opening(unit)?;
+        if let StatementKind::Program(name)
+        | StatementKind::Module(name)
+        | StatementKind::Submodule { name, .. }
+        | StatementKind::Template { name, .. }
+        | StatementKind::BlockData(Some(name)) = opening
+        {
+            Some(name.name)
+        } else if let StatementKind::ModuleProcedure { names, .. } = opening {
+            names.first().map(|name| name.name)
+        } else {
+            self.subprogram(unit).map(|subprogram| subprogram.name.name)
+        }
+    }
+
+    /// The name of a unit with those of its hosts: `module::procedure`. Units without a name are `main program` and
+    /// `block data`.
+    pub fn unit_path(&self, unit: UnitId) -> String {
+        let name = |unit: UnitId| match self.unit_name(unit) {
+            Some(name) => self.names.text(name),
+            None if self.units[unit].kind == UnitKind::BlockData => "block data",
+            None => "main program",
+        };
+        let mut path: Vec<&str> =
+            std::iter::successors(Some(unit), |&unit| self.units[unit].parent).map(name).collect();
+        path.reverse();
+        path.join("::")
     }
 }
 

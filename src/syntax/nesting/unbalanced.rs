@@ -96,28 +96,7 @@ pub fn unit_text(tree: &Tree, id: UnitId) -> String {
         UnitKind::InterfaceBody if matches!(opening, Some(StatementKind::Function(_))) => "FUNCTION",
         UnitKind::InterfaceBody => "SUBROUTINE",
     };
-    with_name(tree, keywords, unit_name(tree, id))
-}
-
-/// The name in the opening statement of a unit.
-pub fn unit_name(tree: &Tree, id: UnitId) -> Option<Name> {
-    let opening = tree.units[id].opening?;
-    let kind = &tree.statements[opening].kind;
-    let identifier = if let StatementKind::Program(name)
-    | StatementKind::Module(name)
-    | StatementKind::Submodule { name, .. }
-    | StatementKind::Template { name, .. }
-    | StatementKind::BlockData(Some(name)) = kind
-    {
-        Some(name)
-    } else if let StatementKind::Subroutine(subprogram) | StatementKind::Function(subprogram) = kind {
-        Some(&subprogram.name)
-    } else if let StatementKind::ModuleProcedure { names, .. } = kind {
-        names.first()
-    } else {
-        None
-    };
-    identifier.map(|identifier| identifier.name)
+    with_name(tree, keywords, tree.unit_name(id))
 }
 
 fn with_name(tree: &Tree, keywords: &str, name: Option<Name>) -> String {

@@ -2,7 +2,7 @@
 
 use rustc_hash::FxHashMap;
 
-use super::unbalanced::{end_text, unit_name, unit_text};
+use super::unbalanced::{end_text, unit_text};
 use super::{Builder, before_it, end_name};
 use crate::syntax::ast::names::Name;
 use crate::syntax::ast::statement::{EndOf, StatementKind};
@@ -218,7 +218,7 @@ impl Builder {
         let name = end_name(&self.tree.statements[id]);
         let fits = |unit: &OpenUnit| self.unit_end(unit.id) == of;
         let named = |unit: &OpenUnit| {
-            let own = unit_name(&self.tree, unit.id);
+            let own = self.tree.unit_name(unit.id);
             name.is_none() || own.is_none() || own == name
         };
         let is_procedure = |of| matches!(of, EndOf::Subroutine | EndOf::Function | EndOf::Procedure);
@@ -236,7 +236,7 @@ impl Builder {
     fn compare_unit(&mut self, id: StatementId, of: Option<EndOf>) {
         let (Some(of), Some(unit)) = (of, self.units.last()) else { return };
         let (unit, name) = (unit.id, end_name(&self.tree.statements[id]));
-        let own = unit_name(&self.tree, unit);
+        let own = self.tree.unit_name(unit);
         let same_name = name.is_none() || own.is_none() || own == name;
         if self.unit_end(unit) != of || !same_name {
             let quoted = name.map_or(String::new(), |name| format!(" '{}'", self.tree.names.text(name)));

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::Path;
 
 use super::position::{comment_texts, denote_finding, finding, span_of, statement_below, unit_at};
-use crate::analysis::stencil::computations::unit_path;
 use crate::analysis::stencil::rules;
 use crate::analysis::stencil::spec::{
     Denotation, DenoteError, HIGHEST_RANK, Meanings, OldSpelling, Region, RegionDeclaration, SpecificationLine,
@@ -350,7 +349,7 @@ fn module_regions(tree: &Tree) -> Vec<ModuleRegion> {
             && let SpecificationLine::Declaration(declaration) = parsed.line
             && matches!(tree.units[unit].kind, UnitKind::Module)
         {
-            found.push(ModuleRegion { module: unit_path(tree, unit), name: declaration.name.key(), text: text.text });
+            found.push(ModuleRegion { module: tree.unit_path(unit), name: declaration.name.key(), text: text.text });
         }
     }
     found

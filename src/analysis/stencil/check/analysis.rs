@@ -41,7 +41,6 @@ pub struct Check {
 
 impl Analysis for Check {
     const NAME: &'static str = "check";
-    const ABOUT: &'static str = "whether the specifications in the comments agree with the code";
     /// They stand with those of `infer`.
     const RULES: &'static [&'static Rule] = &[];
     type Options = CheckOptions;

@@ -92,10 +92,8 @@ impl Reader<'_, '_> {
             | ResultShape::Sequence
             | ResultShape::Unknown => Alignments::unclear(),
         };
-        let others = match function.shape {
-            ResultShape::Shifted | ResultShape::Spread => Alignments::unclear(),
-            _ => of_array.clone(),
-        };
+        let moves = matches!(function.shape, ResultShape::Shifted | ResultShape::Spread);
+        let others = if moves { Alignments::unclear() } else { of_array.clone() };
         let array = function.arguments.first().and_then(|first| argument(first.name));
         for item in list.items.iter() {
             let Some(argument) = item.expression() else { continue };
@@ -139,7 +137,17 @@ impl Reader<'_, '_> {
                 matches!(operator, Equal | NotEqual | Less | LessEqual | Greater | GreaterEqual | And | Or)
             }),
             ExpressionKind::Reference(_) => self.context().is_array(expression),
-            _ => false,
+            ExpressionKind::Literal(_)
+            | ExpressionKind::Complex(_)
+            | ExpressionKind::Substring(..)
+            | ExpressionKind::Unary(..)
+            | ExpressionKind::ArrayConstructor { .. }
+            | ExpressionKind::ImpliedDo(_)
+            | ExpressionKind::Conditional(..)
+            | ExpressionKind::PercentFunction(..)
+            | ExpressionKind::Nil
+            | ExpressionKind::Star
+            | ExpressionKind::Repeat(..) => false,
         }
     }
 }
@@ -148,7 +156,7 @@ impl Reader<'_, '_> {
 pub(super) fn through_operator(alignments: &Alignments, is_defined: bool) -> Alignments {
     match alignments {
         _ if !is_defined || alignments.are_scalar() => alignments.clone(),
-        _ => Alignments::unclear(),
+        Alignments::Each(_) | Alignments::All(_) => Alignments::unclear(),
     }
 }
 
@@ -159,7 +167,7 @@ fn shifted(alignments: &Alignments, dimension: Option<i64>, by: Option<i64>) -> 
         return match alignments {
             // All of it is read anyhow.
             Alignments::All(Alignment::Reduced) => alignments.clone(),
-            _ => Alignments::unclear(),
+            Alignments::Each(_) | Alignments::All(_) => Alignments::unclear(),
         };
     };
     let mut each = each.clone();

@@ -22,6 +22,7 @@ const DEPTH: usize = 16;
 impl Reader<'_, '_> {
     /// What a reference to a function reads of arrays outside its own arguments' expressions, if that is known; these
     /// are searched too.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "of any other kind of symbol no reads are known")]
     pub(super) fn call(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
         // An elemental function is referenced once for each element.
         if !alignments.are_scalar() && self.is_elemental(reference) {
@@ -89,9 +90,9 @@ impl Reader<'_, '_> {
         let inner = ExpressionContext { statement, ..context };
         let mut bindings = Bindings::new();
         for (dummy, actual) in dummies.items.iter().zip(&list.items) {
-            let dummy = dummy.expression().and_then(|dummy| match &dummy.kind {
-                ExpressionKind::Reference(reference) => reference.parts.first(),
-                _ => None,
+            let dummy = dummy.expression().and_then(|dummy| {
+                let ExpressionKind::Reference(reference) = &dummy.kind else { return None };
+                reference.parts.first()
             });
             let symbol = dummy.and_then(|dummy| context.resolved.symbol_at(statement, dummy.name.name));
             if let (Some(symbol), Some(actual)) = (symbol, actual.expression()) {
@@ -177,24 +178,25 @@ impl Reader<'_, '_> {
             return Some(here);
         }
         let ScopeKind::Unit(owner) = context.resolved.scope_kind(of.scope) else { return None };
-        let opening = context.tree.units.get(owner)?.opening?;
-        let StatementKind::Module(module) = &context.tree.statements[opening].kind else { return None };
+        let module = context.tree.module_name(owner)?;
         let origin =
             context.resolved.symbol(here).use_associated.then(|| context.resolved.origin(context.tree, here))??;
         let text = |name| context.tree.names.text(name);
-        (origin.module == text(module.name) && origin.name == text(of.name)).then_some(here)
+        (origin.module == text(module) && origin.name == text(of.name)).then_some(here)
     }
 
     /// What an actual argument itself reads: of an array that is handed over only the subscripts.
     fn actual(&mut self, item: &Argument, is_array: bool) {
         let scalar = Alignments::scalar();
         let Some(expression) = item.expression() else { return };
-        match &expression.kind {
-            ExpressionKind::Reference(reference) if is_array && self.is_variable(reference) => {
-                reference.parts.iter().flat_map(|part| &part.lists).for_each(|list| self.arguments(list, &scalar));
-            }
-            _ if is_array => self.expression(expression, &Alignments::unclear()),
-            _ => self.expression(expression, &scalar),
+        if !is_array {
+            self.expression(expression, &scalar);
+        } else if let ExpressionKind::Reference(reference) = &expression.kind
+            && self.is_variable(reference)
+        {
+            reference.parts.iter().flat_map(|part| &part.lists).for_each(|list| self.arguments(list, &scalar));
+        } else {
+            self.expression(expression, &Alignments::unclear());
         }
     }
 
@@ -346,7 +348,7 @@ fn moved(kind: SubscriptKind, lower: Option<i64>, start: &Start, is_deferred: bo
     let moved = match kind {
         SubscriptKind::Index(values) => all(values).map(SubscriptKind::Index),
         SubscriptKind::Window(values) => all(values).map(SubscriptKind::Window),
-        other => Some(other),
+        other @ (SubscriptKind::Aligned { .. } | SubscriptKind::Other(_) | SubscriptKind::Unaligned(_)) => Some(other),
     };
     moved.unwrap_or(SubscriptKind::Other(Reason::NonNeighbourIndex))
 }

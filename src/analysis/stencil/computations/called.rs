@@ -88,10 +88,9 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         if let [part] = procedure.parts.as_slice() {
             let symbol = resolved.symbol_at(statement, part.name.name);
             call.summary = symbol.and_then(|symbol| functions.subroutine(symbol)).filter(|_| unit.may_inline());
-            call.interface = symbol.and_then(|symbol| match &resolved.symbol(symbol).kind {
-                SymbolKind::Subroutine { interface } => interface.clone(),
-                _ => None,
-            });
+            if let Some(SymbolKind::Subroutine { interface }) = symbol.map(|symbol| &resolved.symbol(symbol).kind) {
+                call.interface.clone_from(interface);
+            }
         } else if let Some(bound) = resolved.binding_of(tree, statement, procedure) {
             let summary = functions.procedures.location_of_bound(&bound).and_then(|at| functions.subroutine_at(at));
             let dummies = summary.as_ref().map_or(&[][..], |summary| &summary.dummies);

@@ -30,7 +30,7 @@ impl Reader<'_, '_> {
             // Which element goes where is not followed.
             let inside = match alignments {
                 Alignments::All(Alignment::Reduced) => Alignments::All(Alignment::Reduced),
-                _ => Alignments::unclear(),
+                Alignments::Each(_) | Alignments::All(_) => Alignments::unclear(),
             };
             return values.iter().for_each(|value| self.expression(value, &inside));
         };
@@ -141,11 +141,28 @@ impl Reader<'_, '_> {
                     }
                     ResultShape::Reduction => function.argument("dim", list, &context.tree.names).is_none(),
                     ResultShape::Scalar | ResultShape::VectorProduct => true,
-                    _ => false,
+                    ResultShape::Location
+                    | ResultShape::Bounds
+                    | ResultShape::Shifted
+                    | ResultShape::Transposed
+                    | ResultShape::Spread
+                    | ResultShape::Reshaped
+                    | ResultShape::MatrixProduct
+                    | ResultShape::Packed
+                    | ResultShape::Unpacked
+                    | ResultShape::Transferred
+                    | ResultShape::Sequence
+                    | ResultShape::Unknown => false,
                 },
                 None => context.resolved.rank(context.tree, context.statement, expression) == Some(0),
             },
-            _ => false,
+            ExpressionKind::Substring(..)
+            | ExpressionKind::ArrayConstructor { .. }
+            | ExpressionKind::ImpliedDo(_)
+            | ExpressionKind::PercentFunction(..)
+            | ExpressionKind::Nil
+            | ExpressionKind::Star
+            | ExpressionKind::Repeat(..) => false,
         }
     }
 
@@ -173,7 +190,10 @@ impl Reader<'_, '_> {
                     Start { stride: None, .. },
                     Some(Section { lower: Some(lower), upper: Some(upper), .. }),
                 ) => self.length(lower, upper),
-                _ => None,
+                DimensionKind::Section(..)
+                | DimensionKind::Vector(_)
+                | DimensionKind::Index(_)
+                | DimensionKind::Unknown(_) => None,
             },
             _ => None,
         }

@@ -268,7 +268,10 @@ fn classify_leaving_open(
 fn any_index(subscript: &Subscript) -> AbsoluteIndex {
     let form = match &subscript.kind {
         SubscriptKind::Index(values) => values.first().map(|value| value.form.clone()),
-        _ => None,
+        SubscriptKind::Window(_)
+        | SubscriptKind::Aligned { .. }
+        | SubscriptKind::Other(_)
+        | SubscriptKind::Unaligned(_) => None,
     };
     let by_place = || IndexSum::atom(IndexAtom::Opaque(format!("{:?}", subscript.span)));
     AbsoluteIndex { form: form.unwrap_or_else(by_place), place: None }
@@ -334,7 +337,10 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
         let all: Result<Vec<Coordinate>, Reason> = match &subscript.kind {
             // The sections of the left side are what those of the right side are aligned with.
             SubscriptKind::Aligned { axis, .. } => Ok(vec![Coordinate::Relative(Axis::Section(*axis), 0)]),
-            _ => coordinates(&unit.values, position, position, &[], subscript)
+            SubscriptKind::Index(_)
+            | SubscriptKind::Window(_)
+            | SubscriptKind::Other(_)
+            | SubscriptKind::Unaligned(_) => coordinates(&unit.values, position, position, &[], subscript)
                 .map(|possible| possible.all.into_iter().filter_map(|(coordinate, _)| coordinate).collect()),
         };
         left.subscripts.push(match all.as_deref() {
@@ -392,7 +398,10 @@ fn moves_with_loop(values: &ValueContext<'_>, position: FlowPosition, subscript:
         SubscriptKind::Index(indices) => {
             indices.iter().flat_map(Index::variables).any(|symbol| values.is_counted(position, symbol))
         }
-        _ => false,
+        SubscriptKind::Window(_)
+        | SubscriptKind::Aligned { .. }
+        | SubscriptKind::Other(_)
+        | SubscriptKind::Unaligned(_) => false,
     }
 }
 

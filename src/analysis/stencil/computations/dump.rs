@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use super::{Computation, unit_path};
+use super::Computation;
 use crate::syntax::Tree;
 
 /// Each root with the offsets of its reads, array by array.
@@ -16,7 +16,7 @@ pub fn dump(tree: &Tree, computations: &[Computation]) -> String {
 fn write_computations(text: &mut String, tree: &Tree, computations: &[Computation]) -> std::fmt::Result {
     for computation in computations {
         let (_, start, _) = tree.source.texts.locate(tree.statements[computation.statement].span);
-        let unit = unit_path(tree, computation.unit);
+        let unit = tree.unit_path(computation.unit);
         writeln!(text, "{}:{} {} in {unit}", start.line, start.column, computation.left.kind)?;
         for array in &computation.arrays {
             match array {

@@ -103,7 +103,9 @@ fn left_forms(unit: &UnitContext<'_>, root: &Root) -> Option<Vec<IndexForm>> {
     let form_of = |subscript: &Subscript| match &subscript.kind {
         // The sections of the left side are what those of the right side are aligned with.
         SubscriptKind::Aligned { axis, .. } => IndexForm::Neighbour(Axis::Section(*axis), 0),
-        _ => form(&unit.values, &path, subscript),
+        SubscriptKind::Index(_) | SubscriptKind::Window(_) | SubscriptKind::Other(_) | SubscriptKind::Unaligned(_) => {
+            form(&unit.values, &path, subscript)
+        }
     };
     let forms = references.iter().flat_map(|reference| &reference.subscripts).map(form_of);
     (!references.is_empty()).then(|| forms.collect())

@@ -98,6 +98,7 @@ impl Reader<'_, '_> {
     }
 
     /// What is known of the dummy argument that an argument of a function is for.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "without an interface only a body in the file says more")]
     fn taken(&self, function: SymbolId, position: usize, item: &Argument) -> Taken {
         let context = self.context();
         let taken = |is_array| if is_array { Taken::Array } else { Taken::Scalar };
@@ -132,11 +133,28 @@ impl Reader<'_, '_> {
                 let is_array = last.is_some_and(|(part, class)| match class {
                     PartClass::Array { .. } => true,
                     PartClass::Unknown => !part.lists.is_empty(),
-                    _ => false,
+                    PartClass::Scalar
+                    | PartClass::Substring
+                    | PartClass::Function
+                    | PartClass::StatementFunction
+                    | PartClass::Intrinsic
+                    | PartClass::StructureConstructor
+                    | PartClass::Constant => false,
                 });
                 is_array.then_some(expression)
             }
-            _ => None,
+            ExpressionKind::Literal(_)
+            | ExpressionKind::Complex(_)
+            | ExpressionKind::Substring(..)
+            | ExpressionKind::Parenthesised(_)
+            | ExpressionKind::Unary(..)
+            | ExpressionKind::Binary(_)
+            | ExpressionKind::ArrayConstructor { .. }
+            | ExpressionKind::ImpliedDo(_)
+            | ExpressionKind::Conditional(..)
+            | ExpressionKind::Nil
+            | ExpressionKind::Star
+            | ExpressionKind::Repeat(..) => None,
         }
     }
 }

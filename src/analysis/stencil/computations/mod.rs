@@ -11,6 +11,8 @@
 //! Entry point: [`computations`]; result: a list of [`Computation`]. Reads are [`Offsets`]: the paper's subscript
 //! schemes.
 
+#![deny(clippy::wildcard_enum_match_arm)]
+
 mod alignment;
 mod call;
 mod called;
@@ -60,7 +62,7 @@ use unit::UnitContext;
 use crate::flow::{assignment_of, unit_flow};
 use crate::names::Resolved;
 use crate::procedures::FileProcedures;
-use crate::syntax::{StatementId, StatementKind, Tree, UnitId, UnitKind};
+use crate::syntax::{StatementId, StatementKind, Tree};
 use crate::values::{ExpressionContext, ScalarMemo, ValueContext};
 
 /// All computations of a file in source order: the roots, and the assignments that are `wanted` whether they are roots
@@ -147,13 +149,10 @@ fn each_unit(
 
 /// Whether a statement opens a loop, or is an assignment to an array as a whole or in sections.
 fn may_be_in_root(tree: &Tree, resolved: &Resolved, paper: bool, id: StatementId) -> bool {
-    match &tree.statements[id].kind {
-        StatementKind::Do { .. } | StatementKind::ForallConstruct(_) | StatementKind::Forall { .. } => true,
-        kind if !paper => assignment_of(kind).is_some_and(|(target, _, _)| {
-            is_array_valued(ExpressionContext { tree, resolved, statement: id, paper }, target)
-        }),
-        _ => false,
-    }
+    let kind = &tree.statements[id].kind;
+    let context = ExpressionContext { tree, resolved, statement: id, paper };
+    matches!(kind, StatementKind::Do { .. } | StatementKind::ForallConstruct(_) | StatementKind::Forall { .. })
+        || !paper && assignment_of(kind).is_some_and(|(target, _, _)| is_array_valued(context, target))
 }
 
 /// Describes a root. Where no specification is to be held against the reads, they are not needed as they are written.
@@ -177,29 +176,4 @@ fn described(unit: &UnitContext<'_>, root: &Root, keep_classified: bool) -> Comp
         }
     }
     computation
-}
-
-/// The name of a unit with those of its hosts: `module::procedure`. A main program without a name is `main program`.
-pub fn unit_path(tree: &Tree, unit: UnitId) -> String {
-    let mut path: Vec<String> =
-        std::iter::successors(Some(unit), |&unit| tree.units[unit].parent).map(|unit| unit_name(tree, unit)).collect();
-    path.reverse();
-    path.join("::")
-}
-
-fn unit_name(tree: &Tree, unit: UnitId) -> String {
-    let unit = &tree.units[unit];
-    let name = unit.opening.and_then(|opening| match &tree.statements[opening].kind {
-        StatementKind::Program(name) | StatementKind::Module(name) => Some(name.name),
-        StatementKind::Submodule { name, .. } => Some(name.name),
-        StatementKind::BlockData(name) => name.map(|name| name.name),
-        StatementKind::Subroutine(subprogram) | StatementKind::Function(subprogram) => Some(subprogram.name.name),
-        StatementKind::ModuleProcedure { names, .. } => names.first().map(|name| name.name),
-        _ => None,
-    });
-    match (name, unit.kind) {
-        (Some(name), _) => tree.names.text(name).to_string(),
-        (None, UnitKind::BlockData) => "block data".to_string(),
-        (None, _) => "main program".to_string(),
-    }
 }

@@ -200,10 +200,8 @@ impl Reader<'_, '_> {
         let context = self.context();
         let [part] = reference.parts.as_slice() else { return false };
         let symbol = context.resolved.symbol_at(context.statement, part.name.name);
-        symbol.is_some_and(|symbol| match &context.resolved.symbol(symbol).kind {
-            SymbolKind::Function { interface: Some(interface) } => interface.is_elemental,
-            _ => false,
-        })
+        let kind = symbol.map(|symbol| &context.resolved.symbol(symbol).kind);
+        matches!(kind, Some(SymbolKind::Function { interface: Some(interface) }) if interface.is_elemental)
     }
 
     /// An associate name that stands for an expression: what that reads.
@@ -403,14 +401,23 @@ fn subscripts_on_paper(evaluator: &Evaluator<'_, '_>, part: &Part, class: &PartC
     let rank = match class {
         PartClass::Array { rank } => *rank,
         PartClass::Unknown => 0,
-        _ => return Vec::new(),
+        PartClass::Scalar
+        | PartClass::Substring
+        | PartClass::Function
+        | PartClass::StatementFunction
+        | PartClass::Intrinsic
+        | PartClass::StructureConstructor
+        | PartClass::Constant => return Vec::new(),
     };
     let whole = SubscriptKind::Aligned { axis: 0, offset: Ok(0) };
     let of = |item: &Argument| match &item.value {
         ArgumentValue::Expression(expression) => SubscriptKind::Index(evaluator.evaluate(expression)),
         ArgumentValue::Section(section) if section.stride.is_some() => SubscriptKind::Other(Reason::StridedSection),
         ArgumentValue::Section(section) if section.lower.is_none() && section.upper.is_none() => whole.clone(),
-        _ => SubscriptKind::Other(Reason::NonNeighbourIndex),
+        ArgumentValue::Section(_)
+        | ArgumentValue::AlternateReturn(_)
+        | ArgumentValue::Omitted
+        | ArgumentValue::Multiple(_) => SubscriptKind::Other(Reason::NonNeighbourIndex),
     };
     match part.lists.first() {
         Some(list) => list.items.iter().map(|item| Subscript::new(of(item), item.span)).collect(),
@@ -430,7 +437,7 @@ pub fn is_array_valued(context: ExpressionContext<'_>, target: &Reference) -> bo
             ArgumentValue::Expression(index) => {
                 matches!(index.kind, ExpressionKind::Reference(_)) && context.is_array(index)
             }
-            _ => false,
+            ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted => false,
         }),
         _ => false,
     })

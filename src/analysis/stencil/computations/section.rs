@@ -31,7 +31,13 @@ impl Reader<'_, '_> {
             let rank = match class {
                 PartClass::Array { rank } => Some(*rank as usize),
                 PartClass::Unknown => None,
-                _ => continue,
+                PartClass::Scalar
+                | PartClass::Substring
+                | PartClass::Function
+                | PartClass::StatementFunction
+                | PartClass::Intrinsic
+                | PartClass::StructureConstructor
+                | PartClass::Constant => continue,
             };
             let whole = |dimension| self.whole(reference, at, shape, dimension);
             let Some(list) = part.lists.first() else {

@@ -327,18 +327,10 @@ pub fn file_functions(tree: &Tree, resolved: &Resolved, library: &dyn Library) -
 fn returns(context: &UnitContext<'_>) -> impl Iterator<Item = FlowPosition> {
     let statements = &context.values.flow.statements;
     let returns = statements.iter_enumerated().filter(|&(position, &id)| {
-        position + 1 == statements.next_idx() || is_return(&context.values.tree.statements[id].kind)
+        position + 1 == statements.next_idx()
+            || matches!(context.values.tree.statements[id].kind.executed(), StatementKind::Return(_))
     });
     returns.map(|(position, _)| position)
-}
-
-/// Whether a statement returns from a procedure, perhaps on a condition.
-fn is_return(kind: &StatementKind) -> bool {
-    match kind {
-        StatementKind::Return(_) => true,
-        StatementKind::If { action, .. } => is_return(&action.kind),
-        _ => false,
-    }
 }
 
 /// A read of a function, told by its dummy arguments.

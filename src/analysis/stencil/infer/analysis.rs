@@ -65,7 +65,6 @@ pub struct Infer {
 
 impl Analysis for Infer {
     const NAME: &'static str = "infer";
-    const ABOUT: &'static str = "what each array computation reads, as specifications to be inserted";
     /// Those of all analyses of stencils.
     const RULES: &'static [&'static Rule] = rules::ALL;
     type Options = InferOptions;

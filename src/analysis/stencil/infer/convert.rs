@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 use super::place::InsertionPoints;
 use super::{Border, Inference, InferredComputation, InferredSpecification, ListedRead, Reason, Unspecified};
 use crate::analysis::stencil::computations::{
-    ArrayAccess, Computation, ConstantNames, Offsets, RelativeRead, Undescribed, on_paper, spoken, unit_path,
+    ArrayAccess, Computation, ConstantNames, Offsets, RelativeRead, Undescribed, on_paper, spoken,
 };
 use crate::analysis::stencil::index_record::index_records;
 use crate::analysis::stencil::spec::{Approximation, ComputationKind, specification_text};
@@ -135,7 +135,7 @@ fn infer_one(
         statement: computation.statement,
         above: places.above(computation.statement).unwrap_or(computation.statement),
         span: tree.statements[computation.statement].span,
-        unit: unit_path(tree, computation.unit),
+        unit: tree.unit_path(computation.unit),
         kind: computation.left.kind,
         specifications: Vec::new(),
         unspecified: Vec::new(),

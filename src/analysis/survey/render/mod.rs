@@ -22,7 +22,7 @@ use super::Study;
 use super::places::FirstOccurrences;
 
 /// How a study is printed.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "the values of the option")]
 pub enum SurveyFormat {
     Full,

@@ -294,7 +294,7 @@ impl<'a, 't> AllPaths<'a, 't> {
         let position = self.nodes.get(node).position();
         let call = || SubroutineCall::at_position(self.unit, position);
         match self.nodes.get(node) {
-            FlowNode::Called(..) if self.is_unknown_call(node) => call().map_or(Vec::new(), |call| call.all_reads()),
+            FlowNode::Called(..) if self.is_unknown_call(node) => handed_reads(self.unit, position, call().as_ref()),
             FlowNode::Called(..) => self.known(node).unwrap_or_default().reads,
             FlowNode::Statement(_) | FlowNode::Returned(..) => {
                 let assignment = self.unit.values.assignment(position);

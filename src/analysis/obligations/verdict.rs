@@ -7,7 +7,7 @@ use crate::solve::conditions::{Model, Satisfiable};
 use crate::symbolic::{Condition, Term, constant, sum, value_of};
 use crate::syntax::StatementId;
 
-use super::demand::{Demand, Demands, NamedArray, Oddity, Subject};
+use super::demand::{Demand, NamedArray, Oddity, StatementObligations, Subject};
 use super::facts::Implication;
 use super::gap::{Gap, truths};
 use super::instance::Instance;
@@ -151,8 +151,8 @@ impl Judged {
 
 impl<'t> SymbolicUnit<'t> {
     /// Judges a statement; `wants_examples` asks for counterexamples.
-    pub fn judge(point: &mut Point<'_, 't>, demands: Demands, wants_examples: bool) -> Option<Judged> {
-        let Demands { demands, operands, mut arrays, oddities } = demands;
+    pub fn judge(point: &mut Point<'_, 't>, demands: StatementObligations, wants_examples: bool) -> Option<Judged> {
+        let StatementObligations { demands, operands, mut arrays, oddities } = demands;
         if demands.is_empty() && oddities.is_empty() {
             return None;
         }

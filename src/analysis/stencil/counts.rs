@@ -1,0 +1,135 @@
+//! What `infer` and `check` count.
+
+use std::collections::BTreeMap;
+
+use super::infer::{Inference, Reason, Unspecified};
+use crate::diagnostics::counts::{Additive, counted, table};
+
+/// What `check` counts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct CheckCounts {
+    /// Specifications in comments.
+    pub checked: usize,
+    /// Those of them that hold.
+    pub holding: usize,
+    /// Findings that could be removed by other fixes than those that were asked for.
+    pub other_fixes: usize,
+}
+
+impl Additive for CheckCounts {
+    fn add(&mut self, other: &Self) {
+        self.checked += other.checked;
+        self.holding += other.holding;
+        self.other_fixes += other.other_fixes;
+    }
+}
+
+impl CheckCounts {
+    /// `12 specifications, 9 hold`.
+    pub fn sentence(&self) -> String {
+        let specifications = counted(self.checked, "specification");
+        match self.checked {
+            0 => specifications,
+            checked if checked == self.holding => format!("{specifications}, all hold"),
+            _ => format!("{specifications}, {} hold", self.holding),
+        }
+    }
+}
+
+/// What `infer` counts.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct InferenceCounts {
+    /// Array computations.
+    computations: usize,
+    /// Those with at least one specification.
+    specified_computations: usize,
+    /// Those with a specification for every array that has a shape to state.
+    fully_specified: usize,
+    /// Those without an index that is read from an array, computed by a function or not linear.
+    linear_computations: usize,
+    /// Specification lines.
+    specifications: usize,
+    /// Arrays without a specification, by reason.
+    unspecified: BTreeMap<Reason, usize>,
+    /// Lines that were inserted, or would be.
+    pub insertions: usize,
+}
+
+impl Additive for InferenceCounts {
+    fn add(&mut self, other: &Self) {
+        self.computations += other.computations;
+        self.specified_computations += other.specified_computations;
+        self.fully_specified += other.fully_specified;
+        self.linear_computations += other.linear_computations;
+        self.specifications += other.specifications;
+        self.insertions += other.insertions;
+        for (&reason, count) in &other.unspecified {
+            *self.unspecified.entry(reason).or_default() += count;
+        }
+    }
+}
+
+impl InferenceCounts {
+    /// The counts of one file, without those of the edit.
+    pub fn new(inference: &Inference) -> Self {
+        let computations = &inference.computations;
+        let mut unspecified = BTreeMap::new();
+        for array in computations.iter().flat_map(|one| &one.unspecified) {
+            *unspecified.entry(array.reason).or_default() += 1;
+        }
+        InferenceCounts {
+            computations: computations.len(),
+            specified_computations: computations.iter().filter(|one| !one.specifications.is_empty()).count(),
+            fully_specified: computations.iter().filter(|one| one.unspecified.iter().all(is_shapeless)).count(),
+            linear_computations: computations.iter().filter(|one| !one.unspecified.iter().any(is_not_linear)).count(),
+            specifications: computations.iter().map(|one| one.specifications.len()).sum(),
+            unspecified,
+            insertions: 0,
+        }
+    }
+
+    /// `12 specifications for 9 of 10 array computations, 2 arrays without one`.
+    pub fn sentence(&self) -> String {
+        let text = format!(
+            "{} for {} of {}",
+            counted(self.specifications, "specification"),
+            self.specified_computations,
+            counted(self.computations, "array computation"),
+        );
+        match self.unspecified.values().sum() {
+            0 => text,
+            unspecified => format!("{text}, {} without one", counted(unspecified, "array")),
+        }
+    }
+
+    /// The share of computations of which all is said, two lines; empty if there are none.
+    pub fn shares(&self) -> String {
+        let share = |of: usize| 100.0 * self.fully_specified as f64 / of.max(1) as f64;
+        match self.computations {
+            0 => String::new(),
+            all => format!(
+                "{} with a specification for every array that has a shape to state:\n{:>8.1} % of all {all}\n\
+                 {:>8.1} % of the {} without an indirect or non-linear index\n",
+                counted(self.fully_specified, "array computation"),
+                share(all),
+                share(self.linear_computations),
+                self.linear_computations,
+            ),
+        }
+    }
+
+    /// The arrays without a specification by reason, the most frequent first.
+    pub fn table(&self) -> String {
+        let reasons = self.unspecified.iter().map(|(reason, &count)| (count, reason.name(), reason.explanation()));
+        table("array", " without a specification", reasons.collect())
+    }
+}
+
+/// Whether an array has no shape to state: it is read at fixed places only.
+fn is_shapeless(array: &Unspecified) -> bool {
+    array.reason == Reason::AbsoluteOnly
+}
+
+fn is_not_linear(array: &Unspecified) -> bool {
+    matches!(array.reason, Reason::IndirectIndex | Reason::NonNeighbourIndex)
+}
