@@ -35,7 +35,7 @@ pub trait Analysis: Sync {
 pub struct Context<'c, S> {
     /// The files that are analysed together, and their modules.
     pub project: &'c Project,
-    /// What they tell each other.
+    /// What they export to each other.
     pub summaries: SummaryLookup<'c, S>,
 }
 

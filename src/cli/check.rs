@@ -70,7 +70,7 @@ pub struct CheckArguments {
 /// What happens with the fixes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum CheckMode {
-    /// They are told.
+    /// They are reported.
     Report,
     /// They are made.
     Edit(FixDestination),
@@ -79,11 +79,11 @@ enum CheckMode {
 /// Where the fixed text goes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum FixDestination {
-    /// The change is made, and shown; what is left is told.
+    /// The change is made, and shown; what is left is reported.
     InPlace,
     /// The change is shown.
     Diff,
-    /// The fixed text of standard input is printed; what is left is told.
+    /// The fixed text of standard input is printed; what is left is reported.
     Filter,
 }
 
@@ -158,7 +158,7 @@ impl CheckTask {
         if FileFixes::new(self.extent, &fixed_view, &after.findings, &check).findings >= changes.findings {
             bail!("'{}' is left as it is: fixing would not help (please report this)", path.display());
         }
-        // First of all, so that nothing is told of a change that is not made.
+        // First of all, so that nothing is reported of a change that is not made.
         if edit == FixDestination::InPlace {
             edit::write_atomically(path, bytes, &fixed)?;
         }

@@ -172,7 +172,7 @@ fn with_recorder<T>(
     recorded
 }
 
-/// Compares the program with its base, and tells what was found.
+/// Compares the program with its base, and reports what was found.
 fn compare(
     driver: &Driver,
     arguments: &GuardArguments,
@@ -215,7 +215,7 @@ fn compare(
         true => Some(apply(driver, &sides.project, &comments, arguments.diff, terminal)?),
         false => None,
     };
-    // What was made or shown is told by that.
+    // What was made or shown is reported by that.
     let mut reported: Vec<Finding> = comments.into_iter().filter(|finding| !edits || finding.fix.is_none()).collect();
     reported.extend(sides.now.allowances.unused(|rule| rule.is_reported_by("guard")));
     let failed = !failures.is_empty() || fixed.as_ref().is_some_and(|applied| applied.failed);

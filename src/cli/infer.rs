@@ -126,7 +126,7 @@ struct InferTask {
     options: InferOptions,
     output_settings: OutputSettings,
     selection: ReportSelection,
-    /// Whether a report for people tells the numbers of each file and lists nothing.
+    /// Whether a report for people prints the numbers of each file and lists nothing.
     is_digest: bool,
     /// Whether a person is asked before many lines are inserted.
     asks: bool,

@@ -1,4 +1,4 @@
-//! `camfort-rs inputs PATH…`: from what was typed to reading plans, and to data files that are held against them.
+//! `camfort-rs inputs PATH…`: from what was typed to reading plans, and to data files that are checked against them.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -199,7 +199,7 @@ fn closing(findings: &FindingCounts, unchecked: &Unchecked, is_approximate: bool
     text
 }
 
-/// What came of holding data files against a plan.
+/// What came of checking data files against a plan.
 struct DataFindings {
     findings: Vec<Finding>,
     /// The texts of the files, where they are small enough to be quoted.
@@ -207,7 +207,7 @@ struct DataFindings {
     unchecked: Unchecked,
 }
 
-/// Holds data files against a plan; `None` if one of them is none of the plan's.
+/// Checks data files against a plan; `None` if one of them is none of the plan's.
 fn checked(plan: &Plan, check: &[String]) -> anyhow::Result<Option<DataFindings>> {
     let data: Option<Vec<DataPath>> = check.iter().map(|typed| of_typed(plan, typed)).collect();
     let Some(data) = data else { return Ok(None) };
@@ -295,7 +295,7 @@ pub fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Resu
     run::run(&task, settings, paths, output_options, false, terminal)
 }
 
-/// Holds data files against a plan that was written before.
+/// Checks data files against a plan that was written before.
 fn run_plan(
     path: &Path,
     check: &[String],

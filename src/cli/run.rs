@@ -86,7 +86,7 @@ pub struct FileOutcome {
 pub struct OutputSettings {
     /// How findings are.
     pub output: Output,
-    /// What is reported besides findings.
+    /// What is reported in addition to findings.
     pub contents: Contents,
     /// Whether standard output is the edited text or a diff, and nothing else may stand there.
     pub prints_data: bool,
@@ -109,7 +109,7 @@ impl OutputSettings {
             bail!("standard output would hold the edited text or the diff and the findings too");
         }
         let lowest_severity = match (options.quiet, options.verbose) {
-            // What makes the exit status is told in any case.
+            // What makes the exit status is reported in any case.
             (true, _) if !settings.exit.error_on_warning => Severity::Error,
             (true, _) => Severity::Warning,
             (_, true) => Severity::Note,

@@ -53,7 +53,7 @@ pub struct Settings {
     pub require: Require,
     /// What `requires` and `inputs` take for a failure.
     pub failures: FailureOptions,
-    /// Data files that `server` holds against programs.
+    /// Data files that `server` checks against programs.
     pub data: Vec<DataSettings>,
     /// How results are printed.
     pub format: Format,
@@ -183,7 +183,7 @@ impl Settings {
         InputOptions { failures: self.failures.clone(), approximate: false }
     }
 
-    /// All settings as a configuration file that says the same, with comments that tell where each comes from.
+    /// All settings as a configuration file that says the same, with comments that say where each comes from.
     pub fn show(&self) -> String {
         let settings: Vec<String> = self
             .lines

@@ -83,7 +83,7 @@ impl Terminal {
     }
 
     /// Writes lines to standard error that were rendered by this program, such as a report. Where that can't be
-    /// written, there is nobody left to tell.
+    /// written, there is nobody left to report it to.
     pub fn lines(&mut self, text: &str) {
         if !text.is_empty() {
             let _ = writeln!(io::stderr().lock(), "{}", text.trim_end_matches('\n'));

@@ -1,4 +1,4 @@
-//! Files of `docs` that are made from the code, for the tests that hold them against it.
+//! Files of `docs` that are made from the code, for the tests that check them against it.
 
 use std::path::Path;
 
@@ -12,7 +12,7 @@ pub fn schema_of<T: JsonSchema>() -> String {
     serde_json::to_string_pretty(&schema).expect("a schema is JSON") + "\n"
 }
 
-/// Holds a file of `docs` against what it is made from; with `UPDATE_DOCS` in the environment, makes it anew.
+/// Checks a file of `docs` against what it is made from; with `UPDATE_DOCS` in the environment, makes it anew.
 pub fn assert_made_from(name: &str, text: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs").join(name);
     if std::env::var_os("UPDATE_DOCS").is_some() {

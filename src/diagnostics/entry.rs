@@ -1,4 +1,4 @@
-//! What is reported of one file: findings, and what an analysis lists besides them.
+//! What is reported of one file: findings, and what an analysis lists in addition to them.
 
 use std::path::Path;
 
@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::{Finding, Palette};
 use crate::source::{SourceForm, SourceTexts, Span};
 
-/// What an analysis lists besides findings: a statement, and what was concluded of it.
+/// What an analysis lists in addition to findings: a statement, and what was concluded of it.
 pub trait Entry {
     /// What programs call one: `computation`.
     const NAME: &'static str;

@@ -47,7 +47,7 @@ pub struct Finding {
     pub suggestions: Vec<Suggestion>,
     /// A change of comment lines that removes the finding.
     pub fix: Option<Fix>,
-    /// What programs get to know besides.
+    /// Additional data for machine-readable output.
     pub records: Vec<DataRecord>,
     /// What outside of the file the finding comes from, such as the name of a module that is missing. Thousands of
     /// files may give findings of one rule with the same cause; a person need read only one.
@@ -103,7 +103,7 @@ impl Finding {
     }
 
     /// All that it says as text on one line, for a reader who sees neither the source nor the other fields. (Remarks
-    /// tell the suggestions.)
+    /// describe the suggestions.)
     pub fn text(&self) -> String {
         let place = |location: &Location| match location.path == self.location.path {
             true => format!("{}:{}", location.start.line, location.start.column),

@@ -1,5 +1,5 @@
-//! Fingerprints: what stays of a finding while the lines around it come and go, so that a service can tell new findings
-//! from old ones.
+//! Fingerprints: what stays of a finding while the lines around it come and go, so that a service can distinguish new
+//! findings from old ones.
 //!
 //! A fingerprint depends on the rule, the path, the text of the line without the blanks around it, and how many such
 //! findings precede it in the file. It does not depend on line numbers.

@@ -4,7 +4,7 @@
 //! data to text; [`Output`] is the way to all of them. What they print of one file is its [`Report`].
 //!
 //! Glossary: a *rule* is a kind of finding and has a stable code, the [`Registry`] has all of them; a *location* is a
-//! place as an editor counts it; an *entry* is what an analysis lists besides findings.
+//! place as an editor counts it; an *entry* is what an analysis lists in addition to findings.
 
 pub mod baseline;
 pub mod counts;

@@ -336,7 +336,7 @@ impl<'t> Successors<'t> {
             | Kind::ImageControl { .. }
             | Kind::Where { .. }
             | Kind::Forall { .. } => self.following(position, id),
-            // Headers and ends that lead elsewhere were met before, by their constructs.
+            // Headers and ends that do not lead to the following statement were met before, by their constructs.
             Kind::IfThen(_)
             | Kind::ElseIf(..)
             | Kind::Else(_)

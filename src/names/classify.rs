@@ -64,7 +64,7 @@ impl Resolved {
         Classified { classes, type_, shape: last }
     }
 
-    /// Tells the class and shape of each part of a reference; gives the type of the last one.
+    /// Determines the class and shape of each part of a reference; gives the type of the last one.
     fn walk_parts<'a>(
         &'a self,
         tree: &Tree,

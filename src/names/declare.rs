@@ -260,7 +260,7 @@ impl DeclarationCollector<'_> {
     }
 
     fn module_procedure(&mut self, id: StatementId, scope: ScopeId, names: &[Identifier]) {
-        // `module procedure name` that opens a unit is told from the list in an interface block by its unit.
+        // `module procedure name` that opens a unit is distinguished from the list in an interface block by its unit.
         let unit = self.tree.unit_of.get(id).copied().flatten();
         if unit.is_some_and(|unit| self.tree.units[unit].opening == Some(id)) {
             return;

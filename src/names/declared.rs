@@ -1,6 +1,6 @@
 //! Declarations as they are written: the specification parts of scopes, not yet resolved, over names of type `N`.
 //!
-//! One form serves twice: over interned [`Name`]s for the scopes of a tree, over `String`s for what a module tells
+//! One form serves twice: over interned [`Name`]s for the scopes of a tree, over `String`s for what a module exports to
 //! other files ([`ModuleSummary`]). Types are names, bounds are `Constant` expressions; resolving them is the next
 //! step's task.
 
@@ -353,7 +353,7 @@ impl<N: Clone> DeclaredShape<N> {
 }
 
 impl<N: Clone> DeclaredInterface<N> {
-    /// Dummies keep their names, if `to` gives none for them; what refers to them elsewhere is unknown.
+    /// Dummies keep their names, if `to` gives none for them; what refers to them in other declarations is unknown.
     fn map<M: Clone>(&self, to: &impl Fn(&N) -> Option<M>) -> DeclaredInterface<M> {
         let dummy = |dummy: &Declared<N>| to(&dummy.name).map(|name| dummy.map(name, to));
         DeclaredInterface {

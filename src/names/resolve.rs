@@ -1,9 +1,9 @@
 //! From declarations to symbols: every declared name, every name that comes through USE, every implicit one.
 //!
 //! Order of work: the file's modules go on top of the project's index; declared names become symbols and their types,
-//! bounds and values are evaluated in source order; statement functions are told from array assignments; then all
-//! statements are walked, names that occur are looked up (and imported or implicitly declared), and how they are used
-//! is noted; at the end that evidence decides what undeclared names are.
+//! bounds and values are evaluated in source order; statement functions are distinguished from array assignments; then
+//! all statements are walked, names that occur are looked up (and imported or implicitly declared), and how they are
+//! used is noted; at the end that evidence decides what undeclared names are.
 
 use oxc_index::{IndexVec, index_vec};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -471,6 +471,6 @@ impl<'t> StatementVisitor<'t> for Occurrences<'_, 't> {
         walk_statement(self, &action.kind);
     }
 
-    /// What its names are, it does not tell; it may declare anything (see [`declare`]).
+    /// Its names are not known; it may declare anything (see [`declare`]).
     fn not_understood(&mut self) {}
 }

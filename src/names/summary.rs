@@ -1,4 +1,4 @@
-//! What a file tells others: a [`ModuleSummary`] for each of its modules and submodules.
+//! What a file exports to others: a [`ModuleSummary`] for each of its modules and submodules.
 
 use std::collections::HashMap;
 use std::hash::Hasher;
@@ -12,7 +12,7 @@ use super::symbol::ScopeId;
 use crate::source::Span;
 use crate::syntax::{Name, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind, calls_or_transfers};
 
-/// The summary of what stands in no module, if there is something to tell.
+/// The summary of what stands in no module, if there is something to export.
 pub fn summary_outside_modules(tree: &Tree) -> Option<ModuleSummary> {
     let external_functions = external_functions(tree);
     let file = tree.source.texts.root().path.clone();
@@ -77,8 +77,8 @@ fn fingerprint(tree: &Tree, unit: &Unit) -> u64 {
     hasher.finish()
 }
 
-/// Whether a statement of a unit evidently calls a subroutine or transfers data: told by its text, as actions may be
-/// left out of the tree.
+/// Whether a statement of a unit evidently calls a subroutine or transfers data: recognised by its text, as actions may
+/// be left out of the tree.
 fn acts(tree: &Tree, unit: UnitId) -> bool {
     let Unit { first, last, .. } = tree.units[unit];
     let own = tree.unit_of[first..=last].iter().zip(&tree.source.statements[first.index()..=last.index()]);

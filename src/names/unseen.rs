@@ -1,14 +1,14 @@
 //! What a file says of derived types whose declarations were not found, by the uses of their components: `t%x(i) = 1`
 //! makes `x` an array in the type of `t`.
 //!
-//! Such a type is told by its name; where not even that is known, by the variable or component that has it.
+//! Such a type is identified by its name; where not even that is known, by the variable or component that has it.
 
 use rustc_hash::FxHashMap;
 
 use super::symbol::{DerivedTypeTable, MemberIndex, TypeComponent, TypeId};
 use crate::syntax::Name;
 
-/// By what a type is told whose declaration was not found.
+/// What identifies a type whose declaration was not found.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum TypeOwner {
     /// Its name.

@@ -236,7 +236,7 @@ impl<'t> EffectCollector<'t> {
                 self.tests(condition);
                 walk_statement(self, kind);
             }
-            // What these do, the access of each of their names tells.
+            // The access of each of their names determines what these do.
             Kind::PointerAssignment { .. }
             | Kind::Call { .. }
             | Kind::Allocate { .. }

@@ -53,7 +53,7 @@ pub struct FileProcedures<'t> {
     by_symbol: FxHashMap<SymbolId, UnitId>,
     /// External procedures and those of modules, by module and name; `None` if the file has several of that name.
     by_name: FxHashMap<(Option<Name>, Name), Option<UnitId>>,
-    /// Which functions change nothing, as far as this file tells.
+    /// Which functions change nothing, as far as this file shows.
     pub(super) purity: Summaries<UnitId, bool>,
     /// The non-local variables that each unit names, once they are asked for.
     pub(super) nonlocal: IndexVec<UnitId, OnceCell<NonlocalVariables>>,

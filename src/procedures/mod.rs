@@ -1,7 +1,7 @@
 //! What the procedures of a file do: their effects, whether they are pure, and which of them a reference means.
 //!
 //! - *effects* of a statement: the scalars that it defines and uses, and what it may change;
-//! - *purity*: whether a procedure changes nothing but what is its own, as far as its file tells;
+//! - *purity*: whether a procedure changes nothing but what is its own, as far as its file shows;
 //! - *summary*: what is to be known of a procedure where it is referenced; it depends on the summaries of the
 //!   procedures that it references itself ([`Summaries`]).
 //!

@@ -183,9 +183,9 @@ impl Cells {
         Ok(self.number(CellNode { dimension, children }))
     }
 
-    /// Cells of a set, told by the number of the block in each dimension, by which whoever covers them covers the set:
-    /// in each dimension what is in no block stands for all that holds over it, and of fixed indices the one of which
-    /// nothing is known.
+    /// Cells of a set, identified by the number of the block in each dimension, by which whoever covers them covers the
+    /// set: in each dimension what is in no block stands for all that holds over it, and of fixed indices the one of
+    /// which nothing is known.
     fn elements(&mut self, set: SetId, budget: &mut Budget) -> Result<Vec<Vec<usize>>, Exhausted> {
         let Some(node) = self.node(set).cloned() else {
             return Ok(if set == UNIT { vec![Vec::new()] } else { Vec::new() });
@@ -299,7 +299,7 @@ impl CellAxis {
 
 /// Cuts what some ranges hold at all their ends, at the origin, and at the mirror images of these.
 fn blocks(ranges: Vec<(i64, i64)>) -> Vec<(i64, i64)> {
-    // A cut is told by the first integer behind it.
+    // A cut is identified by the first integer behind it.
     let ends = ranges.iter().flat_map(|(first, last)| [*first, last + 1]).chain([0]);
     let cuts: BTreeSet<i64> = ends.flat_map(|cut| [cut, 1 - cut]).collect();
     let Some(members) = IntegerSet::from_ranges(ranges) else { return Vec::new() };

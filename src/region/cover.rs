@@ -28,8 +28,8 @@ struct CoverSearch<'a> {
     budget: Budget,
 }
 
-/// The best cover of some elements, told by their numbers, by these products (sorted), each element being held by at
-/// least one of them. `budget` is for what comes before the search.
+/// The best cover of some elements, identified by their numbers, by these products (sorted), each element being
+/// contained in at least one of them. `budget` is for what comes before the search.
 pub(super) fn least_cover(
     elements: usize,
     products: &[IntervalScheme],

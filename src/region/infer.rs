@@ -1,9 +1,9 @@
 //! From the reads of an array to the regions of its specification.
 //!
-//! The union of the reads is held between two staircases (see [`super::staircase`]): the greatest inside and the least
-//! around it. If they are the same, the union has an exact specification in the language of the paper; else it has one
-//! in the extended language (see [`super::cells`]), unless that needs too many constants, and the staircases are its
-//! best bounds. Each is written as the fewest products of region constants.
+//! The union of the reads is enclosed between two staircases (see [`super::staircase`]): the greatest inside and the
+//! least around it. If they are the same, the union has an exact specification in the language of the paper; else it
+//! has one in the extended language (see [`super::cells`]), unless that needs too many constants, and the staircases
+//! are its best bounds. Each is written as the fewest products of region constants.
 
 use super::budget::{Budget, Exhausted};
 use super::cells::least_products;
@@ -98,7 +98,7 @@ pub fn shortest(union: &Unf<Interval>) -> Option<Unf<Interval>> {
     (!regions.is_empty()).then_some(regions)
 }
 
-/// The regions of reads that are those of places. (Those farther away than any place are held between bounds.)
+/// The regions of reads that are those of places. (Those farther away than any place are enclosed between bounds.)
 fn extended(rank: usize, corners: &[Corner], union: Unf<IntegerSet>) -> Inferred {
     let bounds = BoundingStaircases::new(corners);
     let has_integer = |component: &Component<DecodedIndex>| match component {

@@ -176,7 +176,7 @@ fn outside(scheme: &IndexScheme, other: &IndexScheme) -> Vec<IndexScheme> {
     parts
 }
 
-/// What a component holds beyond another one. What a free component holds beyond a set is told within the range of
+/// What a component holds beyond another one. What a free component holds beyond a set is expressed within the range of
 /// `i64`: no subscript of Fortran lies outside.
 fn component_difference(own: &Component<IntegerSet>, its: &Component<IntegerSet>) -> Option<Component<IntegerSet>> {
     let Component::Within(taken) = its else { return None };

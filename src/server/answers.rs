@@ -66,7 +66,7 @@ pub fn answer(request: Request, path: &Path, known: &DocumentAnalysis, session: 
     }
 }
 
-/// Answers a request whose parameters are of a type; an `Err` is told to the person who asked.
+/// Answers a request whose parameters are of a type; an `Err` is reported to the person who asked.
 fn respond<P: DeserializeOwned, R: Serialize>(request: Request, act: impl FnOnce(P) -> Result<R, String>) -> Response {
     let (id, method) = (request.id.clone(), request.method.clone());
     match request.extract::<P>(&method) {

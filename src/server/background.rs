@@ -1,7 +1,7 @@
 //! What takes longer than a person waits at a key: the thread that looks at documents when nobody types.
 //!
-//! It lives as long as a project, and says what `shapes` and `guard` find. What the other thread found is told at once
-//! and again with it, since the protocol has one list of diagnostics for a document.
+//! It lives as long as a project, and says what `shapes` and `guard` find. What the other thread found is published at
+//! once and again with it, since the protocol has one list of diagnostics for a document.
 
 use std::collections::{BTreeSet, HashMap};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -81,7 +81,7 @@ impl WaitingDocuments {
     }
 }
 
-/// The diagnostics that editors were told, by document.
+/// The diagnostics that were sent to editors, by document.
 #[derive(Debug)]
 pub struct Board {
     sender: Sender<Message>,
@@ -95,7 +95,7 @@ struct Published {
 }
 
 impl Board {
-    /// Nothing was told yet.
+    /// Nothing was published yet.
     pub fn new(sender: Sender<Message>) -> Self {
         Board { sender, published: Mutex::default() }
     }
@@ -104,7 +104,7 @@ impl Board {
         self.published.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Tells what was found in a document.
+    /// Publishes what was found in a document.
     pub fn publish(&self, path: &Path, document: &OpenDocument, findings: &[Finding]) {
         let diagnostics = of_document(path, document, findings);
         let mut published = self.lock();
@@ -112,7 +112,7 @@ impl Board {
         published.insert(path.to_path_buf(), Published { version: document.version, diagnostics });
     }
 
-    /// Tells what was found in it besides, unless there is nothing, or another version was looked at since.
+    /// Publishes what else was found in it, unless there is nothing, or another version was looked at since.
     fn publish_more(&self, path: &Path, document: &OpenDocument, findings: &[Finding]) {
         let more = of_document(path, document, findings);
         let published = self.lock();
@@ -122,7 +122,7 @@ impl Board {
         }
     }
 
-    /// Where nobody listens any more, there is nobody to tell.
+    /// Where nobody listens any more, there is nobody to send it to.
     fn send(&self, document: &OpenDocument, diagnostics: Vec<Diagnostic>) {
         let (uri, version) = (document.uri.clone(), Some(document.version));
         let parameters = PublishDiagnosticsParams { uri, version, diagnostics };
@@ -160,7 +160,7 @@ impl Look<'_> {
     pub fn run(&self, waiting: &WaitingDocuments) {
         while let Some(path) = waiting.next() {
             let Some(document) = self.documents.get(&path) else { continue };
-            // An internal error in what both threads use is told by the other one.
+            // An internal error in what both threads use is reported by the other one.
             let findings = catch_unwind(AssertUnwindSafe(|| self.findings(&path, &document))).unwrap_or_default();
             if self.documents.get(&path).is_some_and(|now| now == document) {
                 self.board.publish_more(&path, &document, &findings);
@@ -174,7 +174,7 @@ impl Look<'_> {
         }
         let session: Session<'_, Shapes> = Session::new(self.project, self.shapes.clone());
         let mut findings = session.analyse(&self.project.view(path, document.text.as_bytes())).findings;
-        // What the other thread finds too, it tells.
+        // What the other thread finds too, it reports.
         findings.retain(|finding| !finding.rule.is_reported_by(Check::NAME));
         self.shapes.levels.apply(&mut findings);
         // Git knows of saved files.

@@ -10,7 +10,7 @@ use gen_lsp_types::{
 use super::lines::PositionMap;
 use crate::diagnostics::{Finding, Severity, rules};
 
-/// What is told of a document: the findings in it. (Those in files that it includes are told of these.)
+/// What is reported for a document: the findings in it. (Those in files that it includes are reported for these.)
 pub fn diagnostics(findings: &[Finding], path: &Path, uri: &Uri, places: &PositionMap<'_>) -> Vec<Diagnostic> {
     let here = findings.iter().filter(|finding| finding.location.path == path);
     here.map(|finding| diagnostic(finding, path, uri, places)).collect()

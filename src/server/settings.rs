@@ -31,7 +31,7 @@ pub struct ServerSettings {
     pub guard: Option<GuardSettings>,
 }
 
-/// A data file that is held against a program.
+/// A data file that is checked against a program.
 #[derive(Clone, Debug)]
 pub struct DataSettings {
     /// The unit or the name of the file in the program, if it is said.

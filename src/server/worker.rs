@@ -1,6 +1,6 @@
 //! The thread that analyses documents and answers requests.
 //!
-//! What other files tell (their modules, what their functions read) is kept in a session of the analysis. A session
+//! What other files export (their modules, what their functions read) is kept in a session of the analysis. A session
 //! ends when that may have changed: when another document than the one that is edited is to be analysed, or a file was
 //! changed on the disk. The index of modules is made anew only when a file defines other modules than before.
 
@@ -158,7 +158,7 @@ impl Worker<'_> {
     /// Does jobs as long as a session lasts.
     fn serve(&self, session: &Session<'_, Assist>, state: &mut WorkerState, waiting: &WaitingDocuments) -> Next {
         let search = ModuleSearch::new(session.project().options());
-        // The document that was changed since the session began: what it tells others is not known any more.
+        // The document that was changed since the session began: what it exports to others is not known any more.
         let mut edited: Option<PathBuf> = None;
         for _ in 0..LONGEST_SESSION {
             let Some(job) = self.queue.next() else { return Next::Stop };
@@ -247,7 +247,7 @@ impl Worker<'_> {
         self.send(Notification::new("window/logMessage".to_owned(), parameters).into());
     }
 
-    /// Where nobody listens any more, there is nobody to tell.
+    /// Where nobody listens any more, there is nobody to send it to.
     fn send(&self, message: Message) {
         let _ = self.sender.send(message);
     }

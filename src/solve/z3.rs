@@ -122,8 +122,8 @@ fn in_set(set: &IntegerSet, offset: &Int) -> Bool {
     Bool::or(&set.ranges().iter().map(in_range).collect::<Vec<Bool>>())
 }
 
-/// The witness that is told: the one that the native procedure finds, so that it does not depend on which solver found
-/// that there is one. Where that procedure gives up, it is the solver's own.
+/// The witness that is reported: the one that the native procedure finds, so that it does not depend on which solver
+/// found that there is one. Where that procedure gives up, it is the solver's own.
 fn canonical_witness(found: Vec<i64>, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Vec<i64> {
     match Native::default().difference(left, right) {
         Answer::Witness(witness) => witness,

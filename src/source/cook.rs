@@ -87,7 +87,7 @@ pub(super) struct Cooker {
     pub line_hides: bool,
     /// Whether the text at hand is another end of the statement before it, which is left out.
     pub is_fragment: bool,
-    /// Whether text of the statement waits elsewhere (a macro call whose arguments go on in the next line).
+    /// Whether text of the statement is still pending (a macro call whose arguments go on in the next line).
     pub awaiting: bool,
     keep_blanks: bool,
     start: usize,

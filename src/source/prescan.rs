@@ -53,7 +53,7 @@ pub struct PrescanOptions {
     pub include_directories: Vec<PathBuf>,
     /// Macros that are defined from the start, as `NAME` or `NAME=VALUE` (`-D`).
     pub defines: Vec<String>,
-    /// Macros that are defined elsewhere and stand for types.
+    /// Macros that are defined outside of the file and stand for types.
     pub types: Vec<String>,
     /// Whether lines behind the sentinel `!$` are code.
     pub openmp: bool,

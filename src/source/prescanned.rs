@@ -166,7 +166,7 @@ pub struct Prescanned {
     pub is_fypp: bool,
     /// Number of columns that count if it is in fixed form; `None` when all do.
     pub columns: Option<u32>,
-    /// Macros that are defined elsewhere and stand for types, in lower case.
+    /// Macros that are defined outside of the file and stand for types, in lower case.
     pub types: Vec<String>,
     /// The cooked text of all statements, one behind the other.
     pub cooked: Vec<u8>,

@@ -2,8 +2,8 @@
 //! and pointer assignments of a file give to deferred-shape arrays, and those that are declared by expressions.
 //!
 //! Bounds that are no constants may still be the same: `allocate (a(lbound(b, 1):n))`, `allocate (a, source=b)` and
-//! `a = b` copy them. So a lower bound that is not known is told by the array that it is a bound of, or was copied
-//! from.
+//! `a = b` copy them. So a lower bound that is not known is identified by the array that it is a bound of, or was
+//! copied from.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 

@@ -71,7 +71,7 @@ pub struct Derivation {
     pub wraps: bool,
     /// What decides whether it is this value or another one.
     pub selection: IndexSelection,
-    /// The block of statements in which a scalar got this value, where it may have got another one elsewhere.
+    /// The block of statements in which a scalar got this value, where it may have got another one in another block.
     pub origin: Option<BlockId>,
 }
 
@@ -140,7 +140,7 @@ impl Index {
 }
 
 impl Inside {
-    /// Adds what occurs elsewhere.
+    /// Adds what occurs in another index.
     pub fn add(&mut self, other: &Inside) {
         self.variables.extend(&other.variables);
         self.arrays.extend(&other.arrays);

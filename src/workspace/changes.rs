@@ -11,7 +11,7 @@ use super::revision::{self, Revision};
 use crate::diagnostics::paths;
 use crate::source::{SourceText, SourceTexts};
 
-/// What a revision holds, to tell what was changed since.
+/// What a revision holds, to determine what was changed since.
 #[derive(Debug)]
 pub struct Changes {
     /// The files of the revision.

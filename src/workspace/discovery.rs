@@ -64,7 +64,7 @@ impl fmt::Display for PassedOver {
     }
 }
 
-/// What to pass over in directories, besides what is always passed over.
+/// What to pass over in directories, in addition to what is always passed over.
 #[derive(Debug)]
 pub struct Exclusions {
     /// Globs without a slash: they match the name of a file or directory at any depth.

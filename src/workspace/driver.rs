@@ -110,7 +110,7 @@ impl Driver {
         );
         if lacks_modules(&modules, used) {
             let found = self.map(&other_files(), |path| search.look(path).modules);
-            // External functions are those of the files given: elsewhere there may be several programs.
+            // External functions are those of the files given: among the other files there may be several programs.
             let named = found.into_iter().flatten().filter(|module| !module.name.is_empty());
             modules.extend(named);
         }

@@ -1,4 +1,4 @@
-//! The external subroutines of a project by name, and the names of ENTRY statements, told by a quick look at lines.
+//! The external subroutines of a project by name, and the names of ENTRY statements, found by a quick look at lines.
 
 use std::collections::HashMap;
 use std::path::PathBuf;

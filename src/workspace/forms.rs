@@ -31,7 +31,7 @@ pub struct SpecialFiles {
     pub form: Option<FormChoice>,
     /// The columns of a fixed-form line that count, if they are others.
     pub fixed_line_length: Option<FixedLineLength>,
-    /// Macros, defined elsewhere, that stand for types.
+    /// Macros, defined outside of the files, that stand for types.
     pub types: Vec<String>,
     /// Macros that are defined from the start, as `NAME` or `NAME=VALUE`.
     pub defines: Vec<String>,

@@ -149,7 +149,7 @@ impl<'v> LinkedProcedures<'v> {
     }
 }
 
-/// What a file tells others of its procedures.
+/// What a file exports to others of its procedures.
 #[derive(Clone, Debug)]
 pub struct PublicProcedures<P> {
     /// By module (`None` for external ones) and name.

@@ -1,7 +1,7 @@
 //! Whether a file has something that other files may know: a module, a submodule or an external function.
 //!
 //! Only such files are parsed to learn what they define; this look at the bytes costs little and misses none of them.
-//! The word MODULE may come into a preprocessed file from elsewhere: from an included file, or pasted together by a
+//! The word MODULE may come into a preprocessed file from outside: from an included file, or pasted together by a
 //! macro. Where one of these is possible, the file is preprocessed; the included files, which many files share, are
 //! looked at once.
 
@@ -22,9 +22,10 @@ use crate::source::paths_of_included;
 pub struct FileModules {
     /// Those that it has, and its external functions.
     pub modules: Vec<ModuleSummary>,
-    /// The names of those that it uses, as far as they can be told by a look at its text and at what that includes.
+    /// The names of those that it uses, as far as they can be determined by a look at its text and at what that
+    /// includes.
     pub used: HashSet<String>,
-    /// The files that it includes, directly or not, as far as they can be told so.
+    /// The files that it includes, directly or not, as far as they can be determined that way.
     pub included: HashSet<PathBuf>,
 }
 
@@ -94,7 +95,7 @@ impl<'o> ModuleSearch<'o> {
             || (openings.is_preprocessed && self.may_get_module(path, bytes, openings))
     }
 
-    /// Whether a preprocessed file gets a module from elsewhere.
+    /// Whether a preprocessed file gets a module from an included file or a macro.
     fn may_get_module(&self, path: &Path, bytes: &[u8], openings: &Openings) -> bool {
         let defined = || self.options.defines.iter().any(|define| holds_word(define.as_bytes(), b"mod"));
         (defined() || openings.pastes || self.may_include_it(path, &openings.included, &mut HashSet::new()))

@@ -1,4 +1,5 @@
-//! Which statements a text may have that matter to other files, told by a quick look at the beginnings of its lines.
+//! Which statements a text may have that matter to other files, determined by a quick look at the beginnings of its
+//! lines.
 
 use memchr::memmem;
 

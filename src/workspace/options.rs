@@ -10,7 +10,7 @@ use crate::source::prescan::FormChoice;
 /// How files are read.
 #[derive(Clone, Debug, Default)]
 pub struct SourceOptions {
-    /// The source form; [`FormChoice::Auto`] tells it from extension and content.
+    /// The source form; [`FormChoice::Auto`] determines it from extension and content.
     pub form: FormChoice,
     /// Columns of a fixed-form line that count.
     pub fixed_line_length: FixedLineLength,

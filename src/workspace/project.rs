@@ -30,14 +30,14 @@ pub struct Project {
     includers: OnceLock<HashMap<PathBuf, Vec<PathBuf>>>,
     /// Its external subroutines, once they were asked for.
     external_subroutines: OnceLock<ExternalSubroutines>,
-    /// Of files with a subroutine of which there are several, what tells which of them is meant.
+    /// Of files with a subroutine of which there are several, what determines which of them is meant.
     described: Mutex<HashMap<PathBuf, Arc<DescribedFile>>>,
 }
 
 /// What a file says of its external subroutines.
 #[derive(Debug, Default)]
 struct DescribedFile {
-    /// By lower-case name, what tells copies from others.
+    /// By lower-case name, what distinguishes copies from others.
     subroutines: HashMap<String, u64>,
     has_program: bool,
 }
@@ -166,7 +166,7 @@ impl Project {
         are_copies(&definitions).then_some(first.file)
     }
 
-    /// What tells the external subroutines of a file from others of their names.
+    /// What distinguishes the external subroutines of a file from others of their names.
     fn described(&self, file: &Path) -> Arc<DescribedFile> {
         let lock = || self.described.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = lock().get(file).cloned() {

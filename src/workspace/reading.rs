@@ -1,9 +1,9 @@
 //! One file from its bytes to its tree, in the layout in which it is understood best.
 //!
-//! The prescanner tells the source form by extension and content. Where statements are left that are not understood,
-//! the layouts that are possible otherwise are tried: the other form, and fixed form with lines of 132 columns, which
-//! many build systems ask for (`-ffixed-line-length-132`). One of them is taken only when it is clearly better, and a
-//! note says so (F005).
+//! The prescanner determines the source form by extension and content. Where statements are left that are not
+//! understood, the layouts that are possible otherwise are tried: the other form, and fixed form with lines of 132
+//! columns, which many build systems ask for (`-ffixed-line-length-132`). One of them is taken only when it is clearly
+//! better, and a note says so (F005).
 
 use std::path::Path;
 

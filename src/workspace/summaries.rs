@@ -1,5 +1,5 @@
-//! What files tell each other beyond their modules: each is looked at when another file asks for it, and what it tells
-//! is kept.
+//! What files export to each other beyond their modules: each is looked at when another file asks for it, and what it
+//! exports is kept.
 
 use std::cell::Cell;
 use std::collections::HashMap;

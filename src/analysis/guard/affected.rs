@@ -83,7 +83,8 @@ pub enum Concern {
     None,
     /// Its modules are used.
     Modules,
-    /// Its uses of what changed elsewhere are to be compared: it holds a name that connects it with a changed file.
+    /// Its uses of what changed in another file are to be compared: it holds a name that connects it with a changed
+    /// file.
     Mentions,
     /// All its uses are to be compared: what it includes changed.
     Compared,
@@ -128,9 +129,9 @@ pub fn concerns(of_changed: &Words, unchanged: &[Words]) -> Vec<Concern> {
     concerns
 }
 
-/// Leaves of the units of an unchanged file the uses that a change elsewhere can concern, with the loops around them:
-/// arrays that this file does not declare, of a name that a changed file holds, and arguments of procedures that one
-/// defines. `of_changed`: the words of all changed files, before and now.
+/// Leaves of the units of an unchanged file the uses that a change in another file can concern, with the loops around
+/// them: arrays that this file does not declare, of a name that a changed file holds, and arguments of procedures that
+/// one defines. `of_changed`: the words of all changed files, before and now.
 pub fn keep_concerned(units: &mut [UnitSnapshot], of_changed: &Words) {
     let own: FxHashSet<String> = units.iter().map(|unit| top_name(&unit.name).to_owned()).collect();
     let is_concerned = |used: &ArrayUse| match &used.role {

@@ -1,7 +1,8 @@
 //! The uses of arrays in one statement, and the loops that it opens.
 //!
 //! At each reference the walk knows what is done with it ([`UseKind`]): by its access mode and what stands around it.
-//! Which text of the statement is no part of what tells it from others, subscripts and bounds, it notes as spans.
+//! Which text of the statement is no part of what distinguishes it from others, subscripts and bounds, it notes as
+//! spans.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -145,7 +146,7 @@ impl<'r, 't> UseCollector<'r, 't> {
                 DoControl::While(condition) => self.expression(condition, Access::Read),
                 DoControl::Forever => {}
             },
-            // What these do with arrays, the access of each of their names tells.
+            // The access of each of their names determines what these do with arrays.
             declarative!()
             | Kind::PointerAssignment { .. }
             | Kind::Call { .. }

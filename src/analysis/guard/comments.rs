@@ -1,5 +1,5 @@
-//! What the comments of a file say of arrays, with all that is needed to tell what they should say after a change of
-//! layouts.
+//! What the comments of a file say of arrays, with all that is needed to determine what they should say after a change
+//! of layouts.
 //!
 //! Entry point: [`FileComments::new`]. It is plain data, so that the comments of all files that share a region variable
 //! can be looked at together.

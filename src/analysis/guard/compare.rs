@@ -15,7 +15,7 @@ use super::statement::{ComparedStatement, UnitLoops};
 /// What comparing gives.
 #[derive(Clone, Debug, Default)]
 pub struct ProgramComparison {
-    /// The arrays whose layout or declaration changed, or of whose uses something is to be told, by name.
+    /// The arrays whose layout or declaration changed, or of whose uses something is to be reported, by name.
     pub arrays: Vec<ArrayReport>,
     /// Units that are the same.
     pub units: usize,

@@ -2,8 +2,8 @@
 //!
 //! Two ways lead to a new text. A region variable gets a new declaration if all that is connected to it follows the
 //! same change ([`renewals`]) and if everything holds on the changed text. Every other specification whose uses follow
-//! gives way to the inferred one, which is what `check` would write. What belongs to code that stands elsewhere is
-//! told, not edited.
+//! gives way to the inferred one, which is what `check` would write. What belongs to code that stands in an included
+//! file or a macro is reported, not edited.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -53,7 +53,7 @@ impl Comments<'_> {
         };
         let numbered: Vec<(usize, &FileComments)> = files[..own].iter().enumerate().collect();
         found.extend(self.driver.map(&numbered, of_file).into_iter().flatten());
-        // What is included in several files is told once.
+        // What is included in several files is reported once.
         found.sort_by(|one, other| {
             (&one.location, &one.message, inferred(one), one.fix.is_none()).cmp(&(
                 &other.location,

@@ -24,7 +24,7 @@ pub struct Layout {
     /// The rank before.
     pub old_rank: usize,
     /// Whether something says so: the extents, or a use that follows. Else the rank changed, and which dimension is
-    /// which can't be told.
+    /// which can't be determined.
     pub is_known: bool,
 }
 

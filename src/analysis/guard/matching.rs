@@ -2,8 +2,8 @@
 //!
 //! Units are the same if name, kind and file are; what is left over is matched by name, then by how much of their
 //! statements they share. Statements are aligned by their texts without subscripts (so that a refactoring of subscripts
-//! doesn't get in the way), then, between two that are aligned, by what they do; what was moved elsewhere is found by
-//! its text.
+//! doesn't get in the way), then, between two that are aligned, by what they do; what was moved to another place is
+//! found by its text.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, VecDeque};
 use std::hash::Hash;
@@ -93,7 +93,7 @@ impl UnitMatching<'_> {
         for (old, unit) in self.old.iter().enumerate().filter(|(at, _)| self.old_free[*at]) {
             let mut shared: BTreeMap<usize, usize> = BTreeMap::new();
             for statement in unit.statements.iter().filter(|statement| !statement.uses.is_empty()) {
-                // What half the program says tells no unit from another.
+                // What half the program says distinguishes no unit from another.
                 let units = with.get(&statement.hash).filter(|units| units.len() < 64);
                 units.into_iter().flatten().for_each(|&new| *shared.entry(new).or_default() += 1);
             }
@@ -189,7 +189,7 @@ impl<'s> StatementMatching<'s> {
             match (op, level) {
                 (DiffOp::Equal { .. }, _) => {
                     for (old, new) in in_olds.zip(in_news) {
-                        // A loop is told by its variable, that is by its text.
+                        // A loop is identified by its variable, that is by its text.
                         let is_loop = !(self.old[old].loops.is_empty() && self.new[new].loops.is_empty());
                         if level == AlignmentLevel::Head && is_loop {
                             self.old_left.push(old);

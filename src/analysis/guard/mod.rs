@@ -1,7 +1,7 @@
 //! Guard: what a change of array layouts leaves behind.
 //!
 //! A dimension is added to an array, two are swapped, a lower bound moves, and a thousand uses must follow. Guard
-//! compares the program before and after, use by use, and tells those that don't.
+//! compares the program before and after, use by use, and reports those that don't.
 //!
 //! Glossary. *Snapshot*: a program reduced to its arrays and their uses, from sources ([`ProgramRecorder`]) or from a
 //! lock file ([`lock`]). *Layout*: which dimension of an array is which of the old ones, and how indices moved. *Use*:

@@ -48,7 +48,7 @@ pub enum ReadChange {
     Follows {
         /// What became of the dimensions.
         layout: Layout,
-        /// Whether the array may lie elsewhere, seen from the left side, as indices moved.
+        /// Whether the array may lie at other offsets, seen from the left side, as indices moved.
         shift: bool,
     },
     /// Not every use follows.
@@ -131,11 +131,11 @@ fn was_right(comment: &SpecificationComment, read: &ReadArray, layout: &Layout, 
         return false;
     };
     if shift {
-        // Where the bounds of what lies elsewhere would be is not known.
+        // Where the bounds of what lies at other offsets would be is not known.
         if said.approximation != Approximation::Exact {
             return true;
         }
-        // The lowest offsets tell by how much the code lies higher than what is claimed.
+        // The lowest offsets show by how much the code lies higher than what is claimed.
         let by =
             |at: usize| lowest(&code, at).zip(lowest(&claimed, at)).map_or(0, |(now, was)| now.saturating_sub(was));
         let moves: Vec<(usize, i64)> = (0..kept.len()).map(|at| (at, by(at))).collect();
@@ -150,7 +150,7 @@ fn was_right(comment: &SpecificationComment, read: &ReadArray, layout: &Layout, 
     is_lower && is_upper
 }
 
-/// The lowest offset that is told of a dimension.
+/// The lowest offset that is specified of a dimension.
 fn lowest(region: &Unf<IntegerSet>, dimension: usize) -> Option<i64> {
     let of_scheme = |scheme: &Scheme<IntegerSet>| match &scheme.components[dimension] {
         Component::Within(set) => set.ranges().first().map(|range| range.0),

@@ -182,7 +182,7 @@ impl ProgramRecorder<'_> {
     fn concerns(&mut self, before: &Program, now: &Program) -> (BTreeMap<String, Concern>, Words) {
         let old_by_name: HashMap<&String, usize> =
             before.files.iter().enumerate().map(|(at, file)| (&file.name, at)).collect();
-        // A file that can't be read is not the same as any other, and told when it is recorded.
+        // A file that can't be read is not the same as any other, and reported when it is recorded.
         let read = |program: &Program, file: &SourceFile| program.options.files.read(&file.path).ok();
         let words_of = |bytes: Option<Vec<u8>>| bytes.map(|bytes| Words::new(&bytes)).unwrap_or_default();
         let look = |file: &SourceFile| {
@@ -231,7 +231,7 @@ fn by_key(snapshot: &Snapshot) -> HashMap<UnitKey<'_>, &UnitSnapshot> {
 }
 
 /// Lets a unit of the old version hold the statements of the new one where they are the same: most are, and they are
-/// most of what is held.
+/// most of what is stored.
 fn share_statements(unit: &mut UnitSnapshot, now: &HashMap<UnitKey<'_>, &UnitSnapshot>) {
     if let Some(now) = now.get(&key(unit))
         && now.statements == unit.statements

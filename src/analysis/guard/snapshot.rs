@@ -2,7 +2,7 @@
 //! specification.
 //!
 //! A [`Snapshot`] is the whole of what is compared, whether it comes from sources or from a lock file
-//! ([`super::lock`]). What is known besides of sources, the places, is not part of it in the sense of equality.
+//! ([`super::lock`]). What is known of sources in addition, the places, is not part of it in the sense of equality.
 
 use std::borrow::Borrow;
 use std::cell::RefCell;

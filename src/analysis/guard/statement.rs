@@ -76,8 +76,8 @@ impl<'s> ComparedStatement<'_, 's> {
         &self.unit.statements[self.at]
     }
 
-    /// Judges every use of the statement; those of arrays that didn't change are told only if they differ. Gives the
-    /// arrays of which something else may have changed.
+    /// Judges every use of the statement; those of arrays that didn't change are reported only if they differ. Gives
+    /// the arrays of which something else may have changed.
     pub fn into_arrays(self, arrays: &mut BTreeMap<String, ArrayReport>) -> Vec<Suspicion> {
         let mut verdicts = self.verdicts();
         let suspicions = self.by_regions(&mut verdicts);
@@ -230,7 +230,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let Some((first, expected)) = runs.first() else { return };
         // Where a vector subscript runs over a dimension too, the numbers differed before.
         for (at, run) in runs.iter().filter(|(_, run)| run.before == expected.before && *run != *expected) {
-            // The one to blame is the one that changed; what differs already is told so.
+            // The one to blame is the one that changed; what differs already is reported as such.
             let changed = if self.changes.is_changed(&uses[*at].array) { *at } else { *first };
             if verdicts[changed].class >= UseClass::NotCompared {
                 let what =
@@ -307,7 +307,7 @@ impl<'s> ComparedStatement<'_, 's> {
         suspicions
     }
 
-    /// What to tell when the specification of an array is not the old one transformed: the uses whose index in a new
+    /// What to report when the specification of an array is not the old one transformed: the uses whose index in a new
     /// dimension is another than that of most uses in the unit, else the whole statement at one of its uses.
     fn suspicion(&self, used: &ArrayUse, before: &Specified, now: &Specified, layout: &Layout) -> Suspicion {
         let notes = vec![format!("it was '{}'", before.text), format!("it is '{}'", now.text)];
@@ -407,7 +407,7 @@ pub(super) struct Suspicion {
 }
 
 impl Suspicion {
-    /// Tells it, unless a use that flows to the statement may be the cause, which is told then.
+    /// Reports it, unless a use that flows to the statement may be the cause, which is reported then.
     pub fn report(self, arrays: &mut BTreeMap<String, ArrayReport>) {
         let array = ArrayReport::of_use(arrays, &self.used);
         let is_suspicious = |used: &ComparedUse| used.class < UseClass::NotCompared && used.unit == self.unit;

@@ -575,7 +575,7 @@ fn what_was_not_understood_is_told() {
     assert_eq!(comparison.not_understood, 1);
 }
 
-/// Of an unchanged file what a change elsewhere can concern is kept, with the loops around it.
+/// Of an unchanged file what a change in another file can concern is kept, with the loops around it.
 #[test]
 fn uses_that_no_changed_file_names_are_dropped() {
     let changed =

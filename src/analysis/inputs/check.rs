@@ -1,4 +1,4 @@
-//! Holds data files against a reading plan: follows its steps, reads what they read, and says what is wrong with it.
+//! Checks data files against a reading plan: follows its steps, reads what they read, and says what is wrong with it.
 //!
 //! What is wrong counts as unknown from there on. Where it is not known any more how a file goes on (a count of rounds
 //! that is no number, a branch that depends on a value that can't be read) nothing more is said of it.
@@ -80,7 +80,7 @@ impl OpenDataFile<'_> {
     }
 }
 
-/// What came of holding data against a plan.
+/// What came of checking data against a plan.
 #[derive(Debug, Default)]
 pub struct CheckedData {
     /// What is wrong.
@@ -97,10 +97,10 @@ pub(super) const GROUP_BITS: u32 = 24;
 const MOST_BACKSPACES: usize = 1000;
 /// The most rounds in a row of a repetition without a count that get no further in the files than an earlier one.
 const MOST_IDLE_ROUNDS: usize = 1000;
-/// The most facts that are told.
+/// The most facts that are reported.
 pub(super) const MOST_FACTS: usize = 1000;
 
-/// Holds data files against a plan.
+/// Checks data files against a plan.
 pub fn check(plan: &Plan, data: &[DataPath]) -> CheckedData {
     let mut checked = CheckedData::default();
     let mut files: Vec<Option<(usize, OpenDataFile<'_>)>> = plan.files.iter().map(|_| None).collect();
@@ -548,7 +548,7 @@ fn may_leave(step: &Step, around: usize) -> bool {
     }
 }
 
-/// Whether a step reads, or may lead elsewhere.
+/// Whether a step reads, or may transfer control.
 fn may_read(step: &Step) -> bool {
     match step {
         Step::Set(..) | Step::Allocate(..) | Step::Forget(_) => false,

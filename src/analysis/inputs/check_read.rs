@@ -1,5 +1,5 @@
-//! How a READ step is followed: its items or its group are read from the data file, stored, and held against what the
-//! program needs.
+//! How a READ step is followed: its items or its group are read from the data file, stored, and checked against what
+//! the program needs.
 
 use std::rc::Rc;
 
@@ -261,7 +261,7 @@ impl<'p> Checker<'p, '_> {
         }
     }
 
-    /// Tells a bad value; true when the program catches it and goes on.
+    /// Reports a bad value; true when the program catches it and goes on.
     fn bad(
         &mut self,
         read: &'p ReadStep,
@@ -403,10 +403,10 @@ impl<'p> Checker<'p, '_> {
         Some(NamelistVariable { name, data_type: variable.data_type?, bounds, dimensions })
     }
 
-    /// Holds the values against the conditions behind a READ.
+    /// Checks the values against the conditions behind a READ.
     fn needs(&mut self, read: &'p ReadStep) {
         for need in &read.needs {
-            // Several elements of an array may break a condition: each is told.
+            // Several elements of an array may break a condition: each is reported.
             for _ in 0..if need.is_approximate { 1 } else { MOST_FACTS } {
                 let evaluator = self.evaluator(false);
                 if evaluator.truth(&need.condition) != Some(false) {
@@ -449,7 +449,7 @@ impl<'p> Checker<'p, '_> {
 /// How a READ ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Ended {
-    /// With values, or with bad ones that were told.
+    /// With values, or with bad ones that were reported.
     Read,
     /// At the end of the file.
     End,

@@ -1,4 +1,4 @@
-//! Data files that are held against a plan, and what is wrong with them.
+//! Data files that are checked against a plan, and what is wrong with them.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -7,7 +7,7 @@ use super::data::DataPosition;
 use super::plan::{Caught, FailurePoint, PlanSite, Step};
 use super::value::DataType;
 
-/// A data file to be held against a plan.
+/// A data file to be checked against a plan.
 #[derive(Clone, Debug)]
 pub struct DataPath {
     /// The index of the file of the plan.

@@ -131,7 +131,7 @@ impl FileSearch<'_, '_> {
             let opens: Vec<usize> = opens.map(|open| self.index(Connection::Open(open))).collect();
             let of = match (opens.first(), unit) {
                 // Standard input, or a file that is opened in its place (`prog -in file`): it is the program's input
-                // either way, unless standard input is read besides.
+                // either way, unless standard input is read as well.
                 (Some(&first), IoUnit::STANDARD_INPUT) if opens.len() < sources.len() => {
                     let default = self.find(Connection::Default(unit));
                     if default.is_some_and(|default| self.root(default) != self.root(first)) {

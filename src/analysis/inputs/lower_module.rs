@@ -1,4 +1,4 @@
-//! Namelist groups, and what a module tells the units of other files: these groups, and initial values.
+//! Namelist groups, and what a module exports to the units of other files: these groups, and initial values.
 
 use super::code::{GroupVariable, Module, ReadForm, UNKNOWN_GROUP, UsedGroup};
 use super::lower::Lower;

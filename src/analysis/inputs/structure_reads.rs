@@ -26,7 +26,7 @@ impl Structure<'_, '_> {
         let error = read.error.map(|error| self.caught(error, join, read.next));
         let site = self.program.nodes[node].site;
         let needs = self.needs.get(&node).map_or(&[] as &[_], Vec::as_slice);
-        // What is needed where the branch to the READ is not taken is nothing to tell there.
+        // What is needed where the branch to the READ is not taken is not worth reporting there.
         let defined = reads::defined(read);
         let is_tested = |part: &DataExpression| {
             self.tested.contains(part) && !part.has_unknown() && !part.mentions(&|it| defined.contains(&it))

@@ -16,7 +16,7 @@ pub(super) struct CallTarget {
     pub(super) is_entry: bool,
 }
 
-/// The identity of a procedure, and whether it is entered elsewhere.
+/// The identity of a procedure, and whether it is entered at an ENTRY statement.
 pub(super) type TargetKey = (usize, bool);
 
 impl CallTarget {
@@ -24,7 +24,7 @@ impl CallTarget {
         &self.code.procedures[self.index]
     }
 
-    /// What tells it from the other procedures of a program, whose files are all kept while it is put together.
+    /// What distinguishes it from the other procedures of a program, whose files are all kept while it is put together.
     pub(super) fn key(&self) -> TargetKey {
         (std::ptr::from_ref(self.procedure()).addr(), self.is_entry)
     }
@@ -39,7 +39,7 @@ pub(super) struct Deeds {
     pub(super) stops: bool,
     /// Whether they call procedures that are not known.
     pub(super) is_unknown: bool,
-    /// Whether they call some that are named elsewhere.
+    /// Whether they call some indirectly, through dummy procedures or pointers.
     pub(super) is_indirect: bool,
     /// Whether the procedure itself changes what it is given.
     pub(super) changes_arguments: bool,
@@ -66,7 +66,7 @@ pub(super) fn is_known_outside(of: &ProcedureCode, code: &CodeVariable) -> bool 
     }
 }
 
-/// The nodes of a procedure that can be reached; all, if it is entered elsewhere.
+/// The nodes of a procedure that can be reached; all, if it is entered at an ENTRY statement.
 pub(super) fn reached(of: &ProcedureCode, is_entry: bool) -> Vec<CodeNodeId> {
     if is_entry { (0..of.nodes.len()).collect() } else { in_order(&of.nodes, of.entry) }
 }

@@ -96,7 +96,7 @@ impl Assembly<'_> {
         NodeKind::Branch(DataExpression::Unknown, stop, next)
     }
 
-    /// A call of a procedure that is named elsewhere: which these are is known in the end.
+    /// An indirect call (of a dummy procedure or a pointer): which procedures it may mean is known in the end.
     pub(super) fn indirect(&mut self, call: Unfollowed) -> NodeKind {
         let node = self.add(call.site, NodeKind::Pass(call.next));
         self.indirect.push((node, call));

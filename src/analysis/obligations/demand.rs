@@ -108,7 +108,7 @@ pub struct BoundedSubscript {
     pub upper: Option<Term>,
 }
 
-/// An array that a statement names, of whose extents an equality may be told.
+/// An array that a statement names, of whose extents an equality may be reported.
 #[derive(Clone, Debug)]
 pub struct NamedArray {
     /// Its name.

@@ -15,7 +15,7 @@ use super::unit::SymbolicUnit;
 
 /// The most by which extents may differ that are said to be nearly equal: borders of stencils are not wider.
 const LARGEST_SLACK: i64 = 8;
-/// A size beyond what tests for small cases let through: what is nearly equal only below it is not told.
+/// A size beyond what tests for small cases let through: what is nearly equal only below it is not reported.
 const LARGE: i64 = 1000;
 
 /// An equality that may be needed.
@@ -23,12 +23,12 @@ struct Candidate {
     equality: Equality,
     /// The other extent, or 1.
     other: Term,
-    /// That the two differ by more than what is told of.
+    /// That the two differ by more than what is reported.
     far: Condition,
 }
 
 impl Candidate {
-    /// That two extents of an array are equal, or that one is 1; `None` if it needs no program to tell.
+    /// That two extents of an array are equal, or that one is 1; `None` if that can be decided without the program.
     fn new(array: &NamedArray, left: (usize, Term), right: Option<(usize, Term)>) -> Option<Self> {
         let (other, largest) = match &right {
             Some((_, term)) => (term.clone(), LARGEST_SLACK),
@@ -73,8 +73,8 @@ impl SymbolicUnit<'_> {
             if self.is_small_case(reached, &equality.left.1, &other) {
                 continue;
             }
-            // Where an array that comes from elsewhere must have so many elements each way, that is what it is to be
-            // like.
+            // Where an array whose shape comes from a caller or from code that is not followed must have so many
+            // elements each way, that is what it is to be like.
             let is_given = self.is_given(&equality.left.1) && self.is_given(&other);
             if is_given && self.only_value(&Condition::all(with_parts.iter().cloned()), &other).is_some() {
                 continue;
@@ -85,7 +85,7 @@ impl SymbolicUnit<'_> {
             if !self.solver.is_possible(&[Condition::all(with_equality)]) {
                 continue;
             }
-            // What follows from earlier statements alone is not told here.
+            // What follows from earlier statements alone is not reported here.
             let unequal = equality.condition().not();
             let without = premises.iter().chain(&known).chain([reached]).cloned().chain([unequal]);
             let without = Condition::all(without);

@@ -97,7 +97,7 @@ impl SymbolicUnit<'_> {
         met
     }
 
-    /// What is missing for an equality to be told: what a statement is reached under may say that it holds. What is
+    /// What is missing for an equality to be reported: what a statement is reached under may say that it holds. What is
     /// enough is a way to the statement without what may say so.
     pub(super) fn gap_of_equality(
         &mut self,

@@ -17,7 +17,7 @@ enum TypeCategory {
     Structure,
 }
 
-/// Whether a reference in a statement may be one to a specific procedure, as far as its arguments tell.
+/// Whether a reference in a statement may be one to a specific procedure, as far as its arguments show.
 pub fn may_mean(
     tree: &Tree,
     resolved: &Resolved,

@@ -85,7 +85,7 @@ impl SymbolicUnit<'_> {
     }
 
     /// Whether the last iteration of a loop may demand more than the first, though the demand does not speak of what it
-    /// counts: a test does besides the two of its range, or a value may that is defined in it.
+    /// counts: a test other than the two of its range does, or a value may that is defined in it.
     fn may_differ_at_last(&self, region: LoopRegionId, reached: &Condition, condition: &Condition) -> bool {
         let tests = |place: Place| {
             reached.conjuncts().iter().filter(|part| part.mentions(place)).map(Condition::size).sum::<usize>()

@@ -181,7 +181,7 @@ impl<'t> SymbolicUnit<'t> {
         }
         judged.oddities = unit.certain_oddities(&judged.reached, oddities);
         if !judged.open.is_empty() {
-            // An equality is told of the array that most is demanded of.
+            // An equality is reported for the array that most is demanded of.
             arrays.sort_by_key(|array| std::cmp::Reverse(judged.open_subscripts_of(&array.name)));
             let facts = unit.decide(&mut judged, &operands, &arrays);
             // Where control never comes, everything is certain.
@@ -447,7 +447,7 @@ impl<'t> SymbolicUnit<'t> {
     }
 }
 
-/// Whether a verdict is told as certain.
+/// Whether a verdict is reported as certain.
 fn is_reported(verdict: &Verdict) -> bool {
     match verdict {
         Verdict::Fails(..) | Verdict::Contradicts(_) | Verdict::OnlyIf(_) => true,
@@ -455,7 +455,7 @@ fn is_reported(verdict: &Verdict) -> bool {
     }
 }
 
-/// The rule that a verdict is told by, of a statement whose demands have rules of these codes.
+/// The rule that a verdict is reported by, of a statement whose demands have rules of these codes.
 pub fn is_of_callee(judged: &Judged, rule: &'static Rule) -> bool {
     judged.open.iter().all(|&number| judged.demands[number].rule == rule)
 }

@@ -7,7 +7,7 @@
 //! whatever the values, it fails whenever the statement is reached, or it is taken for granted. What a procedure takes
 //! for granted is plain data ([`ProcedureSummary`]), which becomes a demand where the procedure is called (`call`);
 //! what it tests before it comes back is known behind the call (`returns`). Which procedure a generic name means, the
-//! arguments tell (`generic`).
+//! arguments determine (`generic`).
 //!
 //! Glossary. *Place*: an integer (or truth value) of which a unit knows nothing but what is said of it. *Region*: a
 //! loop, or the unit. *Opaque*: not followed. *Exact*: not depending on what is opaque.

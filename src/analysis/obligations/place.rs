@@ -26,7 +26,7 @@ pub struct PlaceInfo {
 pub enum PlaceOrigin {
     /// It is there when the unit is entered.
     Entry(Arc<EntryValue>),
-    /// An array has it as an element when the unit is entered; no caller is told of it.
+    /// An array has it as an element when the unit is entered; it is passed on to no caller.
     Element,
     /// A loop counts it.
     Counted,
@@ -39,7 +39,7 @@ pub enum PlaceOrigin {
     Data(ThinVec<Place>),
 }
 
-/// A value that is there when a unit is entered, told so that a caller knows which of its own it is.
+/// A value that is there when a unit is entered, described so that a caller knows which of its own it is.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct EntryValue {
     /// The variable.

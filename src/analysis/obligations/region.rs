@@ -1,10 +1,10 @@
 //! The loops of a unit as regions of its statements: each iteration of a region gives values of their own to the places
 //! that come about in it.
 //!
-//! Besides DO constructs these are the loops that GO TO makes: what lies between a statement and a later one from
-//! which control goes back to it. Where such loops overlap, or control jumps into one, the region is made as large as
-//! all of that, and an iteration may begin at each statement that control goes back to. A unit in which control jumps
-//! into a DO construct, which the standard forbids (11.1.2.1), is not followed.
+//! In addition to DO constructs these are the loops that GO TO makes: what lies between a statement and a later one
+//! from which control goes back to it. Where such loops overlap, or control jumps into one, the region is made as large
+//! as all of that, and an iteration may begin at each statement that control goes back to. A unit in which control
+//! jumps into a DO construct, which the standard forbids (11.1.2.1), is not followed.
 
 use std::rc::Rc;
 

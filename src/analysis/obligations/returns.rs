@@ -15,7 +15,7 @@ use super::state::SymbolicState;
 use super::summary::Returns;
 use super::unit::SymbolicUnit;
 
-/// Comparisons in the condition under which a procedure comes back that callers are told.
+/// Comparisons in the condition under which a procedure comes back that are passed on to callers.
 const LARGEST_RETURN: usize = 20;
 
 impl SymbolicUnit<'_> {

@@ -42,7 +42,7 @@ pub struct ArrayElement {
 /// their tables until one of them is changed.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct SymbolicState {
-    /// The values of scalar variables, told by their names as arrays are.
+    /// The values of scalar variables, keyed by their names as arrays are.
     pub scalars: Rc<BTreeMap<ArrayKey, Term>>,
     /// The shapes of arrays that change theirs; `None` if nothing is known of it.
     pub arrays: Rc<BTreeMap<ArrayKey, Option<Dimensions>>>,

@@ -166,7 +166,7 @@ impl<'t> SymbolicUnit<'t> {
             }
             _ => {}
         }
-        // The components of a structure are allocated anew, or point elsewhere (10.2.1.3).
+        // The components of a structure are allocated anew, or point to other targets (10.2.1.3).
         if self.is_structure(id, target) {
             self.forget_components(state, &key);
         }
@@ -420,8 +420,8 @@ impl<'t> SymbolicUnit<'t> {
         text
     }
 
-    /// Gives the arrays that a variable is or has, and that may be allocated or point elsewhere, shapes that are not
-    /// known.
+    /// Gives the arrays that a variable is or has, and that may be allocated or point to other targets, shapes that are
+    /// not known.
     pub fn havoc_arrays(
         &mut self,
         before: &SymbolicState,

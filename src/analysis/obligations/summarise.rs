@@ -14,13 +14,13 @@ use super::state::DimensionBounds;
 use super::summary::{Assumption, DummySummary, ProcedureSummary, Returns, SummaryParts};
 use super::unit::SymbolicUnit;
 
-/// Assumptions of a procedure that are told to its callers.
+/// Assumptions of a procedure that are passed on to its callers.
 const MOST_ASSUMPTIONS: usize = 40;
 
-/// Comparisons in an assumption that callers are told as a condition.
+/// Comparisons in an assumption that is passed on to callers as a condition.
 const LARGEST_ASSUMPTION: usize = 80;
 
-/// The places of a procedure that are told, with new numbers.
+/// The places of a procedure that are passed on, with new numbers.
 #[derive(Default)]
 struct Numbering {
     numbers: FxHashMap<Place, Place>,
@@ -134,7 +134,7 @@ pub fn summarise(
             let guard = Condition::all([of.reached.clone(), demand.guard.clone()]);
             // All that follows from the demands of the statement, as they are judged together.
             let condition = Condition::all(of.parts.iter().cloned());
-            // What is called before may end the program, under conditions that are not told.
+            // What is called before may end the program, under conditions that are not passed on.
             let is_exact = matches!(of.verdict, Verdict::Assumed)
                 && guard.size() + condition.size() <= LARGEST_ASSUMPTION
                 && unmodelled_end.is_none_or(|first| first >= of.statement)
@@ -144,7 +144,7 @@ pub fn summarise(
             }
             let others = of.open[1..].iter().map(|&number| (of.demands[number].rule, text(unit, of, number))).collect();
             let text = text(unit, of, number);
-            // Of what is not exact callers are told no more than the text.
+            // Of what is not exact no more than the text is passed on to callers.
             let mut exported = |condition: Condition| match is_exact {
                 true => numbering.numbered(unit, &condition),
                 false => Some(Condition::True),

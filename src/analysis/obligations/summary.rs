@@ -35,7 +35,7 @@ pub struct ProcedureSummary {
     pub result: Option<Vec<Term>>,
     /// What it takes for granted.
     pub assumptions: Vec<Assumption>,
-    /// The equalities of extents that are told where they are needed, in the order of the statements.
+    /// The equalities of extents that are reported where they are needed, in the order of the statements.
     pub equalities: Vec<Condition>,
     /// The places that the terms here speak of, by their numbers.
     pub places: Vec<PlaceInfo>,
@@ -51,7 +51,7 @@ pub struct Returns {
 }
 
 impl ProcedureSummary {
-    /// A procedure of which no more is known: it takes nothing for granted that is told, and comes back.
+    /// A procedure of which no more is known: it takes nothing for granted that is passed on, and comes back.
     pub fn expected(parts: SummaryParts) -> Self {
         let SummaryParts { name, file, is_elemental, dummies, result, shared_changes, may_stop, has_stop } = parts;
         ProcedureSummary {
@@ -105,7 +105,7 @@ pub struct SharedChanges {
     of_modules: BTreeSet<Arc<str>>,
 }
 
-/// Variables of modules that a procedure changes and that are told one by one.
+/// Variables of modules that a procedure changes and that are listed one by one.
 const MOST_SHARED: usize = 512;
 
 impl SharedChanges {
@@ -169,7 +169,7 @@ pub struct DummySummary {
     pub name: String,
     /// Whether the procedure may give it another value.
     pub is_changed: bool,
-    /// Its type, if it is known; those that files number are not told.
+    /// Its type, if it is known; those that files number are not passed on.
     pub type_: Option<SymbolType>,
     /// Whether it is a structure.
     pub is_structure: bool,
@@ -217,7 +217,7 @@ impl Assumption {
     }
 }
 
-/// Demands of one statement that are told where it is called.
+/// Demands of one statement that are reported where it is called.
 const MOST_TEXTS: usize = 3;
 
 /// What is known of the procedures that a file calls.

@@ -55,7 +55,7 @@ pub struct SymbolicUnit<'t> {
     pub stopping_calls: Vec<FlowPosition>,
     /// For the places that say whether a call that is made under some condition returns, that condition.
     pub leading_to_calls: FxHashMap<Place, Condition>,
-    /// The first statement with a call that may end the program under conditions that are not told there.
+    /// The first statement with a call that may end the program under conditions that are not known there.
     pub(super) unmodelled_end: Option<StatementId>,
     /// What must hold as calls came back.
     pub(super) came_back: FxHashSet<Condition>,

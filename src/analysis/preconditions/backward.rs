@@ -2,9 +2,10 @@
 //!
 //! What a block *needs* is a formula over the values at its beginning: if it holds there, then the condition that is
 //! asked for holds whenever control passes its statement. It follows from what the blocks behind it need. A way that
-//! always fails elsewhere needs nothing and decides nothing ([`Precondition`] is `None`): of a chain of checks each is
-//! told as if those before it had passed. A loop is entered once; its iterations are one formula for all values of its
-//! counter, or, if it does not count, a formula that taking it through the loop once more does not change.
+//! always fails at another place needs nothing and decides nothing ([`Precondition`] is `None`): of a chain of checks
+//! each is described as if those before it had passed. A loop is entered once; its iterations are one formula for all
+//! values of its counter, or, if it does not count, a formula that taking it through the loop once more does not
+//! change.
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
@@ -25,7 +26,7 @@ use super::unit::PreconditionContext;
 use crate::flow::{BlockId, FlowPosition};
 use crate::syntax::StatementKind;
 
-/// What is needed at a point; `None`: whatever is true, all ways from here fail elsewhere.
+/// What is needed at a point; `None`: whatever is true, all ways from here fail at another place.
 pub type Precondition = Option<Formula>;
 
 /// What is asked for.
@@ -35,7 +36,7 @@ pub struct Goal {
     pub at: Option<(FlowPosition, bool, Formula)>,
     /// What is needed where the unit returns.
     pub at_return: Formula,
-    /// Whether a failure elsewhere is no failure here: then each way counts.
+    /// Whether a failure at another place is no failure here: then each way counts.
     pub counts_all_ways: bool,
 }
 
@@ -489,7 +490,8 @@ impl Propagation<'_, '_, '_> {
 pub(super) fn chosen(needs: Vec<(Formula, Precondition)>) -> Precondition {
     let mut needed: Vec<(Formula, Formula)> =
         needs.into_iter().filter_map(|(condition, need)| Some((condition, need?))).collect();
-    // What is left when no other condition holds is where nothing is needed, so that the others are told as they are.
+    // What is left when no other condition holds is where nothing is needed, so that the others are expressed as they
+    // are.
     needed.sort_by_key(|(_, need)| need.is_logical(true));
     let mut needed = needed.into_iter().rev();
     let (_, mut made) = needed.next()?;

@@ -25,7 +25,7 @@ use crate::solve::conditions::SharedAnswers;
 use crate::syntax::{DummyArgument, Name, Reference, StatementId, UnitId};
 use crate::workspace::{FileView, PublicProcedures, SummaryLookup};
 
-/// What a file tells others.
+/// What a file exports to others.
 #[derive(Clone, Debug, Default)]
 pub struct PreconditionSummary {
     /// The procedures.

@@ -7,7 +7,7 @@ use super::formula::{Formula, SourceLocation, Type, VariableRoot};
 use super::passed::ExternalArgument;
 use crate::syntax::Intent;
 
-/// A procedure, told without spans into trees.
+/// A procedure, described without spans into trees.
 #[derive(Clone, Debug, Default)]
 pub struct ProcedureContract {
     /// Its name, lower case.
@@ -148,7 +148,7 @@ pub enum GivenUp {
 }
 
 impl GivenUp {
-    /// As it is told.
+    /// As it is printed.
     pub fn text(self) -> &'static str {
         match self {
             GivenUp::TooLarge => "too large",

@@ -219,7 +219,7 @@ impl FailingStatement<'_, '_> {
             return Vec::new();
         }
         let binding = ArgumentAssociation::new(self.unit, self.id, reference, &callee, procedure);
-        // What is known in part only is told one call further, and not of all those who call the caller.
+        // What is known in part only is passed on one call further, and not to all those who call the caller.
         let is_passed_on =
             |requirement: &&Requirement| requirement.via.is_empty() || !requirement.condition.has_unknown();
         let passed_on = procedure.requirements.iter().filter(is_passed_on);

@@ -53,7 +53,7 @@ const MOST_VALUES: usize = 24;
 /// A value that is given back is no larger.
 const LARGEST_VALUE: u32 = 120;
 
-/// A condition that is larger is not told of callers: theirs would not be read any more.
+/// A condition that is larger is not passed on to callers: theirs would not be read any more.
 const LARGEST_END: u32 = 60;
 
 /// A unit with more failures is not asked which of them can't happen.
@@ -86,7 +86,7 @@ pub fn summarise(
         });
         on_entry.push(condition.clone());
         let Some(mut condition) = condition else { continue };
-        // What can't happen, because of what was checked before, is not told.
+        // What can't happen, because of what was checked before, is not reported.
         let is_exact = condition.unknown().is_none() && failures.all.len() <= MOST_FAILURES;
         let is_dead = || {
             let strict = backward.on_entry(&Goal::avoiding(failure).counting_all_ways()).flatten();

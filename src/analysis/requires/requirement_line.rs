@@ -1,5 +1,5 @@
-//! Requirements as a person is told them: conditions that are equal once for all calls that lead to one failing place,
-//! and long ones that are not exact by their number only, together for each place.
+//! Requirements as they are printed for a person: conditions that are equal once for all calls that lead to one failing
+//! place, and long ones that are not exact by their number only, together for each place.
 
 use std::collections::HashMap;
 use std::ops::RangeInclusive;
@@ -8,25 +8,25 @@ use super::findings::place;
 use crate::analysis::preconditions::text::text;
 use crate::analysis::preconditions::{Formula, Kind, Requirement, SourceLocation, Undecided};
 
-/// Approximate conditions are told in so many characters; of several longer ones at one failing place only how many
+/// Approximate conditions are printed in so many characters; of several longer ones at one failing place only how many
 /// there are.
 const LONGEST: usize = 80;
 
-/// One alone at its failing place is told in so many.
+/// One alone at its failing place is printed in so many.
 const LONGEST_ALONE: usize = 400;
 
-/// What requirements of one line have in common: whether they are exact, the condition if it is told, failing place and
-/// message.
+/// What requirements of one line have in common: whether they are exact, the condition if it is printed, failing place
+/// and message.
 type Key<'p> = (bool, Option<String>, &'p SourceLocation, Option<&'p str>);
 
 /// One line of a listing.
 #[derive(Debug)]
 pub struct RequirementLine<'p> {
-    /// The requirements that it tells: several at one failing place, in the order of the procedure.
+    /// The requirements that it reports: several at one failing place, in the order of the procedure.
     requirements: Vec<&'p Requirement>,
     /// Their condition, if it is one and short enough.
     condition: Option<String>,
-    /// Of conditions that are not told: how many parts they have.
+    /// Of conditions that are not printed: how many parts they have.
     parts: RangeInclusive<usize>,
 }
 

@@ -18,7 +18,7 @@ use crate::workspace::{Asks, FileView, SummaryLookup};
 pub struct ShapeOptions {
     /// What decides conditions.
     pub solver: DecisionProcedure,
-    /// Whether to tell also what fails for some values.
+    /// Whether to also report what fails for some values.
     pub possible: bool,
     /// The rules that comments can name.
     pub rules: Registry,

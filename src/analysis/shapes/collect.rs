@@ -297,7 +297,7 @@ impl DemandCollector {
         if is_scalar { Some(Vec::new()) } else { result_shape(point, reference) }
     }
 
-    /// A part of a reference that is an array: its subscripts are held against its bounds.
+    /// A part of a reference that is an array: its subscripts are checked against its bounds.
     fn array_part(&mut self, point: &mut Point<'_, '_>, reference: &Reference, at: usize, span: Span) -> Extents {
         let part = &reference.parts[at];
         let shortened = (at + 1 < reference.parts.len())
@@ -340,7 +340,7 @@ impl DemandCollector {
         extents
     }
 
-    /// Notes an array, of whose extents an equality may be told.
+    /// Notes an array, of whose extents an equality may be reported.
     fn name_array(&mut self, point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) {
         let name = array_name(point, array);
         if self.found.arrays.iter().all(|known| known.name != name) {

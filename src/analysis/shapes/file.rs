@@ -44,7 +44,7 @@ impl DemandSource for ShapeSource {
 #[derive(Default)]
 struct UnitShapes {
     findings: Vec<Finding>,
-    /// Those that tell of an equality, in the order of the statements.
+    /// Those that report an equality, in the order of the statements.
     equalities: Vec<Finding>,
     counts: VerdictCounts,
     undecided: Vec<UndecidedStatement>,

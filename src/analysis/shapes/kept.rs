@@ -1,4 +1,4 @@
-//! What is kept of a file over a run: what others must know of its procedures, and what is told of it when its turn
+//! What is kept of a file over a run: what others must know of its procedures, and what is reported of it when its turn
 //! comes.
 
 use std::cell::LazyCell;

@@ -23,7 +23,7 @@ pub fn demands(point: &mut Point<'_, '_>) -> Demands {
     if !tree.hides(point.statement) {
         let headers = forall_headers(point);
         collector.within_foralls(point, &headers, kind);
-        // What the statement demands itself is told first.
+        // What the statement demands itself is reported first.
         collector.found.demands.sort_by_key(|demand| matches!(demand.subject, Subject::Callee { .. }));
     }
     collector.found

@@ -43,7 +43,7 @@ impl UnitAnalysis<'_> {
     }
 
     /// Takes what is known beforehand of procedures that call each other in a ring: each may change what any of them
-    /// changes, or what they call besides, and all that it may change of its arguments.
+    /// changes, or what else they call, and all that it may change of its arguments.
     pub(super) fn expect_ring(&self, ring: &[UnitId]) {
         let expected = ring.iter().filter_map(|&unit| Some((unit, self.expected(unit)?)));
         let expected: Vec<(UnitId, ProcedureSummary)> = expected.collect();
@@ -61,7 +61,7 @@ impl UnitAnalysis<'_> {
         expect(&changes);
     }
 
-    /// What is known of a procedure beforehand, apart from what it changes besides its arguments.
+    /// What is known of a procedure beforehand, apart from what it changes in addition to its arguments.
     fn expected(&self, id: UnitId) -> Option<ProcedureSummary> {
         let subprogram = self.context.linked.own.subprogram(id)?;
         let mut parts = self.with_unit(id, |unit| self.declared_parts(unit, subprogram, may_be_changed)).ok()?;

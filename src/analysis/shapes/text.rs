@@ -163,7 +163,7 @@ fn in_iteration(unit: &SymbolicUnit<'_>, term: &Term, instance: Option<&Instance
     substitute(term, &replace).unwrap_or_else(|| term.clone())
 }
 
-/// ` at i = 1`: the iterations of an instance whose counters are told.
+/// ` at i = 1`: the iterations of an instance whose counters are printed.
 fn iteration_text(unit: &SymbolicUnit<'_>, instance: &Instance) -> String {
     let mut parts = Vec::new();
     for iteration in &instance.iterations {

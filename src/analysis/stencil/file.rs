@@ -160,7 +160,7 @@ impl StencilFile<'_> {
         }
     }
 
-    /// All that is held against each other.
+    /// All that is checked against each other.
     pub fn check_input<'s>(&'s self, scopes: &'s RegionScopes<'s>) -> CheckInput<'s> {
         CheckInput {
             scopes,

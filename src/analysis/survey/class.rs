@@ -137,7 +137,7 @@ impl RightClass {
     }
 }
 
-/// All that is told of how one computation reads one array. Every table of section 2 is a sum over these.
+/// All that is recorded of how one computation reads one array. Every table of section 2 is a sum over these.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Category {
     /// The left side.

@@ -10,7 +10,7 @@ use crate::analysis::stencil::computations::{Axis, FormedRead, IndexForm};
 /// different factors have nothing in common: `b(i) = a(2*i)`.
 type Scan = (Axis, i64);
 
-/// What is told of how one array is read.
+/// What is recorded of how one array is read.
 #[derive(Clone, Debug)]
 pub struct ReadClasses {
     /// The classes.
@@ -47,7 +47,8 @@ pub fn right_class(reads: &[FormedRead]) -> RightClass {
     }
 }
 
-/// Classifies the reads of one array beside the left side. Of what may be no array at all, nothing is told but that.
+/// Classifies the reads of one array beside the left side. Of what may be no array at all, nothing is recorded but
+/// that.
 pub fn classify(left: Option<&[IndexForm]>, reads: &[FormedRead], is_array: bool) -> ReadClasses {
     let right = if is_array { right_class(reads) } else { RightClass::Other };
     let left_class = left_class(left);

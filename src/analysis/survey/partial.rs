@@ -167,8 +167,8 @@ impl<R: BufRead> PartialReader<R> {
     }
 }
 
-/// Adds partial results up. The same file in two of them is counted once. What is kept besides the sums is a name and a
-/// digest for each file.
+/// Adds partial results up. The same file in two of them is counted once. What is kept in addition to the sums is a
+/// name and a digest for each file.
 #[derive(Debug, Default)]
 pub struct PartialMerge {
     /// The sums.

@@ -9,7 +9,7 @@ use super::class::{Contiguity, Position};
 /// What is read: an offset for each dimension, or everything.
 pub type OffsetVector = Vec<Option<i64>>;
 
-/// Patterns of more points than this are told by their number of dimensions only.
+/// Patterns of more points than this are described by their number of dimensions only.
 pub const MOST_POINTS: usize = 125;
 
 /// Whether the points hang together by steps of one in one dimension. The origin may serve as a stepping stone, whether
@@ -66,7 +66,7 @@ pub fn text(points: &BTreeSet<OffsetVector>) -> String {
     points.iter().map(one).collect::<Vec<_>>().join(" ")
 }
 
-/// The points that a canonical text stands for; `None` if it is none, or tells too many points to list them.
+/// The points that a canonical text stands for; `None` if it is none, or describes too many points to list them.
 pub fn points(text: &str) -> Option<BTreeSet<OffsetVector>> {
     let component = |text: &str| match text {
         "*" => Some(None),

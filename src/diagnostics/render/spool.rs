@@ -4,7 +4,7 @@
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Cursor, Read, Seek, SeekFrom, Write};
 
-/// Bytes that are held in memory, and about as many that are read back at once.
+/// Bytes that are kept in memory, and about as many that are read back at once.
 const BUFFERED: usize = 4 << 20;
 const CHUNK: usize = 64 << 10;
 

@@ -6,7 +6,7 @@
 //! a condition is first tried with those of the one before, a few of them changed (`repair`). The native procedure
 //! (`native`) comes next: it takes apart what has no variable in common, splits cases and eliminates variables, and
 //! answers nearly everything in microseconds; Z3 (`z3`) is asked what is left. Both take the same formula, and the
-//! tests hold them against each other and against all small values.
+//! tests check them against each other and against all small values.
 
 mod answer;
 mod bounds;

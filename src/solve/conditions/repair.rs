@@ -8,7 +8,7 @@ use crate::symbolic::{Atom, Condition, Place, Relation, Term, places_of, value_o
 /// Changes that are tried for one step.
 const MOST_CHANGES: usize = 12;
 
-/// Steps for one condition, besides one for each part that is broken at first.
+/// Steps for one condition, in addition to one for each part that is broken at first.
 const MOST_STEPS: usize = 12;
 
 /// Steps in which a place keeps the value that it was given.

@@ -22,7 +22,7 @@ pub fn is_assignment(text: &[u8]) -> bool {
 }
 
 /// Whether an executable statement is a CALL, READ, WRITE, PRINT, OPEN or CLOSE (or is not understood), alone or in a
-/// one-line IF. Others that transfer data are not told.
+/// one-line IF. Others that transfer data are not recognised.
 pub fn calls_or_transfers(text: &[u8]) -> bool {
     const BEGINNINGS: [&[u8]; 6] = [b"call", b"read", b"write(", b"print", b"open(", b"close("];
     if is_assignment(text) {

@@ -117,7 +117,7 @@ impl<'a> ParseContext<'a> {
     }
 
     /// Whether the file goes through the preprocessor. Names that stand alone as statements are then macros that are
-    /// defined elsewhere.
+    /// defined outside of the file.
     pub fn preprocessed(&self) -> bool {
         self.source.is_preprocessed
     }

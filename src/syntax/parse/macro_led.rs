@@ -1,6 +1,6 @@
-//! Statements that begin with a macro which is defined elsewhere, by the build system or in a file that is not there:
-//! declarations of its type (`KPP_REAL X, Y(N)`, `MYREAL*8 q`, `PetscScalar :: x`) and subprograms (`DEVICE subroutine
-//! s`, `MYREAL FUNCTION f(x)`), and interfaces (`MY_ABSTRACT interface`).
+//! Statements that begin with a macro which is defined outside of the file, by the build system or in a file that is
+//! not there: declarations of its type (`KPP_REAL X, Y(N)`, `MYREAL*8 q`, `PetscScalar :: x`) and subprograms
+//! (`DEVICE subroutine s`, `MYREAL FUNCTION f(x)`), and interfaces (`MY_ABSTRACT interface`).
 //!
 //! Fortran has no other statement in which a name follows a name that is no keyword, so nothing else is misread as one
 //! of these, but a slip may be: `cal foo(x)`. What is almost a keyword is therefore none. In lower case such a word is

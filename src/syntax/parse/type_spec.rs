@@ -82,8 +82,8 @@ pub fn name_with_arguments<'i>(
     Ok((rest, (name, Some(arguments))))
 }
 
-/// Whether the text is a type that begins with a keyword and a selector, closing bracket or end behind it: what tells
-/// `procedure(real)` from `procedure(realise)`.
+/// Whether the text is a type that begins with a keyword and a selector, closing bracket or end behind it: what
+/// distinguishes `procedure(real)` from `procedure(realise)`.
 pub fn type_spec_ahead(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let begins = |words| keyword(cx, words, input).is_ok_and(|(rest, ())| rest.first() == Some(&b'('));
     let intrinsic =

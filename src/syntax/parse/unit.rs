@@ -1,8 +1,8 @@
 //! Headers of program units and of what they contain (clauses 14 and 15): PROGRAM, MODULE, SUBMODULE, BLOCK DATA,
 //! SUBROUTINE, FUNCTION, ENTRY, INTERFACE, CONTAINS.
 //!
-//! Every parser begins at its keyword and leaves what it does not want. [`header_behind_prefix`] tells a FUNCTION
-//! statement from a declaration of variables whose names begin with a keyword.
+//! Every parser begins at its keyword and leaves what it does not want. [`header_behind_prefix`] distinguishes a
+//! FUNCTION statement from a declaration of variables whose names begin with a keyword.
 
 use super::entity::generic_spec;
 use super::lexical::{

@@ -83,7 +83,7 @@ impl Writer<'_> {
         self.name(literal.text);
     }
 
-    /// R1001 `( expr )`; the brackets of the source are told from those of an operation.
+    /// R1001 `( expr )`; the brackets of the source are distinguished from those of an operation.
     fn parenthesised(&mut self, inner: &Expression) {
         let (open, close) = match self.style {
             Style::Fortran => ("(", ")"),

@@ -44,7 +44,7 @@ pub enum Style {
     /// As Fortran has them.
     Fortran,
     /// To show how they were understood: in brackets each operation with its operands, in `<…>` what the source has in
-    /// brackets, and what kind a literal constant is of, where its text does not tell.
+    /// brackets, and what kind a literal constant is of, where its text does not show it.
     Bracketed,
 }
 

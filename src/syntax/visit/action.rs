@@ -135,7 +135,7 @@ fn specifier_access(operation: IoOperation, keyword: &str) -> Access {
         (_, "iostat" | "iomsg" | "size" | "newunit" | "associatevariable") => Access::Specifier,
         (IoOperation::Read | IoOperation::Write, "id") => Access::Specifier,
         (IoOperation::Write | IoOperation::Rewrite, "unit") => Access::OutputUnit,
-        // The label, and what INQUIRE is told; all else is what it is asked for.
+        // The label, and what INQUIRE is given; all else is what it is asked for.
         (IoOperation::Inquire, "unit" | "file" | "id" | "err") => Access::Read,
         (IoOperation::Inquire, _) => Access::Specifier,
         (

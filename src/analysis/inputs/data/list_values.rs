@@ -388,7 +388,7 @@ impl ListReader {
         if !keeps_blank_only {
             loss = Some(Loss::Cut);
         }
-        // Of a text that never ends only that is worth telling.
+        // Of a text that never ends only that is worth reporting.
         let loss = loss.filter(|_| is_closed);
         Ok(Field { value, place: self.start, loss })
     }

@@ -125,12 +125,12 @@ enum Behind {
     Nothing,
     /// The values of a variable.
     Values(usize),
-    /// Something that was told to be wrong.
+    /// Something that was reported as wrong.
     Fault,
 }
 
 impl GroupReader<'_, '_> {
-    /// Tells what is wrong.
+    /// Reports what is wrong.
     fn emit(&mut self, event: NamelistEvent) {
         self.fails.get_or_insert(Fails::Error);
         (self.meet)(event);
@@ -241,7 +241,7 @@ impl GroupReader<'_, '_> {
         true
     }
 
-    /// Tells what is wrong with a name, and goes to what follows its `=`.
+    /// Reports what is wrong with a name, and goes to what follows its `=`.
     fn faulty(&mut self, fault: NameFault, place: DataPosition, word: String) {
         self.emit(match fault {
             NameFault::Unknown(path) => {
@@ -272,7 +272,7 @@ impl GroupReader<'_, '_> {
         self.behind = Behind::Fault;
     }
 
-    /// Passes over a word that nothing is left for; told is the first of them.
+    /// Passes over a word that nothing is left for; the first of them is reported.
     fn surplus(&mut self, first: usize) {
         self.note_fault();
         self.cursor.skip(first);

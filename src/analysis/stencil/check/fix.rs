@@ -2,9 +2,9 @@
 //!
 //! A comment may speak of several arrays, some rightly, and a group may give two bounds for one array in two comments.
 //! So every finding edits what it would have done with each comment ([`CommentEdit`]). The edits of those findings that
-//! are told, and of no others, are put together comment by comment, and each of these findings carries the change of
-//! its whole comments, or of its whole group where that is [put together anew](super::rewrite): applied together, they
-//! don't get in each other's way.
+//! are reported, and of no others, are put together comment by comment, and each of these findings carries the change
+//! of its whole comments, or of its whole group where that is [put together anew](super::rewrite): applied together,
+//! they don't get in each other's way.
 
 use std::collections::BTreeSet;
 
@@ -35,7 +35,8 @@ pub fn attach_fixes(input: CheckInput<'_>, found: &mut [AttributedFinding]) {
     let attached = &input.specifications.attached;
     for AttributedFinding { finding, anchor, edits, .. } in found {
         let mut anchors = anchor.iter().copied().chain(edits.keys().map(|&number| attached[number].statement));
-        // What stands above a macro or an included line belongs to code that is elsewhere: it is told, not edited.
+        // What stands above a macro or an included line belongs to code that is written in another place: it is
+        // reported, not edited.
         if anchors.any(|statement| is_included_or_expanded(input.scopes.tree, statement)) {
             finding.fix = None;
             continue;

@@ -25,18 +25,18 @@ pub enum Require {
 /// Which claims are meant: those on an array, by its name in lower case, of the computation at a place.
 pub type ClaimFilter<'o> = dyn Fn(&Location, &str) -> bool + 'o;
 
-/// What is asked of a file, and what of it is not told.
+/// What is asked of a file, and what of it is not reported.
 #[derive(Clone, Copy)]
 pub struct CheckRequest<'d> {
     /// Which computations must have a specification.
     pub require: Require,
     /// The rules that there are.
     pub registry: Registry,
-    /// The levels of the rules. What is off is not told, and not fixed.
+    /// The levels of the rules. What is off is not reported, and not fixed.
     pub levels: &'d Levels,
     /// Whether a file is checked by itself too: what is not compiled of it is no matter of a file that includes it.
     pub is_checked_itself: &'d dyn Fn(&Path) -> bool,
-    /// If given, of which claims alone to tell.
+    /// If given, the only claims to report on.
     pub only: Option<&'d ClaimFilter<'d>>,
 }
 

@@ -156,7 +156,7 @@ fn broken(input: CheckInput<'_>, found: &[AttributedFinding]) -> BTreeSet<&'stat
     errors.map(|finding| finding.rule).collect()
 }
 
-/// What is told of what was found, by place. Fixes come last: they change no more than what is told.
+/// The findings that are reported, by place. Fixes come last: they change no more than what is reported.
 fn reported(input: CheckInput<'_>, mut found: Vec<AttributedFinding>, request: CheckRequest<'_>) -> Vec<Finding> {
     found.retain(|AttributedFinding { finding, .. }| {
         request.levels.level(finding.rule, &finding.location.path) != Level::Off
@@ -179,7 +179,7 @@ struct Checking<'s, 'c> {
     found: Vec<AttributedFinding>,
     /// What was judged so far, by the statement of the computation.
     judged: BTreeMap<StatementId, JudgedStatement<'s>>,
-    /// The specifications for which a shorter one has been told.
+    /// The specifications for which a shorter one has been reported.
     shortened: BTreeSet<usize>,
 }
 

@@ -1,4 +1,4 @@
-//! Code and specification as sets that can be held against each other.
+//! Code and specification as sets that can be compared with each other.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -64,7 +64,7 @@ impl ComparedSets {
         (0..self.spoken.len()).filter(is_outside).collect()
     }
 
-    /// A vector as it is told: where all fixed indices are taken for equal, one of them is some.
+    /// A vector as it is reported: where all fixed indices are taken for equal, one of them is some.
     pub fn reported_witness(&self, mut vector: Vec<i64>) -> Vec<i64> {
         for (place, alike) in vector.iter_mut().zip(&self.alike) {
             if *alike && (ANY_FIXED.0..=ANY_FIXED.1).contains(place) {

@@ -64,7 +64,7 @@ fn what_is_not_decided_is_no_pass() {
     let result = checked(RIGHT, Answer::Unknown("limit".to_owned()));
     assert_eq!((codes(&result), result.specifications, result.holding), (vec!["S016"], 1, 0));
     assert!(result.broken.contains(&rules::UNDECIDED) && result.findings[0].fix.is_none());
-    // A missing `readOnce` is told only of a region that conforms.
+    // A missing `readOnce` is reported only for a region that conforms.
     let without = RIGHT.replace("readOnce, ", "");
     assert_eq!(codes(&checked(&without, Answer::Unknown("limit".to_owned()))), ["S016"]);
 }

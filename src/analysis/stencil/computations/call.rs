@@ -155,8 +155,8 @@ impl Reader<'_, '_> {
         self.take(found, span);
     }
 
-    /// Whether all that a function reads can be told here: names mean the same, and no scalar of another unit that it
-    /// uses is changed here.
+    /// Whether all that a function reads can be expressed here: names mean the same, and no scalar of another unit that
+    /// it uses is changed here.
     pub(super) fn is_closed(&self, summary: &FunctionReads) -> bool {
         let context = self.evaluator.context;
         let symbol_of = |name: &String| context.resolved.symbol_at(context.statement, context.tree.names.get(name)?);

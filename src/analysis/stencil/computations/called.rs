@@ -146,8 +146,8 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         values.flow.effects.variables.get(symbol, components)
     }
 
-    /// What the procedure reads for one result. Of an element or section that is handed to a dummy array it is not told
-    /// what is read.
+    /// What the procedure reads for one result. Of an element or section that is handed to a dummy array it is not
+    /// described what is read.
     fn reads(&self, summary: &FunctionReads) -> Option<Vec<ArrayReference>> {
         let mut reader = Reader::new(self.unit, self.position);
         if !reader.is_closed(summary) {

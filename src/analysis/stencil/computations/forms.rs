@@ -54,7 +54,7 @@ pub struct FormedComputation {
     pub flowing: usize,
 }
 
-/// Describes a root and tells the forms of its indices.
+/// Describes a root and determines the forms of its indices.
 pub(super) fn describe(unit: &UnitContext<'_>, root: &Root) -> FormedComputation {
     let by_array = relative::by_array(root);
     let reads = by_array.iter().map(|(_, contributions)| {

@@ -1,9 +1,9 @@
 //! What procedures read of the arrays that they are given, so that a stencil is found that sits in a helper procedure.
 //!
 //! A function without side effects is summarised as a computation of its own whose root is its result: each read of an
-//! array is told relative to the dummy arguments ([`FunctionReads`]). A reference to the function then reads the actual
-//! arguments at these places. In the same way a subroutine is summarised for each scalar that it gives a value to
-//! ([`SubroutineReads`]). Summaries are made of summaries; procedures that call themselves or each other in a ring
+//! array is expressed relative to the dummy arguments ([`FunctionReads`]). A reference to the function then reads the
+//! actual arguments at these places. In the same way a subroutine is summarised for each scalar that it gives a value
+//! to ([`SubroutineReads`]). Summaries are made of summaries; procedures that call themselves or each other in a ring
 //! have none, nor have those whose result depends on arrays of their own. Procedures of other files come from a
 //! [`Library`].
 

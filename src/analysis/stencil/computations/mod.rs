@@ -156,7 +156,8 @@ fn may_be_in_root(tree: &Tree, resolved: &Resolved, paper: bool, id: StatementId
     }
 }
 
-/// Describes a root. Where no specification is to be held against the reads, they are not needed as they are written.
+/// Describes a root. Where no specification is to be checked against the reads, they are not needed as they are
+/// written.
 fn described(unit: &UnitContext<'_>, root: &Root, keep_classified: bool) -> Computation {
     let mut computation = relative::relativise(unit, root, &relative::by_array(root));
     if keep_classified {

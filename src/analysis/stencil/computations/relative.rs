@@ -185,7 +185,7 @@ pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Re
     Ok(RelativeReads { kind: left.kind, reads, read_once: !is_repeated(classified), usual: frame.usual })
 }
 
-/// What the reads of one array are told in: the left side, and which of its dimensions is followed where.
+/// What the reads of one array are expressed in: the left side, and which of its dimensions is followed where.
 struct ReferenceFrame<'l> {
     left: &'l LeftSide,
     /// For each dimension the one of the left side, from 1, that is followed there where nothing else is said.

@@ -110,7 +110,7 @@ impl Reader<'_, '_> {
             && key.components.is_empty()
             && let Some((statement, declared)) = bounds.declared(key.symbol, dimension)
         {
-            // A name for it serves where its value when the unit is entered can't be told.
+            // A name for it serves where its value when the unit is entered can't be determined.
             return match self.at_entry(statement, declared) {
                 Some(declared) => start(declared, true, false),
                 None => start(lower.index(), false, false),
@@ -123,7 +123,7 @@ impl Reader<'_, '_> {
     }
 
     /// The value of a bound that a declaration computes, when the unit with the declaration is entered: of variables
-    /// that change later, or elsewhere, it has a value of that time.
+    /// that change later, or in another unit, it has a value of that time.
     fn at_entry(&self, statement: StatementId, bound: &Expression) -> Option<Index> {
         let context = ExpressionContext { statement, ..self.context() };
         let values = self.evaluator.values;

@@ -341,7 +341,7 @@ fn is_return(kind: &StatementKind) -> bool {
     }
 }
 
-/// A read of a function, told by its dummy arguments.
+/// A read of a function, expressed in terms of its dummy arguments.
 fn read(
     values: &ValueContext<'_>,
     contribution: &Contribution,

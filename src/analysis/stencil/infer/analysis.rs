@@ -49,7 +49,7 @@ pub struct InferOutcome {
     /// The arrays of which a specification in the file speaks already.
     pub covered: Covered,
     /// The codes of the rules that forbid every insertion, as something in the file is an error by them, also if it is
-    /// not told.
+    /// not reported.
     pub forbidden_by: Vec<&'static str>,
 }
 

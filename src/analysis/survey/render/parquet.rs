@@ -1,4 +1,4 @@
-//! Rows as an Apache Parquet file, for notebooks: the columns of [`super::rows`], what is not told being null.
+//! Rows as an Apache Parquet file, for notebooks: the columns of [`super::rows`], values that do not apply being null.
 
 use std::io::{self, Write};
 use std::sync::Arc;

@@ -227,7 +227,7 @@ fn has_macro_name(input: Input<'_>) -> bool {
 
 /// An undefined macro used as a statement: a name, perhaps with arguments, and nothing else.
 ///
-/// In a preprocessed file any name may be one. Elsewhere a statement `foo(x)` is more likely a CALL without its
+/// In a preprocessed file any name may be one. In other files a statement `foo(x)` is more likely a CALL without its
 /// keyword, so only names that are written as macros are (`FATAL_ERROR(msg)` in capitals in free form, `__Iam__('x')`).
 fn macro_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if input == HIDDEN_STATEMENT {

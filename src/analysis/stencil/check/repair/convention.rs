@@ -1,4 +1,4 @@
-//! How an array is subscripted elsewhere, which tells apart changes after which the same is said of it.
+//! How an array is subscripted in other statements, which tells apart changes after which the same is said of it.
 //!
 //! `free` does not say which variable is meant, and of two references in different orders either may be the slip. But
 //! people keep to one name for each dimension of an array, and seldom write a variable twice in one reference.

@@ -3,10 +3,10 @@
 //! The bugs that a specification exists to catch are one wrong sign, a distance off by one, the wrong loop variable,
 //! two swapped indices, another fixed index, the name of another array, on the right side, in what flows to it, or on
 //! the left. So these are undone, one at a time; a change after which everything holds that is specified of the
-//! statement is a hint. It is no verdict, and decided by the native procedure. Of several such changes those are told
-//! that clear the most statements (what is read into a scalar flows to many), of these those that make the array
-//! subscripted as it is elsewhere, then the likeliest slips, and of more than a few equally likely ones none: no hint
-//! is better than a wrong one.
+//! statement is a hint. It is no verdict, and decided by the native procedure. Of several such changes those are
+//! reported that clear the most statements (what is read into a scalar flows to many), of these those that make the
+//! array subscripted as it is in other statements, then the likeliest slips, and of more than a few equally likely ones
+//! none: no hint is better than a wrong one.
 
 mod bounds;
 mod change;
@@ -32,7 +32,7 @@ pub use confirmed::Confirmed;
 pub use convention::Conventions;
 pub use world::{JudgedGroup, JudgedStatement};
 
-/// Equally likely changes that are told together.
+/// Equally likely changes that are reported together.
 const MOST_HINTS: usize = 3;
 /// Reads beyond which no change is tried: the time grows with their square.
 const MOST_READS: usize = 200;

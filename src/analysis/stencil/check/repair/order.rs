@@ -9,7 +9,7 @@ use crate::source::Span;
 /// direction is against that of other arrays.
 pub type Disorder = (usize, bool);
 
-/// How far the order of the reads, once one is changed, is from the order in which they are written elsewhere in the
+/// How far the order of the reads, once one is changed, is from the order in which they are written in the rest of the
 /// computation. Of two references that are the same by mistake either may be the wrong one: people write the offsets of
 /// a statement in one direction, `a(i+1) - a(i-1)` beside `b(i+1) - b(i-1)`, and rather upwards than downwards.
 pub fn disorder(judged: &JudgedStatement<'_>, change: &Change) -> Disorder {
