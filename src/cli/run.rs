@@ -91,7 +91,7 @@ pub struct FileOutcome<C> {
 pub struct OutputSettings {
     /// How findings are.
     pub output: Output,
-    /// What is reported besides findings.
+    /// What is reported in addition to findings.
     pub contents: Contents,
     /// Whether standard output is the edited text or a diff, and nothing else may stand there.
     pub prints_data: bool,
@@ -114,7 +114,7 @@ impl OutputSettings {
             bail!("standard output would hold the edited text or the diff and the findings too");
         }
         let lowest_severity = match (options.quiet, options.verbose) {
-            // What makes the exit status is told in any case.
+            // What makes the exit status is reported in any case.
             (true, _) if !settings.exit.error_on_warning => Severity::Error,
             (true, _) => Severity::Warning,
             (_, true) => Severity::Note,

@@ -333,7 +333,7 @@ fn returns(context: &UnitContext<'_>) -> impl Iterator<Item = FlowPosition> {
     returns.map(|(position, _)| position)
 }
 
-/// A read of a function, told by its dummy arguments.
+/// A read of a function, expressed in terms of its dummy arguments.
 fn read(
     values: &ValueContext<'_>,
     contribution: &Contribution,
