@@ -530,3 +530,21 @@ fn lines_may_end_with_a_carriage_return() {
     let output = folder.run(&["check", "--format", "concise", "a.F90"]).output;
     assert!(output.starts_with("a.F90:6:8: S009"), "{output}");
 }
+
+#[test]
+fn a_comment_that_is_replaced_joins_its_equal_however_it_was_worded() {
+    let text =
+        |comments: &str| format!("real a(9), b(9), z(9)\ndo i = 1, 9\n{comments}b(i) = a(i) + z(i)\nend do\nend\n");
+    let wrong = "!= stencil readOnce, pointed(dim=1) :: z\n!= stencil readOnce, forward(depth=1,dim=1) :: a\n";
+    let folder = Folder::with(&[("a.f90", &text(wrong))]);
+    assert_eq!(folder.run(&["check", "--fix", "--unsafe-fixes", "a.f90"]).status, 0);
+    assert_eq!(folder.text("a.f90"), text("!= stencil readOnce, pointed(dim=1) :: a, z\n"));
+}
+
+#[test]
+fn what_is_unknown_is_not_the_variable_of_the_loop() {
+    let text =
+        "use m\nreal b(9), q(9)\ndo i = 1, 9\n!= stencil pointed(dim=1) :: q\nb(i) = q(i+h) + q(i)\nend do\nend\n";
+    let ran = Folder::with(&[("a.f90", text)]).run(&["check", "a.f90"]);
+    assert!(ran.output.contains("'h' is unknown"), "{}", ran.output);
+}

@@ -132,7 +132,7 @@ fn an_interrupted_run_leaves_no_temporary_file() {
     if !has_default_signals() {
         return;
     }
-    for (signal, number) in [("INT", 2), ("TERM", 15), ("HUP", 1)] {
+    for (signal, number) in [("INT", 2), ("QUIT", 3), ("TERM", 15), ("HUP", 1)] {
         // On a busy machine the signal may come too late: then all is done and whole.
         let is_interrupted = (0..10).any(|_| {
             let (status, names) = interrupted(&["env", "--default-signal"], signal);
@@ -276,4 +276,27 @@ fn a_file_of_another_user_is_refused() {
     assert_eq!(folder.text("a.f90"), KERNEL);
     assert_eq!(fs::metadata(folder.path("a.f90")).unwrap().uid(), owner);
     assert_eq!(names(&folder), ["a.f90"]);
+}
+
+#[test]
+fn no_name_of_a_file_begins_a_line_with_a_command() {
+    let folder =
+        Folder::with(&[("x\n::error::y\u{1b}[31m.f90", "x = = 1\nend\n"), ("::error::z.f90", "x = = 1\nend\n")]);
+    fs::write(folder.path("--no\n::error::w"), "").unwrap();
+    for arguments in ["check --show-files", "check --format junit", "check --format concise -- *.f90", "check *"] {
+        let ran = after(&folder, "true", &format!("{arguments} 2>&1")).output().unwrap();
+        let printed = String::from_utf8(ran.stdout).unwrap();
+        assert!(printed.contains("::error::") && !printed.contains('\u{1b}'), "{arguments}: {printed}");
+        assert!(printed.lines().all(|line| !line.trim_start().starts_with("::")), "{arguments}: {printed}");
+    }
+}
+
+#[test]
+fn a_baseline_is_a_regular_file() {
+    let folder = Folder::with(&[("a.f90", KERNEL)]);
+    for baseline in ["pipe", "/dev/zero"] {
+        let ran = after(&folder, "mkfifo pipe", &format!("check --baseline {baseline} a.f90")).output().unwrap();
+        assert_eq!(ran.status.code(), Some(2));
+        assert!(String::from_utf8_lossy(&ran.stderr).contains("no regular file"), "{baseline}");
+    }
 }

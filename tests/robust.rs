@@ -107,6 +107,27 @@ fn many_definitions_that_reach_many_uses() {
     run_text("uses.f90", text);
 }
 
+/// Where the search gives up, it is not said that nothing is read.
+#[test]
+fn what_is_given_up_has_a_reason() {
+    let (definitions, uses) = ("if (c > 0) x = a(i)\n".repeat(1_500), "b(i) = x\n".repeat(1_500));
+    let last = "!= stencil pointed(dim=1) :: a\nb(i) = x\n";
+    let text =
+        format!("subroutine s(a, b, c, n)\nreal a(n), b(n)\ndo i = 1, n\n{definitions}{uses}{last}end do\nend\n");
+    let printed = run_text("given_up.f90", text);
+    assert!(printed.contains("of 1501 array computations") && !printed.contains("S014"), "{printed}");
+}
+
+#[test]
+fn deep_associates_of_one_name() {
+    let count = 50_000;
+    let (open, close) = ("associate (a => a)\nb(i) = a(i)\n".repeat(count), "end associate\n".repeat(count));
+    run_text(
+        "associates.f90",
+        format!("subroutine s(a, b, n)\nreal a(n), b(n)\ndo i = 1, n\n{open}{close}end do\nend\n"),
+    );
+}
+
 #[test]
 fn deep_associates() {
     let count = 50_000;

@@ -21,6 +21,7 @@ use crate::analysis::inputs::{
 use crate::diagnostics::{Contents, Document, Finding, FindingCounts, Format, Location, Report};
 use crate::source::SourceTexts;
 use crate::workspace::FileView;
+use crate::workspace::files;
 
 /// Closes the help of `inputs`.
 pub const INPUTS_EXAMPLES: &str = "\
@@ -213,7 +214,7 @@ fn checked(plan: &Plan, check: &[String]) -> anyhow::Result<Option<DataFindings>
         let is_small = std::fs::metadata(&of.path).is_ok_and(|it| it.len() <= LARGEST_QUOTED);
         if is_named
             && is_small
-            && let Ok(bytes) = std::fs::read(&of.path)
+            && let Ok(bytes) = files::read(&of.path)
         {
             match &mut texts {
                 Some(texts) => {
@@ -295,7 +296,7 @@ fn run_plan(
     options: &OutputArguments,
     terminal: &mut Terminal,
 ) -> anyhow::Result<Exit> {
-    let text = std::fs::read_to_string(path).with_context(|| format!("cannot read '{}'", path.display()))?;
+    let text = files::read_text(path).with_context(|| format!("cannot read '{}'", path.display()))?;
     let plan: Plan = serde_json::from_str(&text).with_context(|| format!("'{}' is no reading plan", path.display()))?;
     let found = checked(&plan, check)?;
     let DataFindings { findings: found, texts, unchecked } =

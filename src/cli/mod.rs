@@ -40,6 +40,7 @@ use std::io::{self, Write};
 
 use clap::Parser;
 
+use crate::diagnostics::render::quotation::printable;
 use command::{Arguments, Command};
 pub use exit::Exit;
 use infer::InferArguments;
@@ -48,9 +49,14 @@ use terminal::Terminal;
 /// Runs the program with its arguments, the program's name first.
 pub fn run(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     let mut terminal = Terminal::new();
-    let arguments = match Arguments::try_parse_from(arguments) {
+    let typed: Vec<OsString> = arguments.into_iter().collect();
+    let arguments = match Arguments::try_parse_from(&typed) {
         Ok(arguments) => arguments,
-        Err(error) => return answer(&error, &mut terminal),
+        Err(error) => {
+            // The answer quotes what was typed, which a shell may have made of the names of files.
+            let quotable = typed.iter().map(|argument| printable(&argument.to_string_lossy()).into_owned());
+            return answer(&Arguments::try_parse_from(quotable).err().unwrap_or(error), &mut terminal);
+        }
     };
     process::prepare();
     let ended = execute(arguments.command, &mut terminal);

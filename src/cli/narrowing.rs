@@ -1,7 +1,6 @@
 //! What of the findings a run of `check` is about: not those of a baseline, and only those in changed statements.
 
 use std::collections::{BTreeSet, HashMap};
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
@@ -14,6 +13,7 @@ use crate::diagnostics::counts::counted;
 use crate::diagnostics::{Finding, Location, edit};
 use crate::source::SourceTexts;
 use crate::workspace::changes::{ChangedLines, Changes};
+use crate::workspace::files;
 
 /// What was typed of it.
 #[derive(Args, Debug)]
@@ -109,7 +109,7 @@ impl BaselineUse {
         let known = match is_to_be_written {
             true => Baseline::new(directory),
             false => {
-                let text = fs::read_to_string(file).with_context(|| format!("'{}' can't be read", file.display()))?;
+                let text = files::read_text(file).with_context(|| format!("'{}' can't be read", file.display()))?;
                 Baseline::parse(&text, directory).with_context(|| format!("'{}'", file.display()))?
             }
         };

@@ -28,7 +28,7 @@ mod unix {
     use std::sync::Arc;
     use std::sync::atomic::AtomicBool;
 
-    use signal_hook::consts::{SIGABRT, SIGHUP, SIGINT, SIGTERM};
+    use signal_hook::consts::{SIGABRT, SIGHUP, SIGINT, SIGQUIT, SIGTERM};
     use signal_hook::flag::register_conditional_shutdown;
     use signal_hook::iterator::Signals;
     use signal_hook::low_level::emulate_default_handler;
@@ -41,7 +41,7 @@ mod unix {
         // Memory that can't be had aborts the process, in Rust and in Z3.
         let _ = register_conditional_shutdown(SIGABRT, Exit::Failure as i32, Arc::new(AtomicBool::new(true)));
         let ignored = ignored();
-        let ends = [SIGINT, SIGTERM, SIGHUP].into_iter().filter(|signal| ignored & (1 << (signal - 1)) == 0);
+        let ends = [SIGINT, SIGQUIT, SIGTERM, SIGHUP].into_iter().filter(|signal| ignored & (1 << (signal - 1)) == 0);
         let Ok(mut signals) = Signals::new(ends) else { return };
         let wait = move || {
             if let Some(signal) = signals.forever().next() {

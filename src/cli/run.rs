@@ -19,6 +19,7 @@ use super::summary::Summary;
 use super::terminal::{Progress, Terminal, coloured, coloured_notes};
 use crate::analysis::{Analysis, RULES, Session};
 use crate::diagnostics::counts::Additive;
+use crate::diagnostics::render::quotation;
 use crate::diagnostics::{
     Causes, Contents, Document, Emitted, FileSummary, Finding, FindingCounts, Location, Output, Palette, Rendered,
     Report, Severity, rules,
@@ -225,7 +226,10 @@ pub fn run<T: Task>(
 /// Prints the files that would be read, a line each.
 fn show_files(found: &DiscoveredFiles, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     for path in &found.files {
-        terminal.print(path.as_os_str().as_encoded_bytes())?;
+        // As it is, for programs, unless it would begin another line or command whoever shows it.
+        let shown = quotation::path(path);
+        let is_plain = shown == path.to_string_lossy();
+        terminal.print(if is_plain { path.as_os_str().as_encoded_bytes() } else { shown.as_bytes() })?;
         terminal.print(b"\n")?;
     }
     for (path, reason) in &found.unreadable {

@@ -76,8 +76,9 @@ pub enum DefinitionKind {
     Assigned,
     /// A CALL that has the variable for an argument: what the procedure reads for it flows on.
     Called,
-    /// A loop header, READ, a reference to a function, or another statement that gives a value of which nothing is
-    /// known.
+    /// A reference to a function that has the variable for an argument, and may change it.
+    Passed,
+    /// A loop header, READ, or another statement that gives a value of which nothing is known.
     Other,
     /// A statement that was not understood may define it.
     Unparsed,
@@ -125,6 +126,12 @@ pub struct Effects {
 }
 
 impl Effects {
+    /// The definitions of the statement at a position.
+    pub fn definitions_at(&self, position: FlowPosition) -> &[Definition] {
+        let all = self.definitions.as_raw_slice();
+        &all[all.partition_point(|one| one.position < position)..all.partition_point(|one| one.position <= position)]
+    }
+
     /// Puts what was added at the ends of the lists in its place.
     pub fn sort(&mut self) {
         self.definitions.sort_by_key(|definition| definition.position);

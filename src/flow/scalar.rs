@@ -75,12 +75,10 @@ pub fn associated_element<'t>(
 /// The variable that a name stands for: an associate name of a whole variable is that variable, and so is a second name
 /// of a variable of a module.
 pub fn canonical(resolved: &Resolved, symbol: SymbolId) -> SymbolId {
-    let mut symbol = symbol;
-    // Associations nest; each leads outwards.
-    while let SymbolKind::AssociateName { whole: Some(variable), .. } = resolved.symbol(symbol).kind
-        && variable != symbol
-    {
-        symbol = variable;
-    }
+    let symbol = if let SymbolKind::AssociateName { whole: Some(variable), .. } = resolved.symbol(symbol).kind {
+        variable
+    } else {
+        symbol
+    };
     resolved.symbol(symbol).same_as.unwrap_or(symbol)
 }

@@ -314,6 +314,9 @@ impl Resolution<'_> {
         let shape = shape.or_else(|| whole.and_then(|id| self.resolved.symbol(id).shape.clone()));
         let shape =
             shape.filter(|shape| shape.rank > 0 || shape.bounds.is_empty() && is_assumed(&self.resolved, whole));
+        // However deep associations nest, the variable is one step away.
+        let outer = whole.map(|id| &self.resolved.symbol(id).kind);
+        let whole = if let Some(&SymbolKind::AssociateName { whole: Some(id), .. }) = outer { Some(id) } else { whole };
         let kind = SymbolKind::AssociateName { statement, index, whole };
         let facts = EntityProperties { kind, type_, shape, elements: None };
         self.enter(opened, name.name, facts, Properties::default(), Some(name.span));

@@ -20,6 +20,7 @@ mod chains;
 mod classify;
 mod components;
 #[allow(clippy::wildcard_enum_match_arm, reason = "what cannot be evaluated is unknown, whatever it is")]
+mod conclude;
 mod constant;
 mod declare;
 mod declare_entities;

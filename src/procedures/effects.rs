@@ -445,7 +445,7 @@ impl<'t> EffectCollector<'t> {
     /// A variable handed to a function, which may change it.
     fn passed(&mut self, expression: &Expression) {
         match &expression.kind {
-            ExpressionKind::Reference(reference) => self.define(reference, DefinitionKind::Other, false),
+            ExpressionKind::Reference(reference) => self.define(reference, DefinitionKind::Passed, false),
             ExpressionKind::PercentFunction(_, inner) => self.passed(inner),
             ExpressionKind::Conditional(branches, otherwise) => {
                 branches.iter().for_each(|(_, value)| self.passed(value));
@@ -498,6 +498,7 @@ impl<'t> EffectCollector<'t> {
         for argument in called.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
             if let ArgumentValue::Expression(value) = &argument.value {
                 self.passed(value);
+                walk_subexpressions(value, &mut |inner| self.uses_scalar(inner, false));
             }
         }
     }

@@ -96,7 +96,8 @@ impl FileProcedures<'_> {
                 matches!(variable.kind, SymbolKind::Variable) && (variable.in_common || !self.is_local(unit, variable))
             };
             // That a function may change its arguments is left out: nothing flows through that, and few do.
-            let is_evident = |one: &&Definition| one.kind != DefinitionKind::Other || one.kills;
+            let is_evident =
+                |one: &&Definition| one.kills || !matches!(one.kind, DefinitionKind::Passed | DefinitionKind::Other);
             let defined =
                 effects.definitions.iter().filter(is_evident).map(|one| effects.variables.symbol(one.variable));
             let used = effects.uses.iter().filter(|one| one.flows).map(|one| effects.variables.symbol(one.variable));

@@ -193,6 +193,8 @@ pub(super) struct Prescanner<'o> {
     pub comments_seen: usize,
     /// A backslash has joined the line to come to the last one, and so many of its columns count.
     pub spliced: Option<usize>,
+    /// A backslash has joined the line to come to a comment.
+    comment_goes_on: bool,
     /// Fixed form: the columns that the last line of code lacks, and the offset of its last byte.
     pub short_line: (u32, u32),
 }
@@ -215,6 +217,7 @@ impl<'o> Prescanner<'o> {
             continuation: Continuation::None,
             comments_seen: 0,
             spliced: None,
+            comment_goes_on: false,
             short_line: (0, 0),
         }
     }
@@ -293,6 +296,12 @@ impl<'o> Prescanner<'o> {
     fn line(&mut self, bytes: &[u8], frame: &mut ScanFrame) {
         let (line, offset) = frame.next_line(bytes);
         let Some(line) = self.behind_c_comment(line, frame) else { return };
+        let ends_in_backslash = self.splice(&line).1 && !self.preprocessor.is_fypp;
+        if std::mem::take(&mut self.comment_goes_on) && self.is_lost_in_comment(&line, offset) {
+            self.comment_goes_on = ends_in_backslash;
+            return;
+        }
+        let comments = self.cooker.comments.len();
         let spliced = self.spliced.take();
         if spliced.is_none() && self.preprocess(&line, offset, bytes, frame) {
             return;
@@ -307,6 +316,7 @@ impl<'o> Prescanner<'o> {
             (SourceForm::Free, None) => self.free_line(&line, offset),
             (SourceForm::Free, Some(_)) => self.free_text(&line, 0, offset),
         }
+        self.comment_goes_on = ends_in_backslash && self.cooker.comments.len() > comments;
     }
 
     /// What is due at the end of a text.

@@ -51,6 +51,8 @@ pub struct SourceText {
     pub base: u32,
     /// Offsets (from the start of this text) of the first byte of each line, once a line is asked for.
     line_starts: OnceLock<Vec<u32>>,
+    /// Whether every byte is a character, once a column is asked for: then none need be counted, however long a line.
+    is_ascii: OnceLock<bool>,
     /// The last byte of a line end.
     line_end: u8,
 }
@@ -64,7 +66,14 @@ pub fn line_end(text: &[u8]) -> u8 {
 
 impl SourceText {
     fn new(path: PathBuf, bytes: Vec<u8>, base: u32) -> Self {
-        SourceText { path, line_end: line_end(&bytes), bytes, base, line_starts: OnceLock::new() }
+        SourceText {
+            path,
+            line_end: line_end(&bytes),
+            bytes,
+            base,
+            line_starts: OnceLock::new(),
+            is_ascii: OnceLock::new(),
+        }
     }
 
     fn line_starts(&self) -> &[u32] {
@@ -80,10 +89,8 @@ impl SourceText {
 
     /// Bytes of a line (from 1), without its line end.
     pub fn line(&self, line: u32) -> &[u8] {
-        let start = self.line_start(line) as usize;
-        let rest = &self.bytes[start..];
-        let length = memchr::memchr(self.line_end, rest).unwrap_or(rest.len());
-        let text = &rest[..length];
+        let text = &self.bytes[self.line_start(line) as usize..self.line_start(line.max(1).saturating_add(1)) as usize];
+        let text = text.strip_suffix(&[self.line_end]).unwrap_or(text);
         text.strip_suffix(b"\r").unwrap_or(text)
     }
 
@@ -100,7 +107,11 @@ impl SourceText {
         let before = &self.bytes[start..end];
         // A byte order mark is no character of the text.
         let before = if start == 0 { before.strip_prefix(BYTE_ORDER_MARK).unwrap_or(before) } else { before };
-        LineColumn { line: line as u32, column: character_count(before) + 1 }
+        let is_ascii = *self.is_ascii.get_or_init(|| self.bytes.is_ascii());
+        LineColumn {
+            line: line as u32,
+            column: if is_ascii { before.len() as u32 } else { character_count(before) } + 1,
+        }
     }
 }
 

@@ -167,10 +167,10 @@ impl ValueContext<'_> {
             self.tree.statements[id].kind,
             StatementKind::If { .. } | StatementKind::Where { .. } | StatementKind::Forall { .. }
         );
-        let definitions = &self.flow.effects.definitions;
-        let first = definitions.as_raw_slice().partition_point(|definition| definition.position < position);
-        let here = definitions.raw[first..].iter().take_while(|definition| definition.position == position);
-        is_conditional && here.into_iter().any(|one| one.variable == variable && one.kind == DefinitionKind::Other)
+        is_conditional
+            && self.flow.effects.definitions_at(position).iter().any(|one| {
+                one.variable == variable && matches!(one.kind, DefinitionKind::Passed | DefinitionKind::Other)
+            })
     }
 
     /// The values that one of them gives, which is so much earlier.

@@ -32,7 +32,12 @@ pub fn open(path: &Path) -> io::Result<File> {
 ///
 /// When it is none, is larger than any source, or can't be read.
 pub fn read(path: &Path) -> io::Result<Vec<u8>> {
-    read_within_limit(open(path)?)
+    let file = open(path)?;
+    // A file of a system such as `/proc` says that it is empty, and may keep its reader waiting for ever.
+    match file.metadata()?.len() {
+        0 => Ok(Vec::new()),
+        length => read_within_limit(file, length),
+    }
 }
 
 /// The same of what a person names as an option, which may well be `/dev/null` or a pipe.
@@ -41,13 +46,21 @@ pub fn read(path: &Path) -> io::Result<Vec<u8>> {
 ///
 /// When it is larger than any source, or can't be read.
 pub fn read_named(path: &Path) -> io::Result<Vec<u8>> {
-    read_within_limit(File::open(path)?)
+    read_within_limit(File::open(path)?, 0)
 }
 
-fn read_within_limit(file: File) -> io::Result<Vec<u8>> {
-    let length = file.metadata()?.len();
+/// The text of a file of the disk.
+///
+/// # Errors
+///
+/// As [`read`], and when it is not in UTF-8.
+pub fn read_text(path: &Path) -> io::Result<String> {
+    String::from_utf8(read(path)?).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
+}
+
+/// The bytes of a file, which are expected to be so many.
+fn read_within_limit(file: File, length: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::with_capacity(length.min(LARGEST) as usize);
-    // (A file of a system such as `/proc` says that it is empty.)
     file.take(LARGEST + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > LARGEST {
         return Err(io::Error::new(io::ErrorKind::FileTooLarge, format!("it is larger than {} MB", LARGEST >> 20)));
@@ -134,6 +147,8 @@ mod tests {
     fn what_has_no_end_is_not_read() {
         let of = |path: &str| read(Path::new(path)).map(|bytes| bytes.len()).map_err(|error| error.to_string());
         assert_eq!(of("/dev/zero"), Err("it is no regular file".to_owned()));
+        #[cfg(target_os = "linux")]
+        assert_eq!(of("/proc/self/status"), Ok(0));
         assert_eq!(of("/"), Err("it is no regular file".to_owned()));
     }
 }

@@ -5,11 +5,12 @@ use std::path::Path;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 use super::concise;
+use super::quotation::printable;
 use crate::diagnostics::{Finding, Severity, paths};
 
 /// The name of the suite of a file.
 pub fn name(root: &Path, path: &Path) -> String {
-    xml(&paths::relative_text(root, path))
+    xml(&printable(&paths::relative_text(root, path)))
 }
 
 /// The suite of one file.
@@ -34,11 +35,11 @@ pub fn case(root: &Path, finding: &Finding) -> TestCase {
         Severity::Warning | Severity::Error => TestCaseStatus::non_success(NonSuccessKind::Failure),
     };
     if finding.severity > Severity::Note {
-        status.set_message(xml(&finding.message));
+        status.set_message(xml(&printable(&finding.message)));
         status.set_type(finding.severity.name());
         status.set_description(xml(&concise::line(finding)));
     }
-    let path = xml(&paths::relative_text(root, &at.path));
+    let path = name(root, &at.path);
     let mut case = TestCase::new(format!("{} {} {}:{}", rule.code, rule.name, at.start.line, at.start.column), status);
     case.set_classname(path.as_str());
     case.extra.insert("file".into(), path.as_str().into());

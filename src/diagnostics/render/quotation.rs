@@ -10,12 +10,13 @@ const LONGEST_QUOTATION: usize = 40;
 
 /// `path:line:column`, as everybody writes it.
 pub fn place(path: &Path, at: LineColumn) -> String {
-    printable(&format!("{}:{}:{}", path.display(), at.line, at.column)).into_owned()
+    format!("{}:{}:{}", self::path(path), at.line, at.column)
 }
 
-/// A path.
+/// A path. It does not begin with `::`, as a command does on a line of the log of GitHub Actions.
 pub fn path(path: &Path) -> String {
-    printable(&path.to_string_lossy()).into_owned()
+    let text = path.to_string_lossy();
+    format!("{}{}", if text.trim_start().starts_with("::") { "./" } else { "" }, printable(&text))
 }
 
 /// Source in quotes, if it is short enough to be read in passing.

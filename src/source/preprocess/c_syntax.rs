@@ -9,6 +9,7 @@ use crate::source::classes::first_nonblank;
 use crate::source::cook::LexicalContext;
 use crate::source::prescan::{Prescanner, ScanFrame};
 use crate::source::prescanned::SourceForm;
+use crate::source::span::Span;
 
 impl Prescanner<'_> {
     /// The line with blanks for the end of a C comment that an earlier line began; `None` if nothing else is on it.
@@ -78,6 +79,17 @@ impl Prescanner<'_> {
             SourceForm::Fixed => matches!(line.first(), Some(b'c' | b'C' | b'*' | b'd' | b'D' | b'!')),
             SourceForm::Free => first_nonblank(line).is_some_and(|first| line[first] == b'!'),
         }
+    }
+
+    /// Whether a line that a backslash joins to a comment would be more than a comment otherwise. That is reported:
+    /// nobody means it, and not every compiler does it.
+    pub(in crate::source) fn is_lost_in_comment(&mut self, line: &[u8], offset: u32) -> bool {
+        let is_lost = first_nonblank(line).is_some() && !self.begins_as_comment(line);
+        if is_lost {
+            let reason = "The preprocessor joins this line to the comment above it, which ends in a backslash";
+            self.preprocessor_note(Span::new(offset, offset + line.len() as u32), reason.to_owned());
+        }
+        is_lost
     }
 
     /// The text of a line of code without the backslash at its end, and whether there was one: then the next line goes

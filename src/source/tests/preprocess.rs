@@ -309,13 +309,24 @@ fn c_comments_are_blanks_in_preprocessed_files() {
 
 #[test]
 fn backslashes_splice_lines_of_preprocessed_files() {
-    cooked_with(&options(Free), "#\nx = 1 + \\\n2\ny = 'a \\\nb'\n! \\\nz = 3\n", &["x=1+2", "y='a b'", "z=3"]);
+    cooked_with(&options(Free), "#\nx = 1 + \\\n2\ny = 'a \\\nb'\n! \\\n! c\nz = 3\n", &["x=1+2", "y='a b'", "z=3"]);
     cooked_with(
         &options(Fixed),
-        "#\n      X = Y(1-\\\n1) + 2\n      Z = 'A\\\nB'\nC \\\n      W = 1\n",
+        "#\n      X = Y(1-\\\n1) + 2\n      Z = 'A\\\nB'\nC \\\n\n      W = 1\n",
         &["x=y(1-1)+2", "z='AB'", "w=1"],
     );
     cooked_with(&options(Free), "x = 'a\\'\n", &["x='a\\'"]);
+}
+
+#[test]
+fn code_behind_a_comment_that_ends_in_a_backslash_is_part_of_it() {
+    let lost = |line: &str| {
+        format!("{line}: The preprocessor joins this line to the comment above it, which ends in a backslash")
+    };
+    let text = "! C:\\\nx = 1 \\\n+ 2\ny = 2 ! \\\nz = 3\nw = 4\n";
+    assert_eq!(reasons(Free, &[], text), [lost("x = 1 \\"), lost("+ 2"), lost("z = 3")]);
+    assert_eq!(prescan("test.F90", text.into(), &options(Free)).cooked, b"y=2w=4");
+    assert_eq!(reasons(Fixed, &[], "C \\\n      W = 1\n"), [lost("      W = 1")]);
 }
 
 /// What is said of a text, preprocessed, with some macros.

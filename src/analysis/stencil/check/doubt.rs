@@ -14,7 +14,7 @@ use crate::syntax::{Expression, Identifier, NameTable, Reference, Statement, Sta
 pub fn of_described(input: CheckInput<'_>, claim: &Claim<'_>, access: &ArrayAccess, of_kind: bool) -> Option<String> {
     let in_reads = access.reads.iter().find_map(|read| {
         let is_in_read = |span: Span| read.span.encloses(span);
-        doubt(input, read.statement, is_in_read)
+        doubt(input, claim.computation, read.statement, is_in_read)
     });
     // What has subscripts on the left is an array whatever it is.
     let is_bare = |target: &&Reference| target.parts.iter().all(|part| part.lists.is_empty());
@@ -32,7 +32,7 @@ pub fn of_undescribed(input: CheckInput<'_>, computation: &Computation, undescri
     let is_blamed = |span: Span| blamed.encloses(span) || span.encloses(blamed);
     let statements = &input.scopes.tree.statements;
     let mut holding = statements.iter_enumerated().filter(|(_, statement)| statement.span.encloses(blamed));
-    let mut at_place = || holding.find_map(|(id, _)| doubt(input, id, is_blamed));
+    let mut at_place = || holding.find_map(|(id, _)| doubt(input, computation, id, is_blamed));
     let may_be_of_bounds = matches!(undescribed.reason, Reason::NonNeighbourIndex | Reason::SymbolicOffset);
     let on_left = || doubt_of(input, computation.statement, left_side(input, computation)?);
     at_place().or_else(|| may_be_of_bounds.then(on_left).flatten()).map(sentence)
@@ -82,9 +82,20 @@ fn left_side<'s>(input: CheckInput<'s>, computation: &Computation) -> Option<&'s
 }
 
 /// The first of the references in a statement at such places of which it is not known what they mean.
-fn doubt(input: CheckInput<'_>, statement: StatementId, is_meant: impl Fn(Span) -> bool) -> Option<Doubt> {
-    let references = references(input, statement).into_iter();
-    references.filter(|(_, span)| is_meant(*span)).find_map(|(reference, _)| doubt_of(input, statement, reference))
+fn doubt(
+    input: CheckInput<'_>,
+    computation: &Computation,
+    statement: StatementId,
+    is_meant: impl Fn(Span) -> bool,
+) -> Option<Doubt> {
+    // What a loop counts is an integer, whoever declares it.
+    let is_counted = |reference: &Reference| {
+        let symbol = reference.as_name().and_then(|name| input.scopes.resolved.symbol_at(statement, name.name));
+        computation.loops.iter().any(|&(counted, _)| Some(counted) == symbol)
+    };
+    let mut references =
+        references(input, statement).into_iter().filter(|(reference, span)| is_meant(*span) && !is_counted(reference));
+    references.find_map(|(reference, _)| doubt_of(input, statement, reference))
 }
 
 fn doubt_of(input: CheckInput<'_>, statement: StatementId, reference: &Reference) -> Option<Doubt> {

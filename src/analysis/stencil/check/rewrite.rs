@@ -55,6 +55,8 @@ struct GroupComment<'s> {
     is_edited: bool,
     /// Whether the edit changes which arrays it speaks of.
     is_of_other_arrays: bool,
+    /// Whether nothing is left of its words.
+    is_replaced: bool,
 }
 
 impl<'s> GroupComment<'s> {
@@ -68,14 +70,15 @@ impl<'s> GroupComment<'s> {
             texts: texts(attached, edit),
             is_edited: !edit.is_empty(),
             is_of_other_arrays: !edit.dropped.is_empty() || !edit.added.is_empty(),
+            is_replaced: attached.specification.variables.iter().all(|name| edit.dropped.contains(&name.offset)),
         }
     }
 
-    /// Whether it is in the words of inference, in one line.
+    /// Whether it is in the words of inference after the edit, and in one line.
     fn is_as_inferred(&self) -> bool {
         let Attached { specification, text, .. } = self.attached;
         let is_in_its_words = text.text.trim_ascii_end() == specification.to_string().as_bytes();
-        is_in_its_words && text.comments.len() == 1 && !specification.region.has_variables()
+        (self.is_replaced || is_in_its_words && !specification.region.has_variables()) && text.comments.len() == 1
     }
 
     fn instead(&self, tree: &Tree, texts: &[String]) -> Option<LineChange> {

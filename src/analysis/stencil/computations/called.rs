@@ -15,11 +15,11 @@ use super::reader::Reader;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
 use crate::flow::{FlowPosition, VariableId, scalar_of};
-use crate::names::{ProcedureInterface, SymbolKind};
+use crate::names::{PartClass, ProcedureInterface, SymbolKind};
 use crate::source::Span;
 use crate::syntax::visit::{walk_references, walk_subexpressions};
 use crate::syntax::{Argument, ArgumentList, Expression, ExpressionKind, Intent, Reference, StatementKind};
-use crate::values::ValueContext;
+use crate::values::{ExpressionContext, ValueContext};
 
 /// What a call reads for one variable.
 #[derive(Default)]
@@ -30,25 +30,61 @@ pub(super) struct CallReads {
     pub taken: BTreeSet<VariableId>,
 }
 
-/// All that the procedures may read to which the statement at a position refers: it is this CALL, or has references to
-/// functions that define variables of a host or module.
+/// Whether a function to which the statement at a position refers may give a value to a variable that is among its
+/// arguments.
+pub(super) fn function_may_define(unit: &UnitContext<'_>, position: FlowPosition, variable: VariableId) -> bool {
+    let ValueContext { tree, resolved, flow, .. } = unit.values;
+    let (statement, procedures) = (flow.statements[position], unit.functions.procedures);
+    let symbol = flow.effects.variables.symbol(variable);
+    let is_variable = |item: &Argument| {
+        let Some(ExpressionKind::Reference(argument)) = item.expression().map(|it| &it.kind) else { return false };
+        scalar_of(tree, resolved, statement, argument).is_some_and(|(base, _)| base == symbol)
+    };
+    let may_define = |reference: &Reference| {
+        let [part] = reference.parts.as_slice() else { return false };
+        let Some(function) = resolved.symbol_at(statement, part.name.name) else { return false };
+        let kind = &resolved.symbol(function).kind;
+        let is_read_only = |(at, item): (usize, &Argument)| {
+            let dummy = kind.interface().and_then(|interface| interface.dummy_for(item, at, &tree.names));
+            dummy.is_some_and(|dummy| dummy.properties.value || dummy.properties.intent == Some(Intent::In))
+        };
+        // Behind a generic name and a binding stand interfaces, where to change an argument is all but unknown.
+        matches!(kind, SymbolKind::Function { .. } | SymbolKind::ExternalProcedure)
+            && reference.arguments().enumerate().any(|argument| is_variable(argument.1) && !is_read_only(argument))
+            && !procedures.is_pure(function)
+            && unit.functions.reads_of(function).is_none()
+    };
+    function_references(unit, position).into_iter().any(may_define)
+}
+
+/// The references to functions of the program in the statement at a position.
+fn function_references<'t>(unit: &UnitContext<'t>, position: FlowPosition) -> Vec<&'t Reference> {
+    let ExpressionContext { tree, resolved, statement, .. } = unit.values.expression_context(position);
+    let mut found = Vec::new();
+    walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
+        if resolved.classify(tree, statement, reference).last() == Some(&PartClass::Function) {
+            found.push(reference);
+        }
+    });
+    found
+}
+
+/// All that the procedures may read to which the statement at a position refers: this CALL, or else its functions.
 pub(super) fn handed_reads(
     unit: &UnitContext<'_>,
     position: FlowPosition,
     call: Option<&SubroutineCall<'_, '_>>,
 ) -> Vec<ArrayReference> {
     let ValueContext { tree, flow, .. } = unit.values;
-    let (statement, procedures) = (flow.statements[position], unit.functions.procedures);
     let mut reader = Reader::new(unit, position);
-    match call {
-        Some(call) => call.read_arguments(&mut reader),
-        None => walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
-            if !procedures.candidates(statement, reference).is_empty() {
-                reference.arguments().for_each(|item| reader.argument(&item.value, &Alignments::unclear()));
-            }
-        }),
+    if let Some(call) = call {
+        call.read_arguments(&mut reader);
+    } else {
+        let arguments = function_references(unit, position).into_iter().flat_map(Reference::arguments);
+        arguments.for_each(|item| reader.argument(&item.value, &Alignments::unclear()));
     }
-    reader.nonlocal_arrays(procedures.callees_at(flow.unit, position), tree.statements[statement].span);
+    let callees = unit.functions.procedures.callees_at(flow.unit, position);
+    reader.nonlocal_arrays(callees, tree.statements[flow.statements[position]].span);
     reader.found.iter_mut().for_each(|read| read.is_handed_over = true);
     reader.found
 }
@@ -68,6 +104,12 @@ pub(super) struct SubroutineCall<'a, 't> {
 }
 
 impl<'a, 't> SubroutineCall<'a, 't> {
+    /// Whether the statement at a position is one.
+    pub(super) fn stands_at(unit: &UnitContext<'_>, position: FlowPosition) -> bool {
+        let kind = unit.values.tree.statements[unit.values.flow.statements[position]].kind.executed();
+        matches!(kind, StatementKind::Call { .. } | StatementKind::MacroStatement(_))
+    }
+
     /// The call at a position, if the statement there is one.
     pub(super) fn at_position(unit: &'a UnitContext<'t>, position: FlowPosition) -> Option<Self> {
         let id = unit.values.flow.statements[position];

@@ -21,7 +21,9 @@ use crate::names::SymbolId;
 use crate::region::{DecodedIndex, SOME_FIXED};
 use crate::source::Span;
 use crate::syntax::{Reference, StatementId, Tree};
-use crate::values::{ArrayKey, Index, IndexAtom, IndexSelection, IndexSum, ValueContext, are_paired};
+use crate::values::{
+    ArrayKey, ExpressionContext, Index, IndexAtom, IndexSelection, IndexSum, ValueContext, are_paired,
+};
 
 /// What a dimension of a read or of a left side runs over.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -84,6 +86,8 @@ pub struct LeftSide {
     pub array: Option<ArrayKey>,
     /// The reference as written; `None` if it is a scalar.
     pub written: Option<WrittenReference>,
+    /// Whether it has no subscripts and its declaration is in none of the files: it may be an array as well.
+    pub is_doubtful: bool,
     /// Why nothing can be said of any array.
     pub problem: Option<(Reason, Span)>,
 }
@@ -323,10 +327,16 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
         subscripts: Vec::new(),
         array: None,
         written: None,
+        is_doubtful: false,
         problem: None,
     };
     let Some((target, _)) = unit.values.assignment(position) else { return left };
-    let span = unit.values.tree.statements[unit.values.flow.statements[position]].span;
+    let ExpressionContext { tree, resolved, statement, paper } = unit.values.expression_context(position);
+    let span = tree.statements[statement].span;
+    // A name with an implicit type is taken for the scalar that it nearly always is.
+    let is_implicit = || target.parts.len() == 1 && resolved.type_of(tree, statement, target).is_some();
+    left.is_doubtful =
+        !paper && references.is_empty() && resolved.doubt(tree, statement, target).is_some() && !is_implicit();
     if let [reference] = references.as_slice() {
         left.array = Some(reference.array.clone());
         let subscripts = reference.subscripts.iter().map(WrittenSubscript::new).collect();

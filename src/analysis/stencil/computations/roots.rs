@@ -30,9 +30,7 @@ impl UnitContext<'_> {
             self.values.assignment(position).is_some()
                 && (flow.loops.innermost(position).is_some() || self.is_array_valued(position))
         };
-        let defines_scalar = |position: &FlowPosition| {
-            flow.effects.definitions.binary_search_by_key(position, |definition| definition.position).is_ok()
-        };
+        let defines_scalar = |&position: &FlowPosition| !flow.effects.definitions_at(position).is_empty();
         let (scalars, elements): (Vec<_>, Vec<_>) =
             flow.statements.indices().filter(may_be_root).partition(defines_scalar);
         let mut search = FlowSearch::new(self);
@@ -46,7 +44,11 @@ impl UnitContext<'_> {
             }
             let (root, through) = search.contributions(position);
             let through = through.into_iter().map(FlowPosition::index);
-            if root.contributions.iter().any(|one| self.is_relative(position, one.position, &one.read)) {
+            if root
+                .contributions
+                .iter()
+                .any(|one| root.is_incomplete || self.is_relative(position, one.position, &one.read))
+            {
                 part_of_a_root.extend(through);
                 found.insert(position, describe(&root));
             } else if matches!(further, Further::FixedReads)

@@ -42,12 +42,12 @@ use node::{FlowNode, FlowNodeId, Nodes};
 use reaching::{Hop, Inflow, reaching, reaching_unvisited};
 use state::{DISTANCES, PathStep, SearchState};
 
-use super::called::{SubroutineCall, handed_reads};
+use super::called::{SubroutineCall, function_may_define, handed_reads};
 use super::contribution::{Contribution, Root, SharedDistance};
 use super::reads::references;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
-use crate::flow::{FlowPosition, LoopId, VariableId, scalar_of};
+use crate::flow::{DefinitionKind, FlowPosition, LoopId, VariableId, scalar_of};
 use crate::source::Span;
 use crate::values::ArrayKey;
 
@@ -59,6 +59,8 @@ const HOPS: usize = 16 * VISITS;
 const FOUND: usize = 1 << 21;
 /// Definitions that are remembered by the statements that they reach; beyond, they are found anew each time.
 const REMEMBERED: usize = 1 << 18;
+/// Arrays that are named as perhaps read by each root that is given up.
+const MISSED: usize = 64;
 
 /// The search, with what is known of each assignment that was met so far.
 pub struct FlowSearch<'a, 't> {
@@ -74,6 +76,8 @@ pub struct FlowSearch<'a, 't> {
     handed_over: FxHashMap<(Option<LoopId>, Vec<FlowNodeId>), Vec<Contribution>>,
     /// How many definitions, calls and reads these two hold.
     remembered: usize,
+    /// What roots may lack that are given up, once there is one.
+    missed: Option<Vec<Contribution>>,
     /// For each node whether it is plain, once that is known.
     plain: IndexVec<FlowNodeId, Option<bool>>,
     distances: Distances,
@@ -111,6 +115,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
             reaching: index_vec![None; count],
             handed_over: FxHashMap::default(),
             remembered: 0,
+            missed: None,
             plain: index_vec![None; count],
             distances: Distances::new(),
             state: SearchState::new(count, variables),
@@ -123,7 +128,13 @@ impl<'a, 't> FlowSearch<'a, 't> {
     /// The root at a position, and the positions of the assignments of which all that they read, and all that flows to
     /// them, belongs to it.
     pub fn contributions(&mut self, position: FlowPosition) -> (Root, Vec<FlowPosition>) {
-        self.search(self.nodes.statement(position), self.target(position))
+        let (node, target) = (self.nodes.statement(position), self.target(position));
+        let found = self.search(node, target);
+        if target.is_none() {
+            // It flows to nothing, so no other search will ask for it.
+            (self.own[node], self.reaching[node]) = (None, None);
+        }
+        found
     }
 
     /// What flows to the value of a variable where the unit returns at a position.
@@ -185,6 +196,9 @@ impl<'a, 't> FlowSearch<'a, 't> {
             }
         }
         self.hand_over(&mut root);
+        if root.is_incomplete && (self.visits > VISITS || self.hops > HOPS || self.found > FOUND) {
+            root.contributions.extend_from_slice(self.perhaps_missed());
+        }
         root.contributions.sort_by(|left, right| key(left).cmp(&key(right)));
         root.contributions.dedup_by(|left, right| key(left) == key(right));
         root.unparsed.sort_unstable();
@@ -385,6 +399,25 @@ impl<'a, 't> FlowSearch<'a, 't> {
         }
     }
 
+    /// What a root may lack that was given up, so that it is not silent on that: a read of each array that assignments
+    /// to scalars read.
+    fn perhaps_missed(&mut self) -> &[Contribution] {
+        if self.missed.is_none() {
+            let definitions = self.unit.values.flow.effects.definitions.iter();
+            let mut found: Vec<Contribution> = Vec::new();
+            for position in definitions.filter(|one| one.kind == DefinitionKind::Assigned).map(|one| one.position) {
+                for read in &self.own(self.nodes.statement(position)).reads {
+                    if found.len() < MISSED && found.iter().all(|other| other.read.array != read.array) {
+                        let (read, distance) = (Rc::clone(read), self.distances.get(0));
+                        found.push(Contribution { read, position, distance, is_handed_over: false });
+                    }
+                }
+            }
+            self.missed = Some(found);
+        }
+        self.missed.as_deref().unwrap_or_default()
+    }
+
     /// Some nodes in the loops around a root, and all that flow into them.
     ///
     /// A node is reached from its own loop and from those around it. So the loops are taken from the inside out, and no
@@ -438,6 +471,9 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 }
                 None => Own::default(),
             },
+            FlowNode::Called(position, variable) if leaves_alone(unit, position, variable) => {
+                Own { taken: Some(BTreeSet::new()), ..Own::default() }
+            }
             FlowNode::Called(position, variable) => {
                 let call = SubroutineCall::at_position(unit, position);
                 let Some(known) = call.as_ref().and_then(|call| call.known(variable)) else {
@@ -494,6 +530,13 @@ impl<'a, 't> FlowSearch<'a, 't> {
         }
         Some(found)
     }
+}
+
+/// Whether a variable is only handed to functions at a position that are known to leave it as it is.
+fn leaves_alone(unit: &UnitContext<'_>, position: FlowPosition, variable: VariableId) -> bool {
+    let definitions = unit.values.flow.effects.definitions_at(position);
+    definitions.iter().all(|one| one.variable != variable || one.kind != DefinitionKind::Called)
+        && !function_may_define(unit, position, variable)
 }
 
 fn shared(references: Vec<ArrayReference>) -> Vec<Rc<ArrayReference>> {

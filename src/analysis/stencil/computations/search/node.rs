@@ -14,7 +14,7 @@ define_index_type! {
 pub(super) enum FlowNode {
     /// An assignment, or the statement at which a function returns.
     Statement(FlowPosition),
-    /// What a CALL gives to one of its arguments.
+    /// What a CALL, or the functions of a statement, give to a variable.
     Called(FlowPosition, VariableId),
     /// What a subroutine gives to a dummy argument, where it returns.
     Returned(FlowPosition, VariableId),
@@ -41,7 +41,10 @@ pub(super) struct Nodes {
 impl Nodes {
     /// Those of a unit with so many statements.
     pub(super) fn new(statements: usize, effects: &Effects) -> Self {
-        let called = effects.definitions.iter().filter(|definition| definition.kind == DefinitionKind::Called);
+        let called = effects
+            .definitions
+            .iter()
+            .filter(|definition| matches!(definition.kind, DefinitionKind::Called | DefinitionKind::Passed));
         let mut called: Vec<_> = called.map(|definition| (definition.position, definition.variable)).collect();
         called.sort_unstable();
         called.dedup();

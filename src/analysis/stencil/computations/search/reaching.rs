@@ -6,8 +6,9 @@ use fixedbitset::FixedBitSet;
 
 use super::distances::{DistanceId, Distances};
 use super::node::{FlowNode, FlowNodeId, Nodes};
+use crate::analysis::stencil::computations::called::SubroutineCall;
 use crate::analysis::stencil::computations::unit::UnitContext;
-use crate::flow::{Definition, DefinitionKind, FlowPosition, LoopId, VariableId};
+use crate::flow::{Definition, DefinitionKind, FlowPosition, LoopId, Use, VariableId};
 
 /// What reaches one node: the right side of an assignment, or what a call takes.
 #[derive(Default)]
@@ -95,8 +96,10 @@ pub(super) fn reaching_unvisited(
 fn uses(unit: &UnitContext<'_>, node: FlowNode, taken: Option<&BTreeSet<VariableId>>) -> impl Iterator<Item = usize> {
     let flow = unit.values.flow;
     let around = flow.loops.innermost(node.position());
-    flow.flowing_uses_at(node.position()).filter(move |&index| {
-        let variable = flow.effects.uses[index].variable;
+    // A function gets its arguments in a condition, too.
+    let is_function = matches!(node, FlowNode::Called(..)) && !SubroutineCall::stands_at(unit, node.position());
+    flow.uses_at(node.position()).filter(move |&index| {
+        let Use { variable, flows, .. } = flow.effects.uses[index];
         let is_wanted = match node {
             FlowNode::Statement(_) => true,
             FlowNode::Called(..) => taken.is_none_or(|taken| taken.contains(&variable)),
@@ -104,7 +107,9 @@ fn uses(unit: &UnitContext<'_>, node: FlowNode, taken: Option<&BTreeSet<Variable
         };
         // A loop's variable has its value from the loop, whatever a statement that was not understood may hold.
         let symbol = flow.effects.variables.symbol(variable);
-        is_wanted && flow.induction_variables(around).all(|(_, counted)| counted.symbol != symbol)
+        (flows || is_function)
+            && is_wanted
+            && flow.induction_variables(around).all(|(_, counted)| counted.symbol != symbol)
     })
 }
 
@@ -112,8 +117,8 @@ fn uses(unit: &UnitContext<'_>, node: FlowNode, taken: Option<&BTreeSet<Variable
 fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Option<FlowNodeId> {
     match definition.kind {
         DefinitionKind::Assigned => Some(nodes.statement(definition.position)),
-        DefinitionKind::Called if !unit.values.paper => nodes.called(definition),
-        DefinitionKind::Called | DefinitionKind::Unparsed | DefinitionKind::Other => None,
+        DefinitionKind::Called | DefinitionKind::Passed if !unit.values.paper => nodes.called(definition),
+        DefinitionKind::Called | DefinitionKind::Passed | DefinitionKind::Unparsed | DefinitionKind::Other => None,
     }
 }
 
