@@ -142,7 +142,7 @@ impl Intrinsic {
 }
 
 /// Rows of a table: `Class name(required, … [optional, …]): Type -> Shape = Evaluation;`. An argument without a word
-/// behind it has INTENT(IN). Without a type it is the first argument's, and without a shape that follows from the class.
+/// behind it has INTENT(IN). Without a type it is the first argument's, and the class implies a shape.
 macro_rules! rows {
     ($($class:ident $name:ident(
         $($required:ident $(: $intent:ident)?),* $([$($optional:ident $(: $intent_of_optional:ident)?),*])?

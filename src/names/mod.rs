@@ -19,8 +19,8 @@
 mod chains;
 mod classify;
 mod components;
-#[allow(clippy::wildcard_enum_match_arm, reason = "what cannot be evaluated is unknown, whatever it is")]
 mod conclude;
+#[allow(clippy::wildcard_enum_match_arm, reason = "what cannot be evaluated is unknown, whatever it is")]
 mod constant;
 mod declare;
 mod declare_entities;

@@ -232,8 +232,8 @@ impl<'t> FileProcedures<'t> {
         found
     }
 
-    /// The procedures of the file that a reference to a procedure may mean: by its name, as one of those behind a generic
-    /// name, or as it is bound to a type.
+    /// The procedures of the file that a reference to a procedure may mean: by its name, as one of those behind a
+    /// generic name, or as it is bound to a type.
     pub fn candidates(&self, statement: StatementId, reference: &Reference) -> Vec<UnitId> {
         let (tree, resolved) = (self.tree, self.resolved);
         let [part] = reference.parts.as_slice() else {

@@ -97,7 +97,7 @@ fn assignment(tree: &Tree, formed: &FormedComputation, places: &InsertionPoints<
             Ok(access) => &access.spelling,
             Err(undescribed) => &undescribed.spelling,
         };
-        let obstacle = places.obstacle(computation.statement, spelling);
+        let obstacle = places.obstacle(computation, spelling);
         let specifications = match (array, obstacle) {
             (Ok(access), None) => outcome::specifications(access, Language { paper, fixed: false }),
             _ => Vec::new(),
@@ -107,7 +107,7 @@ fn assignment(tree: &Tree, formed: &FormedComputation, places: &InsertionPoints<
             (Ok(_), Some(reason)) => SpecificationOutcome::Nothing(reason),
             (Ok(_), None) => outcome::outcome(&specifications),
         };
-        let is_array = outcome != SpecificationOutcome::Nothing(Reason::UndeclaredArray);
+        let is_array = !matches!(array, Err(undescribed) if undescribed.reason == Reason::UndeclaredArray);
         let classified = classify::classify(formed.left.as_deref(), reads, is_array);
         ArrayRow {
             array: spelling.clone(),

@@ -7,7 +7,7 @@ use smallvec::{SmallVec, smallvec};
 use thin_vec::{ThinVec, thin_vec};
 
 use super::expression::{dotted_name, expression, intrinsic_operator};
-use super::lexical::{Input, ParseContext, Parsed, blank, fail, identifier, label, symbol};
+use super::lexical::{Input, ParseContext, Parsed, blank, fail, identifier, label, symbol, word_length};
 use crate::source::is_name_byte;
 use crate::syntax::ast::expression::{
     Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Part, Reference, Section,
@@ -133,6 +133,13 @@ fn arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ThinVec<
 
 /// R1523 actual-arg-spec, R919 section-subscript.
 pub fn argument<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Argument> {
+    // Most are a name alone, for which the levels of operators need not be gone through.
+    if input.first().is_some_and(u8::is_ascii_alphabetic) && matches!(input.get(word_length(input)), Some(b',' | b')'))
+    {
+        let (rest, name) = identifier(cx, input)?;
+        let value = Expression { kind: ExpressionKind::Reference(Reference::of_name(name)), span: name.span };
+        return Ok((rest, Argument { keyword: None, value: ArgumentValue::Expression(value), span: name.span }));
+    }
     let (rest, keyword) = match keyword_length(input) {
         Some(length) => {
             let (_, keyword) = identifier(cx, input)?;

@@ -161,8 +161,7 @@ fn infer_one(
             }
         };
         let of_array = known.drafts(access, options.language);
-        let obstacle = places.obstacle(computation.statement, &access.spelling);
-        let obstacle = obstacle.or(computation.left.is_doubtful.then_some(Reason::UndeclaredArray));
+        let obstacle = places.obstacle(computation, &access.spelling);
         let reason = obstacle.or(of_array.is_empty().then_some(Reason::AbsoluteOnly));
         match reason {
             Some(reason) => {

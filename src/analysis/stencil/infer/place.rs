@@ -55,7 +55,12 @@ impl<'t> InsertionPoints<'t> {
     }
 
     /// Why no comment can say anything of an array that a computation reads.
-    pub fn obstacle(&self, computation: StatementId, spelling: &str) -> Option<Reason> {
+    pub fn obstacle(&self, computation: &Computation, spelling: &str) -> Option<Reason> {
+        let neither_kind = computation.left.is_doubtful.then_some(Reason::UndeclaredArray);
+        self.obstacle_of_place(computation.statement, spelling).or(neither_kind)
+    }
+
+    fn obstacle_of_place(&self, computation: StatementId, spelling: &str) -> Option<Reason> {
         match self.above(computation) {
             Err(reason) => Some(reason),
             Ok(above) if above == computation => None,
