@@ -14,7 +14,7 @@ use super::function::{FunctionReads, Given, SubroutineReads, object_argument, wi
 use super::reader::Reader;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
-use crate::flow::{FlowPosition, VariableId, scalar_of};
+use crate::flow::{DefinitionKind, FlowPosition, VariableId, scalar_of};
 use crate::names::{PartClass, ProcedureInterface, SymbolKind};
 use crate::source::Span;
 use crate::syntax::visit::{walk_references, walk_subexpressions};
@@ -30,31 +30,38 @@ pub(super) struct CallReads {
     pub taken: BTreeSet<VariableId>,
 }
 
-/// Whether a function to which the statement at a position refers may give a value to a variable that is among its
-/// arguments.
-pub(super) fn function_may_define(unit: &UnitContext<'_>, position: FlowPosition, variable: VariableId) -> bool {
+/// Whether a function to which the statement at a position refers gives a value to a variable that is among its
+/// arguments: its INTENT says so, or nothing else gives one to the variable. Any function that is not pure may change
+/// any argument, but hardly one does: to assume it would cost one specification in a hundred.
+pub(super) fn function_defines(unit: &UnitContext<'_>, position: FlowPosition, variable: VariableId) -> bool {
     let ValueContext { tree, resolved, flow, .. } = unit.values;
-    let (statement, procedures) = (flow.statements[position], unit.functions.procedures);
-    let symbol = flow.effects.variables.symbol(variable);
+    let (statement, symbol) = (flow.statements[position], flow.effects.variables.symbol(variable));
     let is_variable = |item: &Argument| {
         let Some(ExpressionKind::Reference(argument)) = item.expression().map(|it| &it.kind) else { return false };
         scalar_of(tree, resolved, statement, argument).is_some_and(|(base, _)| base == symbol)
     };
-    let may_define = |reference: &Reference| {
+    let defines = |reference: &Reference| {
         let [part] = reference.parts.as_slice() else { return false };
         let Some(function) = resolved.symbol_at(statement, part.name.name) else { return false };
-        let kind = &resolved.symbol(function).kind;
-        let is_read_only = |(at, item): (usize, &Argument)| {
-            let dummy = kind.interface().and_then(|interface| interface.dummy_for(item, at, &tree.names));
-            dummy.is_some_and(|dummy| dummy.properties.value || dummy.properties.intent == Some(Intent::In))
-        };
-        // Behind a generic name and a binding stand interfaces, where to change an argument is all but unknown.
-        matches!(kind, SymbolKind::Function { .. } | SymbolKind::ExternalProcedure)
-            && reference.arguments().enumerate().any(|argument| is_variable(argument.1) && !is_read_only(argument))
-            && !procedures.is_pure(function)
-            && unit.functions.reads_of(function).is_none()
+        reference.arguments().enumerate().filter(|(_, item)| is_variable(item)).any(|(at, item)| {
+            let interface = resolved.symbol(function).kind.interface();
+            match interface.and_then(|interface| interface.dummy_for(item, at, &tree.names)?.properties.intent) {
+                Some(intent) => intent != Intent::In,
+                None => has_no_other_source(unit, variable) && unit.functions.reads_of(function).is_none(),
+            }
+        })
     };
-    function_references(unit, position).into_iter().any(may_define)
+    function_references(unit, position).into_iter().any(defines)
+}
+
+/// Whether a variable is undefined unless a function that it is handed to defines it.
+fn has_no_other_source(unit: &UnitContext<'_>, variable: VariableId) -> bool {
+    let ValueContext { resolved, flow, .. } = unit.values;
+    let symbol = resolved.symbol(flow.effects.variables.symbol(variable));
+    let mut definitions = flow.values.definitions.items(variable).iter();
+    unit.functions.procedures.is_local(flow.unit, symbol)
+        && !(symbol.is_dummy || symbol.in_common || symbol.is_saved || symbol.equivalenced)
+        && definitions.all(|&id| flow.effects.definitions[id].kind == DefinitionKind::Passed)
 }
 
 /// The references to functions of the program in the statement at a position.

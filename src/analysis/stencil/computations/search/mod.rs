@@ -42,7 +42,7 @@ use node::{FlowNode, FlowNodeId, Nodes};
 use reaching::{Hop, Inflow, reaching, reaching_unvisited};
 use state::{DISTANCES, PathStep, SearchState};
 
-use super::called::{SubroutineCall, function_may_define, handed_reads};
+use super::called::{SubroutineCall, function_defines, handed_reads};
 use super::contribution::{Contribution, Root, SharedDistance};
 use super::reads::references;
 use super::subscript::ArrayReference;
@@ -532,11 +532,11 @@ impl<'a, 't> FlowSearch<'a, 't> {
     }
 }
 
-/// Whether a variable is only handed to functions at a position that are known to leave it as it is.
+/// Whether a variable is only handed to functions at a position that are taken to leave it as it is.
 fn leaves_alone(unit: &UnitContext<'_>, position: FlowPosition, variable: VariableId) -> bool {
     let definitions = unit.values.flow.effects.definitions_at(position);
     definitions.iter().all(|one| one.variable != variable || one.kind != DefinitionKind::Called)
-        && !function_may_define(unit, position, variable)
+        && !function_defines(unit, position, variable)
 }
 
 fn shared(references: Vec<ArrayReference>) -> Vec<Rc<ArrayReference>> {

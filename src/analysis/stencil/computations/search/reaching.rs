@@ -50,7 +50,7 @@ pub(super) fn reaching(
         }
         for reaching in unit.values.definitions_of(index) {
             let definition = effects.definitions[reaching.definition];
-            if !may_belong(unit, around, definition.position) {
+            if !may_belong(unit, around, definition.position) || is_own_result(unit, node, definition) {
                 continue;
             }
             if definition.kind == DefinitionKind::Unparsed {
@@ -111,6 +111,15 @@ fn uses(unit: &UnitContext<'_>, node: FlowNode, taken: Option<&BTreeSet<Variable
             && is_wanted
             && flow.induction_variables(around).all(|(_, counted)| counted.symbol != symbol)
     })
+}
+
+/// Whether a definition is what a function of an assignment gave to an argument when that assignment was executed
+/// before, as `status` in `b(i) = f(a(i), status)`: that is history.
+fn is_own_result(unit: &UnitContext<'_>, node: FlowNode, definition: Definition) -> bool {
+    let statement = || &unit.values.tree.statements[unit.values.flow.statements[definition.position]];
+    definition.kind == DefinitionKind::Passed
+        && definition.position == node.position()
+        && statement().kind.action().is_none()
 }
 
 /// The node of a definition that is followed.
