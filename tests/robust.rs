@@ -118,6 +118,20 @@ fn what_is_given_up_has_a_reason() {
     assert!(printed.contains("of 1501 array computations") && !printed.contains("S014"), "{printed}");
 }
 
+/// Neither the arguments that functions leave alone nor the ordering of roots take the budget of the search.
+#[test]
+fn the_budget_is_for_what_flows() {
+    for repeated in ["b(i) = a(i-1)*f(dt)\n", "if (dt > 0) t = t + a(i)\n"] {
+        let first = format!("do i = 2, n\n{}b(i) = t\nend do\n", repeated.repeat(1_500));
+        let second = "do i = 2, n\nu = u + c(i-1)\nend do\n";
+        let printed = run_text(
+            "budget.f90",
+            format!("subroutine s(a, b, c, n, dt)\nreal a(n), b(n), c(n)\n{first}{second}end\n"),
+        );
+        assert!(printed.contains("nonpointed) :: c") && !printed.contains("loop-varying-index"), "{repeated}");
+    }
+}
+
 #[test]
 fn deep_associates_of_one_name() {
     let count = 50_000;
@@ -338,12 +352,12 @@ fn a_long_chain_of_functions() {
 }
 
 /// What a scalar stands for is found once, also where its chain is too long to be followed to the end: the rest of the
-/// unit has its budget still.
+/// unit has its budget still, and a shorter part of the chain is followed.
 #[test]
 fn scalars_that_use_the_one_before_twice() {
     let links: String = (1..=100).map(|link| format!("k{link} = 2*k{0} - k{0}\n", link - 1)).collect();
     let text = format!(
-        "real a(99), b(99), c(99)\ndo i = 2, 98\nk0 = i\n{links}c(i) = c(k100)\nip = i + 1\nb(i) = a(ip)\nend do\nend\n"
+        "real a(99), b(99), c(99)\ndo i = 2, 98\nk0 = i\n{links}c(i) = c(k100)\nip = k40 + 1\nb(i) = a(ip)\nend do\nend\n"
     );
     let printed = run_text("chain.f90", text);
     assert!(printed.contains("stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a"), "{printed}");

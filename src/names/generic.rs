@@ -3,6 +3,8 @@
 
 use std::ops::ControlFlow;
 
+use rustc_hash::FxHashSet;
+
 use super::index::{LookUp, ModuleIndex, NameSource, UseTarget};
 use super::resolved::{ImportOrigin, Resolved};
 use super::scopes::Unseen;
@@ -10,7 +12,7 @@ use super::symbol::{SymbolId, SymbolKind};
 use crate::syntax::{Name, StatementId, Tree};
 
 /// A specific procedure of a generic name.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Specific<'a> {
     /// This symbol of the file.
     Symbol(SymbolId),
@@ -64,6 +66,9 @@ impl Resolved {
             }
             at = current.parent;
         }
+        // One module may be reached by several USE statements.
+        let mut met = FxHashSet::default();
+        found.retain(|&specific| met.insert(specific));
         Some(found)
     }
 }

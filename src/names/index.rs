@@ -166,9 +166,7 @@ impl<'a> Tables<'a> {
         let mut pending: SmallVec<[_; 8]> = smallvec![(module, name, host_view)];
         while let Some((id, name, host_view)) = pending.pop() {
             let Some(entry) = self.module(id) else { continue };
-            // A module that uses none leads nowhere, however often it is met.
-            let is_met_again = (!entry.uses.is_empty() || entry.host.is_some()) && !seen.insert((id, name));
-            if is_met_again || !(host_view || entry.access.is_public(name)) {
+            if !seen.insert((id, name)) || !(host_view || entry.access.is_public(name)) {
                 continue;
             }
             let own = entry.by_name.get(name).and_then(|&at| entry.symbols.get(at as usize));

@@ -18,7 +18,7 @@ use crate::source::Span;
 use crate::syntax::{Expression, Name, NameTable, Reference, StatementId, Tree};
 
 /// Where an imported name comes from.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ImportOrigin<'a> {
     /// The module that declares it.
     pub module: &'a str,

@@ -32,7 +32,7 @@ pub enum ProcedureLocation<'a> {
 
 impl ProcedureLocation<'_> {
     /// Its unit, if it is in this file.
-    fn here(self) -> Option<UnitId> {
+    fn own_unit(self) -> Option<UnitId> {
         match self {
             ProcedureLocation::Here(unit) => Some(unit),
             ProcedureLocation::OtherFile { .. } => None,
@@ -226,7 +226,7 @@ impl<'t> FileProcedures<'t> {
                 let is_called = |first: &&Part| access == Access::Called || !first.lists.is_empty();
                 let Some(first) = reference.parts.first().filter(is_called) else { return };
                 let symbol = self.resolved.symbol_at(id, first.name.name);
-                found.extend(symbol.and_then(|symbol| self.location(symbol)?.here()));
+                found.extend(symbol.and_then(|symbol| self.location(symbol)?.own_unit()));
             });
         }
         found
@@ -238,17 +238,17 @@ impl<'t> FileProcedures<'t> {
         let (tree, resolved) = (self.tree, self.resolved);
         let [part] = reference.parts.as_slice() else {
             let bound = resolved.binding_of(tree, statement, reference);
-            return bound.and_then(|bound| self.location_of_bound(&bound)?.here()).into_iter().collect();
+            return bound.and_then(|bound| self.location_of_bound(&bound)?.own_unit()).into_iter().collect();
         };
         let Some(symbol) = resolved.symbol_at(statement, part.name.name) else { return Vec::new() };
         let generic = resolved.symbol(symbol);
         let SymbolKind::Generic { specifics } = &generic.kind else {
-            return self.location(symbol).and_then(ProcedureLocation::here).into_iter().collect();
+            return self.location(symbol).and_then(ProcedureLocation::own_unit).into_iter().collect();
         };
         let origin = resolved.origin(tree, symbol);
         let unit_of = |specific: &String| match origin {
-            Some(origin) => self.location_in(origin.module, None, specific)?.here(),
-            None => self.location(resolved.find(generic.scope, tree.names.get(specific)?)?)?.here(),
+            Some(origin) => self.location_in(origin.module, None, specific)?.own_unit(),
+            None => self.location(resolved.find(generic.scope, tree.names.get(specific)?)?)?.own_unit(),
         };
         specifics.iter().filter_map(unit_of).collect()
     }

@@ -61,8 +61,8 @@ pub(super) fn first_nonblank(text: &[u8]) -> Option<usize> {
     text[spaces..].iter().position(|&byte| !is_blank(byte)).map(|at| spaces + at)
 }
 
-/// A number of spaces with which a text begins: all of them, but for those among its last seven bytes. A third of
-/// Fortran is indentation, so it is passed over a word at a time.
+/// How many bytes at the beginning of a text are known to be spaces by a look at eight at a time; near the end of the
+/// text more may follow. Much of Fortran is indentation, and who skips blanks begins behind these.
 #[inline]
 pub fn indentation(text: &[u8]) -> usize {
     let (words, _) = text.as_chunks::<8>();

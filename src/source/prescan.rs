@@ -129,6 +129,8 @@ pub(super) struct ScanFrame {
     pub conditionals_before: usize,
     /// Whether a C comment that began in a directive or header goes on.
     pub in_c_comment: bool,
+    /// Whether a backslash has joined the line to come to a comment.
+    comment_goes_on: bool,
     /// Whether C comments begin in it, perhaps.
     pub has_c_comments: bool,
     /// Whether it is known that no C comment ends behind `position`, so that nobody looks again.
@@ -193,8 +195,6 @@ pub(super) struct Prescanner<'o> {
     pub comments_seen: usize,
     /// A backslash has joined the line to come to the last one, and so many of its columns count.
     pub spliced: Option<usize>,
-    /// A backslash has joined the line to come to a comment.
-    comment_goes_on: bool,
     /// Fixed form: the columns that the last line of code lacks, and the offset of its last byte.
     pub short_line: (u32, u32),
 }
@@ -217,7 +217,6 @@ impl<'o> Prescanner<'o> {
             continuation: Continuation::None,
             comments_seen: 0,
             spliced: None,
-            comment_goes_on: false,
             short_line: (0, 0),
         }
     }
@@ -251,6 +250,7 @@ impl<'o> Prescanner<'o> {
             is_left: false,
             conditionals_before: self.preprocessor.conditionals.len(),
             in_c_comment: false,
+            comment_goes_on: false,
             no_c_comment_ends: false,
         });
         self.texts.push(OpenedText { path, bytes, base });
@@ -296,9 +296,10 @@ impl<'o> Prescanner<'o> {
     fn line(&mut self, bytes: &[u8], frame: &mut ScanFrame) {
         let (line, offset) = frame.next_line(bytes);
         let Some(line) = self.behind_c_comment(line, frame) else { return };
-        let ends_in_backslash = self.splice(&line).1 && !self.preprocessor.is_fypp;
-        if std::mem::take(&mut self.comment_goes_on) && self.is_lost_in_comment(&line, offset) {
-            self.comment_goes_on = ends_in_backslash;
+        // What an INCLUDE line brings in has not been through the preprocessor.
+        let ends_in_backslash = self.splice(&line).1 && !self.preprocessor.is_fypp && !frame.by_include_line;
+        if std::mem::take(&mut frame.comment_goes_on) && self.is_lost_in_comment(&line, offset) {
+            frame.comment_goes_on = ends_in_backslash;
             return;
         }
         let comments = self.cooker.comments.len();
@@ -316,7 +317,7 @@ impl<'o> Prescanner<'o> {
             (SourceForm::Free, None) => self.free_line(&line, offset),
             (SourceForm::Free, Some(_)) => self.free_text(&line, 0, offset),
         }
-        self.comment_goes_on = ends_in_backslash && self.cooker.comments.len() > comments;
+        frame.comment_goes_on = ends_in_backslash && self.cooker.comments.len() > comments;
     }
 
     /// What is due at the end of a text.

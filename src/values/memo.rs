@@ -28,4 +28,6 @@ pub struct ScalarMemo {
     pub(super) jumps: OnceCell<Vec<Jump>>,
     /// Number of questions so far.
     pub(super) asked: Cell<usize>,
+    /// Those of the question at hand that were not followed to their ends.
+    pub(super) cut: RefCell<Vec<ScalarAtPosition>>,
 }

@@ -97,6 +97,7 @@ impl ValueContext<'_> {
         let asked = self.memo.asked.get() + 1;
         self.memo.asked.set(asked);
         if asked > QUESTIONS || self.memo.under_way.borrow().len() > DEPTH {
+            self.memo.cut.borrow_mut().extend(self.memo.under_way.borrow().iter());
             return None;
         }
         if !self.memo.under_way.borrow_mut().insert(key) {
@@ -107,8 +108,13 @@ impl ValueContext<'_> {
             if is_associated { self.selected(position, symbol) } else { self.defined(position, symbol, extent) };
         self.memo.under_way.borrow_mut().remove(&key);
         let found: Option<Rc<[Index]>> = found.map(Rc::from);
-        // Also what was not followed to its end is kept: else a chain that forks would take the whole budget.
-        self.memo.known.borrow_mut().insert(key, found.clone());
+        // What was not followed to its end is kept, too, or a chain that forks would take the whole budget; but only for
+        // the question at hand: asked for itself, it may be followed further.
+        let mut known = self.memo.known.borrow_mut();
+        if self.memo.under_way.borrow().is_empty() {
+            self.memo.cut.borrow_mut().drain(..).for_each(|cut| drop(known.remove(&cut)));
+        }
+        known.insert(key, found.clone());
         found
     }
 

@@ -327,6 +327,9 @@ fn code_behind_a_comment_that_ends_in_a_backslash_is_part_of_it() {
     assert_eq!(reasons(Free, &[], text), [lost("x = 1 \\"), lost("+ 2"), lost("z = 3")]);
     assert_eq!(prescan("test.F90", text.into(), &options(Free)).cooked, b"y=2w=4");
     assert_eq!(reasons(Fixed, &[], "C \\\n      W = 1\n"), [lost("      W = 1")]);
+    // Not beyond the end of a file, and not in what the preprocessor does not see.
+    let options = options_with_files(Free, &[("last.h", "! C:\\\n"), ("plain.inc", "! C:\\\ny = 2\n")]);
+    cooked_with(&options, "#include \"last.h\"\nx = 1\ninclude 'plain.inc'\n", &["x=1", "y=2"]);
 }
 
 /// What is said of a text, preprocessed, with some macros.

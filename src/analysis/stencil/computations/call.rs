@@ -72,7 +72,7 @@ impl Reader<'_, '_> {
             self.argument(&object_argument(&bound.object, span).value, &inside);
         }
         self.handed(None, list, &inside);
-        self.beside_arguments(reference);
+        self.note_nonlocal_reads(reference);
         true
     }
 

@@ -14,7 +14,7 @@ use super::function::{FunctionReads, Given, SubroutineReads, object_argument, wi
 use super::reader::Reader;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
-use crate::flow::{DefinitionKind, FlowPosition, VariableId, scalar_of};
+use crate::flow::{FlowPosition, VariableId, scalar_of};
 use crate::names::{PartClass, ProcedureInterface, SymbolKind};
 use crate::source::Span;
 use crate::syntax::visit::{walk_references, walk_subexpressions};
@@ -40,28 +40,21 @@ pub(super) fn function_defines(unit: &UnitContext<'_>, position: FlowPosition, v
         let Some(ExpressionKind::Reference(argument)) = item.expression().map(|it| &it.kind) else { return false };
         scalar_of(tree, resolved, statement, argument).is_some_and(|(base, _)| base == symbol)
     };
-    let defines = |reference: &Reference| {
-        let [part] = reference.parts.as_slice() else { return false };
-        let Some(function) = resolved.symbol_at(statement, part.name.name) else { return false };
-        reference.arguments().enumerate().filter(|(_, item)| is_variable(item)).any(|(at, item)| {
-            let interface = resolved.symbol(function).kind.interface();
-            match interface.and_then(|interface| interface.dummy_for(item, at, &tree.names)?.properties.intent) {
+    for reference in function_references(unit, position) {
+        let [part] = reference.parts.as_slice() else { continue };
+        let Some(function) = resolved.symbol_at(statement, part.name.name) else { continue };
+        let interface = resolved.symbol(function).kind.interface();
+        for (at, item) in reference.arguments().enumerate().filter(|(_, item)| is_variable(item)) {
+            let defines = match interface.and_then(|it| it.dummy_for(item, at, &tree.names)?.properties.intent) {
                 Some(intent) => intent != Intent::In,
-                None => has_no_other_source(unit, variable) && unit.functions.reads_of(function).is_none(),
+                None => unit.has_no_source(variable) && unit.functions.reads_of(function).is_none(),
+            };
+            if defines {
+                return true;
             }
-        })
-    };
-    function_references(unit, position).into_iter().any(defines)
-}
-
-/// Whether a variable is undefined unless a function that it is handed to defines it.
-fn has_no_other_source(unit: &UnitContext<'_>, variable: VariableId) -> bool {
-    let ValueContext { resolved, flow, .. } = unit.values;
-    let symbol = resolved.symbol(flow.effects.variables.symbol(variable));
-    let mut definitions = flow.values.definitions.items(variable).iter();
-    unit.functions.procedures.is_local(flow.unit, symbol)
-        && !(symbol.is_dummy || symbol.in_common || symbol.is_saved || symbol.equivalenced)
-        && definitions.all(|&id| flow.effects.definitions[id].kind == DefinitionKind::Passed)
+        }
+    }
+    false
 }
 
 /// The references to functions of the program in the statement at a position.
@@ -195,7 +188,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     }
 
     /// What the procedure reads for one result. Of an element or section that is handed to a dummy array it is not
-    /// described what is read.
+    /// known what is read.
     fn reads(&self, summary: &FunctionReads) -> Option<Vec<ArrayReference>> {
         let mut reader = Reader::new(self.unit, self.position);
         if !reader.is_closed(summary) {

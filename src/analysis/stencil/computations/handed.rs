@@ -37,7 +37,7 @@ impl Reader<'_, '_> {
     }
 
     /// The arrays that the procedure of a reference reads though they are no arguments, if it is one of the file.
-    pub(super) fn beside_arguments(&mut self, reference: &Reference) {
+    pub(super) fn note_nonlocal_reads(&mut self, reference: &Reference) {
         let context = self.context();
         if let Some(list) = reference.parts.last().and_then(|last| last.lists.first()).filter(|_| !context.paper) {
             self.nonlocal_arrays(self.unit.functions.procedures.candidates(context.statement, reference), list.span);

@@ -160,7 +160,7 @@ impl Reader<'_, '_> {
                     let function = std::ptr::eq(part, &reference.parts[0]).then_some(part.name.name);
                     let function = function.and_then(|name| context.resolved.symbol_at(context.statement, name));
                     self.handed(function, list, of_arguments);
-                    self.beside_arguments(reference);
+                    self.note_nonlocal_reads(reference);
                 } else {
                     self.arguments(list, of_arguments);
                 }

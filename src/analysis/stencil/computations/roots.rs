@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fixedbitset::FixedBitSet;
 
-use super::contribution::Root;
+use super::contribution::{Contribution, Root};
 use super::reads::is_array_valued;
 use super::search::FlowSearch;
 use super::subscript::{ArrayReference, SubscriptKind};
 use super::unit::UnitContext;
-use crate::flow::FlowPosition;
+use crate::flow::{DefinitionKind, FlowPosition};
 use crate::values::Index;
 
 /// Which assignments are described with the roots.
@@ -30,38 +30,42 @@ impl UnitContext<'_> {
             self.values.assignment(position).is_some()
                 && (flow.loops.innermost(position).is_some() || self.is_array_valued(position))
         };
-        let defines_scalar = |&position: &FlowPosition| !flow.effects.definitions_at(position).is_empty();
-        let (scalars, elements): (Vec<_>, Vec<_>) =
+        let defines_scalar = |&position: &FlowPosition| {
+            flow.effects.definitions_at(position).iter().any(|one| one.kind == DefinitionKind::Assigned)
+        };
+        let (mut scalars, elements): (Vec<_>, Vec<_>) =
             flow.statements.indices().filter(may_be_root).partition(defines_scalar);
         let mut search = FlowSearch::new(self);
         let mut part_of_a_root = FixedBitSet::with_capacity(self.values.flow.statements.len());
         let mut part_of_another = part_of_a_root.clone();
         let mut found: BTreeMap<FlowPosition, T> = BTreeMap::new();
         let mut others: BTreeMap<FlowPosition, T> = BTreeMap::new();
-        let mut try_as_root = |search: &mut FlowSearch<'_, '_>, position: FlowPosition| {
-            if part_of_a_root.contains(position.index()) {
-                return;
-            }
-            let (root, through) = search.contributions(position);
-            let through = through.into_iter().map(FlowPosition::index);
-            if root
-                .contributions
-                .iter()
-                .any(|one| root.is_incomplete || self.is_relative(position, one.position, &one.read))
-            {
-                part_of_a_root.extend(through);
-                found.insert(position, describe(&root));
-            } else if matches!(further, Further::FixedReads)
-                && !root.contributions.is_empty()
-                && !part_of_another.contains(position.index())
-            {
-                part_of_another.extend(through);
-                others.insert(position, describe(&Root { is_root: false, ..root }));
-            }
-        };
+        let mut try_as_root =
+            |search: &mut FlowSearch<'_, '_>, part_of_a_root: &mut FixedBitSet, position: FlowPosition| {
+                if part_of_a_root.contains(position.index()) {
+                    return;
+                }
+                let (root, through) = search.contributions(position);
+                let through = through.into_iter().map(FlowPosition::index);
+                let is_relative = |one: &Contribution| self.is_relative(position, one.position, &one.read);
+                if root.contributions.iter().any(|one| root.is_incomplete || is_relative(one)) {
+                    part_of_a_root.extend(through);
+                    found.insert(position, describe(&root));
+                } else if matches!(further, Further::FixedReads)
+                    && !root.contributions.is_empty()
+                    && !part_of_another.contains(position.index())
+                {
+                    part_of_another.extend(through);
+                    others.insert(position, describe(&Root { is_root: false, ..root }));
+                }
+            };
         // An assignment to an array element flows to nothing, so these come first.
-        elements.into_iter().for_each(|position| try_as_root(&mut search, position));
-        search.consumers_first(&scalars).into_iter().for_each(|position| try_as_root(&mut search, position));
+        elements.into_iter().for_each(|position| try_as_root(&mut search, &mut part_of_a_root, position));
+        scalars.retain(|position| !part_of_a_root.contains(position.index()));
+        search
+            .consumers_first(&scalars)
+            .into_iter()
+            .for_each(|position| try_as_root(&mut search, &mut part_of_a_root, position));
         // In a ring of flow a statement may come before the root that it is part of.
         others.retain(|&position, _| !part_of_a_root.contains(position.index()));
         if let Further::Wanted(wanted) = further {

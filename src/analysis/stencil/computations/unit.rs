@@ -1,11 +1,13 @@
 //! A program unit whose computations are sought.
 
-use std::cell::Cell;
-use std::collections::BTreeMap;
+use std::cell::{Cell, OnceCell};
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::function::Functions;
-use crate::flow::FlowPosition;
+use crate::flow::{DefinitionKind, FlowPosition, VariableId};
 use crate::names::SymbolId;
+use crate::syntax::StatementKind;
+use crate::syntax::visit::walk_references;
 use crate::values::ValueContext;
 
 /// References to functions and associate names that are replaced in one unit; beyond, they stay what they are.
@@ -21,6 +23,8 @@ pub struct UnitContext<'t> {
     pub functions: &'t Functions<'t>,
     /// Number of references that were replaced by what they stand for.
     inlined: Cell<usize>,
+    /// The variables that get values otherwise than as arguments of functions, once they are asked for.
+    with_source: OnceCell<BTreeSet<SymbolId>>,
 }
 
 impl<'t> UnitContext<'t> {
@@ -30,7 +34,34 @@ impl<'t> UnitContext<'t> {
         names_in_unparsed: &'t BTreeMap<FlowPosition, Vec<SymbolId>>,
         functions: &'t Functions<'t>,
     ) -> Self {
-        UnitContext { values, names_in_unparsed, functions, inlined: Cell::new(0) }
+        UnitContext { values, names_in_unparsed, functions, inlined: Cell::new(0), with_source: OnceCell::new() }
+    }
+
+    /// Whether a variable is undefined unless a function that it is handed to defines it.
+    pub fn has_no_source(&self, variable: VariableId) -> bool {
+        let ValueContext { resolved, flow, .. } = self.values;
+        let symbol = flow.effects.variables.symbol(variable);
+        let of = resolved.symbol(symbol);
+        // A structure may have initial values by its type.
+        let is_structure = of.type_.is_some_and(|type_| type_.derived().is_some());
+        self.functions.procedures.is_local(flow.unit, of)
+            && !(of.is_dummy || of.in_common || of.is_saved || is_structure)
+            && !(of.equivalenced || of.is_target || of.is_volatile)
+            && !self.with_source.get_or_init(|| self.variables_with_source()).contains(&symbol)
+    }
+
+    /// The variables that statements define, or give an initial value.
+    fn variables_with_source(&self) -> BTreeSet<SymbolId> {
+        let ValueContext { tree, resolved, flow, .. } = self.values;
+        let definitions = flow.effects.definitions.iter().filter(|one| one.kind != DefinitionKind::Passed);
+        let mut found: BTreeSet<SymbolId> =
+            definitions.map(|one| flow.effects.variables.symbol(one.variable)).collect();
+        for &id in flow.statements.iter().filter(|&&id| matches!(tree.statements[id].kind, StatementKind::Data(_))) {
+            walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, _| {
+                found.extend(reference.parts.first().and_then(|first| resolved.symbol_at(id, first.name.name)));
+            });
+        }
+        found
     }
 
     /// Whether one more reference to a function or associate name may be replaced by what it stands for; counts it.

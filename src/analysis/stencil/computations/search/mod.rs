@@ -20,6 +20,7 @@
 //! it is [plain](FlowSearch::is_plain). Then no path matters, and what lies below is gathered in any order.
 
 mod distances;
+mod handed_over;
 mod levels;
 mod node;
 mod reaching;
@@ -30,7 +31,6 @@ mod tests;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use fixedbitset::FixedBitSet;
 use oxc_index::{IndexVec, index_vec};
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
@@ -39,15 +39,15 @@ use rustc_hash::FxHashMap;
 use distances::{DistanceId, Distances};
 use levels::{LeftOut, insert};
 use node::{FlowNode, FlowNodeId, Nodes};
-use reaching::{Hop, Inflow, reaching, reaching_unvisited};
+use reaching::{Hop, Inflow, reaching};
 use state::{DISTANCES, PathStep, SearchState};
 
-use super::called::{SubroutineCall, function_defines, handed_reads};
+use super::called::{SubroutineCall, handed_reads};
 use super::contribution::{Contribution, Root, SharedDistance};
 use super::reads::references;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
-use crate::flow::{DefinitionKind, FlowPosition, LoopId, VariableId, scalar_of};
+use crate::flow::{FlowPosition, LoopId, VariableId, scalar_of};
 use crate::source::Span;
 use crate::values::ArrayKey;
 
@@ -59,8 +59,6 @@ const HOPS: usize = 16 * VISITS;
 const FOUND: usize = 1 << 21;
 /// Definitions that are remembered by the statements that they reach; beyond, they are found anew each time.
 const REMEMBERED: usize = 1 << 18;
-/// Arrays that are named as perhaps read by each root that is given up.
-const MISSED: usize = 64;
 
 /// The search, with what is known of each assignment that was met so far.
 pub struct FlowSearch<'a, 't> {
@@ -105,7 +103,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
     /// A search in one unit.
     pub fn new(unit: &'a UnitContext<'t>) -> Self {
         let flow = unit.values.flow;
-        let nodes = Nodes::new(flow.statements.len(), &flow.effects);
+        let nodes = Nodes::new(unit);
         let (count, variables) = (nodes.count(), flow.effects.variables.len());
         FlowSearch {
             unit,
@@ -151,6 +149,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
     /// Some assignments, which are given in source order, each before those that flow to it; of those that flow to each
     /// other, the last one first.
     pub fn consumers_first(&mut self, assignments: &[FlowPosition]) -> Vec<FlowPosition> {
+        // The searches will ask for the same, and pay for it.
+        let found_before = self.found;
         let mut graph: DiGraph<FlowNodeId, ()> = DiGraph::new();
         let nodes = assignments.iter().map(|&position| self.nodes.statement(position));
         let mut in_graph: FxHashMap<FlowNodeId, NodeIndex> = nodes.map(|node| (node, graph.add_node(node))).collect();
@@ -165,6 +165,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
             }
             consumer = NodeIndex::new(consumer.index() + 1);
         }
+        self.found = found_before;
         let mut ordered = Vec::with_capacity(assignments.len());
         for mut ring in kosaraju_scc(&graph) {
             ring.sort_unstable();
@@ -362,101 +363,6 @@ impl<'a, 't> FlowSearch<'a, 't> {
         reaching
     }
 
-    /// Notes all that flows into the calls that were met of which it is not known what they read.
-    fn hand_over(&mut self, root: &mut Root) {
-        let mut calls = std::mem::take(&mut self.state.unknown_calls);
-        root.has_unknown_call = !calls.is_empty();
-        // Of a procedure there is no summary then, whatever is handed over.
-        if calls.is_empty() || self.unit.values.summarises {
-            return;
-        }
-        calls.sort_unstable();
-        calls.dedup();
-        let key = (self.unit.values.flow.loops.innermost(root.position), calls);
-        if let Some(known) = self.handed_over.get(&key) {
-            self.visits += known.len();
-            root.is_incomplete |= self.visits > VISITS;
-            root.contributions.extend(known.iter().filter(|_| self.visits <= VISITS).cloned());
-            return;
-        }
-        let (before, none) = (root.contributions.len(), self.distances.get(0));
-        for node in self.flowing_into(root, key.1.clone()).ones().map(FlowNodeId::new) {
-            let position = self.nodes.get(node).position();
-            let own = self.own[node].iter().filter(|own| own.unknown_call.is_none_or(|call| call == node));
-            let reads = own.flat_map(|own| &own.reads);
-            let belonging = reads.filter(|read| belongs(self.unit, root.position, position, read));
-            root.contributions.extend(belonging.map(|read| Contribution {
-                read: Rc::clone(read),
-                position,
-                distance: Rc::clone(&none),
-                is_handed_over: true,
-            }));
-        }
-        let found = &root.contributions[before..];
-        if !root.is_incomplete && self.remembered < REMEMBERED {
-            self.remembered += key.1.len() + found.len();
-            self.handed_over.insert(key, found.to_vec());
-        }
-    }
-
-    /// What a root may lack that was given up, so that it is not silent on that: a read of each array that assignments
-    /// to scalars read.
-    fn perhaps_missed(&mut self) -> &[Contribution] {
-        if self.missed.is_none() {
-            let definitions = self.unit.values.flow.effects.definitions.iter();
-            let mut found: Vec<Contribution> = Vec::new();
-            for position in definitions.filter(|one| one.kind == DefinitionKind::Assigned).map(|one| one.position) {
-                for read in &self.own(self.nodes.statement(position)).reads {
-                    if found.len() < MISSED && found.iter().all(|other| other.read.array != read.array) {
-                        let (read, distance) = (Rc::clone(read), self.distances.get(0));
-                        found.push(Contribution { read, position, distance, is_handed_over: false });
-                    }
-                }
-            }
-            self.missed = Some(found);
-        }
-        self.missed.as_deref().unwrap_or_default()
-    }
-
-    /// Some nodes in the loops around a root, and all that flow into them.
-    ///
-    /// A node is reached from its own loop and from those around it. So the loops are taken from the inside out, and no
-    /// value is passed twice: what an outer node would find behind it, an inner one has found.
-    fn flowing_into(&mut self, root: &mut Root, mut outer: Vec<FlowNodeId>) -> FixedBitSet {
-        let flow = self.unit.values.flow;
-        let mut found = FixedBitSet::with_capacity(self.nodes.count());
-        let mut passed = FixedBitSet::with_capacity(flow.values.all.len());
-        for around in flow.loops.chain(flow.loops.innermost(root.position)).map(Some).chain([None]) {
-            let mut pending = std::mem::take(&mut outer);
-            while let Some(id) = pending.pop() {
-                if found.contains(id.index()) {
-                    continue;
-                }
-                let node = self.nodes.get(id);
-                if flow.loops.innermost(node.position()) != around {
-                    outer.push(id);
-                    continue;
-                }
-                found.insert(id.index());
-                let own = self.own(id);
-                if let Some(call) = own.unknown_call.filter(|&call| call != id) {
-                    pending.push(call);
-                    continue;
-                }
-                self.visits += 1;
-                if self.visits > VISITS || self.hops > HOPS {
-                    root.is_incomplete = true;
-                    continue;
-                }
-                let taken = own.taken.as_ref();
-                self.hops += reaching_unvisited(self.unit, &self.nodes, node, taken, &mut passed, &mut pending);
-            }
-            outer.sort_unstable();
-            outer.dedup();
-        }
-        found
-    }
-
     /// What a node reads itself.
     fn own(&mut self, node: FlowNodeId) -> Rc<Own> {
         if let Some(known) = &self.own[node] {
@@ -471,9 +377,6 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 }
                 None => Own::default(),
             },
-            FlowNode::Called(position, variable) if leaves_alone(unit, position, variable) => {
-                Own { taken: Some(BTreeSet::new()), ..Own::default() }
-            }
             FlowNode::Called(position, variable) => {
                 let call = SubroutineCall::at_position(unit, position);
                 let Some(known) = call.as_ref().and_then(|call| call.known(variable)) else {
@@ -530,13 +433,6 @@ impl<'a, 't> FlowSearch<'a, 't> {
         }
         Some(found)
     }
-}
-
-/// Whether a variable is only handed to functions at a position that are taken to leave it as it is.
-fn leaves_alone(unit: &UnitContext<'_>, position: FlowPosition, variable: VariableId) -> bool {
-    let definitions = unit.values.flow.effects.definitions_at(position);
-    definitions.iter().all(|one| one.variable != variable || one.kind != DefinitionKind::Called)
-        && !function_defines(unit, position, variable)
 }
 
 fn shared(references: Vec<ArrayReference>) -> Vec<Rc<ArrayReference>> {

@@ -2,7 +2,9 @@
 
 use oxc_index::define_index_type;
 
-use crate::flow::{Definition, DefinitionKind, Effects, FlowPosition, VariableId};
+use crate::analysis::stencil::computations::called::function_defines;
+use crate::analysis::stencil::computations::unit::UnitContext;
+use crate::flow::{Definition, DefinitionKind, FlowPosition, VariableId};
 
 define_index_type! {
     /// Index of a node. Those of assignments are their positions.
@@ -39,12 +41,14 @@ pub(super) struct Nodes {
 }
 
 impl Nodes {
-    /// Those of a unit with so many statements.
-    pub(super) fn new(statements: usize, effects: &Effects) -> Self {
-        let called = effects
-            .definitions
-            .iter()
-            .filter(|definition| matches!(definition.kind, DefinitionKind::Called | DefinitionKind::Passed));
+    /// Those of a unit.
+    pub(super) fn new(unit: &UnitContext<'_>) -> Self {
+        let (statements, effects) = (unit.values.flow.statements.len(), &unit.values.flow.effects);
+        let called = effects.definitions.iter().filter(|one| match one.kind {
+            DefinitionKind::Called => true,
+            DefinitionKind::Passed => !unit.values.paper && function_defines(unit, one.position, one.variable),
+            DefinitionKind::Assigned | DefinitionKind::Other | DefinitionKind::Unparsed => false,
+        });
         let mut called: Vec<_> = called.map(|definition| (definition.position, definition.variable)).collect();
         called.sort_unstable();
         called.dedup();

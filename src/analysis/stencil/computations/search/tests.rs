@@ -243,7 +243,7 @@ impl<'a, 't> AllPaths<'a, 't> {
             unit,
             distances: Distances::new(),
             reaching: BTreeMap::new(),
-            nodes: Nodes::new(unit.values.flow.statements.len(), &unit.values.flow.effects),
+            nodes: Nodes::new(unit),
             path: Vec::new(),
             flowing: BTreeSet::new(),
             handed_over: BTreeSet::new(),

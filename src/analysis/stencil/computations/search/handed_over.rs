@@ -1,0 +1,112 @@
+//! What a root may read beyond what the search follows: all that flows into unknown calls, and what is missed when the
+//! budget is gone.
+
+use std::rc::Rc;
+
+use fixedbitset::FixedBitSet;
+
+use super::node::FlowNodeId;
+use super::reaching::reaching_unvisited;
+use super::{FlowSearch, HOPS, REMEMBERED, VISITS, belongs};
+use crate::analysis::stencil::computations::contribution::{Contribution, Root};
+use crate::flow::DefinitionKind;
+
+/// Arrays that are named as perhaps read by each root that is given up.
+const MISSED: usize = 64;
+
+impl FlowSearch<'_, '_> {
+    /// Notes all that flows into the calls that were met of which it is not known what they read.
+    pub(super) fn hand_over(&mut self, root: &mut Root) {
+        let mut calls = std::mem::take(&mut self.state.unknown_calls);
+        root.has_unknown_call = !calls.is_empty();
+        // Of a procedure there is no summary then, whatever is handed over.
+        if calls.is_empty() || self.unit.values.summarises {
+            return;
+        }
+        calls.sort_unstable();
+        calls.dedup();
+        let key = (self.unit.values.flow.loops.innermost(root.position), calls);
+        if let Some(known) = self.handed_over.get(&key) {
+            self.visits += known.len();
+            root.is_incomplete |= self.visits > VISITS;
+            root.contributions.extend(known.iter().filter(|_| self.visits <= VISITS).cloned());
+            return;
+        }
+        let (before, none) = (root.contributions.len(), self.distances.get(0));
+        for node in self.flowing_into(root, key.1.clone()).ones().map(FlowNodeId::new) {
+            let position = self.nodes.get(node).position();
+            let own = self.own[node].iter().filter(|own| own.unknown_call.is_none_or(|call| call == node));
+            let reads = own.flat_map(|own| &own.reads);
+            let belonging = reads.filter(|read| belongs(self.unit, root.position, position, read));
+            root.contributions.extend(belonging.map(|read| Contribution {
+                read: Rc::clone(read),
+                position,
+                distance: Rc::clone(&none),
+                is_handed_over: true,
+            }));
+        }
+        let found = &root.contributions[before..];
+        if !root.is_incomplete && self.remembered < REMEMBERED {
+            self.remembered += key.1.len() + found.len();
+            self.handed_over.insert(key, found.to_vec());
+        }
+    }
+
+    /// What a root may lack that was given up, so that it is not silent on that: a read of each array that assignments
+    /// to scalars read.
+    pub(super) fn perhaps_missed(&mut self) -> &[Contribution] {
+        if self.missed.is_none() {
+            let definitions = self.unit.values.flow.effects.definitions.iter();
+            let mut found: Vec<Contribution> = Vec::new();
+            for position in definitions.filter(|one| one.kind == DefinitionKind::Assigned).map(|one| one.position) {
+                for read in &self.own(self.nodes.statement(position)).reads {
+                    if found.len() < MISSED && found.iter().all(|other| other.read.array != read.array) {
+                        let (read, distance) = (Rc::clone(read), self.distances.get(0));
+                        found.push(Contribution { read, position, distance, is_handed_over: false });
+                    }
+                }
+            }
+            self.missed = Some(found);
+        }
+        self.missed.as_deref().unwrap_or_default()
+    }
+
+    /// Some nodes in the loops around a root, and all that flow into them.
+    ///
+    /// A node is reached from its own loop and from those around it. So the loops are taken from the inside out, and no
+    /// value is passed twice: what an outer node would find behind it, an inner one has found.
+    fn flowing_into(&mut self, root: &mut Root, mut outer: Vec<FlowNodeId>) -> FixedBitSet {
+        let flow = self.unit.values.flow;
+        let mut found = FixedBitSet::with_capacity(self.nodes.count());
+        let mut passed = FixedBitSet::with_capacity(flow.values.all.len());
+        for around in flow.loops.chain(flow.loops.innermost(root.position)).map(Some).chain([None]) {
+            let mut pending = std::mem::take(&mut outer);
+            while let Some(id) = pending.pop() {
+                if found.contains(id.index()) {
+                    continue;
+                }
+                let node = self.nodes.get(id);
+                if flow.loops.innermost(node.position()) != around {
+                    outer.push(id);
+                    continue;
+                }
+                found.insert(id.index());
+                let own = self.own(id);
+                if let Some(call) = own.unknown_call.filter(|&call| call != id) {
+                    pending.push(call);
+                    continue;
+                }
+                self.visits += 1;
+                if self.visits > VISITS || self.hops > HOPS {
+                    root.is_incomplete = true;
+                    continue;
+                }
+                let taken = own.taken.as_ref();
+                self.hops += reaching_unvisited(self.unit, &self.nodes, node, taken, &mut passed, &mut pending);
+            }
+            outer.sort_unstable();
+            outer.dedup();
+        }
+        found
+    }
+}
