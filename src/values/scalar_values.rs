@@ -108,8 +108,8 @@ impl ValueContext<'_> {
             if is_associated { self.selected(position, symbol) } else { self.defined(position, symbol, extent) };
         self.memo.under_way.borrow_mut().remove(&key);
         let found: Option<Rc<[Index]>> = found.map(Rc::from);
-        // What was not followed to its end is kept, too, or a chain that forks would take the whole budget; but only for
-        // the question at hand: asked for itself, it may be followed further.
+        // What was not followed to its end is kept, too, or a chain that forks would take the whole budget; but only
+        // for the question at hand: asked for itself, it may be followed further.
         let mut known = self.memo.known.borrow_mut();
         if self.memo.under_way.borrow().is_empty() {
             self.memo.cut.borrow_mut().drain(..).for_each(|cut| drop(known.remove(&cut)));
