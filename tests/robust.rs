@@ -122,7 +122,7 @@ fn what_is_given_up_has_a_reason() {
 #[test]
 fn the_budget_is_for_what_flows() {
     for repeated in ["b(i) = a(i-1)*f(dt)\n", "if (dt > 0) t = t + a(i)\n"] {
-        let first = format!("do i = 2, n\n{}b(i) = t\nend do\n", repeated.repeat(1_500));
+        let first = format!("do i = 2, n\nt = 0\n{}b(i) = t\nend do\n", repeated.repeat(1_500));
         let second = "do i = 2, n\nu = u + c(i-1)\nend do\n";
         let printed = run_text(
             "budget.f90",
