@@ -197,7 +197,7 @@ impl Task for CheckTask {
             Some((view, left)) => (view, left.clone()),
             None => (view, result),
         };
-        let CheckOutcome { findings, specifications: checked, holding, .. } = result;
+        let CheckOutcome { findings, specifications: checked, holding } = result;
         outcome.summary.add(&Summary::new(view, CheckCounts { checked, holding, other_fixes: 0 }));
         let report = Report::of_findings(view.path(), Some(view.texts()), findings);
         outcome.report = self.output_settings.output.render(report);

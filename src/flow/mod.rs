@@ -32,7 +32,7 @@ pub use position::FlowPosition;
 pub use reaching::Reaching;
 pub use scalar::{associated_element, canonical, may_be_scalar, scalar_at, scalar_of, selector_of};
 pub use statement::{assignment_of, is_statement_function, names_in_text};
-pub use values::{SsaValue, SsaValues, ValueId};
+pub use values::{SsaValue, SsaValues};
 
 use oxc_index::{IndexVec, index_vec};
 
@@ -96,11 +96,6 @@ impl UnitFlow {
     pub fn uses_at(&self, position: FlowPosition) -> std::ops::Range<usize> {
         let uses = &self.effects.uses;
         uses.partition_point(|used| used.position < position)..uses.partition_point(|used| used.position <= position)
-    }
-
-    /// Those of them that flow into the right side, or to the caller.
-    pub fn flowing_uses_at(&self, position: FlowPosition) -> impl Iterator<Item = usize> + '_ {
-        self.uses_at(position).filter(|&index| self.effects.uses[index].flows)
     }
 
     /// Positions of a loop: its header and body.

@@ -11,7 +11,7 @@ use super::declared::{Accessibility, Declared, DeclaredBinding, DeclaredType, De
 use super::external::External;
 use super::symbol::ScopeId;
 use crate::source::Span;
-use crate::syntax::{ConstructId, ConstructKind, Name, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind};
+use crate::syntax::{ConstructId, ConstructKind, Name, Prefix, StatementId, StatementKind, Tree, UnitId, UnitKind};
 
 /// The scope of the stray statements between units.
 pub const FILE_SCOPE: ScopeId = ScopeId::from_raw(0);
@@ -184,7 +184,7 @@ impl Scopes {
         };
         for (id, unit) in tree.units.iter_enumerated() {
             let parent = unit.parent.map(Scopes::of_unit);
-            let association = if sees_host(tree, unit) { HostAssociation::All } else { HostAssociation::Nothing };
+            let association = if sees_host(tree, id) { HostAssociation::All } else { HostAssociation::Nothing };
             scopes.all.push(Scope::new(ScopeKind::Unit(id), parent, Scopes::of_unit(id), association));
         }
         // The scope that a statement has which stands directly in a construct.
@@ -239,15 +239,7 @@ impl Scopes {
 
 /// Whether a unit has host association without IMPORT: contained procedures, and interface bodies with the prefix
 /// MODULE.
-fn sees_host(tree: &Tree, unit: &Unit) -> bool {
-    if unit.kind != UnitKind::InterfaceBody {
-        return true;
-    }
-    let opening = unit.opening.and_then(|opening| tree.statements.get(opening));
-    match opening.map(|statement| &statement.kind) {
-        Some(StatementKind::Subroutine(it) | StatementKind::Function(it)) => {
-            it.prefixes.contains(&crate::syntax::Prefix::Module)
-        }
-        _ => false,
-    }
+fn sees_host(tree: &Tree, unit: UnitId) -> bool {
+    tree.units[unit].kind != UnitKind::InterfaceBody
+        || tree.subprogram(unit).is_some_and(|body| body.prefixes.contains(&Prefix::Module))
 }

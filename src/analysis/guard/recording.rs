@@ -39,6 +39,7 @@ pub struct RecordedFile {
 #[derive(Debug)]
 pub struct Guard {
     options: GuardOptions,
+    drafts: DraftCache,
 }
 
 impl Analysis for Guard {
@@ -49,7 +50,7 @@ impl Analysis for Guard {
     type Outcome = RecordedFile;
 
     fn new(options: GuardOptions) -> Self {
-        Guard { options }
+        Guard { options, drafts: DraftCache::default() }
     }
 
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
@@ -62,7 +63,7 @@ impl Analysis for Guard {
             computations::computations(tree, names, self.options.paper, &BTreeSet::new(), &context.summaries);
         let language = Language { paper: true, fixed: false };
         let options = InferenceOptions { language, ..InferenceOptions::default() };
-        let inference = infer::infer(tree, &computations, options, &DraftCache::default());
+        let inference = infer::infer(tree, &computations, options, &self.drafts);
         RecordedFile {
             units: units(tree, names, &inference, &paths::text(view.path())),
             allowances: Allowances::read(&tree.source, self.options.rules),

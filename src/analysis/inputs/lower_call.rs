@@ -74,7 +74,7 @@ impl<'t> Lower<'t> {
                 if let [_, rank, ..] = items
                     && rank.keyword.is_none() =>
             {
-                let next = self.set_status(id, Some(rank).and_then(SyntaxArgument::expression), 0, next);
+                let next = self.set_status(id, rank.expression(), 0, next);
                 return self.set_status(id, items.get(2).and_then(SyntaxArgument::expression), 0, next);
             }
             ("move_alloc", None) => {
@@ -176,12 +176,8 @@ impl<'t> Lower<'t> {
             Some(keyword) => self.text(keyword.name) == "ierror",
             None => *position == 5,
         };
-        self.set_status(
-            id,
-            items.iter().enumerate().find(is_status).map(|(_, item)| item).and_then(SyntaxArgument::expression),
-            0,
-            next,
-        )
+        let status = items.iter().enumerate().find(is_status).and_then(|(_, item)| item.expression());
+        self.set_status(id, status, 0, next)
     }
 
     /// What is passed, by position.

@@ -10,7 +10,7 @@ use super::value::{DataType, Value};
 use crate::flow::FlowPosition;
 use crate::names::{BaseType, SymbolId, SymbolKind};
 use crate::syntax::{
-    BinaryOperator, Expression, Expression as Syntax, ExpressionKind, InputOutput, IoOperation, LiteralKind, Reference,
+    BinaryOperator, Expression as Syntax, ExpressionKind, InputOutput, IoOperation, LiteralKind, Reference,
     StatementId, StatementKind,
 };
 
@@ -87,7 +87,7 @@ impl<'t> Lower<'t> {
     pub(super) fn set_status(
         &mut self,
         id: StatementId,
-        status: Option<&Expression>,
+        status: Option<&Syntax>,
         value: i64,
         next: CodeNodeId,
     ) -> CodeNodeId {

@@ -69,16 +69,11 @@ impl<'t> DeclaredArrays<'t> {
         self.specs.iter().map(|(&symbol, &(statement, spec))| (symbol, statement, spec))
     }
 
-    /// A name for the storage of a scalar in a COMMON block that all units share.
-    pub fn common_name(&self, symbol: SymbolId) -> Option<String> {
-        self.common.get(&symbol).cloned()
-    }
-
     /// A name that all units share for a variable of a module or a scalar in a COMMON block.
     pub fn global_name(&self, tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> Option<String> {
         let variable = resolved.symbol(symbol);
         if variable.in_common {
-            return self.common_name(symbol);
+            return self.common.get(&symbol).cloned();
         }
         if let Some(origin) = resolved.origin(tree, symbol) {
             return Some(format!("{}::{}", origin.module, origin.name));

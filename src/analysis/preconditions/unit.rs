@@ -237,8 +237,10 @@ impl<'t> PreconditionContext<'t> {
         if let Some(name) = self.declared.global_name(self.tree, self.resolved, symbol) {
             return VariableRoot::Global(Arc::from(name));
         }
-        let (false, ScopeKind::Unit(owner)) = (of.in_common, self.resolved.scope_kind(of.scope)) else { return local };
-        if owner != self.unit() {
+        if !of.in_common
+            && let ScopeKind::Unit(owner) = self.resolved.scope_kind(of.scope)
+            && owner != self.unit()
+        {
             return VariableRoot::Host(Arc::from(self.tree.unit_path(owner)), name.into());
         }
         local

@@ -79,7 +79,7 @@ pub fn construct_name(tree: &Tree, id: ConstructId) -> Option<Name> {
 /// A unit with its name, if it has one.
 pub fn unit_text(tree: &Tree, id: UnitId) -> String {
     let unit = &tree.units[id];
-    let opening = unit.opening.map(|opening| &tree.statements[opening].kind);
+    let opening = tree.opening(id);
     let keywords = match unit.kind {
         UnitKind::MainProgram if opening.is_none() => "the main program",
         UnitKind::MainProgram => "PROGRAM",

@@ -3,7 +3,6 @@
 use super::check;
 use super::input::{CheckInput, CheckRequest, Checked, ClaimFilter, Require};
 use crate::analysis::stencil::computations::FileFunctions;
-use crate::analysis::stencil::infer::Inference;
 use crate::analysis::stencil::{Depth, StencilOptions, Stencils, rules, summarise};
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::{Finding, Level, Rule};
@@ -28,8 +27,6 @@ pub struct CheckOutcome {
     pub specifications: usize,
     /// Number of them that were verified and hold.
     pub holding: usize,
-    /// What inference says of the computations, if some must have a specification.
-    pub inference: Inference,
 }
 
 /// Checks specifications.
@@ -88,7 +85,7 @@ impl Check {
         let front_end = view.front_end_findings();
         let Checked { findings, specifications, holding, .. } =
             check(file.check_input(&scopes), &mut self.stencils.solver(), request, front_end);
-        CheckOutcome { findings, specifications, holding, inference: file.inference }
+        CheckOutcome { findings, specifications, holding }
     }
 
     /// What is to be said of a file's specifications by another analysis.

@@ -105,18 +105,22 @@ pub(super) struct SubroutineCall<'a, 't> {
 
 impl<'a, 't> SubroutineCall<'a, 't> {
     /// Whether the statement at a position is one.
-    pub(super) fn stands_at(unit: &UnitContext<'_>, position: FlowPosition) -> bool {
-        let kind = unit.values.tree.statements[unit.values.flow.statements[position]].kind.executed();
-        matches!(kind, StatementKind::Call { .. } | StatementKind::MacroStatement(_))
+    pub(super) fn stands_at(unit: &UnitContext<'t>, position: FlowPosition) -> bool {
+        Self::statement_at(unit, position).is_some()
     }
 
     /// The call at a position, if the statement there is one.
     pub(super) fn at_position(unit: &'a UnitContext<'t>, position: FlowPosition) -> Option<Self> {
-        let id = unit.values.flow.statements[position];
-        let statement = &unit.values.tree.statements[id];
+        let (procedure, span) = Self::statement_at(unit, position)?;
+        Some(SubroutineCall::new(unit, position, procedure, span))
+    }
+
+    /// What the statement at a position calls, and its span, if it is a call.
+    fn statement_at(unit: &UnitContext<'t>, position: FlowPosition) -> Option<(&'t Reference, Span)> {
+        let statement = &unit.values.tree.statements[unit.values.flow.statements[position]];
         let kind = statement.kind.executed();
         let (StatementKind::Call { procedure } | StatementKind::MacroStatement(procedure)) = kind else { return None };
-        Some(SubroutineCall::new(unit, position, procedure, statement.span))
+        Some((procedure, statement.span))
     }
 
     fn new(unit: &'a UnitContext<'t>, position: FlowPosition, procedure: &'t Reference, span: Span) -> Self {

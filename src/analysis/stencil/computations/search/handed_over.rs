@@ -28,8 +28,11 @@ impl FlowSearch<'_, '_> {
         let key = (self.unit.values.flow.loops.innermost(root.position), calls);
         if let Some(known) = self.handed_over.get(&key) {
             self.visits += known.len();
-            root.is_incomplete |= self.visits > VISITS;
-            root.contributions.extend(known.iter().filter(|_| self.visits <= VISITS).cloned());
+            if self.visits > VISITS {
+                root.is_incomplete = true;
+            } else {
+                root.contributions.extend_from_slice(known);
+            }
             return;
         }
         let (before, none) = (root.contributions.len(), self.distances.get(0));
