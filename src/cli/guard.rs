@@ -323,13 +323,12 @@ struct FindingPrinter<'m> {
 impl FindingPrinter<'_> {
     fn report(&mut self, output: &Output, findings: Vec<Finding>, document: &mut Document) -> io::Result<String> {
         let mut text = String::new();
-        for mut finding in findings {
+        for finding in findings {
             let path = finding.location.path.clone();
             let texts = self
                 .texts
                 .entry(path.clone())
                 .or_insert_with(|| SourceTexts::new(path.clone(), files::read(&path).unwrap_or_default()));
-            guard::spell_as_source(&mut finding, texts.root());
             let emitted = document.add(output.render(Report::of_findings(&path, Some(texts), vec![finding])))?;
             emitted.findings.iter().for_each(|finding| self.counts.add(finding));
             text.push_str(&emitted.text);

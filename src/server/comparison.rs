@@ -5,11 +5,10 @@ use std::path::{Path, PathBuf};
 use super::settings::GuardSettings;
 use crate::analysis::RULES;
 use crate::analysis::guard::base::{self, Base};
-use crate::analysis::guard::{self, GuardOptions, ProgramRecorder, Recorded, Sides, spell_as_source};
+use crate::analysis::guard::{self, GuardOptions, ProgramRecorder, Recorded, Sides};
 use crate::diagnostics::{Finding, Severity};
-use crate::source::SourceTexts;
 use crate::workspace::program::Versions;
-use crate::workspace::{Driver, SourceOptions, files};
+use crate::workspace::{Driver, SourceOptions};
 
 /// The comparison of a project with an older one.
 pub struct ProjectComparison<'g> {
@@ -45,15 +44,13 @@ impl ProjectComparison<'_> {
         };
         let comparison = guard::compare(&mut sides.before.snapshot, &mut sides.now.snapshot);
         let mut findings = Vec::new();
-        for group in guard::groups(&comparison) {
+        for group in guard::groups(&comparison, sides.speller()) {
             let group = group.without(&mut sides.now.allowances);
             findings.extend(group.heading.filter(|_| !group.is_harmless));
             findings.extend(group.uses.into_iter().filter(|used| used.severity > Severity::Note));
         }
         findings.retain(|finding| finding.location.path == path);
         levels.apply(&mut findings);
-        let texts = SourceTexts::new(path, files::read(path).unwrap_or_default());
-        findings.iter_mut().for_each(|finding| spell_as_source(finding, texts.root()));
         Ok(findings)
     }
 }

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, bail};
 
 use super::{Snapshot, lock};
-use crate::workspace::SourceOptions;
 use crate::workspace::discovery::Exclusions;
 use crate::workspace::program::{self, Program, Versions};
+use crate::workspace::{SourceOptions, files};
 
 /// What a program is compared with.
 #[derive(Debug)]
@@ -36,7 +36,7 @@ pub fn open(
         return Ok((Base::Program(Box::new(before)), now));
     }
     if path.is_file() {
-        let text = std::fs::read_to_string(path).with_context(|| format!("'{name}' can't be read"))?;
+        let text = files::read_text(path).with_context(|| format!("'{name}' can't be read"))?;
         if !lock::is_lock(&text) {
             bail!("'{name}' is no lock file of camfort-rs (`guard --save FILE` writes one)");
         }

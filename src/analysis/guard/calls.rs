@@ -63,9 +63,8 @@ impl<'a, 's> ProceduresByName<'a, 's> {
             let layout = self.changes.layout(&changed, rank);
             if self.changes.is_changed(&changed) && self.changes.layout(&own, declared.bounds.len()) != layout {
                 let why = format!(
-                    "'{of_body}{}' of this interface body is not what '{dummy}' of {} has become",
-                    list(Some(&declared.bounds)),
-                    name.to_uppercase()
+                    "'{of_body}{}' of this interface body is not what '{dummy}' of '{name}' has become",
+                    list(Some(&declared.bounds))
                 );
                 found.push((declared, why));
             }
@@ -105,16 +104,15 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         let shown = |declaration: &ArrayDeclaration| list(Some(&declaration.bounds));
         if actual_now != now.bounds.len() && now.bounds.iter().any(|bound| matches!(bound, SymbolicSubscript::Star(_)))
         {
-            let why = format!("'{}' goes to {} as a row of elements now", new.text(), procedure.to_uppercase());
+            let why = format!("'{}' goes to '{procedure}' as a row of elements now", new.text());
             return Some(UseVerdict::new(UseClass::NotCompared, why));
         }
         if actual_now != now.bounds.len() {
             let why = format!(
-                "'{}' has rank {actual_now} here, and the dummy argument '{}{}' of {} has rank {}",
+                "'{}' has rank {actual_now} here, and the dummy argument '{}{}' of '{procedure}' has rank {}",
                 new.text(),
                 own_name(&now.array),
                 shown(now),
-                procedure.to_uppercase(),
                 now.bounds.len()
             );
             return Some(UseVerdict::new(UseClass::Argument, why));
@@ -126,11 +124,10 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         let of_dummy = self.changes.layout(&now.array, now.bounds.len());
         if of_actual.from != of_dummy.from {
             let why = format!(
-                "The dimensions of '{}' and of the dummy argument '{}{}' of {} don't correspond any more",
+                "The dimensions of '{}' and of the dummy argument '{}{}' of '{procedure}' don't correspond any more",
                 new.name,
                 own_name(&now.array),
-                shown(now),
-                procedure.to_uppercase()
+                shown(now)
             );
             return Some(UseVerdict::new(UseClass::Argument, why));
         }

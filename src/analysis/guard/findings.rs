@@ -8,8 +8,9 @@ use super::compare::ProgramComparison;
 use super::report::{ArrayReport, ComparedUse, UseClass};
 use super::rules;
 use super::snapshot::{ArrayDeclaration, list};
+use super::spelling::Speller;
 use crate::diagnostics::counts::counted;
-use crate::diagnostics::{Allowances, Finding, Mark, Note, Rule};
+use crate::diagnostics::{Allowances, Finding, Location, Mark, Note, Rule};
 
 /// What programs are told of an array whose layout was compared, with the finding that heads its uses.
 #[derive(Serialize, Debug)]
@@ -35,14 +36,14 @@ pub struct ArrayRecord<'a> {
 #[cfg_attr(test, derive(JsonSchema))]
 struct DeclarationRecord<'a> {
     /// The array, as it was called there.
-    name: &'a str,
+    name: String,
     /// Its bounds: `(10,0:n)`.
     bounds: String,
     /// `explicit shape`, `assumed shape`, `allocatable` and the like.
     kind: &'a str,
     /// Its type: `real(8)`.
     #[serde(rename = "type")]
-    type_: &'a str,
+    type_: String,
 }
 
 /// What programs are told of a use of an array.
@@ -52,7 +53,7 @@ pub struct UseRecord<'a> {
     /// The array, as [`ArrayRecord`] calls it.
     array: &'a str,
     /// The program unit that the use stands in.
-    unit: &'a str,
+    unit: String,
     #[cfg_attr(
         test,
         schemars(extend("enum" = ["differs-otherwise", "still-old", "argument", "not-compared", "follows"]))
@@ -64,12 +65,12 @@ impl<'a> ArrayRecord<'a> {
     /// The name of the record.
     const NAME: &'static str = "array";
 
-    fn new(report: &'a ArrayReport) -> Self {
+    fn new(report: &'a ArrayReport, speller: Speller<'_>, place: &Location) -> Self {
         let declaration = |declared: &'a ArrayDeclaration| DeclarationRecord {
-            name: &declared.array,
-            bounds: list(Some(&declared.bounds)),
+            name: speller.identity(&declared.array, place),
+            bounds: speller.sentence(&list(Some(&declared.bounds)), place),
             kind: &declared.kind,
-            type_: &declared.type_,
+            type_: speller.sentence(&declared.type_, place),
         };
         ArrayRecord {
             name: &report.array,
@@ -108,20 +109,22 @@ impl ArrayFindings {
 }
 
 /// The findings of a comparison: the arrays with suspicious uses first, then by name.
-pub fn groups(comparison: &ProgramComparison) -> Vec<ArrayFindings> {
+pub fn groups(comparison: &ProgramComparison, speller: Speller<'_>) -> Vec<ArrayFindings> {
     let mut arrays: Vec<&ArrayReport> = comparison.arrays.iter().collect();
     let worst = |array: &ArrayReport| array.uses.iter().map(|used| used.class).min().unwrap_or(UseClass::Follows);
     arrays.sort_by(|one, other| (worst(one), &one.array).cmp(&(worst(other), &other.array)));
-    arrays.into_iter().filter_map(group).collect()
+    arrays.into_iter().filter_map(|array| group(array, speller)).collect()
 }
 
-fn group(array: &ArrayReport) -> Option<ArrayFindings> {
+fn group(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFindings> {
     let place = array.now.as_ref().and_then(|now| now.place.location());
     let location = place.or_else(|| array.uses.iter().find_map(|used| used.place.location()))?;
-    let mut heading = Finding::new(&rules::LAYOUT_CHANGED, location, headline(array));
+    let message = speller.sentence(&headline(array), &location);
+    let record = ArrayRecord::new(array, speller, &location);
+    let mut heading = Finding::new(&rules::LAYOUT_CHANGED, location, message);
     heading.remark(counts(array));
-    heading.record(ArrayRecord::NAME, &ArrayRecord::new(array));
-    let uses = array.uses.iter().filter_map(|used| finding(array, used)).collect();
+    heading.record(ArrayRecord::NAME, &record);
+    let uses = array.uses.iter().filter_map(|used| finding(array, used, speller)).collect();
     Some(ArrayFindings { heading: Some(heading), uses, is_harmless: array.is_harmless() })
 }
 
@@ -189,7 +192,7 @@ fn counts(array: &ArrayReport) -> String {
     }
 }
 
-fn finding(array: &ArrayReport, used: &ComparedUse) -> Option<Finding> {
+fn finding(array: &ArrayReport, used: &ComparedUse, speller: Speller<'_>) -> Option<Finding> {
     let rule: &'static Rule = match used.class {
         UseClass::DiffersOtherwise => &rules::USE_DIFFERS_OTHERWISE,
         UseClass::StillOld => &rules::USE_STILL_OLD,
@@ -202,12 +205,14 @@ fn finding(array: &ArrayReport, used: &ComparedUse) -> Option<Finding> {
         UseClass::Follows => format!("This use of '{}' follows", array.array),
         _ => used.why.clone(),
     };
-    let mut finding = Finding::new(rule, location.clone(), message);
+    let spelt = |sentence: &str| speller.sentence(sentence, &location);
+    let mut finding = Finding::new(rule, location.clone(), spelt(&message));
     finding.notes = used.notes.iter().cloned().map(Note::Remark).collect();
-    let blamed = used.subscripts.iter().filter_map(|(place, label)| Some((place.location()?, label.clone())));
+    let blamed = used.subscripts.iter().filter_map(|(place, label)| Some((place.location()?, spelt(label))));
     finding.marks = blamed.map(|(location, label)| Mark { location, label, is_primary: true }).collect();
     let class = used.class.name();
-    finding.record(UseRecord::NAME, &UseRecord { array: &array.array, unit: &used.unit, class });
+    let unit = speller.identity(&used.unit, &location);
+    finding.record(UseRecord::NAME, &UseRecord { array: &array.array, unit, class });
     Some(finding)
 }
 

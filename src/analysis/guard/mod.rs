@@ -52,5 +52,5 @@ pub use outcome::{GuardOutcome, examine};
 pub use recording::{Guard, GuardOptions, ProgramRecorder, Recorded, RecordedFile, Sides};
 pub use report::{ArrayReport, ComparedUse, UseClass};
 pub use snapshot::Snapshot;
-pub use spelling::spell_as_source;
+pub use spelling::{NameSpelling, ProgramSpellings, Speller};
 pub use variables::{NewText, Renewal, renewals};

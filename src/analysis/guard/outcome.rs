@@ -27,9 +27,13 @@ pub fn examine(driver: &Driver, sides: &mut Sides, program: &Program, options: C
     let comparison = driver.install(|| compare(&mut sides.before.snapshot, &mut sides.now.snapshot));
     let mut comments =
         Comments { driver, program, options }.out_of_date(&sides.project, &sides.now.snapshot, &comparison);
+    for mark in comments.iter_mut().flat_map(|finding| &mut finding.marks) {
+        mark.label = sides.speller().sentence(&mark.label, &mark.location);
+    }
+    let groups = groups(&comparison, sides.speller());
     let allowances = &mut sides.now.allowances;
     comments.retain(|finding| !allowances.silence(finding, None));
-    let groups = groups(&comparison).into_iter().map(|group| group.without(allowances)).collect();
+    let groups = groups.into_iter().map(|group| group.without(allowances)).collect();
     let unused_allowances = allowances.unused(|rule| rule.is_reported_by(Guard::NAME)).collect();
     GuardOutcome { comparison, groups, comments, unused_allowances }
 }

@@ -9,6 +9,7 @@ use super::affected::{Concern, Words, concerns, keep_concerned};
 use super::record::units;
 use super::rules;
 use super::snapshot::{Snapshot, UnitSnapshot};
+use super::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
 use crate::analysis::stencil::computations::{self, FileFunctions};
 use crate::analysis::stencil::infer::{self, DraftCache, InferenceOptions, Language};
 use crate::analysis::stencil::summarise;
@@ -31,6 +32,8 @@ pub struct GuardOptions {
 pub struct RecordedFile {
     /// Its units.
     pub units: Vec<UnitSnapshot>,
+    /// How it spells names.
+    pub spellings: Vec<NameSpelling>,
     /// What its comments allow.
     pub allowances: Allowances,
 }
@@ -66,6 +69,7 @@ impl Analysis for Guard {
         let inference = infer::infer(tree, &computations, options, &self.drafts);
         RecordedFile {
             units: units(tree, names, &inference, &paths::text(view.path())),
+            spellings: name_spellings(tree),
             allowances: Allowances::read(&tree.source, self.options.rules),
         }
     }
@@ -76,6 +80,8 @@ impl Analysis for Guard {
 pub struct Recorded {
     /// The units.
     pub snapshot: Snapshot,
+    /// How its files spell names; not known from a lock file.
+    pub spellings: ProgramSpellings,
     /// What the comments of its files allow.
     pub allowances: Allowances,
     /// A sentence for each file that is missing in it.
@@ -92,6 +98,13 @@ pub struct Sides {
     pub project: Project,
     /// Number of files that the change doesn't concern.
     pub unchanged: usize,
+}
+
+impl Sides {
+    /// What spells names as the two versions do.
+    pub fn speller(&self) -> Speller<'_> {
+        Speller { now: &self.now.spellings, before: &self.before.spellings }
+    }
 }
 
 /// How a program is recorded.
@@ -123,6 +136,7 @@ impl ProgramRecorder<'_> {
             self.driver.project(&program.paths(), indexed, program.options.clone(), Vec::new, || (self.progress)(1));
         let session: Session<'_, Guard> = Session::new(&project, self.options);
         let mut recorded = Recorded::default();
+        let mut all_spellings = Vec::new();
         let record = |file: &SourceFile, view: &FileView<'_>| {
             let mut recorded = session.analyse(view);
             recorded.units.iter_mut().for_each(|unit| unit.file.clone_from(&file.name));
@@ -137,7 +151,8 @@ impl ProgramRecorder<'_> {
             |file, of_file| {
                 (self.progress)(1);
                 match of_file {
-                    Ok(RecordedFile { units, allowances }) => {
+                    Ok(RecordedFile { units, spellings, allowances }) => {
+                        all_spellings.extend(spellings);
                         recorded.snapshot.units.extend(units);
                         recorded.allowances.join(allowances);
                     }
@@ -147,6 +162,7 @@ impl ProgramRecorder<'_> {
             },
         );
         recorded.snapshot.units.sort_by(|one, other| key(one).cmp(&key(other)));
+        recorded.spellings = ProgramSpellings::new(all_spellings);
         (recorded, project)
     }
 

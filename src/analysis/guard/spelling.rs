@@ -1,46 +1,158 @@
-//! Names in findings as the source spells them. What is compared has no letter case.
+//! Names in findings as the source spells them.
+//!
+//! What is compared has no letter case, and a lock file has none. So the spellings are kept beside the snapshot, and
+//! put into a sentence when it becomes a finding. The lines of the finding would not do: it names the module of an
+//! array, a dummy argument in another file, a bound that is gone.
 
-use std::collections::HashMap;
+use std::cmp::Ordering;
+use std::path::PathBuf;
+use std::sync::Arc;
 
-use crate::diagnostics::{Finding, Note};
-use crate::source::{SourceText, is_name_byte};
+use rustc_hash::FxHashMap;
 
-/// Spells the names in what a finding quotes as the lines do where it stands; `text` is that of its file.
-pub fn spell_as_source(finding: &mut Finding, text: &SourceText) {
-    let lines = finding.location.start.line..=finding.location.end.line;
-    let mut spelt: HashMap<String, &str> = HashMap::new();
-    for word in lines.flat_map(|line| text.line(line).split(|&byte| !is_name_byte(byte))) {
-        if let Ok(word) = std::str::from_utf8(word) {
-            spelt.entry(word.to_ascii_lowercase()).or_insert(word);
-        }
-    }
-    finding.message = respelt(&finding.message, &spelt);
-    for note in &mut finding.notes {
-        if let Note::Remark(sentence) = note {
-            *sentence = respelt(sentence, &spelt);
-        }
-    }
-    finding.marks.iter_mut().for_each(|mark| mark.label = respelt(&mark.label, &spelt));
+use crate::diagnostics::Location;
+use crate::source::{LineColumn, is_name_byte};
+use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
+use crate::syntax::{Expression, Identifier, Name, NameTable, Reference, Statement, Tree};
+
+/// How a file spells a name from some place on.
+#[derive(PartialEq, Eq, Debug)]
+pub struct NameSpelling {
+    text: Box<str>,
+    path: Arc<PathBuf>,
+    from: LineColumn,
 }
 
-/// A sentence with the names between its quotation marks spelt otherwise.
-fn respelt(sentence: &str, spelt: &HashMap<String, &str>) -> String {
+/// The first spelling of each name in a file and in each that it includes, and those that differ from the one before.
+pub fn name_spellings(tree: &Tree) -> Vec<NameSpelling> {
+    let mut collector =
+        SpellingCollector { tree, paths: FxHashMap::default(), latest: FxHashMap::default(), found: Vec::new() };
+    tree.statements.iter().for_each(|statement| collector.action(statement));
+    collector.found
+}
+
+struct SpellingCollector<'t> {
+    tree: &'t Tree,
+    /// The path of each text, by its base.
+    paths: FxHashMap<u32, Arc<PathBuf>>,
+    /// What was last written for a name, by the base of the text.
+    latest: FxHashMap<(u32, Name), &'t [u8]>,
+    found: Vec<NameSpelling>,
+}
+
+impl<'t> Visitor<'t> for SpellingCollector<'t> {
+    fn name(&mut self, Identifier { name, span }: Identifier, _: Access) {
+        let texts = &self.tree.source.texts;
+        let (file, written) = (texts.text_at(span.start), texts.bytes(span));
+        if self.latest.insert((file.base, name), written) == Some(written) {
+            return;
+        }
+        // Blanks or a continuation may cut a name in two, and in the place of one out of a macro stands the macro.
+        let text: String = written.iter().filter(|&&byte| is_name_byte(byte)).map(|&byte| char::from(byte)).collect();
+        if text.eq_ignore_ascii_case(self.tree.names.text(name)) {
+            let path = self.paths.entry(file.base).or_insert_with(|| Arc::new(file.path.clone()));
+            self.found.push(NameSpelling { text: text.into(), path: Arc::clone(path), from: texts.locate(span).1 });
+        }
+    }
+
+    fn reference(&mut self, reference: &'t Reference, access: Access) {
+        reference.parts.iter().for_each(|part| self.name(part.name, access));
+        walk_reference(self, reference, access);
+    }
+
+    fn expression(&mut self, expression: &'t Expression, access: Access) {
+        walk_expression(self, expression, access);
+    }
+}
+
+impl<'t> StatementVisitor<'t> for SpellingCollector<'t> {
+    fn names(&self) -> &'t NameTable {
+        &self.tree.names
+    }
+
+    fn action(&mut self, action: &'t Statement) {
+        walk_statement(self, &action.kind);
+    }
+
+    /// Which of its words are names is not known.
+    fn not_understood(&mut self) {}
+}
+
+/// The spellings of a program, ordered by name and place.
+#[derive(Debug, Default)]
+pub struct ProgramSpellings(Vec<NameSpelling>);
+
+impl ProgramSpellings {
+    /// Those of all files.
+    pub fn new(mut all: Vec<NameSpelling>) -> Self {
+        all.sort_by(|one, other| {
+            caseless_order(&one.text, &other.text).then_with(|| (&one.path, one.from).cmp(&(&other.path, other.from)))
+        });
+        all.dedup();
+        all.shrink_to_fit();
+        ProgramSpellings(all)
+    }
+
+    /// A name as it was last written up to the end of a place, else as further down in that file, else as in another.
+    fn nearest(&self, name: &str, place: &Location) -> Option<&str> {
+        let rest = &self.0[self.0.partition_point(|one| caseless_order(&one.text, name).is_lt())..];
+        let of_name = &rest[..rest.partition_point(|one| one.text.eq_ignore_ascii_case(name))];
+        let (above, below) =
+            of_name.split_at(of_name.partition_point(|one| (&*one.path, one.from) < (&place.path, place.end)));
+        let in_file = above.last().into_iter().chain(below.first()).find(|one| *one.path == place.path);
+        in_file.or(of_name.first()).map(|one| &*one.text)
+    }
+}
+
+fn caseless_order(one: &str, other: &str) -> Ordering {
+    let lower = |byte: u8| byte.to_ascii_lowercase();
+    one.bytes().map(lower).cmp(other.bytes().map(lower))
+}
+
+/// Spells names for a finding.
+#[derive(Clone, Copy)]
+pub struct Speller<'s> {
+    /// The program as it is.
+    pub now: &'s ProgramSpellings,
+    /// The program as it was, for the names that are gone.
+    pub before: &'s ProgramSpellings,
+}
+
+impl Speller<'_> {
+    /// A sentence with the names between its quotation marks and brackets spelt as they are nearest to a place.
+    pub fn sentence(self, sentence: &str, place: &Location) -> String {
+        respelt(sentence, |name| self.now.nearest(name, place).or_else(|| self.before.nearest(name, place)))
+    }
+
+    /// The same of what identifies an array or a unit: `module::name`.
+    pub fn identity(self, identity: &str, place: &Location) -> String {
+        self.sentence(&format!("'{identity}'"), place).trim_matches('\'').to_owned()
+    }
+}
+
+/// A sentence with the names between its quotation marks and brackets spelt otherwise.
+fn respelt<'s>(sentence: &str, spelling: impl Fn(&str) -> Option<&'s str>) -> String {
     let mut result = String::with_capacity(sentence.len());
-    let mut is_quoted = false;
+    let (mut is_quoted, mut depth) = (false, 0);
     let mut rest = sentence;
     while let Some(next) = rest.chars().next() {
-        let length = rest.bytes().take_while(|&byte| is_name_byte(byte)).count();
-        if length > 0 {
-            let word = &rest[..length];
-            result.push_str(spelt.get(word).filter(|_| is_quoted).map_or(word, |word| *word));
-            rest = &rest[length..];
-            continue;
+        let word = rest.bytes().take_while(|&byte| is_name_byte(byte)).count();
+        // The file that tells units of one name apart is no name: `step (old/step.f90)::u`.
+        let file =
+            rest.starts_with(" (").then(|| rest.find(')')).flatten().filter(|&end| rest[end..].starts_with(")::"));
+        let (part, tail) = rest.split_at(file.map_or(word.max(next.len_utf8()), |end| end + 1));
+        // Nor are words with a blank between them: `main program::u`.
+        let is_phrase = result.ends_with(' ') || tail.starts_with(' ') && !tail.starts_with(" (");
+        let is_name = word > 0 && (is_quoted || depth > 0) && !is_phrase;
+        match next {
+            // An apostrophe inside of a word is no quotation mark.
+            '\'' => is_quoted = !is_quoted && !result.bytes().last().is_some_and(is_name_byte),
+            '(' => depth += 1,
+            ')' => depth -= 1,
+            _ => {}
         }
-        // An apostrophe inside of a word is none.
-        let follows_word = result.bytes().last().is_some_and(is_name_byte);
-        is_quoted = if next == '\'' { !is_quoted && !follows_word } else { is_quoted };
-        result.push(next);
-        rest = &rest[next.len_utf8()..];
+        result.push_str(if is_name { spelling(part).unwrap_or(part) } else { part });
+        rest = tail;
     }
     result
 }
@@ -50,9 +162,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_is_quoted_is_spelt_as_in_the_source() {
-        let spelt = HashMap::from([("u".to_owned(), "U"), ("nx".to_owned(), "Nx"), ("use".to_owned(), "USE")]);
-        let sentence = "'u(nx,i)' can't be of use: 'step::u' was (nx)";
-        assert_eq!(respelt(sentence, &spelt), "'U(Nx,i)' can't be of use: 'step::U' was (nx)");
+    fn only_names_are_spelt_as_in_the_source() {
+        let spelling =
+            |name: &str| ["U", "Nx", "USE", "Step", "MAIN"].into_iter().find(|spelt| spelt.eq_ignore_ascii_case(name));
+        assert_eq!(
+            respelt("'u(nx,i)' can't be of use: 'step (step.f)::u' was (nx), as 'main program::u'", spelling),
+            "'U(Nx,i)' can't be of use: 'Step (step.f)::U' was (Nx), as 'main program::U'"
+        );
     }
 }

@@ -203,7 +203,10 @@ impl<'s> ComparedStatement<'_, 's> {
         if self.calls.is_indifferent(procedure) || !self.changes.layout(&new.array, 0).moves_dimensions() {
             return UseVerdict::follows();
         }
-        let name = procedure.trim_start_matches('%').to_uppercase();
+        let name = match intrinsics::procedure(procedure) {
+            Some(_) => procedure.to_uppercase(),
+            None => format!("'{}'", procedure.trim_start_matches('%')),
+        };
         let why = format!("'{}' is given to {name}, and what becomes of its dimensions there is not known", new.text());
         UseVerdict::new(UseClass::NotCompared, why)
     }
