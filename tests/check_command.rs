@@ -205,6 +205,35 @@ fn each_fix_is_as_small_as_it_can_be() {
 }
 
 #[test]
+fn what_is_missing_is_sorted_in() {
+    let kernel = |group: &str| {
+        format!(
+            "subroutine s(a, b, c, d, n)\nreal a(n), b(n), c(n), d(n)\ndo i = 2, n\n{group}b(i) = a(i-1)*c(i)*d(i)\nend do\nend\n"
+        )
+    };
+    let after = |group: &str, command: &[&str]| {
+        let folder = Folder::with(&[("a.f90", &kernel(group))]);
+        assert_eq!(folder.run(command).status, 0, "{group}");
+        folder.text("a.f90")
+    };
+    let fix = ["check", "--require", "all", "--fix", "--unsafe-fixes", "a.f90"];
+    for group in ["!= stencil readOnce, pointed(dim=1) :: d\n", "!= access readOnce, pointed(dim=1) :: c\n"] {
+        assert_eq!(after(group, &fix), after("", &["infer", "a.f90"]), "{group}");
+    }
+    // What a person has put in other words stays as it is.
+    let own = "!= stencil readOnce, pointed(dim=1) :: c, d ! mine\n";
+    assert_eq!(after(own, &fix), after(own, &["infer", "a.f90"]));
+}
+
+#[test]
+fn the_variable_of_a_loop_is_spelt_as_in_the_source() {
+    let text = "SUBROUTINE S(A, B, N)\nREAL A(N), B(N,N)\nDO JY = 1, N\nDO IX = 1, N\n\
+                != stencil readOnce, pointed(dim=1) :: A\nB(IX,JY) = A(JY)\nEND DO\nEND DO\nEND\n";
+    let output = Folder::with(&[("a.f90", text)]).run(&["check", "a.f90"]).output;
+    assert!(output.contains("runs over 'JY'") && output.contains("runs over 'IX'"), "{output}");
+}
+
+#[test]
 fn the_number_of_a_line_is_no_part_of_the_program() {
     let text = specified(WRONG).replace("end subroutine", "  if (n < 0) call fail(__LINE__)\nend subroutine");
     let folder = Folder::with(&[("a.F90", &text), ("b.F90", &text.replace(&format!("    {WRONG}\n"), ""))]);

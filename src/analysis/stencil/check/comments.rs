@@ -5,6 +5,7 @@ use super::attributed::{AttributedFinding, CommentEdit};
 use super::claim::DenotedClaim;
 use super::fix;
 use super::input::{CheckInput, CheckRequest, Require};
+use super::rewrite::last_of_inferred_group;
 use crate::analysis::stencil::attach::{finding, inactive, span_of, whole_span};
 use crate::analysis::stencil::infer::{Covered, InferredSpecification, remaining};
 use crate::analysis::stencil::rules;
@@ -103,9 +104,13 @@ pub fn missing(input: CheckInput<'_>, covered: &Covered, require: Require) -> Ve
         }
         let message = format!("No specification for {}", names.join(", "));
         let mut finding = finding(input.scopes.tree, &rules::MISSING_SPECIFICATION, computation.span, message);
-        finding.fix = fix::insertion(input, computation, &texts);
-        finding.notes.extend(texts.into_iter().map(Note::Inferred));
-        found.push(AttributedFinding::at_statement(finding, computation.statement, []));
+        finding.notes.extend(texts.iter().cloned().map(Note::Inferred));
+        let mut missing = AttributedFinding::at_statement(finding, computation.statement, []);
+        match last_of_inferred_group(input, computation.above) {
+            Some(number) => missing.edits.entry(number).or_default().added = texts,
+            None => missing.finding.fix = fix::insertion(input, computation, &texts),
+        }
+        found.push(missing);
     }
     found
 }

@@ -224,9 +224,9 @@ fn direction_text(
         Direction::Usual => access.usual.get(dimension).copied().flatten(),
     };
     match along.and_then(|of| Some((of, of_left(of)?))) {
-        Some((of, Axis::Variable(_))) => {
-            let variable = along.and_then(of_left).map(|axis| notation::over_axis(input, axis, None, 0));
-            format!("'{}', as dimension {of} of the left side does", variable.unwrap_or_default())
+        Some((of, axis @ Axis::Variable(_))) => {
+            let variable = notation::over_axis(input, axis, left.written.as_ref().map(|written| written.span), 0);
+            format!("'{variable}', as dimension {of} of the left side does")
         }
         Some((of, Axis::Section(_))) => format!("what dimension {of} of the left side runs over"),
         None => match along {

@@ -83,7 +83,7 @@ pub fn declaration_fix(tree: &Tree, declared: &DeclaredRegion) -> Option<Fix> {
     Some(safe_fix(rules::OLD_SPELLING.fix?, change))
 }
 
-/// S020: the specifications that are missing, directly above the statement.
+/// S020: the specifications that are missing, directly above the statement, where they can't be sorted in.
 pub fn insertion(input: CheckInput<'_>, computation: &InferredComputation, texts: &[String]) -> Option<Fix> {
     let place = insertion_point(input.scopes.tree, computation, '=');
     let lines = texts.iter().map(|text| [place.start.as_slice(), text.as_bytes()].concat()).collect();

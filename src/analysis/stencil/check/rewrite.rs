@@ -46,6 +46,16 @@ pub fn rewritten(input: CheckInput<'_>, edits: &CommentEdits) -> RewrittenGroups
     rewritten.collect()
 }
 
+/// The number of the last comment above a statement, if all that stand there are as inference writes them: what is
+/// added to it is then sorted in.
+pub fn last_of_inferred_group(input: CheckInput<'_>, statement: StatementId) -> Option<usize> {
+    let attached = &input.specifications.attached;
+    let numbers = attached.partition_point(|one| one.statement < statement)
+        ..attached.partition_point(|one| one.statement <= statement);
+    let comments: Vec<_> = numbers.map(|number| GroupComment::new(input, number, None)).collect();
+    comments.last().filter(|_| may_be_joined(input.scopes.tree, &comments)).map(|last| last.number)
+}
+
 /// A comment of a group.
 struct GroupComment<'s> {
     number: usize,
@@ -86,17 +96,16 @@ impl<'s> GroupComment<'s> {
     }
 }
 
+/// Whether the comments of a group are all in the words of inference, behind the same sign and without a note.
+fn may_be_joined(tree: &Tree, comments: &[GroupComment<'_>]) -> bool {
+    let lines = |comment: &GroupComment<'_>| CommentLines::from_text(tree, &comment.attached.text);
+    let Some(first) = comments.first().and_then(lines) else { return false };
+    comments.iter().all(|comment| comment.is_as_inferred() && lines(comment).is_some_and(|it| it.is_like(&first)))
+}
+
 /// The comments of a group put together anew; `None` if each is better changed by itself.
 fn joined(tree: &Tree, comments: &[GroupComment<'_>]) -> Option<BTreeMap<usize, LineChange>> {
-    let is_wanted = comments.iter().any(|comment| comment.is_of_other_arrays);
-    let are_alike = || {
-        let mut signs = comments.iter().map(|comment| CommentLines::from_text(tree, &comment.attached.text));
-        let first = signs.next().flatten();
-        let is_like_first =
-            |lines: Option<CommentLines>| lines.zip(first.as_ref()).is_some_and(|(it, first)| it.is_like(first));
-        signs.all(is_like_first)
-    };
-    if !is_wanted || !comments.iter().all(GroupComment::is_as_inferred) || !are_alike() {
+    if !comments.iter().any(|comment| comment.is_of_other_arrays) || !may_be_joined(tree, comments) {
         return None;
     }
     let mut lines = put_together(comments.iter().flat_map(|comment| comment.texts.iter().map(String::as_str)));
