@@ -43,7 +43,8 @@ pub struct InferArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
-    /// Print the change as a unified diff and write nothing
+    /// Print the change as a unified diff and write nothing; it applies by `patch -p1`, for paths that are absolute or
+    /// lead out of the working directory by `patch -p1 -d /`
     #[arg(long, group = "mode")]
     pub diff: bool,
     /// List the specifications under their statements and write nothing; of directories and several files only tell the
