@@ -116,6 +116,7 @@ fn what_is_given_up_has_a_reason() {
         format!("subroutine s(a, b, c, n)\nreal a(n), b(n)\ndo i = 1, n\n{definitions}{uses}{last}end do\nend\n");
     let printed = run_text("given_up.f90", text);
     assert!(printed.contains("of 1501 array computations") && !printed.contains("S014"), "{printed}");
+    assert!(printed.contains("search-limit"), "{printed}");
 }
 
 /// Neither the arguments that functions leave alone nor the ordering of roots take the budget of the search.
@@ -128,7 +129,7 @@ fn the_budget_is_for_what_flows() {
             "budget.f90",
             format!("subroutine s(a, b, c, n, dt)\nreal a(n), b(n), c(n)\n{first}{second}end\n"),
         );
-        assert!(printed.contains("nonpointed) :: c") && !printed.contains("loop-varying-index"), "{repeated}");
+        assert!(printed.contains("nonpointed) :: c") && !printed.contains("search-limit"), "{repeated}");
     }
 }
 

@@ -34,7 +34,8 @@ pub struct Root {
     pub contributions: Vec<Contribution>,
     /// Positions of statements that were not understood and may define a scalar on the way.
     pub unparsed: Vec<FlowPosition>,
-    /// Whether some statement flows to it from more iterations than are told apart, so that reads are missing.
+    /// Whether some statement flows to it from more iterations than are told apart, or the budget of its unit is
+    /// used up, so that reads are missing.
     pub is_incomplete: bool,
     /// Number of assignments that flow to it.
     pub flowing: usize,

@@ -34,11 +34,14 @@ pub enum Reason {
     /// The statement stands in an included file that is not annotated: it is none of those given, or files that include
     /// it read differently there.
     InsideInclude,
+    /// More flows to the computation than is followed: a statement from too many iterations, or the unit's budget is
+    /// used up.
+    SearchLimit,
 }
 
 impl Reason {
     /// Every reason.
-    pub const ALL: [Reason; 15] = [
+    pub const ALL: [Reason; 16] = [
         Reason::AbsoluteOnly,
         Reason::NonNeighbourIndex,
         Reason::SymbolicOffset,
@@ -54,6 +57,7 @@ impl Reason {
         Reason::SeveralStatementsOnLine,
         Reason::InsideMacro,
         Reason::InsideInclude,
+        Reason::SearchLimit,
     ];
 
     /// The name used in reports, JSON and the survey.
@@ -74,6 +78,7 @@ impl Reason {
             Reason::SeveralStatementsOnLine => "several-statements-on-line",
             Reason::InsideMacro => "inside-macro",
             Reason::InsideInclude => "inside-include",
+            Reason::SearchLimit => "search-limit",
         }
     }
 
@@ -99,6 +104,7 @@ impl Reason {
             Reason::InsideInclude => {
                 "the statement stands in an included file that is not given, or is read differently by another one"
             }
+            Reason::SearchLimit => "more assignments flow to this one than are followed",
         }
     }
 }

@@ -38,9 +38,7 @@ pub fn relativise(unit: &UnitContext<'_>, root: &Root, by_array: &[(ArrayKey, Ve
     let left = left_side(unit, root);
     let arrays = by_array.iter().map(|(array, contributions)| match mention(unit, root, array.symbol) {
         Some(span) => Err(undescribed(contributions, Reason::UnparsedStatementInFlow, span)),
-        None if root.is_incomplete => {
-            Err(undescribed(contributions, Reason::LoopVaryingIndex, contributions[0].read.span))
-        }
+        None if root.is_incomplete => Err(undescribed(contributions, Reason::SearchLimit, contributions[0].read.span)),
         None => describe(&unit.values, root.position, &left, contributions),
     });
     let arrays = arrays.collect();
