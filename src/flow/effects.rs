@@ -126,19 +126,43 @@ pub struct Effects {
 }
 
 impl Effects {
+    /// None so far, with room for those that so many statements usually have.
+    pub fn with_capacity(statements: usize) -> Self {
+        let mut effects = Effects::default();
+        effects.variables.plain.reserve(statements / 4);
+        effects.variables.keys.reserve(statements / 4);
+        effects.definitions.reserve(statements);
+        effects.uses.reserve(2 * statements);
+        effects.changes.reserve(statements);
+        effects
+    }
+
     /// The definitions of the statement at a position.
     pub fn definitions_at(&self, position: FlowPosition) -> &[Definition] {
         let all = self.definitions.as_raw_slice();
         &all[all.partition_point(|one| one.position < position)..all.partition_point(|one| one.position <= position)]
     }
 
+    /// Whether a variable or array may change anywhere in the unit, in whole or in part: by definition, or passed to a
+    /// procedure.
+    pub fn changes_anywhere(&self, symbol: SymbolId) -> bool {
+        self.changes.binary_search_by_key(&symbol, |&(changed, _)| changed).is_ok()
+    }
+
     /// Puts what was added at the ends of the lists in its place.
     pub fn sort(&mut self) {
         self.definitions.sort_by_key(|definition| definition.position);
-        self.changes.sort_unstable();
+        self.sort_changes();
         // What flows stays before what does not.
         self.uses.sort_unstable_by_key(|used| (used.position, used.variable, !used.flows));
         self.uses.dedup_by_key(|used| (used.position, used.variable));
+    }
+
+    /// Puts the changes in their order.
+    pub fn sort_changes(&mut self) {
+        // One number is compared faster than a pair.
+        self.changes
+            .sort_unstable_by_key(|(symbol, position)| u64::from(symbol.raw()) << 32 | u64::from(position.raw()));
     }
 
     /// Leaves each variable that is used at a position, the last one so far, once.

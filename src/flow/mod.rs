@@ -112,12 +112,6 @@ impl UnitFlow {
         self.effects.changes.get(at).is_some_and(|&(other, position)| other == symbol && positions.contains(&position))
     }
 
-    /// Whether a variable or array may change anywhere in the unit, in the same sense.
-    pub fn changes_anywhere(&self, symbol: SymbolId) -> bool {
-        let at = self.effects.changes.partition_point(|&(other, _)| other < symbol);
-        self.effects.changes.get(at).is_some_and(|&(other, _)| other == symbol)
-    }
-
     /// The variables and arrays that may change inside a loop.
     pub fn changed_in(&self, id: LoopId) -> impl Iterator<Item = SymbolId> + '_ {
         let positions = self.positions_of(id);

@@ -9,7 +9,7 @@ use std::collections::BinaryHeap;
 
 use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashSet;
-use smallvec::SmallVec;
+use smallvec::{SmallVec, smallvec};
 
 use super::UnitFlow;
 use super::effects::{DefinitionId, VariableId};
@@ -58,7 +58,7 @@ impl UnitFlow {
         let mut found = Vec::new();
         // Those in the scope at hand; and those further out, by the depth of their scope. The scopes of one depth are
         // one loop, as all are around the use.
-        let mut pending = vec![(value, scope)];
+        let mut pending: SmallVec<[_; 16]> = smallvec![(value, scope)];
         let mut outer: BinaryHeap<(u32, ValueId, Option<LoopId>)> = BinaryHeap::new();
         while found.len() <= most
             && let Some((value, scope)) = pending.pop().or_else(|| outer.pop().map(|(_, value, scope)| (value, scope)))

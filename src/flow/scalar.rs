@@ -28,7 +28,8 @@ pub fn scalar_at(
     reference: &Reference,
     symbol: SymbolId,
 ) -> Option<(SymbolId, Vec<Name>)> {
-    if associated_element(tree, resolved, symbol).is_some() {
+    let is_associated = matches!(resolved.symbol(symbol).kind, SymbolKind::AssociateName { .. });
+    if is_associated && associated_element(tree, resolved, symbol).is_some() {
         return None;
     }
     let is_plain = |class| matches!(class, PartClass::Scalar | PartClass::Unknown | PartClass::Substring);

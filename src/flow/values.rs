@@ -72,6 +72,9 @@ impl SsaValues {
 /// Finds the values of all scalars.
 pub fn values(flow: &ControlFlow, dominators: &Dominators, effects: &Effects) -> SsaValues {
     let mut values = SsaValues { of_use: vec![None; effects.uses.len()], ..SsaValues::default() };
+    // Each definition that is read is a value, and brings about one join or so.
+    values.all.reserve(2 * effects.definitions.len());
+    values.ways.reserve(2 * effects.definitions.len());
     let count = effects.variables.len();
     let definitions =
         Grouped::new(count, effects.definitions.iter().map(|one| one.variable).zip((0..).map(DefinitionId::new)));

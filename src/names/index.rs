@@ -164,9 +164,15 @@ impl<'a> Tables<'a> {
     ) -> ControlFlow<B> {
         let mut seen: FxHashSet<(u32, &str)> = FxHashSet::default();
         let mut pending: SmallVec<[_; 8]> = smallvec![(module, name, host_view)];
+        // Most questions end at the first module, which is therefore kept out of the set: that needs no memory then.
+        let mut first = None;
         while let Some((id, name, host_view)) = pending.pop() {
             let Some(entry) = self.module(id) else { continue };
-            if !seen.insert((id, name)) || !(host_view || entry.access.is_public(name)) {
+            let is_new = match first {
+                None => first.replace((id, name)).is_none(),
+                Some(first) => first != (id, name) && seen.insert((id, name)),
+            };
+            if !is_new || !(host_view || entry.access.is_public(name)) {
                 continue;
             }
             let own = entry.by_name.get(name).and_then(|&at| entry.symbols.get(at as usize));

@@ -383,7 +383,7 @@ impl Resolution<'_> {
 
     fn is_plain_scalar(&self, id: SymbolId) -> bool {
         let symbol = self.resolved.symbol(id);
-        symbol.shape.is_none() && matches!(symbol.kind, SymbolKind::Variable) && !symbol.use_associated
+        symbol.is_scalar_variable() && !symbol.use_associated
     }
 
     fn enter_function(&mut self, scope: ScopeId, part: &Part, type_: Option<SymbolType>) -> SymbolId {

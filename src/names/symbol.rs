@@ -79,6 +79,13 @@ pub struct Symbol {
     pub elements: Option<Arc<[i64]>>,
 }
 
+impl Symbol {
+    /// Whether it is a variable that is no array; an associate name is none.
+    pub fn is_scalar_variable(&self) -> bool {
+        matches!(self.kind, SymbolKind::Variable) && self.shape.is_none()
+    }
+}
+
 /// What a symbol is.
 #[derive(Clone, Debug)]
 pub enum SymbolKind {

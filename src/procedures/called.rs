@@ -2,9 +2,9 @@
 
 use super::effects::EffectCollector;
 use super::known::{ArgumentEffect, ArgumentEffects};
-use crate::flow::{DefinitionKind, scalar_of};
+use crate::flow::{Definition, DefinitionKind, Use, canonical, scalar_of};
 use crate::intrinsics::{self, Intrinsic, IntrinsicClass};
-use crate::names::{InterfaceDummy, PassedObject, ProcedureInterface, SymbolKind};
+use crate::names::{InterfaceDummy, PassedObject, ProcedureInterface, SymbolId, SymbolKind};
 use crate::syntax::visit::{Access, walk_argument, walk_indices, walk_list};
 use crate::syntax::{Argument, ExpressionKind, Intent, Part, Reference};
 
@@ -27,6 +27,10 @@ impl<'t> EffectCollector<'t> {
             let names = dummies.iter().map(|(name, _)| name.as_str());
             let dummy = argument.dummy(position, names, &self.tree.names).and_then(|at| dummies.get(at));
             let effect = dummy.map_or(ArgumentEffect::of_intent(None), |&(_, effect)| effect);
+            if let Some(scalar) = self.plain_variable(argument) {
+                self.scalar_argument(scalar, effect);
+                continue;
+            }
             let access = match effect {
                 ArgumentEffect { changes: false, .. } => Access::Read,
                 ArgumentEffect { kills: true, .. } => Access::Assigned,
@@ -36,6 +40,26 @@ impl<'t> EffectCollector<'t> {
             self.uses_argument(argument, effect);
         }
         self.in_call = false;
+    }
+
+    /// The scalar variable whose name an argument is, as most are.
+    fn plain_variable(&self, argument: &Argument) -> Option<SymbolId> {
+        let ExpressionKind::Reference(reference) = &argument.expression()?.kind else { return None };
+        let symbol = self.resolved.symbol_at(self.id, reference.as_name()?.name)?;
+        self.resolved.symbol(symbol).is_scalar_variable().then(|| canonical(self.resolved, symbol))
+    }
+
+    /// Notes what a call does to such a variable.
+    fn scalar_argument(&mut self, symbol: SymbolId, effect: ArgumentEffect) {
+        let (position, variable) = (self.position, self.effects.variables.intern(symbol, Vec::new()));
+        if effect.changes {
+            let kills = effect.kills && self.is_certain;
+            self.effects.definitions.push(Definition { position, variable, kind: DefinitionKind::Called, kills });
+            self.effects.changes.push((symbol, position));
+        }
+        if effect.reads {
+            self.effects.uses.push(Use { position, variable, flows: true });
+        }
     }
 
     /// The object of a type-bound procedure or procedure component that is called: it may be passed and changed.
@@ -59,7 +83,7 @@ impl<'t> EffectCollector<'t> {
             Some((_, ExpressionKind::Reference(reference))) if !effect.reads => {
                 walk_indices(reference, &mut |index| self.uses_scalar(index, true));
             }
-            Some((value, _)) => self.uses_value(value),
+            Some((value, _)) => self.uses_value(value, |_, _| {}),
             None => {}
         }
     }
@@ -99,9 +123,8 @@ impl<'t> EffectCollector<'t> {
     fn intrinsic(&self, procedure: &Reference) -> Option<&'static Intrinsic> {
         let [part] = procedure.parts.as_slice() else { return None };
         let symbol = self.resolved.symbol_at(self.id, part.name.name)?;
-        let is_intrinsic = matches!(self.resolved.symbol(symbol).kind, SymbolKind::Intrinsic);
-        let found = intrinsics::subroutine(self.tree.names.text(part.name.name)).filter(|_| is_intrinsic);
-        found.filter(|intrinsic| {
+        let SymbolKind::Intrinsic = self.resolved.symbol(symbol).kind else { return None };
+        intrinsics::subroutine(self.tree.names.text(part.name.name)).filter(|intrinsic| {
             intrinsic.class != IntrinsicClass::LibrarySubroutine && intrinsic.class != IntrinsicClass::Terminating
         })
     }

@@ -41,7 +41,7 @@ pub fn effects_knowing(
         called: Vec::new(),
         is_certain: true,
         in_call: false,
-        effects: Effects::default(),
+        effects: Effects::with_capacity(statements.len()),
     };
     for (position, &id) in (0..).map(FlowPosition::new).zip(statements) {
         collector.position = position;
@@ -54,7 +54,7 @@ pub fn effects_knowing(
     }
     let mut effects = collector.effects;
     effects.define_parts_and_wholes();
-    effects.changes.sort_unstable();
+    effects.sort_changes();
     effects
 }
 
@@ -104,7 +104,7 @@ pub(super) struct EffectCollector<'t> {
     /// The references to functions in the statement.
     called: Vec<&'t Part>,
     /// Whether the statement is executed whenever control comes to it: not the action of a one-line IF.
-    is_certain: bool,
+    pub(super) is_certain: bool,
     /// Whether what is defined is an argument of a CALL.
     pub(super) in_call: bool,
     pub(super) effects: Effects,
@@ -333,21 +333,26 @@ impl<'t> EffectCollector<'t> {
 
     fn assignment(&mut self, target: &'t Reference, value: &'t Expression) {
         self.define(target, DefinitionKind::Assigned, self.is_certain);
-        self.uses_value(value);
-        walk_subexpressions(value, &mut |expression| self.note_call_in(expression));
+        self.uses_value(value, Self::note_call);
         walk_indices(target, &mut |expression| {
             self.uses_scalar(expression, true);
             self.note_call_in(expression);
         });
     }
 
-    /// Notes the scalars that flow into the value of an expression.
-    pub(super) fn uses_value(&mut self, value: &'t Expression) {
+    /// Notes the scalars that flow into the value of an expression; its other references go to `other`.
+    pub(super) fn uses_value(&mut self, value: &'t Expression, other: fn(&mut Self, &'t Reference)) {
         // The statement functions that the value refers to, directly or through others.
         let mut functions: Vec<StatementId> = Vec::new();
         walk_subexpressions(value, &mut |expression| {
-            self.uses_scalar(expression, true);
-            self.note_statement_function(expression, &mut functions);
+            let ExpressionKind::Reference(reference) = &expression.kind else { return };
+            match scalar_of(self.tree, self.resolved, self.id, reference) {
+                Some(scalar) => self.uses(scalar, true),
+                None => {
+                    self.note_statement_function(expression, &mut functions);
+                    other(self, reference);
+                }
+            }
         });
         let mut next = 0;
         while let Some(&function) = functions.get(next) {

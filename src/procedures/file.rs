@@ -7,7 +7,7 @@ use oxc_index::{IndexSlice, IndexVec};
 use rustc_hash::FxHashMap;
 
 use super::effects::effects_knowing;
-use super::known::{KnownProcedures, NonlocalVariables};
+use super::known::{KnownProcedures, NonlocalArrays, NonlocalScalars};
 use super::summaries::Summaries;
 use crate::flow::{Effects, FlowPosition, own_statements};
 use crate::names::{BoundProcedure, Resolved, ScopeKind, Symbol, SymbolId, SymbolKind};
@@ -53,8 +53,10 @@ pub struct FileProcedures<'t> {
     by_name: FxHashMap<(Option<Name>, Name), Option<UnitId>>,
     /// Which functions change nothing, as far as this file shows.
     pub(super) purity: Summaries<UnitId, bool>,
-    /// The non-local variables that each unit names, once they are asked for.
-    pub(super) nonlocal: IndexVec<UnitId, OnceCell<NonlocalVariables>>,
+    /// The non-local scalars that each unit names, once they are asked for.
+    pub(super) nonlocal_scalars: IndexVec<UnitId, OnceCell<NonlocalScalars>>,
+    /// The same of arrays, which are asked for only where a call flows to a computation.
+    pub(super) nonlocal_arrays: IndexVec<UnitId, OnceCell<NonlocalArrays>>,
     /// The procedures of the file that each unit may refer to, each with the position, once they are asked for.
     pub(super) callees: IndexVec<UnitId, OnceCell<Vec<(FlowPosition, UnitId)>>>,
 }
@@ -69,7 +71,8 @@ impl<'t> FileProcedures<'t> {
             by_symbol: FxHashMap::default(),
             by_name: FxHashMap::default(),
             purity: Summaries::default(),
-            nonlocal: tree.units.iter().map(|_| OnceCell::new()).collect(),
+            nonlocal_scalars: tree.units.iter().map(|_| OnceCell::new()).collect(),
+            nonlocal_arrays: tree.units.iter().map(|_| OnceCell::new()).collect(),
             callees: tree.units.iter().map(|_| OnceCell::new()).collect(),
         };
         for (id, unit) in tree.units.iter_enumerated() {

@@ -38,13 +38,15 @@ pub struct KnownProcedures<'k> {
     pub arguments: &'k dyn Fn(SymbolId) -> Option<ArgumentEffects>,
 }
 
-/// What a procedure does with variables of hosts, modules and COMMON blocks.
-#[derive(Clone, Debug, Default)]
-pub struct NonlocalVariables {
-    /// The scalars that it may define, as wholes or in components.
+/// What a procedure does with scalars of hosts, modules and COMMON blocks.
+#[derive(Debug, Default)]
+pub(super) struct NonlocalScalars {
+    /// Those that it may define, as wholes or in components.
     pub defined: BTreeSet<SymbolId>,
-    /// The scalars whose values flow into something.
+    /// Those whose values flow into something.
     pub used: BTreeSet<SymbolId>,
-    /// The arrays that it reads, each by its first name and the components behind that.
-    pub arrays: BTreeSet<(SymbolId, Vec<Name>)>,
 }
+
+/// The arrays of hosts, modules and COMMON blocks that a procedure reads, each by its first name and the components
+/// behind that.
+pub type NonlocalArrays = BTreeSet<(SymbolId, Vec<Name>)>;

@@ -23,6 +23,6 @@ mod tests;
 
 pub use effects::{effects, effects_knowing};
 pub use file::{FileProcedures, ProcedureLocation};
-pub use known::{ArgumentEffect, ArgumentEffects, KnownProcedures, NonlocalVariables};
+pub use known::{ArgumentEffect, ArgumentEffects, KnownProcedures, NonlocalArrays};
 pub use namelist::{namelist_read, namelist_symbols};
 pub use summaries::{Dependencies, Summaries};

@@ -6,31 +6,45 @@
 use std::collections::BTreeSet;
 
 use super::file::FileProcedures;
-use super::known::NonlocalVariables;
+use super::known::{NonlocalArrays, NonlocalScalars};
 use crate::flow::{Definition, DefinitionKind, Effects, FlowPosition, Use, canonical};
 use crate::names::{PartClass, SymbolId, SymbolKind};
 use crate::syntax::visit::{Access, walk_references};
 use crate::syntax::{StatementId, UnitId};
 
 impl FileProcedures<'_> {
-    /// The non-local variables of some procedures and of all that they refer to in this file, as a statement sees them
-    /// under the same names.
-    pub fn nonlocal_variables(&self, statement: StatementId, procedures: Vec<UnitId>) -> NonlocalVariables {
-        let mut all = NonlocalVariables::default();
-        let seen_as = |symbol: &SymbolId| {
-            let seen = self.resolved.symbol_at(statement, self.resolved.symbol(*symbol).name)?;
-            let variable = self.resolved.symbol(seen);
-            (seen == *symbol || variable.in_common || variable.use_associated).then(|| canonical(self.resolved, seen))
-        };
-        let (mut met, mut pending) = (procedures.iter().copied().collect::<BTreeSet<_>>(), procedures);
-        while let Some(unit) = pending.pop() {
-            let own = self.own_nonlocal(unit);
-            all.defined.extend(own.defined.iter().filter_map(seen_as));
-            all.used.extend(own.used.iter().filter_map(seen_as));
-            all.arrays.extend(own.arrays.iter().filter_map(|(symbol, path)| Some((seen_as(symbol)?, path.clone()))));
-            pending.extend(self.callees(unit).iter().map(|&(_, callee)| callee).filter(|&callee| met.insert(callee)));
+    /// The non-local arrays that some procedures read, and all that they refer to in this file, as a statement sees
+    /// them under the same names.
+    pub fn nonlocal_arrays(&self, statement: StatementId, procedures: Vec<UnitId>) -> NonlocalArrays {
+        let arrays = self.with_callees(procedures).into_iter().flat_map(|unit| self.own_nonlocal_arrays(unit));
+        arrays.filter_map(|(symbol, path)| Some((self.seen_as(statement, *symbol)?, path.clone()))).collect()
+    }
+
+    /// The same of scalars.
+    fn nonlocal_scalars(&self, statement: StatementId, procedures: Vec<UnitId>) -> NonlocalScalars {
+        let mut all = NonlocalScalars::default();
+        for unit in self.with_callees(procedures) {
+            let own = self.own_nonlocal_scalars(unit);
+            all.defined.extend(own.defined.iter().filter_map(|&symbol| self.seen_as(statement, symbol)));
+            all.used.extend(own.used.iter().filter_map(|&symbol| self.seen_as(statement, symbol)));
         }
         all
+    }
+
+    /// Some procedures, and all of this file that they refer to, directly or not.
+    fn with_callees(&self, mut pending: Vec<UnitId>) -> BTreeSet<UnitId> {
+        let mut met: BTreeSet<UnitId> = pending.iter().copied().collect();
+        while let Some(unit) = pending.pop() {
+            pending.extend(self.callees(unit).iter().map(|&(_, callee)| callee).filter(|&callee| met.insert(callee)));
+        }
+        met
+    }
+
+    /// The variable that a statement knows by the name of a non-local one of a procedure, if it may be the same.
+    fn seen_as(&self, statement: StatementId, symbol: SymbolId) -> Option<SymbolId> {
+        let seen = self.resolved.symbol_at(statement, self.resolved.symbol(symbol).name)?;
+        let variable = self.resolved.symbol(seen);
+        (seen == symbol || variable.in_common || variable.use_associated).then(|| canonical(self.resolved, seen))
     }
 
     /// The procedures of the file that the statement at a position of a unit may refer to.
@@ -47,7 +61,7 @@ impl FileProcedures<'_> {
         for callees in self.callees(unit).chunk_by(|one, next| one.0 == next.0) {
             let (position, procedures) = (callees[0].0, callees.iter().map(|&(_, callee)| callee).collect());
             let statement = self.statements(unit)[position.index()];
-            let NonlocalVariables { defined, used, .. } = self.nonlocal_variables(statement, procedures);
+            let NonlocalScalars { defined, used } = self.nonlocal_scalars(statement, procedures);
             if defined.is_empty() && used.is_empty() {
                 continue;
             }
@@ -87,35 +101,45 @@ impl FileProcedures<'_> {
         if self.tree.units.len() > 1 { self.callees[unit].get_or_init(find) } else { &[] }
     }
 
-    /// The non-local variables that the statements of a unit name.
-    fn own_nonlocal(&self, unit: UnitId) -> &NonlocalVariables {
-        let find = || {
-            let (tree, resolved, effects) = (self.tree, self.resolved, self.effects(unit));
-            let is_nonlocal = |symbol: &SymbolId| {
-                let variable = resolved.symbol(*symbol);
-                matches!(variable.kind, SymbolKind::Variable) && (variable.in_common || !self.is_local(unit, variable))
-            };
+    /// Whether a symbol is a variable that a unit shares with others.
+    fn is_nonlocal(&self, unit: UnitId, symbol: SymbolId) -> bool {
+        let variable = self.resolved.symbol(symbol);
+        matches!(variable.kind, SymbolKind::Variable) && (variable.in_common || !self.is_local(unit, variable))
+    }
+
+    /// The non-local scalars that the statements of a unit name.
+    fn own_nonlocal_scalars(&self, unit: UnitId) -> &NonlocalScalars {
+        self.nonlocal_scalars[unit].get_or_init(|| {
+            let effects = self.effects(unit);
+            let is_nonlocal = |symbol: &SymbolId| self.is_nonlocal(unit, *symbol);
             // That a function may change its arguments is left out: nothing flows through that, and few do.
             let is_evident =
                 |one: &&Definition| one.kills || !matches!(one.kind, DefinitionKind::Passed | DefinitionKind::Other);
             let defined =
                 effects.definitions.iter().filter(is_evident).map(|one| effects.variables.symbol(one.variable));
             let used = effects.uses.iter().filter(|one| one.flows).map(|one| effects.variables.symbol(one.variable));
-            let (defined, used) = (defined.filter(is_nonlocal).collect(), used.filter(is_nonlocal).collect());
-            let mut arrays = BTreeSet::new();
+            NonlocalScalars { defined: defined.filter(is_nonlocal).collect(), used: used.filter(is_nonlocal).collect() }
+        })
+    }
+
+    /// The non-local arrays that the statements of a unit read.
+    fn own_nonlocal_arrays(&self, unit: UnitId) -> &NonlocalArrays {
+        self.nonlocal_arrays[unit].get_or_init(|| {
+            let (tree, resolved) = (self.tree, self.resolved);
+            let mut arrays = NonlocalArrays::new();
             for &id in self.statements(unit) {
                 walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
                     if matches!(access, Access::Read | Access::Argument | Access::Selector)
                         && let Some((first, components)) = reference.parts.split_first()
-                        && let Some(symbol) = resolved.symbol_at(id, first.name.name).filter(is_nonlocal)
+                        && let Some(symbol) = resolved.symbol_at(id, first.name.name)
+                        && self.is_nonlocal(unit, symbol)
                         && resolved.classify(tree, id, reference).iter().any(|of| matches!(of, PartClass::Array { .. }))
                     {
                         arrays.insert((symbol, components.iter().map(|part| part.name.name).collect()));
                     }
                 });
             }
-            NonlocalVariables { defined, used, arrays }
-        };
-        self.nonlocal[unit].get_or_init(find)
+            arrays
+        })
     }
 }

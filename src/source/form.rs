@@ -43,6 +43,11 @@ pub fn may_be_in(form: SourceForm, bytes: &[u8]) -> (bool, bool) {
 /// The form in which a file should be read first.
 pub fn guess_form(path: &Path, bytes: &[u8]) -> SourceForm {
     let suggested = form_of_extension(path);
+    if let Some(form) = suggested
+        && !may_contradict(form, bytes)
+    {
+        return form;
+    }
     // The sample ends where the rest of it can't change the verdict. A line speaks at most twice for a form.
     let is_decided = |FormEvidence { fixed, free }, lines: u32| {
         let rest = 2 * (SAMPLE_LINES - lines);
@@ -50,6 +55,32 @@ pub fn guess_form(path: &Path, bytes: &[u8]) -> SourceForm {
             == FormEvidence { fixed, free: free + rest }.verdict(suggested)
     };
     FormEvidence::gather(bytes, SAMPLE_BYTES, is_decided).verdict(suggested)
+}
+
+/// Whether some line of the sample may speak against a form, whatever stands around it. In most files none does, and to
+/// see that takes a fraction of the time that it takes to weigh them.
+fn may_contradict(form: SourceForm, bytes: &[u8]) -> bool {
+    let sample = &bytes[..bytes.len().min(SAMPLE_BYTES)];
+    let (mut start, mut code_lines) = (0, 0);
+    for end in memchr::memchr_iter(line_end(bytes), sample).chain([sample.len()]) {
+        let line = &sample[std::mem::replace(&mut start, end + 1)..end];
+        let Some(first) = first_nonblank(line).filter(|&first| line[first] != b'!' && line[0] != b'#') else {
+            continue;
+        };
+        let contradicts = match form {
+            // A comment of C would lengthen the sample.
+            _ if line[first] == b'/' => true,
+            SourceForm::Free if first == 0 => is_no_statement(trim_end(line)),
+            SourceForm::Free => first == 5 && !line[5].is_ascii_alphabetic(),
+            SourceForm::Fixed if is_comment_in_fixed_form(line) => false,
+            SourceForm::Fixed => first < 5 && line[first].is_ascii_alphabetic() || trim_end(line).ends_with(b"&"),
+        };
+        code_lines += 1;
+        if contradicts || code_lines == SAMPLE_LINES {
+            return contradicts;
+        }
+    }
+    false
 }
 
 /// Lines that speak for one form and against the other.
@@ -241,3 +272,23 @@ const KEYWORDS: [&[u8]; 40] = [
     b"pure",
     b"elemental",
 ];
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    proptest! {
+        #[test]
+        fn the_quick_look_misses_no_evidence(
+            plain in prop::sample::select(&[0, 398, 399, 400][..]),
+            lines in "((|c|C |\\*|d|!|#| |  x|     |\t|/\\*|\\*/)(|&|1|x=1|call f|\\(| a| !)(|&| &\r| ! &)\n){0,4}",
+        ) {
+            let text = "      x = 1\n".repeat(plain) + &lines;
+            let evidence = FormEvidence::gather(text.as_bytes(), SAMPLE_BYTES, |_, lines| lines == SAMPLE_LINES);
+            prop_assert!(evidence.fixed == 0 || may_contradict(SourceForm::Free, text.as_bytes()));
+            prop_assert!(evidence.free == 0 || may_contradict(SourceForm::Fixed, text.as_bytes()));
+        }
+    }
+}

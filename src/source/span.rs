@@ -99,19 +99,21 @@ impl SourceText {
         self.line_starts().get(line.saturating_sub(1) as usize).copied().unwrap_or(self.bytes.len() as u32)
     }
 
+    /// The line, from 1, of a byte of this text.
+    pub fn line_at(&self, local: u32) -> u32 {
+        self.line_starts().partition_point(|&start| start <= local).max(1) as u32
+    }
+
     /// Line and column of a byte of this text.
     pub fn line_column(&self, local: u32) -> LineColumn {
-        let line = self.line_starts().partition_point(|&start| start <= local).max(1);
-        let start = self.line_starts()[line - 1] as usize;
+        let line = self.line_at(local);
+        let start = self.line_start(line) as usize;
         let end = (local as usize).min(self.bytes.len());
         let before = &self.bytes[start..end];
         // A byte order mark is no character of the text.
         let before = if start == 0 { before.strip_prefix(BYTE_ORDER_MARK).unwrap_or(before) } else { before };
         let is_ascii = *self.is_ascii.get_or_init(|| self.bytes.is_ascii());
-        LineColumn {
-            line: line as u32,
-            column: if is_ascii { before.len() as u32 } else { character_count(before) } + 1,
-        }
+        LineColumn { line, column: if is_ascii { before.len() as u32 } else { character_count(before) } + 1 }
     }
 }
 

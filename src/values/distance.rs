@@ -1,11 +1,13 @@
 //! How much earlier the value of a scalar was computed than it is used.
 
+use smallvec::SmallVec;
+
 use super::context::ValueContext;
 use crate::flow::{FlowPosition, LoopId, Reaching, SsaValue};
 
 /// How many iterations earlier a value was computed, per loop; `None`: in an iteration that has no fixed distance.
 /// Loops that aren't listed: in the same iteration.
-pub type Distance = Vec<(LoopId, Option<i64>)>;
+pub type Distance = SmallVec<[(LoopId, Option<i64>); 4]>;
 
 impl<'t> ValueContext<'t> {
     /// The innermost loop around both positions.
@@ -16,21 +18,22 @@ impl<'t> ValueContext<'t> {
     /// How much earlier the value of a definition was computed than it is used, loop by loop.
     pub fn distance(&self, index: usize, reaching: Reaching) -> Distance {
         if self.paper {
-            return Vec::new();
+            return Distance::new();
         }
         let loops = &self.flow.loops;
         let used = self.flow.effects.uses[index].position;
         let defined = self.flow.effects.definitions[reaching.definition].position;
         // Those around both that it comes around, inner ones first.
         let carrying = |&id: &LoopId| Some(id) != reaching.scope;
-        let mut carried: Vec<LoopId> = loops.chain(self.common_loop(used, defined)).take_while(carrying).collect();
-        while carried.last().is_some_and(|&id| !loops.loops[id].sequential) {
-            carried.pop();
+        let carried = loops.chain(self.common_loop(used, defined)).take_while(carrying);
+        let mut distance: Distance = carried.map(|id| (id, None)).collect();
+        while distance.last().is_some_and(|&(id, _)| !loops.loops[id].sequential) {
+            distance.pop();
         }
         // Around the back edge of the outermost; the loops inside it are left and entered anew on the way.
-        let outermost = carried.len().wrapping_sub(1);
-        let mut distance: Distance =
-            carried.iter().enumerate().map(|(at, &id)| (id, (at == outermost).then_some(1))).collect();
+        if let Some((_, iterations)) = distance.last_mut() {
+            *iterations = Some(1);
+        }
         distance.reverse();
         distance
     }

@@ -301,7 +301,7 @@ impl ValueContext<'_> {
     fn is_changed(&self, extent: LoopOrUnit, symbol: SymbolId) -> bool {
         match extent {
             LoopOrUnit::Loop(id) => self.flow.changes_in(id, symbol),
-            LoopOrUnit::Unit => self.flow.changes_anywhere(symbol),
+            LoopOrUnit::Unit => self.flow.effects.changes_anywhere(symbol),
         }
     }
 

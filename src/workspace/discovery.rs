@@ -170,16 +170,18 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
     let (mut seen, mut real) = (HashSet::new(), RealPaths::default());
     let DiscoveredFiles { files, unreadable, passed_over } = &mut found;
     passed_over.sort();
-    files.retain(|path| {
-        let may_be_read = exclusions.roots.enclose_real(&real.real_path(path));
-        if !may_be_read {
-            unreadable.push((path.clone(), LINK_OUT_OF_BOUNDS.to_owned()));
+    let mut candidates = Vec::with_capacity(files.len() + named.len());
+    for path in files.drain(..) {
+        let real_path = real.real_path(&path);
+        if exclusions.roots.enclose_real(&real_path) {
+            candidates.push((path, real_path));
+        } else {
+            unreadable.push((path, LINK_OUT_OF_BOUNDS.to_owned()));
         }
-        may_be_read
-    });
-    files.extend(named.into_iter().cloned());
-    files.sort();
-    files.retain(|path| seen.insert(real.real_path(path)));
+    }
+    candidates.extend(named.into_iter().map(|path| (path.clone(), real.real_path(path))));
+    candidates.sort();
+    files.extend(candidates.into_iter().filter_map(|(path, real_path)| seen.insert(real_path).then_some(path)));
     found
 }
 
@@ -193,14 +195,14 @@ pub fn rest_of_projects(given: &[PathBuf], exclusions: &Exclusions) -> Vec<PathB
 }
 
 /// Resolves the symbolic links of paths, those of each directory once.
-#[derive(Default)]
-struct RealPaths {
+#[derive(Debug, Default)]
+pub(super) struct RealPaths {
     directories: HashMap<PathBuf, PathBuf>,
 }
 
 impl RealPaths {
     /// The path without symbolic links; itself where there is no such file.
-    fn real_path(&mut self, path: &Path) -> PathBuf {
+    pub(super) fn real_path(&mut self, path: &Path) -> PathBuf {
         let is_link = fs::symlink_metadata(path).map_or(true, |metadata| metadata.is_symlink());
         let resolved = |path: &Path| fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
         match (path.parent(), path.file_name()) {

@@ -19,9 +19,14 @@ const LARGEST: u64 = 256 << 20;
 ///
 /// When it is none, or the system says so.
 pub fn open(path: &Path) -> io::Result<File> {
+    open_with_length(path).map(|(file, _)| file)
+}
+
+fn open_with_length(path: &Path) -> io::Result<(File, u64)> {
     // Before it is opened, as to open a pipe waits for whoever writes to it.
-    if std::fs::metadata(path)?.is_file() {
-        return File::open(path);
+    let metadata = std::fs::metadata(path)?;
+    if metadata.is_file() {
+        return Ok((File::open(path)?, metadata.len()));
     }
     Err(io::Error::new(io::ErrorKind::InvalidInput, "it is no regular file"))
 }
@@ -32,11 +37,10 @@ pub fn open(path: &Path) -> io::Result<File> {
 ///
 /// When it is none, is larger than any source, or can't be read.
 pub fn read(path: &Path) -> io::Result<Vec<u8>> {
-    let file = open(path)?;
     // A file of a system such as `/proc` says that it is empty, and may keep its reader waiting for ever.
-    match file.metadata()?.len() {
-        0 => Ok(Vec::new()),
-        length => read_within_limit(file, length),
+    match open_with_length(path)? {
+        (_, 0) => Ok(Vec::new()),
+        (file, length) => read_within_limit(file, length),
     }
 }
 

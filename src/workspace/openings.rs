@@ -54,6 +54,9 @@ impl Openings {
 
     /// Notes what a statement may be that begins here, perhaps behind a label.
     fn note(&mut self, text: &[u8]) {
+        if let [] | [b'*' | b'!', ..] = text {
+            return;
+        }
         let text = &text[indentation(text)..];
         let begin = text.iter().position(|byte| *byte > b' ' && !byte.is_ascii_digit());
         let text = &text[begin.unwrap_or(text.len())..];

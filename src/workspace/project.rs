@@ -9,6 +9,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use rayon::prelude::*;
 use rustc_hash::FxHasher;
 
+use super::discovery::RealPaths;
 use super::external::ExternalSubroutines;
 use super::module_search::{FileModules, ModuleSearch};
 use super::options::SourceOptions;
@@ -25,6 +26,8 @@ pub struct Project {
     paths: Vec<PathBuf>,
     /// The same paths, links resolved, once that was asked for.
     real_paths: OnceLock<HashSet<PathBuf>>,
+    /// Resolves the links of the files whose includers are asked for, which are all.
+    resolver: Mutex<RealPaths>,
     inclusions: Vec<(PathBuf, HashSet<PathBuf>)>,
     /// For each included file, links resolved, the files that include it, once that was asked for.
     includers: OnceLock<HashMap<PathBuf, Vec<PathBuf>>>,
@@ -78,6 +81,7 @@ impl Project {
             index: ModuleIndex::new(modules),
             paths: paths.to_vec(),
             real_paths: OnceLock::new(),
+            resolver: Mutex::default(),
             inclusions: Vec::new(),
             includers: OnceLock::new(),
             external_subroutines: OnceLock::new(),
@@ -119,7 +123,8 @@ impl Project {
         if includers.is_empty() {
             return &[];
         }
-        included.canonicalize().ok().and_then(|real| includers.get(&real)).map_or(&[], Vec::as_slice)
+        let real = self.resolver.lock().unwrap_or_else(PoisonError::into_inner).real_path(included);
+        includers.get(&real).map_or(&[], Vec::as_slice)
     }
 
     /// The options it was loaded with.

@@ -17,6 +17,11 @@ pub struct NameTable {
 }
 
 impl NameTable {
+    /// A table with room for so many names.
+    pub fn with_capacity(names: usize) -> Self {
+        NameTable { interner: StringInterner::with_capacity(names) }
+    }
+
     /// The name with this text; the caller lower-cases.
     pub fn intern(&mut self, text: &str) -> Name {
         Name(self.interner.get_or_intern(text))

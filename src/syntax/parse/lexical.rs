@@ -83,7 +83,8 @@ impl<'a> ParseContext<'a> {
     pub fn new(source: &'a Prescanned, parsed_statements: ParsedStatements) -> Self {
         ParseContext {
             source,
-            names: RefCell::default(),
+            // Real code has about one name for each statement, and fewer as it grows.
+            names: RefCell::new(NameTable::with_capacity(source.statements.len().min(1024))),
             recent: vec![Cell::new(None); RECENT_NAMES],
             recent_short: vec![Cell::new(ShortName::default()); RECENT_NAMES],
             parsed_statements,

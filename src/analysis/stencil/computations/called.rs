@@ -15,7 +15,7 @@ use super::reader::Reader;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
 use crate::flow::{FlowPosition, VariableId, scalar_of};
-use crate::names::{PartClass, ProcedureInterface, SymbolKind};
+use crate::names::{PartClass, ProcedureInterface, SymbolId, SymbolKind};
 use crate::source::Span;
 use crate::syntax::visit::{walk_references, walk_subexpressions};
 use crate::syntax::{Argument, ArgumentList, Expression, ExpressionKind, Intent, Reference, StatementKind};
@@ -30,31 +30,29 @@ pub(super) struct CallReads {
     pub taken: BTreeSet<VariableId>,
 }
 
-/// Whether a function to which the statement at a position refers gives a value to a variable that is among its
-/// arguments: its INTENT says so, or nothing else gives one to the variable. Any function that is not pure may change
-/// any argument, but hardly one does: to assume it would cost one specification in a hundred.
-pub(super) fn function_defines(unit: &UnitContext<'_>, position: FlowPosition, variable: VariableId) -> bool {
+/// The variables among their arguments to which the functions of the statement at a position give values: INTENT says
+/// so, or nothing else gives one to the variable. Any function that is not pure may change any argument, but hardly one
+/// does: to assume it would cost one specification in a hundred.
+pub(super) fn defined_by_functions(unit: &UnitContext<'_>, position: FlowPosition) -> Vec<SymbolId> {
     let ValueContext { tree, resolved, flow, .. } = unit.values;
-    let (statement, symbol) = (flow.statements[position], flow.effects.variables.symbol(variable));
-    let is_variable = |item: &Argument| {
-        let Some(ExpressionKind::Reference(argument)) = item.expression().map(|it| &it.kind) else { return false };
-        scalar_of(tree, resolved, statement, argument).is_some_and(|(base, _)| base == symbol)
-    };
+    let statement = flow.statements[position];
+    let mut found = Vec::new();
     for reference in function_references(unit, position) {
         let [part] = reference.parts.as_slice() else { continue };
         let Some(function) = resolved.symbol_at(statement, part.name.name) else { continue };
         let interface = resolved.symbol(function).kind.interface();
-        for (at, item) in reference.arguments().enumerate().filter(|(_, item)| is_variable(item)) {
+        for (at, item) in reference.arguments().enumerate() {
+            let Some(ExpressionKind::Reference(argument)) = item.expression().map(|it| &it.kind) else { continue };
+            let Some((symbol, _)) = scalar_of(tree, resolved, statement, argument) else { continue };
             let defines = match interface.and_then(|it| it.dummy_for(item, at, &tree.names)?.properties.intent) {
                 Some(intent) => intent != Intent::In,
-                None => unit.has_no_source(variable) && unit.functions.reads_of(function).is_none(),
+                None => unit.has_no_source(symbol) && unit.functions.reads_of(function).is_none(),
             };
-            if defines {
-                return true;
-            }
+            found.extend(defines.then_some(symbol));
         }
     }
-    false
+    found.sort_unstable();
+    found
 }
 
 /// The references to functions of the program in the statement at a position.
@@ -109,10 +107,10 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         Self::statement_at(unit, position).is_some()
     }
 
-    /// The call at a position, if the statement there is one.
-    pub(super) fn at_position(unit: &'a UnitContext<'t>, position: FlowPosition) -> Option<Self> {
+    /// The call at a position, if the statement there is one, as far as it concerns a variable that it may define.
+    pub(super) fn at_position(unit: &'a UnitContext<'t>, position: FlowPosition, variable: VariableId) -> Option<Self> {
         let (procedure, span) = Self::statement_at(unit, position)?;
-        Some(SubroutineCall::new(unit, position, procedure, span))
+        Some(SubroutineCall::new(unit, position, procedure, span, variable))
     }
 
     /// What the statement at a position calls, and its span, if it is a call.
@@ -123,7 +121,13 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         Some((procedure, statement.span))
     }
 
-    fn new(unit: &'a UnitContext<'t>, position: FlowPosition, procedure: &'t Reference, span: Span) -> Self {
+    fn new(
+        unit: &'a UnitContext<'t>,
+        position: FlowPosition,
+        procedure: &'t Reference,
+        span: Span,
+        variable: VariableId,
+    ) -> Self {
         let ValueContext { tree, resolved, flow, .. } = unit.values;
         let statement = flow.statements[position];
         let (functions, no_arguments) = (unit.functions, || Cow::Owned(ArgumentList { items: ThinVec::new(), span }));
@@ -133,9 +137,12 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         let mut call = SubroutineCall { unit, position, name, summary: None, interface: None, list, span };
         if let [part] = procedure.parts.as_slice() {
             let symbol = resolved.symbol_at(statement, part.name.name);
-            call.summary = symbol.and_then(|symbol| functions.subroutine(symbol)).filter(|_| unit.may_inline());
             if let Some(SymbolKind::Subroutine { interface }) = symbol.map(|symbol| &resolved.symbol(symbol).kind) {
                 call.interface.clone_from(interface);
+            }
+            // For a summary another file may have to be read; of a structure it says no more than the interface.
+            if call.interface.is_none() || call.is_scalar_argument(variable) {
+                call.summary = symbol.and_then(|symbol| functions.subroutine(symbol)).filter(|_| unit.may_inline());
             }
         } else if let Some(bound) = resolved.binding_of(tree, statement, procedure) {
             let summary = functions.procedures.location_of_bound(&bound).and_then(|at| functions.subroutine_at(at));
@@ -150,6 +157,16 @@ impl<'a, 't> SubroutineCall<'a, 't> {
             call.list.to_mut().items.insert(0, object_argument(&object, span));
         }
         call
+    }
+
+    /// Whether a variable is an argument by itself, and no structure.
+    fn is_scalar_argument(&self, variable: VariableId) -> bool {
+        let ExpressionContext { tree, resolved, statement, .. } = self.unit.values.expression_context(self.position);
+        self.list.items.iter().filter_map(Argument::expression).any(|argument| {
+            let ExpressionKind::Reference(reference) = &argument.kind else { return false };
+            self.variable(argument) == Some(variable)
+                && resolved.type_of(tree, statement, reference).is_none_or(|type_| type_.derived().is_none())
+        })
     }
 
     /// What is read for a variable that it may define; `None` if that is not known.

@@ -176,6 +176,9 @@ const READS: usize = 4096;
 /// One value of a subscript: its coordinate, `None` if it is that of a border, and where it was set.
 type Possible = (Option<Coordinate>, Option<BlockId>);
 
+/// Values of the subscripts of a reference that occur together: mostly there is one such list, of a few.
+type Combinations = SmallVec<[SmallVec<[Possible; 3]>; 1]>;
+
 /// Classifies the reads of one array that flow to a root; an error at the first subscript that is neither.
 pub(super) fn classify(
     values: &ValueContext<'_>,
@@ -224,8 +227,8 @@ fn classify_leaving_open(
     let read = &contribution.read;
     let mut is_plain = read.ordinal == 0;
     let mut border = None;
-    let mut ways: Vec<Vec<Possible>> = vec![Vec::new()];
-    let mut before: Vec<Subscripted> = Vec::with_capacity(read.subscripts.len());
+    let mut ways: Combinations = smallvec![SmallVec::new()];
+    let mut before: SmallVec<[Subscripted; 3]> = SmallVec::new();
     for (dimension, subscript) in read.subscripts.iter().enumerate() {
         let blame = |reason| (reason, subscript.span);
         let possible = coordinates(values, root, contribution.position, &contribution.distance, subscript);
@@ -238,11 +241,11 @@ fn classify_leaving_open(
         };
         is_plain &= possible.is_plain;
         border = border.or(possible.leaves_out.then_some(subscript.span));
-        ways = together(ways, &before, &possible).ok_or(blame(Reason::LoopVaryingIndex))?;
+        together(&mut ways, &before, &possible).ok_or(blame(Reason::LoopVaryingIndex))?;
         before.push(possible);
     }
     let subscripts: Vec<WrittenSubscript> = read.subscripts.iter().map(WrittenSubscript::new).collect();
-    let mut known: Vec<Vec<Coordinate>> = Vec::new();
+    let mut known: SmallVec<[Vec<Coordinate>; 1]> = SmallVec::new();
     for way in ways {
         // A way that leads along the border is left out whole.
         let Some(coordinates) = way.into_iter().map(|(coordinate, _)| coordinate).collect::<Option<Vec<_>>>() else {
@@ -281,17 +284,13 @@ fn any_index(subscript: &Subscript) -> AbsoluteIndex {
     AbsoluteIndex { form: form.unwrap_or_else(by_place), place: None }
 }
 
-/// All ways to put one more dimension to those before it. Values that were set together stay together; where several
-/// dimensions have several values otherwise, it is not known which occur together.
-fn together(
-    mut ways: Vec<Vec<Possible>>,
-    before: &[Subscripted],
-    possible: &Subscripted,
-) -> Option<Vec<Vec<Possible>>> {
+/// Adds one more dimension to those before it, in all ways. Values that were set together stay together; where several
+/// dimensions have several values otherwise, it is not known which occur together: `None`.
+fn together(ways: &mut Combinations, before: &[Subscripted], possible: &Subscripted) -> Option<()> {
     if let [(coordinate, origin)] = possible.all.as_slice() {
         // The one value occurs with all of the others.
         ways.iter_mut().for_each(|way| way.push((coordinate.clone(), *origin)));
-        return Some(ways);
+        return Some(());
     }
     let origins = |of: &Subscripted| of.all.iter().map(|&(_, origin)| origin).collect::<Vec<_>>();
     let mut is_paired = Vec::with_capacity(before.len());
@@ -304,17 +303,16 @@ fn together(
             None => return None,
         });
     }
-    let mut found = Vec::with_capacity(ways.len());
-    for way in ways {
+    for way in std::mem::take(ways) {
         for (coordinate, origin) in &possible.all {
             if is_paired.iter().zip(&way).all(|(&is_paired, (_, other))| !is_paired || other == origin) {
                 let mut extended = way.clone();
                 extended.push((coordinate.clone(), *origin));
-                found.push(extended);
+                ways.push(extended);
             }
         }
     }
-    (found.len() <= READS && !found.is_empty()).then_some(found)
+    (ways.len() <= READS && !ways.is_empty()).then_some(())
 }
 
 /// Classifies the left side of a root.

@@ -83,7 +83,7 @@ fn formed_reads(values: &ValueContext<'_>, root: FlowPosition, contribution: &Co
             .map(|read| formed(read.coordinates.into_iter().map(form_of).collect()))
             .collect();
     };
-    let path = FlowPath { root, read: contribution.position, distance: contribution.distance.to_vec() };
+    let path = FlowPath { root, read: contribution.position, distance: Distance::from_slice(&contribution.distance) };
     let mut indices: Vec<IndexForm> = read.subscripts.iter().map(|subscript| form(values, &path, subscript)).collect();
     let is_special = |form: &IndexForm| matches!(form, IndexForm::Affine(..) | IndexForm::Other(_));
     if !indices.iter().any(is_special) {

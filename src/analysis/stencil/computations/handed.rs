@@ -47,7 +47,7 @@ impl Reader<'_, '_> {
     /// The arrays that procedures of the file read though they are no arguments, as reads at a place.
     pub(super) fn nonlocal_arrays(&mut self, procedures: Vec<UnitId>, span: Span) {
         let context = self.context();
-        let arrays = self.unit.functions.procedures.nonlocal_variables(context.statement, procedures).arrays;
+        let arrays = self.unit.functions.procedures.nonlocal_arrays(context.statement, procedures);
         for ((symbol, components), ordinal) in arrays.into_iter().zip(1..) {
             let names = std::iter::once(context.resolved.symbol(symbol).name).chain(components.iter().copied());
             self.found.push(ArrayReference {

@@ -172,9 +172,7 @@ impl Reader<'_, '_> {
     fn is_plain_scalar(&self, reference: &Reference) -> bool {
         let ExpressionContext { resolved, statement, .. } = self.context();
         let symbol = reference.as_name().and_then(|name| resolved.symbol_at(statement, name.name));
-        symbol
-            .map(|symbol| resolved.symbol(symbol))
-            .is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Variable) && symbol.shape.is_none())
+        symbol.is_some_and(|symbol| resolved.symbol(symbol).is_scalar_variable())
     }
 
     pub(super) fn arguments(&mut self, list: &ArgumentList, alignments: &Alignments) {

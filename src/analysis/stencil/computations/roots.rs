@@ -10,7 +10,9 @@ use super::search::FlowSearch;
 use super::subscript::{ArrayReference, SubscriptKind};
 use super::unit::UnitContext;
 use crate::flow::{DefinitionKind, FlowPosition};
-use crate::values::Index;
+use crate::syntax::visit::walk_indices;
+use crate::syntax::{Expression, ExpressionKind, Reference};
+use crate::values::{Index, ValueContext};
 
 /// Which assignments are described with the roots.
 #[derive(Clone, Copy, Debug)]
@@ -27,7 +29,7 @@ impl UnitContext<'_> {
     pub fn roots<T>(&self, further: Further<'_>, mut describe: impl FnMut(&Root) -> T) -> Vec<T> {
         let flow = self.values.flow;
         let may_be_root = |&position: &FlowPosition| {
-            self.values.assignment(position).is_some()
+            self.values.assignment(position).is_some_and(|(target, value)| !self.reads_nothing(position, target, value))
                 && (flow.loops.innermost(position).is_some() || self.is_array_valued(position))
         };
         let defines_scalar = |&position: &FlowPosition| {
@@ -77,6 +79,24 @@ impl UnitContext<'_> {
         }
         found.append(&mut others);
         found.into_values().collect()
+    }
+
+    /// Whether an assignment gives a literal constant to what its subscripts select by scalars to which nothing flows,
+    /// as in `a(1:n, j) = 0`. Many do, and then there is nothing to search.
+    fn reads_nothing(&self, position: FlowPosition, target: &Reference, value: &Expression) -> bool {
+        let ExpressionKind::Literal(_) = value.kind else { return false };
+        let ValueContext { resolved, flow, .. } = self.values;
+        let has_no_inflow = |index: usize| {
+            let symbol = flow.effects.variables.symbol(flow.effects.uses[index].variable);
+            flow.values.of_use[index].is_none() || self.values.is_counted(position, symbol)
+        };
+        let mut reads_nothing = flow.uses_at(position).all(has_no_inflow);
+        walk_indices(target, &mut |index| {
+            let ExpressionKind::Reference(reference) = &index.kind else { return };
+            let symbol = reference.as_name().and_then(|name| resolved.symbol_at(flow.statements[position], name.name));
+            reads_nothing &= symbol.is_some_and(|symbol| resolved.symbol(symbol).is_scalar_variable());
+        });
+        reads_nothing
     }
 
     /// Whether the assignment at a position gives values to a whole array or a section of it.

@@ -1,5 +1,7 @@
 //! Array sections: where they begin, and how far their elements lie from those of the left side.
 
+use smallvec::SmallVec;
+
 use super::Reason;
 use super::alignment::Alignment;
 use super::dimension::{DimensionKind, ReferenceDimension, Start};
@@ -23,10 +25,10 @@ impl Reader<'_, '_> {
         &self,
         reference: &'e Reference,
         classes: &[PartClass],
-    ) -> Vec<ReferenceDimension<'e>> {
+    ) -> SmallVec<[ReferenceDimension<'e>; 4]> {
         let context = self.context();
         let shapes = context.resolved.shapes(context.tree, context.statement, reference);
-        let mut found = Vec::new();
+        let mut found = SmallVec::new();
         for (at, ((part, class), shape)) in reference.parts.iter().zip(classes).zip(shapes).enumerate() {
             let rank = match class {
                 PartClass::Array { rank } => Some(*rank as usize),

@@ -148,17 +148,28 @@ impl<'t> Functions<'t> {
     }
 
     /// What a subroutine gives to each of its dummy arguments, of some of which their declarations say it.
-    fn given(&self, unit: UnitId, dummies: &[(Name, Option<SymbolId>)], declared: Vec<Option<Given>>) -> Vec<Given> {
+    fn given(
+        &self,
+        unit: UnitId,
+        dummies: &[(Name, Option<SymbolId>)],
+        mut declared: Vec<Option<Given>>,
+    ) -> Vec<Given> {
         let effects = self.effects_of(unit);
+        for (&(_, symbol), known) in dummies.iter().zip(&mut declared) {
+            if known.is_none() && symbol.is_some_and(|symbol| !effects.changes_anywhere(symbol)) {
+                *known = Some(Given::Nothing);
+            }
+        }
+        // Most scalars without INTENT are only read, and no flow is needed to see that.
+        if declared.iter().all(Option::is_some) {
+            return declared.into_iter().flatten().collect();
+        }
         // What an internal procedure gives to the variables of its host is not followed.
         let calls_internal = !effects.calls.is_empty() && self.procedures.has_internal(unit);
         self.inside(unit, effects, |context| {
             let flow = context.values.flow;
             let mut search = FlowSearch::new(context);
             let mut of_scalar = |symbol: SymbolId| {
-                if !flow.changes_anywhere(symbol) {
-                    return Given::Nothing;
-                }
                 let variable = flow.effects.variables.get(symbol, Vec::new()).filter(|_| !calls_internal);
                 let reads = variable.and_then(|variable| {
                     let roots = returns(context).map(|position| search.returned(position, variable));

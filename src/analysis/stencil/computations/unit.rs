@@ -1,10 +1,12 @@
 //! A program unit whose computations are sought.
 
 use std::cell::{Cell, OnceCell};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+
+use rustc_hash::FxHashSet;
 
 use super::function::Functions;
-use crate::flow::{DefinitionKind, FlowPosition, VariableId};
+use crate::flow::{DefinitionKind, FlowPosition};
 use crate::names::SymbolId;
 use crate::syntax::StatementKind;
 use crate::syntax::visit::walk_references;
@@ -24,7 +26,7 @@ pub struct UnitContext<'t> {
     /// Number of references that were replaced by what they stand for.
     inlined: Cell<usize>,
     /// The variables that get values otherwise than as arguments of functions, once they are asked for.
-    with_source: OnceCell<BTreeSet<SymbolId>>,
+    with_source: OnceCell<FxHashSet<SymbolId>>,
 }
 
 impl<'t> UnitContext<'t> {
@@ -38,9 +40,8 @@ impl<'t> UnitContext<'t> {
     }
 
     /// Whether a variable is undefined unless a function that it is handed to defines it.
-    pub fn has_no_source(&self, variable: VariableId) -> bool {
+    pub fn has_no_source(&self, symbol: SymbolId) -> bool {
         let ValueContext { resolved, flow, .. } = self.values;
-        let symbol = flow.effects.variables.symbol(variable);
         let of = resolved.symbol(symbol);
         // A structure may have initial values by its type.
         let is_structure = of.type_.is_some_and(|type_| type_.derived().is_some());
@@ -51,10 +52,10 @@ impl<'t> UnitContext<'t> {
     }
 
     /// The variables that statements define, or give an initial value.
-    fn variables_with_source(&self) -> BTreeSet<SymbolId> {
+    fn variables_with_source(&self) -> FxHashSet<SymbolId> {
         let ValueContext { tree, resolved, flow, .. } = self.values;
         let definitions = flow.effects.definitions.iter().filter(|one| one.kind != DefinitionKind::Passed);
-        let mut found: BTreeSet<SymbolId> =
+        let mut found: FxHashSet<SymbolId> =
             definitions.map(|one| flow.effects.variables.symbol(one.variable)).collect();
         for &id in flow.statements.iter().filter(|&&id| matches!(tree.statements[id].kind, StatementKind::Data(_))) {
             walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, _| {

@@ -25,7 +25,7 @@ pub(super) fn lines_above<'c>(
     marker: char,
 ) -> Vec<LineInsertion> {
     let mut lines = Vec::new();
-    for computation in computations {
+    for computation in computations.filter(|computation| !computation.specifications.is_empty()) {
         let place = insertion_point(tree, computation, marker);
         for specification in &computation.specifications {
             if let Some(text) = remaining(specification, covered.get(&computation.statement)) {
@@ -51,18 +51,19 @@ pub struct InsertionPoint {
 pub fn insertion_point(tree: &Tree, computation: &InferredComputation, marker: char) -> InsertionPoint {
     let texts = &tree.source.texts;
     let span = tree.statements[computation.above].span;
-    let (text, (_, start, _)) = (texts.text_at(span.start), texts.locate(span));
+    let text = texts.text_at(span.start);
+    let number = text.line_at(span.start - text.base);
     let comment = match tree.source.form {
         // What is included may be in the other form: an exclamation mark in column 1 is right in both.
         SourceForm::Fixed if !texts.in_root(span) => format!("!{marker} ").into_bytes(),
         SourceForm::Fixed => format!("c{marker} ").into_bytes(),
         SourceForm::Free => {
-            let line = text.line(start.line);
+            let line = text.line(number);
             let blanks = line.iter().take_while(|&&byte| byte == b' ' || byte == b'\t').count();
             [&line[..blanks], format!("!{marker} ").as_bytes()].concat()
         }
     };
-    InsertionPoint { line: start.line, start: comment }
+    InsertionPoint { line: number, start: comment }
 }
 
 /// The specification without the arrays that are covered; `None` when none is left.

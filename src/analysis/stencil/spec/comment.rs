@@ -110,11 +110,15 @@ pub fn is_declaration(text: &[u8]) -> bool {
 pub fn recognise(comment: &[u8]) -> Option<(Marker, usize)> {
     let (marker, start) = behind_marker(comment)?;
     let rest = &comment[start..];
-    let length = rest.iter().take_while(|byte| is_word_byte(**byte)).count();
-    let is_keyword = KEYWORDS.iter().any(|keyword| rest[..length].eq_ignore_ascii_case(keyword.as_bytes()));
-    // `stencil-like` is another word.
-    let goes_on = rest.get(length) == Some(&b'-') && rest.get(length + 1).is_some_and(u8::is_ascii_alphabetic);
-    (is_keyword && !goes_on).then_some((marker, start))
+    let begins =
+        |keyword: &&str| rest.get(..keyword.len()).is_some_and(|it| it.eq_ignore_ascii_case(keyword.as_bytes()));
+    let goes_on = match rest[KEYWORDS.into_iter().find(begins)?.len()..] {
+        // `stencil-like` is another word.
+        [b'-', next, ..] => next.is_ascii_alphabetic(),
+        [next, ..] => is_word_byte(next),
+        [] => false,
+    };
+    (!goes_on).then_some((marker, start))
 }
 
 /// A word behind the marker `=` that is almost a keyword: where it stands in the text of a comment, and the keyword.

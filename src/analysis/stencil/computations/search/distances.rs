@@ -20,20 +20,20 @@ pub(super) struct Distances {
 
 impl Distances {
     pub(super) fn new() -> Self {
-        let mut new = Distances { all: Vec::new(), ids: FxHashMap::default(), sums: FxHashMap::default() };
-        new.id(Distance::new());
-        new
+        Distances { all: vec![Rc::from([])], ids: FxHashMap::default(), sums: FxHashMap::default() }
     }
 
-    pub(super) fn id(&mut self, distance: Distance) -> DistanceId {
-        if distance.is_empty() && !self.all.is_empty() {
+    pub(super) fn id(&mut self, distance: &[(LoopId, Option<i64>)]) -> DistanceId {
+        if distance.is_empty() {
             return 0;
         }
-        let shared: SharedDistance = distance.into();
-        *self.ids.entry(shared).or_insert_with_key(|shared| {
-            self.all.push(Rc::clone(shared));
-            self.all.len() as DistanceId - 1
-        })
+        if let Some(&known) = self.ids.get(distance) {
+            return known;
+        }
+        let (id, shared) = (self.all.len() as DistanceId, SharedDistance::from(distance));
+        self.all.push(Rc::clone(&shared));
+        self.ids.insert(shared, id);
+        id
     }
 
     pub(super) fn get(&self, id: DistanceId) -> SharedDistance {
@@ -49,7 +49,7 @@ impl Distances {
             return known;
         }
         let sum = add(&self.all[left as usize], &self.all[right as usize]);
-        let id = self.id(sum);
+        let id = self.id(&sum);
         self.sums.insert((left, right), id);
         id
     }
@@ -57,7 +57,7 @@ impl Distances {
 
 /// The sum of two distances.
 pub(super) fn add(left: &[(LoopId, Option<i64>)], right: &[(LoopId, Option<i64>)]) -> Distance {
-    let mut sum = left.to_vec();
+    let mut sum = Distance::from_slice(left);
     for &(id, iterations) in right {
         match sum.iter_mut().find(|(other, _)| *other == id) {
             Some((_, total)) => *total = total.zip(iterations).map(|(left, right)| left + right),

@@ -378,7 +378,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 None => Own::default(),
             },
             FlowNode::Called(position, variable) => {
-                let call = SubroutineCall::at_position(unit, position);
+                let call = SubroutineCall::at_position(unit, position, variable);
                 let Some(known) = call.as_ref().and_then(|call| call.known(variable)) else {
                     return self.unknown_call(node, position, call.as_ref());
                 };

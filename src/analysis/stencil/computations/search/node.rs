@@ -1,8 +1,10 @@
 //! What values flow through on the way to a root.
 
+use std::cell::LazyCell;
+
 use oxc_index::define_index_type;
 
-use crate::analysis::stencil::computations::called::function_defines;
+use crate::analysis::stencil::computations::called::defined_by_functions;
 use crate::analysis::stencil::computations::unit::UnitContext;
 use crate::flow::{Definition, DefinitionKind, FlowPosition, VariableId};
 
@@ -44,12 +46,20 @@ impl Nodes {
     /// Those of a unit.
     pub(super) fn new(unit: &UnitContext<'_>) -> Self {
         let (statements, effects) = (unit.values.flow.statements.len(), &unit.values.flow.effects);
-        let called = effects.definitions.iter().filter(|one| match one.kind {
-            DefinitionKind::Called => true,
-            DefinitionKind::Passed => !unit.values.paper && function_defines(unit, one.position, one.variable),
-            DefinitionKind::Assigned | DefinitionKind::Other | DefinitionKind::Unparsed => false,
-        });
-        let mut called: Vec<_> = called.map(|definition| (definition.position, definition.variable)).collect();
+        let mut called = Vec::new();
+        for definitions in effects.definitions.as_raw_slice().chunk_by(|one, next| one.position == next.position) {
+            let by_functions = LazyCell::new(|| defined_by_functions(unit, definitions[0].position));
+            for &Definition { position, variable, kind, .. } in definitions {
+                let is_node = match kind {
+                    DefinitionKind::Called => true,
+                    DefinitionKind::Passed => {
+                        !unit.values.paper && by_functions.binary_search(&effects.variables.symbol(variable)).is_ok()
+                    }
+                    DefinitionKind::Assigned | DefinitionKind::Other | DefinitionKind::Unparsed => false,
+                };
+                called.extend(is_node.then_some((position, variable)));
+            }
+        }
         called.sort_unstable();
         called.dedup();
         Nodes { statements, called, returned: Vec::new() }

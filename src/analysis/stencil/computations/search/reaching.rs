@@ -48,7 +48,9 @@ pub(super) fn reaching(
         if unit.values.summarises && unit.values.flow.may_be_entered_with(index) {
             found.entered.push(variable);
         }
-        for reaching in unit.values.definitions_of(index) {
+        let definitions = unit.values.definitions_of(index);
+        found.hops.reserve(definitions.len());
+        for reaching in definitions {
             let definition = effects.definitions[reaching.definition];
             if !may_belong(unit, around, definition.position) || is_own_result(unit, node, definition) {
                 continue;
@@ -57,7 +59,7 @@ pub(super) fn reaching(
                 found.unparsed.push(definition.position);
             }
             if let Some(node) = node_of(unit, nodes, definition) {
-                let distance = distances.id(unit.values.distance(index, reaching));
+                let distance = distances.id(&unit.values.distance(index, reaching));
                 let is_earlier = distance != 0 || !unit.values.summarises && reaching.scope != around;
                 found.hops.push(Hop { node, variable, distance, is_earlier });
             }

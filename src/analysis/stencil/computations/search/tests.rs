@@ -282,7 +282,7 @@ impl<'a, 't> AllPaths<'a, 't> {
     /// What a node reads that is a call of which that is known.
     fn known(&self, node: FlowNodeId) -> Option<CallReads> {
         let FlowNode::Called(position, variable) = self.nodes.get(node) else { return None };
-        SubroutineCall::at_position(self.unit, position)?.known(variable)
+        SubroutineCall::at_position(self.unit, position, variable)?.known(variable)
     }
 
     fn is_unknown_call(&self, node: FlowNodeId) -> bool {
@@ -292,9 +292,10 @@ impl<'a, 't> AllPaths<'a, 't> {
     /// What a node reads itself.
     fn reads(&self, node: FlowNodeId) -> Vec<ArrayReference> {
         let position = self.nodes.get(node).position();
-        let call = || SubroutineCall::at_position(self.unit, position);
         match self.nodes.get(node) {
-            FlowNode::Called(..) if self.is_unknown_call(node) => handed_reads(self.unit, position, call().as_ref()),
+            FlowNode::Called(_, variable) if self.is_unknown_call(node) => {
+                handed_reads(self.unit, position, SubroutineCall::at_position(self.unit, position, variable).as_ref())
+            }
             FlowNode::Called(..) => self.known(node).unwrap_or_default().reads,
             FlowNode::Statement(_) | FlowNode::Returned(..) => {
                 let assignment = self.unit.values.assignment(position);
@@ -398,7 +399,7 @@ fn compare(text: &str, paper: bool, tally: &Tally) -> Result<(), String> {
                 let found: BTreeSet<_> = root
                     .contributions
                     .iter()
-                    .map(|one| (one.position, one.distance.to_vec(), one.is_handed_over))
+                    .map(|one| (one.position, Distance::from_slice(&one.distance), one.is_handed_over))
                     .collect();
                 if found != expected || !through.iter().eq(&expected_through) {
                     result = Err(format!(
