@@ -7,13 +7,14 @@ use std::path::Path;
 
 use camfort_rs::analysis::Session;
 use camfort_rs::analysis::stencil::{Check, CheckOptions, StencilOptions};
+use camfort_rs::cli::Allocator;
 use camfort_rs::solve::DecisionProcedure;
 use camfort_rs::workspace::{Project, SourceOptions};
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_main};
 
 /// As in the program.
 #[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+static ALLOCATOR: Allocator = Allocator;
 
 /// Specifications in one file.
 const PER_FILE: usize = 500;

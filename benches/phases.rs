@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use camfort_rs::analysis::Session;
 use camfort_rs::analysis::stencil::computations;
 use camfort_rs::analysis::stencil::{Infer, InferOptions};
+use camfort_rs::cli::Allocator;
 use camfort_rs::flow::{own_statements, unit_flow};
 use camfort_rs::names::{self, ModuleIndex};
 use camfort_rs::procedures::effects;
@@ -21,7 +22,7 @@ use criterion::{Criterion, Throughput, criterion_main};
 
 /// As in the program.
 #[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+static ALLOCATOR: Allocator = Allocator;
 
 /// Bytes of source in each input, about.
 const SIZE: usize = 1 << 20;

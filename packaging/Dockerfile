@@ -1,7 +1,7 @@
 # camfort-rs in an image: docker build --file packaging/Dockerfile --tag camfort-rs .
 # Use: docker run --rm --volume "$PWD:/code" camfort-rs check .
 FROM rust:1.95-bookworm AS build
-RUN apt-get update && apt-get install --yes --no-install-recommends libz3-dev pkg-config g++
+RUN apt-get update && apt-get install --yes --no-install-recommends libz3-dev pkg-config g++ make
 COPY . /camfort-rs
 RUN cargo install --locked --path /camfort-rs --root /installed
 

@@ -2,9 +2,10 @@
 
 use std::process::ExitCode;
 
-/// Trees are many small allocations, which the system's allocator is slow at: docs/performance.md.
+use camfort_rs::cli::Allocator;
+
 #[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+static ALLOCATOR: Allocator = Allocator;
 
 fn main() -> ExitCode {
     camfort_rs::cli::run(std::env::args_os()).into()

@@ -183,7 +183,8 @@ fn without_memory_a_run_fails_and_ends() {
             continue;
         };
         let notes = folder.text("notes");
-        assert!(!notes.is_empty() && matches!(code, 1 | 2), "{kilobytes} KB: {status}: {notes}");
+        let is_found = code == 1 && folder.text("output").contains("S010");
+        assert!(!notes.is_empty() && (is_found || code == 2), "{kilobytes} KB: {status}: {notes}");
     }
     assert!(statuses.contains(&Some(2)), "{statuses:?}");
 }

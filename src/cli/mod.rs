@@ -46,6 +46,15 @@ pub use exit::Exit;
 use infer::InferArguments;
 use terminal::Terminal;
 
+/// The allocator of the program. Trees are many small allocations, which the system's allocator is slow at. jemalloc is
+/// the fastest (docs/performance.md), but fixes the size of pages when it is built, which is one only on x86-64.
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+pub use tikv_jemallocator::Jemalloc as Allocator;
+
+/// The allocator of the program. Trees are many small allocations, which the system's allocator is slow at.
+#[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]
+pub use mimalloc::MiMalloc as Allocator;
+
 /// Runs the program with its arguments, the program's name first.
 pub fn run(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     let mut terminal = Terminal::new();

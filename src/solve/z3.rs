@@ -52,9 +52,7 @@ impl Solver for Z3 {
         if atoms(left) + atoms(right) > MOST_ATOMS {
             return Answer::Unknown("the formula is too large".to_owned());
         }
-        if !has_room() {
-            return Answer::Unknown("there is not enough memory for Z3".to_owned());
-        }
+        require_room();
         let offsets: Vec<Int> = (0..left.rank()).map(|dimension| Int::new_const(dimension as u32)).collect();
         // For the logic named, Z3 starts an order of magnitude faster than for all logics.
         let solver = ::z3::Solver::new_for_logic("QF_LIA").unwrap_or_default();
@@ -84,11 +82,10 @@ impl Solver for Z3 {
     }
 }
 
-/// Whether the memory that Z3 needs can be had. It asks for it without looking at what it gets, and takes the process
-/// with it.
-fn has_room() -> bool {
-    let mut room: Vec<u8> = Vec::new();
-    std::hint::black_box(&mut room).try_reserve_exact(ROOM_BYTES).is_ok()
+/// Ends the process as any lack of memory does, unless what Z3 needs can be had: Z3 does not look at what it gets, and
+/// crashes. It asks the allocator of the system, and so does this; the program's own would keep what it was given back.
+pub(super) fn require_room() {
+    std::hint::black_box(allocator_api2::vec::Vec::<u8, _>::with_capacity_in(ROOM_BYTES, std::alloc::System));
 }
 
 fn atoms(union: &Unf<IntegerSet>) -> usize {

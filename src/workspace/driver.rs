@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 
-use anyhow::Context;
+use anyhow::anyhow;
 
 use super::in_order::in_order;
 use super::{FileView, ModuleSearch, Project, SourceOptions, discovery};
@@ -50,7 +50,9 @@ impl Driver {
     /// When the system does not give them.
     pub fn new(threads: Option<u16>) -> anyhow::Result<Self> {
         let builder = rayon::ThreadPoolBuilder::new().num_threads(threads.map_or(0, usize::from));
-        let threads = builder.stack_size(STACK_BYTES).build().context("the threads could not be started")?;
+        // The error says the same as its source, which would be printed behind it.
+        let not_started = |error| anyhow!("the threads could not be started: {error}");
+        let threads = builder.stack_size(STACK_BYTES).build().map_err(not_started)?;
         Ok(Driver { threads })
     }
 

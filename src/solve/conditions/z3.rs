@@ -4,6 +4,7 @@ use std::{panic, thread};
 
 use super::answer::{Satisfiable, model};
 use super::linear::{LinearFormula, Problem, Row};
+use crate::solve::z3::require_room;
 use crate::symbolic::Condition;
 use ::z3::ast::{Bool, Int};
 use ::z3::{Params, SatResult};
@@ -27,6 +28,7 @@ pub fn decide(problem: &Problem, condition: &Condition) -> Satisfiable {
 }
 
 fn decide_in_this_context(problem: &Problem, condition: &Condition) -> Satisfiable {
+    require_room();
     let variables: Vec<Int> = (0..problem.variable_count()).map(|variable| Int::new_const(variable as u32)).collect();
     let solver = ::z3::Solver::new_for_logic("QF_LIA").unwrap_or_default();
     let mut limit = Params::new();
