@@ -212,17 +212,30 @@ fn what_is_missing_is_sorted_in() {
         )
     };
     let after = |group: &str, command: &[&str]| {
-        let folder = Folder::with(&[("a.f90", &kernel(group))]);
+        let folder =
+            Folder::with(&[("a.f90", &kernel(group)), ("c.inc", "!= stencil readOnce, pointed(dim=1) :: c\n")]);
         assert_eq!(folder.run(command).status, 0, "{group}");
         folder.text("a.f90")
     };
     let fix = ["check", "--require", "all", "--fix", "--unsafe-fixes", "a.f90"];
-    for group in ["!= stencil readOnce, pointed(dim=1) :: d\n", "!= access readOnce, pointed(dim=1) :: c\n"] {
-        assert_eq!(after(group, &fix), after("", &["infer", "a.f90"]), "{group}");
+    let (c, d) = ("!= stencil readOnce, pointed(dim=1) :: c\n", "!= stencil readOnce, pointed(dim=1) :: d\n");
+    for group in [d.to_owned(), format!("{d}{c}")] {
+        assert_eq!(after(&group, &fix), after("", &["infer", "a.f90"]), "{group}");
     }
-    // What a person has put in other words stays as it is.
-    let own = "!= stencil readOnce, pointed(dim=1) :: c, d ! mine\n";
-    assert_eq!(after(own, &fix), after(own, &["infer", "a.f90"]));
+    // What has a note, other lines between it or a finding of its own, or is included, stays as it is.
+    for own in [
+        d.replace('\n', " ! mine\n"),
+        format!("{c}! of d\n{d}"),
+        format!("{c}#ifndef X\n{d}#endif\n"),
+        format!("! camfort: allow(S013)\n{}", c.replace("stencil", "access")),
+        "include 'c.inc'\n".to_owned(),
+    ] {
+        assert_eq!(after(&own, &fix), after(&own, &["infer", "a.f90"]), "{own}");
+    }
+    // Nor does the fix of another finding move a specification into a branch of the preprocessor.
+    let wrong = format!("{d}#ifndef X\n{}#endif\n", c.replace(":: c", ":: a"));
+    let fixed = after(&wrong, &["check", "--fix", "--unsafe-fixes", "a.f90"]);
+    assert!(fixed.contains(&format!("{d}#ifndef X\n!= stencil readOnce, backward")), "{fixed}");
 }
 
 #[test]

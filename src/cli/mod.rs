@@ -47,7 +47,7 @@ use infer::InferArguments;
 use terminal::Terminal;
 
 /// The allocator of the program. Trees are many small allocations, which the system's allocator is slow at. jemalloc is
-/// the fastest (docs/performance.md), but fixes the size of pages when it is built, which is one only on x86-64.
+/// the fastest (docs/performance.md), but is built for one size of pages, and other processors have several.
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 pub use tikv_jemallocator::Jemalloc as Allocator;
 

@@ -168,10 +168,8 @@ impl<'a> Tables<'a> {
         let mut first = None;
         while let Some((id, name, host_view)) = pending.pop() {
             let Some(entry) = self.module(id) else { continue };
-            let is_new = match first {
-                None => first.replace((id, name)).is_none(),
-                Some(first) => first != (id, name) && seen.insert((id, name)),
-            };
+            let is_new = first.is_none_or(|first| first != (id, name) && seen.insert((id, name)));
+            first.get_or_insert((id, name));
             if !is_new || !(host_view || entry.access.is_public(name)) {
                 continue;
             }

@@ -340,8 +340,8 @@ impl<'t> EffectCollector<'t> {
         });
     }
 
-    /// Notes the scalars that flow into the value of an expression; its other references go to `other`.
-    pub(super) fn uses_value(&mut self, value: &'t Expression, other: fn(&mut Self, &'t Reference)) {
+    /// Notes the scalars that flow into the value of an expression; its other references go to `visit_reference`.
+    pub(super) fn uses_value(&mut self, value: &'t Expression, visit_reference: fn(&mut Self, &'t Reference)) {
         // The statement functions that the value refers to, directly or through others.
         let mut functions: Vec<StatementId> = Vec::new();
         walk_subexpressions(value, &mut |expression| {
@@ -350,7 +350,7 @@ impl<'t> EffectCollector<'t> {
                 Some(scalar) => self.uses(scalar, true),
                 None => {
                     self.note_statement_function(expression, &mut functions);
-                    other(self, reference);
+                    visit_reference(self, reference);
                 }
             }
         });

@@ -26,7 +26,7 @@ pub struct Project {
     paths: Vec<PathBuf>,
     /// The same paths, links resolved, once that was asked for.
     real_paths: OnceLock<HashSet<PathBuf>>,
-    /// Resolves the links of the files whose includers are asked for, which are all.
+    /// Resolves symbolic links for [`Project::includers`], which is asked of every file.
     resolver: Mutex<RealPaths>,
     inclusions: Vec<(PathBuf, HashSet<PathBuf>)>,
     /// For each included file, links resolved, the files that include it, once that was asked for.

@@ -143,7 +143,8 @@ fn respelt<'s>(sentence: &str, spelling: impl Fn(&str) -> Option<&'s str>) -> St
         let (part, tail) = rest.split_at(file.map_or(word.max(next.len_utf8()), |end| end + 1));
         // Nor are words with a blank between them: `main program::u`.
         let is_phrase = result.ends_with(' ') || tail.starts_with(' ') && !tail.starts_with(" (");
-        let is_name = word > 0 && (is_quoted || depth > 0) && !is_phrase;
+        let is_exponent = matches!(result.as_bytes(), [.., b'0'..=b'9', b'.']);
+        let is_name = word > 0 && (is_quoted || depth > 0) && !is_phrase && !is_exponent;
         match next {
             // An apostrophe inside of a word is no quotation mark.
             '\'' => is_quoted = !is_quoted && !result.bytes().last().is_some_and(is_name_byte),
@@ -163,11 +164,13 @@ mod tests {
 
     #[test]
     fn only_names_are_spelt_as_in_the_source() {
-        let spelling =
-            |name: &str| ["U", "Nx", "USE", "Step", "MAIN"].into_iter().find(|spelt| spelt.eq_ignore_ascii_case(name));
+        let spelling = |name: &str| {
+            ["U", "Nx", "USE", "Step", "MAIN", "D0"].into_iter().find(|spelt| spelt.eq_ignore_ascii_case(name))
+        };
         assert_eq!(
             respelt("'u(nx,i)' can't be of use: 'step (step.f)::u' was (nx), as 'main program::u'", spelling),
             "'U(Nx,i)' can't be of use: 'Step (step.f)::U' was (Nx), as 'main program::U'"
         );
+        assert_eq!(respelt("'u(int(1.d0),d0)'", spelling), "'U(int(1.d0),D0)'");
     }
 }

@@ -1,5 +1,6 @@
 //! The lines of a specification comment, and others in their place.
 
+use std::ops::Range;
 use std::path::PathBuf;
 
 use super::whole_span;
@@ -47,6 +48,11 @@ impl CommentLines {
     /// Whether the same stands around the text of both, and that is nothing but sign and marker.
     pub fn is_like(&self, other: &CommentLines) -> bool {
         self.sign == other.sign && self.note.is_empty() && other.note.is_empty()
+    }
+
+    /// The numbers of the lines between these and those of a later comment.
+    pub fn lines_up_to(&self, later: &CommentLines) -> Range<u32> {
+        self.first + self.count..later.first
     }
 
     /// The change that puts one line for each text there, with the sign and marker of the first line; the first of them

@@ -79,8 +79,14 @@ pub fn overlong(input: CheckInput<'_>, claim: &DenotedClaim<'_>) -> Option<(Find
     Some((finding(input.scopes.tree, &rules::OVERLONG_SPECIFICATION, span, message), region))
 }
 
-/// S020: computations that lack a specification that is required.
-pub fn missing(input: CheckInput<'_>, covered: &Covered, require: Require) -> Vec<AttributedFinding> {
+/// S020: computations that lack a specification that is required; `others` are the findings so far.
+pub fn missing(
+    input: CheckInput<'_>,
+    covered: &Covered,
+    require: Require,
+    others: &[AttributedFinding],
+) -> Vec<AttributedFinding> {
+    let in_question = others.iter().flat_map(|other| other.edits.keys().copied()).collect();
     let mut found = Vec::new();
     let is_required = |specification: &&InferredSpecification| match require {
         Require::Nothing => false,
@@ -106,7 +112,7 @@ pub fn missing(input: CheckInput<'_>, covered: &Covered, require: Require) -> Ve
         let mut finding = finding(input.scopes.tree, &rules::MISSING_SPECIFICATION, computation.span, message);
         finding.notes.extend(texts.iter().cloned().map(Note::Inferred));
         let mut missing = AttributedFinding::at_statement(finding, computation.statement, []);
-        match last_of_inferred_group(input, computation.above) {
+        match last_of_inferred_group(input, computation.above, &in_question) {
             Some(number) => missing.edits.entry(number).or_default().added = texts,
             None => missing.finding.fix = fix::insertion(input, computation, &texts),
         }

@@ -94,7 +94,7 @@ pub fn check(
     found.extend(comments::findings(input));
     let (inactive, in_inactive_branches) = comments::in_inactive_branches(input.scopes.tree, request);
     found.extend(inactive);
-    found.extend(comments::missing(input, &covered, request.require));
+    found.extend(comments::missing(input, &covered, request.require, &found));
     if !input.paper {
         found.extend(permuted::findings(input, &specified_along));
     }

@@ -3,7 +3,7 @@
 //! Arrays of which the same is said share a line, and the lines are sorted by their first variable. What a person has
 //! put in other words stays where and as it is.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::attributed::{CommentEdit, CommentEdits};
 use super::input::CheckInput;
@@ -46,14 +46,23 @@ pub fn rewritten(input: CheckInput<'_>, edits: &CommentEdits) -> RewrittenGroups
     rewritten.collect()
 }
 
-/// The number of the last comment above a statement, if all that stand there are as inference writes them: what is
-/// added to it is then sorted in.
-pub fn last_of_inferred_group(input: CheckInput<'_>, statement: StatementId) -> Option<usize> {
+/// The number of the last comment above a statement, if what is added to it can be sorted into the group without harm:
+/// the comments are as inference writes them, nothing stands between them, and none is among those `in_question`, whose
+/// edits would be carried out with it.
+pub fn last_of_inferred_group(
+    input: CheckInput<'_>,
+    statement: StatementId,
+    in_question: &BTreeSet<usize>,
+) -> Option<usize> {
     let attached = &input.specifications.attached;
     let numbers = attached.partition_point(|one| one.statement < statement)
         ..attached.partition_point(|one| one.statement <= statement);
+    if in_question.range(numbers.clone()).next().is_some() {
+        return None;
+    }
     let comments: Vec<_> = numbers.map(|number| GroupComment::new(input, number, None)).collect();
-    comments.last().filter(|_| may_be_joined(input.scopes.tree, &comments)).map(|last| last.number)
+    let between = lines_between_inferred(input.scopes.tree, &comments)?;
+    comments.last().filter(|_| between.is_empty()).map(|last| last.number)
 }
 
 /// A comment of a group.
@@ -96,16 +105,24 @@ impl<'s> GroupComment<'s> {
     }
 }
 
-/// Whether the comments of a group are all in the words of inference, behind the same sign and without a note.
-fn may_be_joined(tree: &Tree, comments: &[GroupComment<'_>]) -> bool {
-    let lines = |comment: &GroupComment<'_>| CommentLines::from_text(tree, &comment.attached.text);
-    let Some(first) = comments.first().and_then(lines) else { return false };
-    comments.iter().all(|comment| comment.is_as_inferred() && lines(comment).is_some_and(|it| it.is_like(&first)))
+/// The other lines between the comments of a group; `None` unless these all stand in the named file, in the words of
+/// inference, behind the same sign and without a note.
+fn lines_between_inferred<'t>(tree: &'t Tree, comments: &[GroupComment<'_>]) -> Option<Vec<&'t [u8]>> {
+    let lines = |comment: &GroupComment<'_>| {
+        CommentLines::from_text(tree, &comment.attached.text).filter(|it| it.is_in_root && comment.is_as_inferred())
+    };
+    let all: Vec<CommentLines> = comments.iter().map(lines).collect::<Option<_>>()?;
+    let between = all.windows(2).flat_map(|pair| pair[0].lines_up_to(&pair[1]));
+    let between = between.map(|line| tree.source.texts.root().line(line));
+    all.iter().all(|lines| lines.is_like(&all[0])).then(|| between.collect())
 }
 
 /// The comments of a group put together anew; `None` if each is better changed by itself.
 fn joined(tree: &Tree, comments: &[GroupComment<'_>]) -> Option<BTreeMap<usize, LineChange>> {
-    if !comments.iter().any(|comment| comment.is_of_other_arrays) || !may_be_joined(tree, comments) {
+    // Nothing may move into a branch of the preprocessor, or out of one.
+    let is_directive = |line: &&[u8]| line.trim_ascii_start().starts_with(b"#");
+    let is_wanted = comments.iter().any(|comment| comment.is_of_other_arrays);
+    if !is_wanted || lines_between_inferred(tree, comments)?.iter().any(is_directive) {
         return None;
     }
     let mut lines = put_together(comments.iter().flat_map(|comment| comment.texts.iter().map(String::as_str)));

@@ -112,7 +112,8 @@ pub fn recognise(comment: &[u8]) -> Option<(Marker, usize)> {
     let rest = &comment[start..];
     let begins =
         |keyword: &&str| rest.get(..keyword.len()).is_some_and(|it| it.eq_ignore_ascii_case(keyword.as_bytes()));
-    let goes_on = match rest[KEYWORDS.into_iter().find(begins)?.len()..] {
+    let keyword = KEYWORDS.into_iter().find(begins)?;
+    let goes_on = match rest[keyword.len()..] {
         // `stencil-like` is another word.
         [b'-', next, ..] => next.is_ascii_alphabetic(),
         [next, ..] => is_word_byte(next),
