@@ -189,3 +189,10 @@ fn a_macro_may_follow_the_prefix_module() {
     let tree = camfort_rs::workspace::parse(std::path::Path::new("m.F90"), text, &Default::default());
     assert_eq!((tree.not_understood().count(), tree.unbalanced.len()), (0, 0));
 }
+
+#[test]
+fn a_second_type_is_no_macro() {
+    let text = b"pure integer HOST real function f(a)\nend function\n";
+    let tree = camfort_rs::workspace::parse(std::path::Path::new("f.F90"), text, &Default::default());
+    assert_eq!(tree.not_understood().count(), 1);
+}

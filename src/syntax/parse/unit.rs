@@ -149,10 +149,11 @@ fn prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Pref
         if let Some((behind, prefix)) = known {
             prefixes.push(prefix);
             rest = behind;
-        } else if result_type.is_none()
-            && let Ok((behind, spec)) = type_spec(cx, rest)
-        {
-            result_type = Some(spec);
+        } else if let Ok((behind, spec)) = type_spec(cx, rest) {
+            // A second type is no macro.
+            if result_type.replace(spec).is_some() {
+                return fail(rest, "FUNCTION or SUBROUTINE");
+            }
             rest = behind;
         } else if let Some((name, behind)) = macro_word(cx, rest) {
             prefixes.push(Prefix::Other(name, None));
