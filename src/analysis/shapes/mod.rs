@@ -15,6 +15,7 @@ mod listed;
 mod ranges;
 mod rules;
 mod statement;
+mod subscript;
 mod summary;
 #[cfg(test)]
 mod tests;

@@ -1,0 +1,233 @@
+//! What subscripts and sections demand of the bounds of their array, and the shape that they select.
+
+use smallvec::SmallVec;
+
+use crate::analysis::obligations::{
+    BoundedSubscript, DimensionBounds, Dimensions, NamedArray, Point, Subject, step_of,
+};
+use crate::source::Span;
+use crate::symbolic::{Condition, Term, constant, difference, quotient, sum};
+use crate::syntax::{ArgumentList, ArgumentValue, Expression, ExpressionKind, Reference, Section};
+
+use super::collect::{DemandCollector, Extents, section_extent};
+use super::rules;
+
+impl DemandCollector {
+    /// A part of a reference that is an array: its subscripts are checked against its bounds.
+    pub fn array_part(&mut self, point: &mut Point<'_, '_>, reference: &Reference, at: usize, span: Span) -> Extents {
+        let part = &reference.parts[at];
+        let shortened = (at + 1 < reference.parts.len())
+            .then(|| Reference { parts: reference.parts[..=at].iter().cloned().collect() });
+        let prefix = shortened.as_ref().unwrap_or(reference);
+        let dimensions = point.dimensions(prefix);
+        let Some(list) = part.lists.first() else {
+            let dimensions = dimensions?;
+            self.name_array(point, prefix, &dimensions);
+            let extents: Extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
+            return extents;
+        };
+        part.lists.iter().skip(1).for_each(|list| self.list(point, list));
+        if may_be_substring(point, prefix, list) {
+            self.list(point, list);
+            return None;
+        }
+        let is_usable =
+            |dimensions: &Dimensions| dimensions.len() == list.items.len() && !is_unused(point, prefix, dimensions);
+        let dimensions = dimensions.filter(is_usable);
+        if let Some(dimensions) = &dimensions {
+            self.name_array(point, prefix, dimensions);
+        }
+        let rank = list.items.len();
+        let mut extents = Some(Vec::new());
+        for (number, item) in list.items.iter().enumerate() {
+            let of = dimensions.as_ref().map(|dimensions| &dimensions[number]);
+            let about = About { array: prefix, reference: span, item: item.span, dimension: (number + 1, rank) };
+            let extent = match &item.value {
+                ArgumentValue::Expression(index) => self.subscript(point, index, of, &about),
+                ArgumentValue::Section(section) => self.section(point, section, of, &about).map(Some),
+                ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => None,
+            };
+            match (extent, &mut extents) {
+                (Some(Some(extent)), Some(extents)) => extents.push(extent),
+                (Some(None), _) => {}
+                _ => extents = None,
+            }
+        }
+        extents
+    }
+
+    /// Notes an array, of whose extents an equality may be reported.
+    fn name_array(&mut self, point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) {
+        let name = array_name(point, array);
+        if self.found.arrays.iter().all(|known| known.name != name) {
+            let extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
+            self.found.arrays.push(NamedArray { name, extents, is_contract: false });
+        }
+    }
+
+    /// A subscript: nothing of the shape if it is a scalar, the extent of a vector.
+    fn subscript(
+        &mut self,
+        point: &mut Point<'_, '_>,
+        index: &Expression,
+        dimension: Option<&DimensionBounds>,
+        about: &About<'_>,
+    ) -> Option<Option<Term>> {
+        let shape = self.shape(point, index);
+        match shape.as_deref() {
+            Some([extent]) => {
+                if let ExpressionKind::ArrayConstructor { values, .. } = &index.kind {
+                    for value in values {
+                        if is_scalar(point, value) {
+                            self.within_bounds(point, value, dimension, about);
+                        }
+                    }
+                }
+                return Some(Some(extent.clone()));
+            }
+            Some([]) => {}
+            Some(_) => return None,
+            // An element of an array, or the value of a function.
+            None if is_scalar(point, index) => {}
+            None => return None,
+        }
+        self.within_bounds(point, index, dimension, about);
+        Some(None)
+    }
+
+    /// Demands that a scalar lies within the bounds of a dimension.
+    fn within_bounds(
+        &mut self,
+        point: &mut Point<'_, '_>,
+        index: &Expression,
+        dimension: Option<&DimensionBounds>,
+        about: &About<'_>,
+    ) {
+        if let Some(DimensionBounds { lower, upper, .. }) = dimension
+            && point.is_integer(index)
+        {
+            let value = point.integer(index);
+            let within = within(&value, lower, upper.as_ref());
+            let subject = about.subject(point, value, lower, upper.as_ref());
+            self.demand(&rules::OUT_OF_BOUNDS, about.item, within, subject);
+        }
+    }
+
+    /// A section: its extent.
+    fn section(
+        &mut self,
+        point: &mut Point<'_, '_>,
+        section: &Section,
+        dimension: Option<&DimensionBounds>,
+        about: &About<'_>,
+    ) -> Option<Term> {
+        for bound in [&section.lower, &section.upper, &section.stride].into_iter().flatten() {
+            self.shape(point, bound);
+        }
+        let stride = section.stride.as_ref().map_or(Some(1), |stride| step_of(point, stride));
+        let is_integer = |bound: &Option<Box<Expression>>| bound.as_ref().is_none_or(|bound| point.is_integer(bound));
+        if !is_integer(&section.lower) || !is_integer(&section.upper) {
+            return None;
+        }
+        let given = [&section.lower, &section.upper];
+        let [lower, upper] = given.map(|bound| bound.as_ref().map(|bound| point.integer(bound)));
+        if lower.is_none() && upper.is_none() && stride == Some(1) {
+            return dimension?.extent.clone();
+        }
+        let stride = stride?;
+        // What is left out are the bounds of the array, whatever the sign of the stride (9.5.3.4.2).
+        let first = lower.clone().or_else(|| Some(dimension?.lower.clone()))?;
+        let last = upper.or_else(|| dimension?.upper.clone())?;
+        let extent = section_extent(&first, &last, stride)?;
+        self.found.operands.push(extent.clone());
+        if let Some(DimensionBounds { lower: least, upper: most, .. }) = dimension {
+            let is_not_empty =
+                if stride > 0 { Condition::at_most(&first, &last)? } else { Condition::at_most(&last, &first)? };
+            let reached = if stride.abs() == 1 { Some(last.clone()) } else { last_reached(&first, &last, stride) };
+            for (value, is_given) in [(Some(first.clone()), lower.is_some()), (reached, true)] {
+                let Some(value) = value.filter(|_| is_given) else { continue };
+                let within = within(&value, least, most.as_ref());
+                let subject = about.subject(point, value, least, most.as_ref());
+                let guard = is_not_empty.clone();
+                self.under(guard, |collector| {
+                    collector.demand(&rules::SECTION_OUT_OF_BOUNDS, about.item, within, subject);
+                });
+            }
+        }
+        Some(extent)
+    }
+}
+
+/// Whether an array is declared with no elements, or with the element 0 only (`0:maxnests`): a program that has such
+/// arrays does without what would be in them, as it is set up.
+fn is_unused(point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) -> bool {
+    let is_declared = point.symbol(array).is_some_and(|symbol| {
+        let of = point.unit.resolved.symbol(symbol);
+        !of.is_allocatable && !of.is_pointer && array.parts.len() == 1
+    });
+    let is_without = |of: &DimensionBounds| {
+        let extent = of.extent.as_ref().and_then(Term::as_constant);
+        extent == Some(0) || extent == Some(1) && of.lower.as_constant() == Some(0)
+    };
+    is_declared && dimensions.iter().any(is_without)
+}
+
+/// Whether what looks like a section of a vector may be a substring, as the declaration of the name was not found.
+fn may_be_substring(point: &Point<'_, '_>, array: &Reference, list: &ArgumentList) -> bool {
+    let is_section = matches!(list.items.as_slice(), [item] if matches!(item.value, ArgumentValue::Section(_)));
+    is_section && point.symbol(array).is_some_and(|symbol| point.unit.resolved.symbol(symbol).is_doubtful)
+}
+
+/// Whether an expression is known to be a scalar.
+fn is_scalar(point: &Point<'_, '_>, expression: &Expression) -> bool {
+    if let ExpressionKind::Reference(reference) = &expression.kind
+        && let Some((function, _)) = point.context().intrinsic(reference)
+    {
+        return function.shape == crate::intrinsics::ResultShape::Scalar;
+    }
+    match &expression.kind {
+        ExpressionKind::Binary(operations) => operations.operands().all(|operand| is_scalar(point, operand)),
+        ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner) => is_scalar(point, inner),
+        _ => point.unit.resolved.rank(point.unit.tree, point.statement, expression) == Some(0),
+    }
+}
+
+/// Where a subscript stands.
+struct About<'r> {
+    array: &'r Reference,
+    reference: Span,
+    item: Span,
+    dimension: (usize, usize),
+}
+
+impl About<'_> {
+    fn subject(&self, point: &Point<'_, '_>, value: Term, lower: &Term, upper: Option<&Term>) -> Subject {
+        Subject::Subscript(BoundedSubscript {
+            reference: point.text(self.reference),
+            array: array_name(point, self.array),
+            dimension: self.dimension,
+            value,
+            lower: lower.clone(),
+            upper: upper.cloned(),
+        })
+    }
+}
+
+/// The names of the parts of a reference, in lower case: `grid%t`.
+fn array_name(point: &Point<'_, '_>, array: &Reference) -> String {
+    let names: SmallVec<[&str; 4]> =
+        array.parts.iter().map(|part| point.unit.tree.names.text(part.name.name)).collect();
+    names.join("%")
+}
+
+fn within(value: &Term, lower: &Term, upper: Option<&Term>) -> Option<Condition> {
+    let from = Condition::at_most(lower, value)?;
+    let to = upper.map_or(Some(Condition::True), |upper| Condition::at_most(value, upper))?;
+    Some(Condition::all([from, to]))
+}
+
+/// The last index of a section that is not empty.
+fn last_reached(first: &Term, last: &Term, stride: i64) -> Option<Term> {
+    let steps = quotient(&difference(last, first)?, &constant(stride))?;
+    sum(first, &steps.checked_mul(stride)?)
+}
