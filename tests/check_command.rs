@@ -590,3 +590,11 @@ fn what_is_unknown_is_not_the_variable_of_the_loop() {
     let ran = Folder::with(&[("a.f90", text)]).run(&["check", "a.f90"]);
     assert!(ran.output.contains("'h' is unknown"), "{}", ran.output);
 }
+
+#[test]
+fn what_is_unknown_is_spelt_as_in_the_source() {
+    let text =
+        "use m\nreal b(9), q(9)\ndo i = 1, 9\n!= stencil pointed(dim=1) :: q\nb(i) = q(i+Ha&\n&Lo)\nend do\nend\n";
+    let ran = Folder::with(&[("a.f90", text)]).run(&["check", "a.f90"]);
+    assert!(ran.output.contains("'HaLo' is unknown"), "{}", ran.output);
+}

@@ -5,12 +5,12 @@ use super::index::UseTarget;
 use super::resolved::{Member, Resolved};
 use super::symbol::{ScopeId, Symbol, SymbolKind};
 use super::unseen::TypeOwner;
-use crate::syntax::{ExpressionKind, Name, Reference, StatementId, Tree};
+use crate::syntax::{ExpressionKind, Name, Part, Reference, StatementId, Tree};
 
 /// Why it is not known what a reference means.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Doubt {
-    /// What is not known: `'g'`, or `the type of 'g'`.
+    /// What is not known: `'g'`, or `the type of 'g'`, as the source spells it.
     pub subject: String,
     /// The modules that may declare it and are in none of the files; none if nothing is known that might.
     pub modules: Vec<String>,
@@ -27,7 +27,8 @@ impl Resolved {
             let ExpressionKind::Reference(of) = &selector.kind else { return None };
             return self.doubt(tree, statement, of);
         }
-        let mut path = format!("'{}'", tree.names.text(name));
+        let spelt = |part: &Part| tree.spelling(part.name).unwrap_or(tree.names.text(part.name.name).into());
+        let mut path = format!("'{}'", spelt(first));
         if is_undeclared(symbol) {
             return Some(Doubt { subject: path, modules: self.missing_modules(tree, symbol.scope, name) });
         }
@@ -60,7 +61,7 @@ impl Resolved {
                 }
                 Member::Binding(..) | Member::Absent => return None,
             }
-            path.insert_str(path.len() - 1, &format!("%{text}"));
+            path.insert_str(path.len() - 1, &format!("%{}", spelt(part)));
         }
         None
     }

@@ -41,15 +41,13 @@ struct SpellingCollector<'t> {
 }
 
 impl<'t> Visitor<'t> for SpellingCollector<'t> {
-    fn name(&mut self, Identifier { name, span }: Identifier, _: Access) {
+    fn name(&mut self, identifier @ Identifier { name, span }: Identifier, _: Access) {
         let texts = &self.tree.source.texts;
         let (file, written) = (texts.text_at(span.start), texts.bytes(span));
         if self.latest.insert((file.base, name), written) == Some(written) {
             return;
         }
-        // Blanks or a continuation may cut a name in two, and in the place of one out of a macro stands the macro.
-        let text: String = written.iter().filter(|&&byte| is_name_byte(byte)).map(|&byte| char::from(byte)).collect();
-        if text.eq_ignore_ascii_case(self.tree.names.text(name)) {
+        if let Some(text) = self.tree.spelling(identifier) {
             let path = self.paths.entry(file.base).or_insert_with(|| Arc::new(file.path.clone()));
             self.found.push(NameSpelling { text: text.into(), path: Arc::clone(path), from: texts.locate(span).1 });
         }

@@ -4,13 +4,15 @@
 //! tree need no recursion whatever the depth of its constructs, and the comment above statement *n* belongs to
 //! statement *n*.
 
+use std::borrow::Cow;
+
 use super::expression::{Expression, ExpressionKind};
 use oxc_index::{IndexVec, define_index_type};
 
 use super::declaration::Prefix;
-use super::names::{Name, NameTable};
+use super::names::{Identifier, Name, NameTable};
 use super::statement::{Statement, StatementKind, Subprogram};
-use crate::source::{Prescanned, Span};
+use crate::source::{Prescanned, Span, is_name_byte};
 
 define_index_type! {
     /// Index of a statement in [`Tree::statements`].
@@ -73,6 +75,17 @@ impl Tree {
     pub fn ends_with_blank(&self, expression: &Expression) -> bool {
         let ExpressionKind::Literal(literal) = &expression.kind else { return false };
         self.names.text(literal.text).strip_suffix(['\'', '"']).is_some_and(|text| text.ends_with(' '))
+    }
+
+    /// A name in the letter case of the source, without the blanks or the continuation that may cut it in two; `None`
+    /// where something else stands in its place, as a macro does that gives it.
+    pub fn spelling(&self, Identifier { name, span }: Identifier) -> Option<Cow<'_, str>> {
+        let (name, written) = (self.names.text(name), self.source.texts.bytes(span));
+        if written.eq_ignore_ascii_case(name.as_bytes()) {
+            return Some(String::from_utf8_lossy(written));
+        }
+        let joined: String = written.iter().filter(|&&byte| is_name_byte(byte)).map(|&byte| char::from(byte)).collect();
+        joined.eq_ignore_ascii_case(name).then_some(Cow::Owned(joined))
     }
 
     /// Whether the file has a main program.

@@ -74,28 +74,15 @@ pub(super) fn spelling(context: ExpressionContext<'_>, parts: &[Part]) -> String
         if !spelt.is_empty() {
             spelt.push('%');
         }
-        let name = context.tree.names.text(part.name.name);
-        // A name that blanks or a continuation cut in two is given without them.
-        let source = source_of_name(context, part.name.span);
-        if source.eq_ignore_ascii_case(name.as_bytes()) {
-            spelt.push_str(&String::from_utf8_lossy(source));
-            continue;
-        }
-        let joined = source.iter().copied().filter(|byte| !matches!(byte, b' ' | b'\t'..=b'\r')).collect();
-        match String::from_utf8(joined) {
-            Ok(joined) if joined.eq_ignore_ascii_case(name) => spelt.push_str(&joined),
-            _ => spelt.push_str(name),
-        }
+        let written = context.tree.spelling(part.name).filter(|_| !is_inside_macro_name(context, part.name.span));
+        spelt.push_str(written.as_deref().unwrap_or(context.tree.names.text(part.name.name)));
     }
     spelt
 }
 
-/// The bytes of the source where a name stands; none where they are part of a longer word, which then is a macro's.
-fn source_of_name<'t>(context: ExpressionContext<'t>, span: Span) -> &'t [u8] {
+/// Whether the place of a name is part of a longer word, which then is a macro's.
+fn is_inside_macro_name(context: ExpressionContext<'_>, span: Span) -> bool {
     let texts = &context.tree.source.texts;
-    let is_cut = || {
-        let word = |start, end| texts.bytes(Span::new(start, end)).first().is_some_and(|&byte| is_name_byte(byte));
-        word(span.end, span.end + 1) || span.start > 0 && word(span.start - 1, span.start)
-    };
-    if context.is_from_macro() && is_cut() { b"" } else { texts.bytes(span) }
+    let word = |start, end| texts.bytes(Span::new(start, end)).first().is_some_and(|&byte| is_name_byte(byte));
+    context.is_from_macro() && (word(span.end, span.end + 1) || span.start > 0 && word(span.start - 1, span.start))
 }
