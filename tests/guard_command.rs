@@ -101,6 +101,9 @@ fn what_can_t_be_compared_is_said() {
     fails(&["guard", "--base", "empty", "."], "nothing to compare with");
     fs::write(folder.path("old.lock"), "{\"camfort-rs lock\": 0, \"units\": []}").expect("writable");
     fails(&["guard", "--base", "old.lock", "."], "version 0");
+    fs::File::create(folder.path("huge.lock")).and_then(|file| file.set_len((256 << 20) + 1)).expect("writable");
+    fails(&["guard", "--base", "huge.lock", "."], "larger than 256 MB");
+    fs::remove_file(folder.path("huge.lock")).expect("just made");
     fails(&["guard", "--base", "v1", "-"], "standard input");
 
     git(&folder, ".", &["commit", "--quiet", "--all", "--message", "Now"], "");

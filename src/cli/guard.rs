@@ -1,7 +1,7 @@
 //! `camfort-rs guard`: what a change of array layouts leaves behind, or the lock file that a later run compares with.
 
 use std::collections::HashMap;
-use std::io;
+use std::io::{self, Write};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
@@ -140,9 +140,14 @@ fn save(
     if !recorded.failures.is_empty() {
         bail!("'{}' is not written, as not every file could be read", file.display());
     }
+    let mut text = Vec::new();
+    lock::write(&recorded.snapshot, &mut text)?;
+    files::check_length(text.len()).with_context(|| {
+        format!("'{}' is not written, as --base would not read it (it takes a revision too)", file.display())
+    })?;
     let write = || {
         let mut new = NewFile::begin(file)?;
-        lock::write(&recorded.snapshot, &mut new)?;
+        new.write_all(&text)?;
         new.finish()
     };
     write().with_context(|| format!("'{}' can't be written", file.display()))?;

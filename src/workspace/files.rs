@@ -66,10 +66,20 @@ pub fn read_text(path: &Path) -> io::Result<String> {
 fn read_within_limit(file: File, length: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::with_capacity(length.min(LARGEST) as usize);
     file.take(LARGEST + 1).read_to_end(&mut bytes)?;
-    if bytes.len() as u64 > LARGEST {
+    check_length(bytes.len())?;
+    Ok(bytes)
+}
+
+/// Whether a file of so many bytes can be [`read`].
+///
+/// # Errors
+///
+/// When it is too large; the message has the limit.
+pub fn check_length(length: usize) -> io::Result<()> {
+    if length as u64 > LARGEST {
         return Err(io::Error::new(io::ErrorKind::FileTooLarge, format!("it is larger than {} MB", LARGEST >> 20)));
     }
-    Ok(bytes)
+    Ok(())
 }
 
 /// Reads the bytes of files, named ones and included ones.
