@@ -28,8 +28,7 @@ pub fn scalar_at(
     reference: &Reference,
     symbol: SymbolId,
 ) -> Option<(SymbolId, Vec<Name>)> {
-    let is_associated = matches!(resolved.symbol(symbol).kind, SymbolKind::AssociateName { .. });
-    if is_associated && associated_element(tree, resolved, symbol).is_some() {
+    if associated_element(tree, resolved, symbol).is_some() {
         return None;
     }
     let is_plain = |class| matches!(class, PartClass::Scalar | PartClass::Unknown | PartClass::Substring);

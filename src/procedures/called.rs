@@ -2,7 +2,7 @@
 
 use super::effects::EffectCollector;
 use super::known::{ArgumentEffect, ArgumentEffects};
-use crate::flow::{Definition, DefinitionKind, Use, canonical, scalar_of};
+use crate::flow::{DefinitionKind, canonical, scalar_of};
 use crate::intrinsics::{self, Intrinsic, IntrinsicClass};
 use crate::names::{InterfaceDummy, PassedObject, ProcedureInterface, SymbolId, SymbolKind};
 use crate::syntax::visit::{Access, walk_argument, walk_indices, walk_list};
@@ -51,14 +51,11 @@ impl<'t> EffectCollector<'t> {
 
     /// Notes what a call does to such a variable.
     fn scalar_argument(&mut self, symbol: SymbolId, effect: ArgumentEffect) {
-        let (position, variable) = (self.position, self.effects.variables.intern(symbol, Vec::new()));
         if effect.changes {
-            let kills = effect.kills && self.is_certain;
-            self.effects.definitions.push(Definition { position, variable, kind: DefinitionKind::Called, kills });
-            self.effects.changes.push((symbol, position));
+            self.define_symbol(symbol, DefinitionKind::Called, effect.kills && self.is_certain);
         }
         if effect.reads {
-            self.effects.uses.push(Use { position, variable, flows: true });
+            self.uses((symbol, Vec::new()), true);
         }
     }
 

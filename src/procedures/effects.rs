@@ -440,7 +440,8 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    fn define_symbol(&mut self, symbol: SymbolId, kind: DefinitionKind, kills: bool) {
+    /// A definition of the whole of a scalar variable.
+    pub(super) fn define_symbol(&mut self, symbol: SymbolId, kind: DefinitionKind, kills: bool) {
         let symbol = canonical(self.resolved, symbol);
         let variable = self.effects.variables.intern(symbol, Vec::new());
         self.effects.definitions.push(Definition { position: self.position, variable, kind, kills });

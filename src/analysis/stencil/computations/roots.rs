@@ -29,8 +29,9 @@ impl UnitContext<'_> {
     pub fn roots<T>(&self, further: Further<'_>, mut describe: impl FnMut(&Root) -> T) -> Vec<T> {
         let flow = self.values.flow;
         let may_be_root = |&position: &FlowPosition| {
-            self.values.assignment(position).is_some_and(|(target, value)| !self.reads_nothing(position, target, value))
-                && (flow.loops.innermost(position).is_some() || self.is_array_valued(position))
+            let Some((target, value)) = self.values.assignment(position) else { return false };
+            (flow.loops.innermost(position).is_some() || self.is_array_valued(position))
+                && !self.reads_nothing(position, target, value)
         };
         let defines_scalar = |&position: &FlowPosition| {
             flow.effects.definitions_at(position).iter().any(|one| one.kind == DefinitionKind::Assigned)

@@ -128,10 +128,18 @@ impl<'t> Functions<'t> {
 
     fn summarise_subroutine(&self, unit: UnitId) -> Option<SubroutineReads> {
         let dummies = self.dummies(unit)?;
-        let declared: Vec<Option<Given>> = dummies.iter().map(|&(_, symbol)| self.given_as_declared(symbol)).collect();
-        let given = match declared.iter().all(Option::is_some) {
-            true => declared.into_iter().flatten().collect(),
-            false => self.given(unit, &dummies, declared),
+        let mut effects = None;
+        // Most scalars without INTENT are only read, and no flow is needed to see that.
+        let mut without_flow = |symbol: Option<SymbolId>| {
+            self.given_as_declared(symbol).or_else(|| {
+                let effects = effects.get_or_insert_with(|| self.effects_of(unit));
+                (!effects.changes_anywhere(symbol?)).then_some(Given::Nothing)
+            })
+        };
+        let known: Vec<Option<Given>> = dummies.iter().map(|&(_, symbol)| without_flow(symbol)).collect();
+        let given = match effects {
+            Some(effects) if known.iter().any(Option::is_none) => self.given(unit, effects, &dummies, known),
+            _ => known.into_iter().flatten().collect(),
         };
         Some(SubroutineReads { dummies: self.described_dummies(&dummies), given })
     }
@@ -147,23 +155,14 @@ impl<'t> Functions<'t> {
         (of.intent == Some(Intent::In)).then_some(Given::Nothing)
     }
 
-    /// What a subroutine gives to each of its dummy arguments, of some of which their declarations say it.
+    /// What a subroutine with these effects gives to each of its dummy arguments, of some of which it is known.
     fn given(
         &self,
         unit: UnitId,
+        effects: Effects,
         dummies: &[(Name, Option<SymbolId>)],
-        mut declared: Vec<Option<Given>>,
+        known: Vec<Option<Given>>,
     ) -> Vec<Given> {
-        let effects = self.effects_of(unit);
-        for (&(_, symbol), known) in dummies.iter().zip(&mut declared) {
-            if known.is_none() && symbol.is_some_and(|symbol| !effects.changes_anywhere(symbol)) {
-                *known = Some(Given::Nothing);
-            }
-        }
-        // Most scalars without INTENT are only read, and no flow is needed to see that.
-        if declared.iter().all(Option::is_some) {
-            return declared.into_iter().flatten().collect();
-        }
         // What an internal procedure gives to the variables of its host is not followed.
         let calls_internal = !effects.calls.is_empty() && self.procedures.has_internal(unit);
         self.inside(unit, effects, |context| {
@@ -177,7 +176,7 @@ impl<'t> Functions<'t> {
                 });
                 reads.map_or(Given::Unknown, Given::Value)
             };
-            let all = dummies.iter().zip(declared);
+            let all = dummies.iter().zip(known);
             all.map(|(&(_, symbol), known)| match (known, symbol) {
                 (Some(known), _) => known,
                 (None, Some(symbol)) => of_scalar(symbol),
