@@ -40,7 +40,7 @@ pub fn hollerith_length(text: &[u8]) -> Option<u32> {
     let (last, head) = before.split_last()?;
     let possible = match last {
         b'.' => head.last().is_some_and(u8::is_ascii_alphabetic),
-        b'*' => !TYPE_KEYWORDS.iter().any(|keyword| head.ends_with(keyword)),
+        b'*' => !ends_with_type(head),
         // Edit descriptors need no comma between them: `2x4hend.`
         b'x' | b'p' if before.starts_with(b"format(") => true,
         &byte if is_name_byte(byte) => ends_with_message_keyword(before),
@@ -49,7 +49,13 @@ pub fn hollerith_length(text: &[u8]) -> Option<u32> {
     (possible && length > 0).then_some(length)
 }
 
-const TYPE_KEYWORDS: [&[u8]; 6] = [b"integer", b"real", b"complex", b"logical", b"character", b"byte"];
+/// Whether the statement text in front of a `*` ends with a type, so that a length follows. Words with which a
+/// statement begins are no factor and no repeat count, whichever they are: a macro may name the type.
+fn ends_with_type(text: &[u8]) -> bool {
+    const KEYWORDS: [&[u8]; 6] = [b"integer", b"real", b"complex", b"logical", b"character", b"byte"];
+    KEYWORDS.iter().any(|keyword| text.ends_with(keyword))
+        || text.iter().rev().all(|&byte| is_name_byte(byte) || byte == b' ')
+}
 
 /// Whether the text is a statement keyword that a message may follow at once.
 fn ends_with_message_keyword(text: &[u8]) -> bool {

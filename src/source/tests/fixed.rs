@@ -100,6 +100,15 @@ fn names_and_lengths_before_an_h_are_no_hollerith_constants() {
 }
 
 #[test]
+fn the_length_of_any_type_is_no_count_of_a_hollerith_constant() {
+    cooked(
+        Fixed,
+        "      MY_REAL*4 HEAP(N)\n      DOUBLE PRECISION*8 HX, Y\n      DATA A /N*2HAB/\n      K = N*2HAB\n",
+        &["my_real*4heap(n)", "doubleprecision*8hx,y", "dataa/n*2hAB/", "k=n*2hAB"],
+    );
+}
+
+#[test]
 fn edit_descriptors_need_no_comma_before_hollerith() {
     cooked(Fixed, "   10 FORMAT (2X4HEND.,1P 2HA )\n", &["10|format(2x4hEND.,1p2hA )"]);
 }
