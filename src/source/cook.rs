@@ -321,7 +321,8 @@ impl Cooker {
                 return at;
             }
             self.keep_blank_in_format(text, at, origin);
-            let length = hollerith_length(&self.cooked[self.start..]);
+            let form = if self.keep_blanks { SourceForm::Free } else { SourceForm::Fixed };
+            let length = hollerith_length(&self.cooked[self.start..], form);
             self.pending_blank = false;
             self.push(b'h', origin.source_offset(at));
             at += 1;

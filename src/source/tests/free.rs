@@ -63,6 +63,15 @@ fn hollerith_constants_are_known_in_free_form() {
 }
 
 #[test]
+fn a_name_that_begins_like_a_message_holds_no_hollerith_constant() {
+    cooked(
+        Free,
+        "stop24h = .TRUE.\nif (x) print2HOURS = A ! b\nstop 3HA B\n",
+        &["stop24h=.true.", "if(x)print2hours=a", "stop 3hA B"],
+    );
+}
+
+#[test]
 fn two_constants_stay_two() {
     cooked(Free, "a = 'a' 'b' // 'it''s'\n", &["a='a' 'b'//'it''s'"]);
 }
