@@ -8,7 +8,7 @@
 //! *origin* is the source offset that a cooked byte came from.
 
 use super::classes::{ByteClass, PLAIN, class, first_nonblank, is_blank};
-use super::lookback::{hollerith_length, include_name, is_record_sign, label_value};
+use super::lookback::{hollerith_length, include_name, is_record_sign, label_value, may_precede_count};
 use super::prescanned::{Comment, Directive, LogicalStatement, SourceForm, is_name_byte};
 use super::span::Span;
 
@@ -320,9 +320,10 @@ impl Cooker {
             if !text.get(at).is_some_and(|byte| byte.eq_ignore_ascii_case(&b'h')) {
                 return at;
             }
-            self.keep_blank_in_format(text, at, origin);
-            let form = if self.keep_blanks { SourceForm::Free } else { SourceForm::Fixed };
-            let length = hollerith_length(&self.cooked[self.start..], form);
+            if !self.keep_blanks {
+                self.keep_blank_before_count(&text[..at], origin);
+            }
+            let length = hollerith_length(&self.cooked[self.start..]);
             self.pending_blank = false;
             self.push(b'h', origin.source_offset(at));
             at += 1;
@@ -396,17 +397,16 @@ impl Cooker {
         at
     }
 
-    /// Keeps the blank between a number and the count of a Hollerith edit descriptor, whose `h` is at `at`: `F8.3
-    /// 4HABCD`.
-    fn keep_blank_in_format(&mut self, text: &[u8], at: usize, origin: TextOrigin) {
-        let count = text[..at].iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
-        let before = self.cooked.len() - count;
-        let number = self.cooked[self.start..].get(..before.saturating_sub(self.start)).unwrap_or_default();
-        let behind_blank = text[..at - count].last().is_some_and(|&byte| is_blank(byte));
-        let in_format = !self.keep_blanks && number.starts_with(b"format(");
-        if in_format && behind_blank && number.last().is_some_and(u8::is_ascii_digit) {
-            self.origins.insert(before, blank_between(self.origins[before - 1], origin.source_offset(at - count)));
-            self.cooked.insert(before, b' ');
+    /// Keeps, in fixed form, the blank that alone tells where the count of a Hollerith constant begins: `F8.3 4HABCD`,
+    /// `STOP 3HEND`. The text is that in front of the `h`, and has been cooked.
+    fn keep_blank_before_count(&mut self, text: &[u8], origin: TextOrigin) {
+        let end = text.iter().rposition(|&byte| !is_blank(byte)).map_or(0, |last| last + 1);
+        let digits = text[..end].iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
+        let (in_text, in_cooked) = (end - digits, self.cooked.len().saturating_sub(digits));
+        let behind_blank = text[..in_text].last().is_some_and(|&byte| is_blank(byte));
+        if behind_blank && self.cooked.get(self.start..in_cooked).is_some_and(may_precede_count) {
+            self.origins.insert(in_cooked, blank_between(self.origins[in_cooked - 1], origin.source_offset(in_text)));
+            self.cooked.insert(in_cooked, b' ');
         }
     }
 

@@ -3,7 +3,7 @@
 //! Fortran has no tokens that could be found without looking back. These functions look back over the cooked text of
 //! the statement, and are asked only where the next byte leaves doubt.
 
-use super::prescanned::{SourceForm, is_name_byte};
+use super::prescanned::is_name_byte;
 
 /// The value of a statement label; more digits than five saturate.
 pub(super) fn label_value(digits: &[u8]) -> u32 {
@@ -31,7 +31,7 @@ pub(super) fn is_record_sign(quote: u8, before: &[u8]) -> bool {
 ///
 /// Digits before an `h` mean one unless they end a name (`x2h`), a type's length (`real*8 heap`), a statement label
 /// (`do 10 h = 1, 5`, which ends in a letter and digits too) or a real number.
-pub fn hollerith_length(text: &[u8], form: SourceForm) -> Option<u32> {
+pub fn hollerith_length(text: &[u8]) -> Option<u32> {
     let digits = text.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
     let (before, digits) = text.split_at(text.len() - digits);
     let length = digits
@@ -43,9 +43,7 @@ pub fn hollerith_length(text: &[u8], form: SourceForm) -> Option<u32> {
         b'*' => !ends_with_type(head),
         // Edit descriptors need no comma between them: `2x4hend.`
         b'x' | b'p' if before.starts_with(b"format(") => true,
-        // In free form a blank follows the keyword: `stop24h` is a name.
-        &byte if is_name_byte(byte) => form == SourceForm::Fixed && ends_with_message_keyword(before),
-        _ => true,
+        &byte => !is_name_byte(byte),
     };
     (possible && length > 0).then_some(length)
 }
@@ -58,9 +56,11 @@ fn ends_with_type(text: &[u8]) -> bool {
         || text.iter().rev().all(|&byte| is_name_byte(byte) || byte == b' ')
 }
 
-/// Whether the text is a statement keyword that a message may follow at once.
-fn ends_with_message_keyword(text: &[u8]) -> bool {
-    [&b"stop"[..], b"pause", b"print"]
-        .iter()
-        .any(|keyword| text.strip_suffix(*keyword).is_some_and(|head| matches!(head.last(), None | Some(b')'))))
+/// Whether the count of a Hollerith constant may follow a statement text with nothing but a blank between them: behind
+/// a number in a FORMAT, and behind a keyword that takes a message or a format. Without the blank the digits go on the
+/// number, or on a name such as `stop24h`.
+pub(super) fn may_precede_count(text: &[u8]) -> bool {
+    let is_keyword = |keyword: &&[u8]| text.strip_suffix(*keyword).is_some_and(|head| matches!(head, [] | [.., b')']));
+    text.starts_with(b"format(") && text.last().is_some_and(u8::is_ascii_digit)
+        || [&b"stop"[..], b"pause", b"print"].iter().any(is_keyword)
 }

@@ -76,7 +76,21 @@ fn hollerith_constants_hold_anything() {
         "      DATA A /4HAB'C, 3* 2H!), 1H;/\n      CALL S(3 H A , 5.EQ.1HX)\n",
         &["dataa/4hAB'C,3*2h!),1h;/", "calls(3h A ,5.eq.1hX)"],
     );
-    cooked(Fixed, "      STOP 3HA B\n      IF (X) PAUSE 2H! \n", &["stop3hA B", "if(x)pause2h! "]);
+    cooked(Fixed, "      STOP 3HA B\n      IF (X) PAUSE 2H! \n", &["stop 3hA B", "if(x)pause 2h! "]);
+}
+
+#[test]
+fn a_name_that_begins_like_a_message_holds_no_hollerith_constant() {
+    cooked(
+        Fixed,
+        "      REAL(8) PRINT2HOURS(N)\n      STOP24H = A\n      IF (X) PAUSE1H(I)\n     & = B\n      STOP2H: DO\n",
+        &["real(8)print2hours(n)", "stop24h=a", "if(x)pause1h(i)=b", "stop2h:do"],
+    );
+}
+
+#[test]
+fn blanks_may_stand_between_the_count_and_the_h() {
+    cooked(Fixed, "      FORMAT (3 HA'B, F8.3 2 H!))\n      STOP 3 HA B\n", &["format(3hA'B,f8.3 2h!))", "stop 3hA B"]);
 }
 
 #[test]

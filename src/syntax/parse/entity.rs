@@ -6,7 +6,7 @@ use super::expression::{expression, operand};
 use super::lexical::{Input, ParseContext, Parsed, blank, comma_list, fail, identifier, parenthesised, symbol};
 use super::reference::argument_list;
 use super::type_spec::char_length;
-use crate::source::{SourceForm, hollerith_length, is_name_byte};
+use crate::source::{hollerith_length, is_name_byte};
 use crate::syntax::ast::declaration::{
     ArraySpec, Attribute, Coshape, DimensionSpec, Entity, GenericSpec, Initializer, Intent, Length,
 };
@@ -265,8 +265,7 @@ pub fn has_double_colon(input: Input<'_>) -> bool {
                 Some(length) => at += length + 1,
                 None => return false,
             },
-            // In brackets the forms do not differ.
-            b'h' if depth > 0 => at += hollerith_length(&input[..at], SourceForm::Free).unwrap_or(0) as usize,
+            b'h' if depth > 0 => at += hollerith_length(&input[..at]).unwrap_or(0) as usize,
             b':' if depth == 0 && input.get(at + 1) == Some(&b':') => return true,
             _ => {}
         }
