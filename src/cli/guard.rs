@@ -1,11 +1,11 @@
 //! `camfort-rs guard`: what a change of array layouts leaves behind, or the lock file that a later run compares with.
 
 use std::collections::HashMap;
-use std::io::{self, Write};
+use std::io;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, bail};
+use anyhow::bail;
 use clap::Args;
 
 use super::Exit;
@@ -140,17 +140,18 @@ fn save(
     if !recorded.failures.is_empty() {
         bail!("'{}' is not written, as not every file could be read", file.display());
     }
-    let mut text = Vec::new();
-    lock::write(&recorded.snapshot, &mut text)?;
-    files::check_length(text.len()).with_context(|| {
-        format!("'{}' is not written, as --base would not read it (it takes a revision too)", file.display())
-    })?;
     let write = || {
         let mut new = NewFile::begin(file)?;
-        new.write_all(&text)?;
+        lock::write(&recorded.snapshot, &mut files::LimitedWriter::new(&mut new))?;
         new.finish()
     };
-    write().with_context(|| format!("'{}' can't be written", file.display()))?;
+    write().map_err(|error| {
+        let what = match error.kind() {
+            io::ErrorKind::FileTooLarge => "can't be written (--base takes a revision too)",
+            _ => "can't be written",
+        };
+        anyhow::Error::new(error).context(format!("'{}' {what}", file.display()))
+    })?;
     if !quiet {
         let units = counted(recorded.snapshot.units.len(), "unit");
         let files = counted(program.files.len(), "file");

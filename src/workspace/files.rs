@@ -2,7 +2,7 @@
 
 use std::fmt::{Debug, Formatter};
 use std::fs::File;
-use std::io::{self, Read};
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -66,20 +66,41 @@ pub fn read_text(path: &Path) -> io::Result<String> {
 fn read_within_limit(file: File, length: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::with_capacity(length.min(LARGEST) as usize);
     file.take(LARGEST + 1).read_to_end(&mut bytes)?;
-    check_length(bytes.len())?;
+    check_length(bytes.len() as u64)?;
     Ok(bytes)
 }
 
-/// Whether a file of so many bytes can be [`read`].
-///
-/// # Errors
-///
-/// When it is too large; the message has the limit.
-pub fn check_length(length: usize) -> io::Result<()> {
-    if length as u64 > LARGEST {
+fn check_length(length: u64) -> io::Result<()> {
+    if length > LARGEST {
         return Err(io::Error::new(io::ErrorKind::FileTooLarge, format!("it is larger than {} MB", LARGEST >> 20)));
     }
     Ok(())
+}
+
+/// A writer for what is to be [`read`] again: it fails with [`io::ErrorKind::FileTooLarge`] rather than take more.
+pub struct LimitedWriter<W> {
+    to: W,
+    written: u64,
+}
+
+impl<W> LimitedWriter<W> {
+    /// One that has written nothing yet.
+    pub fn new(to: W) -> Self {
+        LimitedWriter { to, written: 0 }
+    }
+}
+
+impl<W: Write> Write for LimitedWriter<W> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        check_length(self.written + bytes.len() as u64)?;
+        let count = self.to.write(bytes)?;
+        self.written += count as u64;
+        Ok(count)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.to.flush()
+    }
 }
 
 /// Reads the bytes of files, named ones and included ones.
@@ -147,6 +168,14 @@ impl Debug for Files {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn as_much_is_written_as_can_be_read_and_no_more() {
+        let mut writer = LimitedWriter::new(io::sink());
+        let megabyte = vec![0; 1 << 20];
+        (0..LARGEST >> 20).for_each(|_| writer.write_all(&megabyte).expect("within the limit"));
+        assert_eq!(writer.write_all(b"x").map_err(|error| error.kind()), Err(io::ErrorKind::FileTooLarge));
+    }
 
     #[test]
     fn a_text_stands_for_the_bytes_of_a_file() {
