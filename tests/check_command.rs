@@ -598,3 +598,10 @@ fn what_is_unknown_is_spelt_as_in_the_source() {
     let ran = Folder::with(&[("a.f90", text)]).run(&["check", "a.f90"]);
     assert!(ran.output.contains("'HaLo' is unknown"), "{}", ran.output);
 }
+
+#[test]
+fn what_is_unknown_is_not_spelt_as_the_macro_that_gives_it() {
+    let text = "#define THE_H h\nuse m\nreal b(9), q(9)\ndo i = 1, 9\n!= stencil pointed(dim=1) :: q\nb(i) = q(i+THE_H)\nend do\nend\n";
+    let ran = Folder::with(&[("a.F90", text)]).run(&["check", "a.F90"]);
+    assert!(ran.output.contains("'h' is unknown"), "{}", ran.output);
+}

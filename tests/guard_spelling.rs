@@ -119,3 +119,10 @@ end subroutine
         assert!(output.contains(words), "{output}");
     }
 }
+
+#[test]
+fn the_name_of_a_macro_is_no_spelling_of_the_name_that_it_gives() {
+    let text = "#define THE_Q q\nsubroutine one\n  real :: q({4,5|5,4})\n  THE_Q(2,3) = 0\nend subroutine\n";
+    let output = versions(&[("a.F90", text)]).run(&["guard", "--base", "before", "now", "--format", "concise"]).output;
+    assert!(output.contains("'q(2,3)' would be"), "{output}");
+}

@@ -27,7 +27,7 @@ impl Resolved {
             let ExpressionKind::Reference(of) = &selector.kind else { return None };
             return self.doubt(tree, statement, of);
         }
-        let spelt = |part: &Part| tree.spelling(part.name).unwrap_or(tree.names.text(part.name.name).into());
+        let spelt = |part: &Part| tree.spelling(statement, part.name);
         let mut path = format!("'{}'", spelt(first));
         if is_undeclared(symbol) {
             return Some(Doubt { subject: path, modules: self.missing_modules(tree, symbol.scope, name) });

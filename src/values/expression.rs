@@ -33,7 +33,7 @@ impl ExpressionContext<'_> {
 
     /// Whether some text of the statement came out of a macro.
     pub fn is_from_macro(&self) -> bool {
-        self.tree.source.statements.get(self.statement.index()).is_some_and(|logical| logical.from_macro)
+        self.tree.is_from_macro(self.statement)
     }
 
     /// Whether a reference asks about an array or variable without reading its elements: such a value does not change

@@ -13,7 +13,7 @@ use rustc_hash::FxHashMap;
 use crate::diagnostics::Location;
 use crate::source::{LineColumn, is_name_byte};
 use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
-use crate::syntax::{Expression, Identifier, Name, NameTable, Reference, Statement, Tree};
+use crate::syntax::{Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, Tree};
 
 /// How a file spells a name from some place on.
 #[derive(PartialEq, Eq, Debug)]
@@ -25,14 +25,24 @@ pub struct NameSpelling {
 
 /// The first spelling of each name in a file and in each that it includes, and those that differ from the one before.
 pub fn name_spellings(tree: &Tree) -> Vec<NameSpelling> {
-    let mut collector =
-        SpellingCollector { tree, paths: FxHashMap::default(), latest: FxHashMap::default(), found: Vec::new() };
-    tree.statements.iter().for_each(|statement| collector.action(statement));
+    let mut collector = SpellingCollector {
+        tree,
+        statement: StatementId::new(0),
+        paths: FxHashMap::default(),
+        latest: FxHashMap::default(),
+        found: Vec::new(),
+    };
+    for (id, statement) in tree.statements.iter_enumerated() {
+        collector.statement = id;
+        collector.action(statement);
+    }
     collector.found
 }
 
 struct SpellingCollector<'t> {
     tree: &'t Tree,
+    /// The statement at hand.
+    statement: StatementId,
     /// The path of each text, by its base.
     paths: FxHashMap<u32, Arc<PathBuf>>,
     /// What was last written for a name, by the base of the text.
@@ -44,10 +54,11 @@ impl<'t> Visitor<'t> for SpellingCollector<'t> {
     fn name(&mut self, identifier @ Identifier { name, span }: Identifier, _: Access) {
         let texts = &self.tree.source.texts;
         let (file, written) = (texts.text_at(span.start), texts.bytes(span));
-        if self.latest.insert((file.base, name), written) == Some(written) {
+        if self.latest.get(&(file.base, name)) == Some(&written) {
             return;
         }
-        if let Some(text) = self.tree.spelling(identifier) {
+        if let Some(text) = self.tree.written_name(self.statement, identifier) {
+            self.latest.insert((file.base, name), written);
             let path = self.paths.entry(file.base).or_insert_with(|| Arc::new(file.path.clone()));
             self.found.push(NameSpelling { text: text.into(), path: Arc::clone(path), from: texts.locate(span).1 });
         }

@@ -77,15 +77,35 @@ impl Tree {
         self.names.text(literal.text).strip_suffix(['\'', '"']).is_some_and(|text| text.ends_with(' '))
     }
 
-    /// A name in the letter case of the source, without the blanks or the continuation that may cut it in two; `None`
-    /// where something else stands in its place, as a macro does that gives it.
-    pub fn spelling(&self, Identifier { name, span }: Identifier) -> Option<Cow<'_, str>> {
+    /// A name of a statement as messages and comments give it: [as written](Self::written_name), else in lower case.
+    pub fn spelling(&self, statement: StatementId, identifier: Identifier) -> Cow<'_, str> {
+        self.written_name(statement, identifier).unwrap_or_else(|| self.names.text(identifier.name).into())
+    }
+
+    /// A name of a statement in the letter case of the source, without the blanks or the continuation that may cut it
+    /// in two; `None` where something else stands in its place, as a macro does that gives it.
+    pub fn written_name(&self, statement: StatementId, Identifier { name, span }: Identifier) -> Option<Cow<'_, str>> {
+        if self.is_from_macro(statement) && self.is_inside_word(span) {
+            return None;
+        }
         let (name, written) = (self.names.text(name), self.source.texts.bytes(span));
         if written.eq_ignore_ascii_case(name.as_bytes()) {
             return Some(String::from_utf8_lossy(written));
         }
         let joined: String = written.iter().filter(|&&byte| is_name_byte(byte)).map(|&byte| char::from(byte)).collect();
         joined.eq_ignore_ascii_case(name).then_some(Cow::Owned(joined))
+    }
+
+    /// Whether a macro gives some of the text of a statement.
+    pub fn is_from_macro(&self, statement: StatementId) -> bool {
+        self.source.statements.get(statement.index()).is_some_and(|logical| logical.from_macro)
+    }
+
+    /// Whether a place is part of a longer word, as that of a name is which a macro gives.
+    fn is_inside_word(&self, span: Span) -> bool {
+        let in_word =
+            |at| self.source.texts.bytes(Span::new(at, at + 1)).first().is_some_and(|&byte| is_name_byte(byte));
+        in_word(span.end) || span.start.checked_sub(1).is_some_and(in_word)
     }
 
     /// Whether the file has a main program.

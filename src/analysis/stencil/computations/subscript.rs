@@ -1,7 +1,7 @@
 //! References to arrays by their subscripts.
 
 use super::Reason;
-use crate::source::{Span, is_name_byte};
+use crate::source::Span;
 use crate::syntax::{Part, StatementId};
 use crate::values::{ArrayKey, ExpressionContext, Index};
 
@@ -74,15 +74,7 @@ pub(super) fn spelling(context: ExpressionContext<'_>, parts: &[Part]) -> String
         if !spelt.is_empty() {
             spelt.push('%');
         }
-        let written = context.tree.spelling(part.name).filter(|_| !is_inside_macro_name(context, part.name.span));
-        spelt.push_str(written.as_deref().unwrap_or(context.tree.names.text(part.name.name)));
+        spelt.push_str(&context.tree.spelling(context.statement, part.name));
     }
     spelt
-}
-
-/// Whether the place of a name is part of a longer word, which then is a macro's.
-fn is_inside_macro_name(context: ExpressionContext<'_>, span: Span) -> bool {
-    let texts = &context.tree.source.texts;
-    let word = |start, end| texts.bytes(Span::new(start, end)).first().is_some_and(|&byte| is_name_byte(byte));
-    context.is_from_macro() && (word(span.end, span.end + 1) || span.start > 0 && word(span.start - 1, span.start))
 }
