@@ -43,7 +43,10 @@ fn survives(tree: &Tree) {
     }
     let written = lines(&text);
     let options = PrescanOptions { form: FormChoice::Free, ..PrescanOptions::default() };
-    let again = unparse(&nesting::parse(prescan("again.F90", written.join(&b'\n'), &options)));
+    // A blank keeps a carriage return with which a Hollerith constant ends from becoming part of the line's end.
+    let ended = |line: &&[u8]| [*line, if line.ends_with(b"\r") { b" \n" } else { b"\n" }].concat();
+    let source: Vec<u8> = written.iter().flat_map(ended).collect();
+    let again = unparse(&nesting::parse(prescan("again.F90", source, &options)));
     let read = lines(&again);
     // The nesting, and so the margin behind a label, may be another.
     let differ = |(one, other): &(&&[u8], &&[u8])| !one.iter().filter(is_ink).eq(other.iter().filter(is_ink));
