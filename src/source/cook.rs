@@ -7,7 +7,7 @@
 //! Glossary: the *context* says what the next byte belongs to (code, a character constant, a Hollerith constant); an
 //! *origin* is the source offset that a cooked byte came from.
 
-use super::classes::{ByteClass, PLAIN, class, first_nonblank, is_blank};
+use super::classes::{ByteClass, PLAIN, class, first_nonblank, is_blank, trim_end};
 use super::lookback::{hollerith_length, include_name, is_record_sign, label_value, may_precede_count};
 use super::prescanned::{Comment, Directive, LogicalStatement, SourceForm, is_name_byte};
 use super::span::Span;
@@ -400,9 +400,9 @@ impl Cooker {
     /// Keeps, in fixed form, the blank that alone tells where the count of a Hollerith constant begins: `F8.3 4HABCD`,
     /// `STOP 3HEND`. The text is that in front of the `h`, and has been cooked.
     fn keep_blank_before_count(&mut self, text: &[u8], origin: TextOrigin) {
-        let end = text.iter().rposition(|&byte| !is_blank(byte)).map_or(0, |last| last + 1);
-        let digits = text[..end].iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
-        let (in_text, in_cooked) = (end - digits, self.cooked.len().saturating_sub(digits));
+        let text = trim_end(text);
+        let digits = text.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
+        let (in_text, in_cooked) = (text.len() - digits, self.cooked.len().saturating_sub(digits));
         let behind_blank = text[..in_text].last().is_some_and(|&byte| is_blank(byte));
         if behind_blank && self.cooked.get(self.start..in_cooked).is_some_and(may_precede_count) {
             self.origins.insert(in_cooked, blank_between(self.origins[in_cooked - 1], origin.source_offset(in_text)));
