@@ -1,0 +1,141 @@
+#!/usr/bin/env python3
+"""Tests of corpus/diff and corpus/history/run, with a real camfort-rs.
+
+    corpus/test_tools.py target/debug/camfort-rs
+"""
+
+import shlex
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+
+# Line 4 is out of bounds (A004).
+FAULTY = """\
+subroutine smooth(a, b)
+  real :: a(10), b(10)
+  integer :: i
+  a(11) = 0.0
+  do i = 2, 9
+    b(i) = a(i-1) + a(i+1)
+  end do
+end subroutine
+"""
+
+
+class ToolTest(unittest.TestCase):
+    binary = None
+
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def write(self, name, text):
+        path = self.folder / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
+        return path
+
+    def variant(self, name, script):
+        """Returns another version of camfort-rs: a shell script in which $real is the real one."""
+        path = self.write(name, f"#!/bin/sh\nreal={shlex.quote(str(self.binary))}\n{script}\n")
+        path.chmod(0o755)
+        return path
+
+    def expect(self, command, status, *texts):
+        done = subprocess.run(command, capture_output=True, text=True)
+        output = done.stdout + done.stderr
+        self.assertEqual(done.returncode, status, output)
+        for text in texts:
+            self.assertIn(text, output)
+
+
+class Diff(ToolTest):
+    def setUp(self):
+        super().setUp()
+        self.write("code/src/smooth.f90", FAULTY)
+        self.blind = self.variant("blind", 'exec "$real" "$@" --ignore A004')
+
+    def diff(self, old, new, verdict=None, *options):
+        row = f"demo\tsrc/smooth.f90:4\tA004\t{verdict}\tthe reason\n" if verdict else ""
+        verdicts = self.write("verdicts.tsv", f"package\tplace\trule\tverdict\treason\n{row}")
+        return [HERE / "diff", old, new, f"demo={self.folder / 'code'}", "--verdicts", verdicts, *options]
+
+    def test_losing_a_reviewed_defect_fails(self):
+        lost = "FAILURE: reviewed defect is not reported: src/smooth.f90:4 A004"
+        self.expect(self.diff(self.binary, self.blind, "bug"), 1, lost, "shapes, A004: 0 appeared, 1 disappeared")
+        self.expect(self.diff(self.blind, self.binary, "bug"), 0, "+ src/smooth.f90:4: error")
+
+    def test_demoting_a_reviewed_defect_to_a_note_fails(self):
+        timid = self.variant("timid", """exec "$real" "$@" --config 'rules.A004="note"'""")
+        self.expect(self.diff(self.binary, timid, "bug"), 1, "+ src/smooth.f90:4: note", "defect is not reported")
+
+    def test_regaining_a_reviewed_false_finding_fails(self):
+        regained = "FAILURE: reviewed false finding is reported: src/smooth.f90:4 A004"
+        self.expect(self.diff(self.blind, self.binary, "false"), 1, regained)
+        self.expect(self.diff(self.binary, self.blind, "false"), 0, "- src/smooth.f90:4: error")
+
+    def test_a_fault_of_both_binaries_is_only_listed(self):
+        twin = self.variant("twin", 'exec "$real" "$@"')
+        self.expect(self.diff(twin, self.binary, "false"), 0, "as with OLD, reviewed false", "shapes: no change")
+
+    def test_a_single_binary_is_compared_with_the_verdicts(self):
+        self.expect(self.diff("-", self.binary, "bug"), 0)
+        self.expect(self.diff("-", self.binary, "false"), 1, "FAILURE: reviewed false")
+        self.expect(self.diff("-", self.blind, "bug"), 1, "FAILURE: reviewed defect")
+        self.expect(self.diff(self.blind, self.blind, "bug"), 1, "FAILURE: reviewed defect")
+
+    def test_an_unreviewed_error_fails_on_request(self):
+        self.expect(self.diff("-", self.binary), 0)
+        self.expect(self.diff("-", self.binary, None, "--require-review"), 1, "FAILURE: error is not reviewed")
+        self.expect(self.diff("-", self.binary, "declared", "--require-review"), 0)
+
+    def test_a_binary_may_lack_a_command(self):
+        older = self.variant("older", '[ "$1" = infer ] && exit 2\nexec "$real" "$@"')
+        appeared = "infer, specification: 1 appeared, 0 disappeared"
+        self.expect(self.diff(older, self.binary), 0, "OLD has no command 'infer'", appeared)
+        self.assertEqual((self.folder / "code/src/smooth.f90").read_text(), FAULTY)
+
+    def test_a_crash_of_the_new_binary_fails(self):
+        crashing = self.variant("crashing", '[ "$2" = --help ] || exit 101')
+        self.expect(self.diff(self.binary, crashing), 1, "FAILURE: 'shapes' of NEW failed: exit status 101")
+
+    def test_a_missing_package_or_an_unknown_verdict_is_refused(self):
+        self.expect([HERE / "diff", "-", self.binary, "lapack", "--target", self.folder], 2, "corpus/fetch lapack")
+        self.expect(self.diff("-", self.binary, "bgu"), 2, "the verdict must be one of")
+
+
+class History(ToolTest):
+    def commit(self, text):
+        self.write("clones/owner+code/smooth.f90", text)
+        git = ["git", "-C", self.folder / "clones/owner+code", "-c", "user.name=A", "-c", "user.email=a@example.org"]
+        for arguments in (["init"], ["add", "."], ["commit", "--no-gpg-sign", "-m", "Change"], ["rev-parse", "HEAD"]):
+            done = subprocess.run([*git, *arguments], capture_output=True, text=True, check=True)
+        return done.stdout.strip()
+
+    def history(self, fix, line, *options):
+        header = "repository\tfix\tpath\tlines\tflags\tevidence\tdescription\n"
+        bugs = self.write("bugs.tsv", f"{header}owner/code\t{fix}\tsmooth.f90\t{line}\t\tbounds\ta bug\n")
+        return [HERE / "history/run", self.binary, self.folder / "clones", bugs, "--command", "shapes", *options]
+
+    def test_a_bug_is_found_if_its_finding_disappears_with_the_fix(self):
+        first = self.commit(FAULTY)
+        unrelated = self.commit(FAULTY + "! A comment.\n")
+        fix = self.commit(FAULTY.replace("a(11)", "a(10)"))
+        self.expect(self.history(fix, 4, "-v"), 0, "A004\towner/code", "found 1 of 1")
+        self.expect(self.history(f"={first}", 4), 0, "found 1 of 1")
+        self.expect(self.history(fix, 6), 0, "found 0 of 1")
+        self.expect(self.history(unrelated, 4), 0, "found 0 of 1")
+
+    def test_a_missing_clone_or_command_is_reported(self):
+        self.expect(self.history("0" * 40, 4), 1, "found 0 of 0; 1 skipped")
+        self.expect(self.history("0" * 40, 4, "--command", "unheard-of"), 2, "has no command 'unheard-of'")
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 2:
+        sys.exit(__doc__)
+    ToolTest.binary = Path(sys.argv.pop(1)).resolve()
+    unittest.main()
