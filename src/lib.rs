@@ -3,6 +3,8 @@
 //! The modules, in the order in which data passes through them:
 #![forbid(unsafe_code)]
 
+mod limits;
+
 pub mod source;
 pub mod syntax;
 

@@ -46,13 +46,7 @@ pub use exit::Exit;
 use infer::InferArguments;
 use terminal::Terminal;
 
-/// The allocator of the program. Trees are many small allocations, which the system's allocator is slow at. jemalloc is
-/// the fastest (docs/performance.md), but is built for one size of pages, and other processors have several.
-#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
-pub use tikv_jemallocator::Jemalloc as Allocator;
-
-/// The allocator of the program. Trees are many small allocations, which the system's allocator is slow at.
-#[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]
+/// The allocator of the program. Syntax trees are many small allocations, at which the system's allocator is slow.
 pub use mimalloc::MiMalloc as Allocator;
 
 /// Runs the program with its arguments, the program's name first.
@@ -68,7 +62,7 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> Exit {
         }
     };
     process::prepare();
-    let ended = execute(arguments.command, &mut terminal);
+    let ended = process::start_log().and_then(|()| execute(arguments.command, &mut terminal));
     match ended.and_then(|exit| terminal.finish().map(|()| exit)) {
         Ok(exit) => exit,
         Err(error) => {

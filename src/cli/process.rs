@@ -1,7 +1,27 @@
-//! How this process ends when it doesn't by itself: by a signal, by an error of its own, without memory.
+//! The set-up of the process: its log, and how it ends on a signal, an internal error or a lack of memory.
 
 use std::io::{self, Write};
 use std::panic::{self, PanicHookInfo};
+
+use anyhow::Context;
+use tracing::level_filters::LevelFilter;
+use tracing_subscriber::fmt::format::FmtSpan;
+
+/// Starts the log for developers on standard error, if `CAMFORT_LOG` names a level. `info` shows the time of each
+/// phase; `debug` adds the time of each file and every limit that cut an analysis short.
+///
+/// # Errors
+///
+/// If the variable does not name a level.
+pub fn start_log() -> anyhow::Result<()> {
+    let Some(level) = std::env::var_os("CAMFORT_LOG").filter(|level| !level.is_empty()) else { return Ok(()) };
+    let level: LevelFilter =
+        level.to_string_lossy().parse().ok().context("CAMFORT_LOG must be 'off', 'info' or 'debug'")?;
+    let log = tracing_subscriber::fmt().with_max_level(level).with_span_events(FmtSpan::CLOSE).with_target(false);
+    // This fails only if a program that embeds the library has its own subscriber, which then receives the events.
+    let _ = log.with_writer(io::stderr).try_init();
+    Ok(())
+}
 
 /// From now on a signal that ends this process removes the temporary files first, and what aborts it gives the exit
 /// status of a failure. An internal error is one line on standard error.

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use super::symbol::{BaseType, Bounds, SymbolType};
 use crate::intrinsics::{self, Evaluation, Intrinsic};
+use crate::limits;
 use crate::syntax::{
     ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Literal, LiteralKind, Name, NameTable,
     UnaryOperator,
@@ -112,7 +113,7 @@ impl Constant<Name> {
 }
 
 fn convert(expression: &Expression, names: &NameTable, depth: u32) -> Constant<Name> {
-    if depth > DEPTH_LIMIT {
+    if limits::exceeds!(depth, DEPTH_LIMIT) {
         return Constant::Unknown;
     }
     match &expression.kind {
@@ -308,7 +309,7 @@ fn intrinsic<N: Clone + Eq + Hash>(
         (reduction, [array]) if reduction.is_reduction() => {
             reduction.of_elements(&evaluate_elements(array, environment)?)
         }
-        (_, arguments) if arguments.len() > MOST_ARGUMENTS => None,
+        (_, arguments) if limits::exceeds!(arguments.len(), MOST_ARGUMENTS) => None,
         (Evaluation::Integer, [argument, ..]) => evaluate(argument, environment),
         (_, arguments) => {
             let values = arguments.iter().map(|argument| evaluate(argument, environment));

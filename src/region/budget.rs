@@ -2,6 +2,8 @@
 //! spends from a budget that counts elementary steps, so that time is bounded and, unlike with a clock, results are the
 //! same on every machine.
 
+use crate::limits;
+
 /// The work was not finished within its budget.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("the work exceeds its budget")]
@@ -10,13 +12,14 @@ pub struct Exhausted;
 /// A number of elementary steps (comparisons of two schemes, roughly) that may still be made.
 #[derive(Clone, Debug)]
 pub struct Budget {
+    steps: u64,
     remaining: u64,
 }
 
 impl Budget {
     /// A budget of so many steps.
     pub fn new(steps: u64) -> Self {
-        Budget { remaining: steps }
+        Budget { steps, remaining: steps }
     }
 
     /// Takes steps out of the budget; an error when it has not that many, which leaves it empty.
@@ -27,6 +30,7 @@ impl Budget {
                 Ok(())
             }
             None => {
+                limits::report!(self.steps);
                 self.remaining = 0;
                 Err(Exhausted)
             }

@@ -8,6 +8,7 @@
 
 use super::Native;
 use super::solver::{Answer, Solver, ranks_differ, towards_zero};
+use crate::limits;
 use crate::region::{Component, IndexScheme, IntegerSet, Unf};
 use ::z3::ast::{Bool, Int};
 use ::z3::{Params, SatResult};
@@ -49,7 +50,7 @@ impl Solver for Z3 {
         if left.rank() != right.rank() {
             return ranks_differ();
         }
-        if atoms(left) + atoms(right) > MOST_ATOMS {
+        if limits::exceeds!(atoms(left) + atoms(right), MOST_ATOMS) {
             return Answer::Unknown("the formula is too large".to_owned());
         }
         require_room();

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 
 use super::affine::Affine;
+use crate::limits;
 
 /// An integer of which nothing is known here: the value of a variable at a point, an extent, a truth value.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -85,7 +86,7 @@ pub fn product(left: &Term, right: &Term) -> Option<Term> {
     if let Some(factor) = right.as_constant() {
         return left.clone().checked_mul(factor);
     }
-    if left.atoms().count() * right.atoms().count() > MOST_ATOMS {
+    if limits::exceeds!(left.atoms().count() * right.atoms().count(), MOST_ATOMS) {
         return None;
     }
     let mut result = constant(left.constant_term().checked_mul(right.constant_term())?);

@@ -12,6 +12,7 @@ use super::expression::ExpressionContext;
 use super::index::{Index, IndexSelection, IndexSum, Inside, VALUES, combined};
 use crate::flow::{FlowPosition, canonical};
 use crate::intrinsics::{self, Evaluation};
+use crate::limits;
 use crate::names::{PartClass, SymbolId};
 use crate::source::Span;
 use crate::syntax::visit::walk_subexpressions;
@@ -217,7 +218,7 @@ impl<'a, 't> Evaluator<'a, 't> {
             let forms: Vec<&IndexSum> = values.iter().map(|value| &value.form).collect();
             let meaning = format!("[{symbol:?}={forms:?}]");
             // What is long is told apart by its place.
-            match meaning.len() <= LONGEST {
+            match !limits::exceeds!(meaning.len(), LONGEST) {
                 true => text.push_str(&meaning),
                 false => text.push_str(&format!("[{symbol:?}@{:?}]", self.position)),
             }

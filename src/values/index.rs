@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use crate::flow::BlockId;
+use crate::limits;
 use crate::names::SymbolId;
 use crate::symbolic::Affine;
 
@@ -169,7 +170,7 @@ pub fn combined(left: &[Index], right: &[Index], factor: i64) -> Option<Vec<Inde
             }
         }
     }
-    (found.len() <= VALUES).then_some(found)
+    (!limits::exceeds!(found.len(), VALUES)).then_some(found)
 }
 
 /// Whether of the values of two indices, given by their origins, only those of the same origin occur together: not if

@@ -10,6 +10,7 @@ use super::context::ValueContext;
 use super::evaluator::Evaluator;
 use super::index::{Index, IndexAtom, IndexSelection, Inside, VALUES, computed};
 use crate::flow::{DefinitionKind, FlowPosition, LoopId, Reaching, VariableId, canonical, selector_of};
+use crate::limits;
 use crate::names::{Symbol, SymbolId, SymbolKind};
 use crate::syntax::visit::walk_subexpressions;
 use crate::syntax::{Expression, ExpressionKind, Intent, StatementKind};
@@ -96,7 +97,7 @@ impl ValueContext<'_> {
         }
         let asked = self.memo.asked.get() + 1;
         self.memo.asked.set(asked);
-        if asked > QUESTIONS || self.memo.under_way.borrow().len() > DEPTH {
+        if limits::exceeds!(asked, QUESTIONS) || limits::exceeds!(self.memo.under_way.borrow().len(), DEPTH) {
             self.memo.cut.borrow_mut().extend(self.memo.under_way.borrow().iter());
             return None;
         }

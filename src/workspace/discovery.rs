@@ -159,6 +159,7 @@ fn glob(text: &str) -> Result<(Glob, bool), globset::Error> {
 
 /// Finds the files.
 pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
+    let _phase = tracing::info_span!("discover").entered();
     let (mut found, mut named) = (DiscoveredFiles::default(), Vec::new());
     for path in paths {
         match fs::metadata(path) {

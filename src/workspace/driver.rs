@@ -97,6 +97,7 @@ impl Driver {
         other_files: impl FnOnce() -> Vec<PathBuf>,
         mut looked: impl FnMut(),
     ) -> Project {
+        let _phase = tracing::info_span!("index", files = indexed.len()).entered();
         let (mut modules, mut used, mut inclusions) = (Vec::new(), HashSet::new(), Vec::new());
         let search = ModuleSearch::new(&options);
         self.each(
@@ -129,8 +130,10 @@ impl Driver {
         work: impl Fn(&T, &FileView<'_>) -> R + Sync,
         mut take: impl FnMut(&T, Result<R, FileFailure>) -> ControlFlow<B>,
     ) -> Option<B> {
+        let _phase = tracing::info_span!("analyse", files = files.len()).entered();
         let one = |file: &T| {
             let path = path(file);
+            let _file = tracing::debug_span!("file", ?path).entered();
             let read = project.read(path);
             let view = read.map_err(|error| FileFailure::Unreadable(discovery::reason(&error)))?;
             catch_unwind(AssertUnwindSafe(|| work(file, &view))).map_err(|_| FileFailure::Internal)

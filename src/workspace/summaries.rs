@@ -11,6 +11,7 @@ use rustc_hash::FxHasher;
 
 use super::order::{Asks, Order, Ring};
 use super::{FileView, Project};
+use crate::limits;
 
 /// Through so many files summaries are followed that are made of summaries of other files.
 const FILES: u8 = 3;
@@ -177,6 +178,7 @@ impl<'s, S> SummaryLookup<'s, S> {
     /// The summary that is made of those of others through a few files.
     fn limited(&self, file: &Path) -> Option<Arc<S>> {
         let Some(files) = self.files.checked_sub(1) else {
+            limits::report!(FILES);
             self.depth.set(None);
             return None;
         };

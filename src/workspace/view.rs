@@ -59,12 +59,16 @@ impl<'p> FileView<'p> {
 
     /// Its syntax tree, in the layout in which it is understood best.
     pub fn tree(&self) -> &Tree {
-        self.tree.get_or_init(|| reading::parse(&self.path, &self.bytes, self.project.options()))
+        let parse = || reading::parse(&self.path, &self.bytes, self.project.options());
+        self.tree.get_or_init(|| tracing::debug_span!("parse").in_scope(parse))
     }
 
     /// What its names mean.
     pub fn names(&self) -> &Resolved {
-        self.names.get_or_init(|| names::resolve(self.tree(), self.project.index()))
+        self.names.get_or_init(|| {
+            let tree = self.tree();
+            tracing::debug_span!("resolve").in_scope(|| names::resolve(tree, self.project.index()))
+        })
     }
 
     /// Its text and those that it includes.

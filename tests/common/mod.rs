@@ -1,11 +1,9 @@
 //! What the tests share: folders with files and runs of the program in them; the Fortran files of the repository and of
 //! public packages.
-#![allow(dead_code, reason = "each test uses a part")]
-#![allow(
-    clippy::unwrap_used,
-    clippy::print_stderr,
-    reason = "a test fails by panicking, and one that is skipped says so"
-)]
+#![allow(dead_code, reason = "each test program uses a part")]
+
+pub mod evaluate;
+pub mod random;
 
 use std::fs;
 use std::io::Write;
@@ -133,18 +131,9 @@ pub fn fortran_files(folder: &Path) -> Vec<PathBuf> {
     files
 }
 
-/// The files of a public package that `corpus/fetch` brought; `None` where it did not, unless this is CI and it must be
-/// there.
-pub fn public_package(name: &str, must_be_there: bool) -> Option<Vec<PathBuf>> {
-    let folder = root().join("target/corpus").join(name);
-    let files = fortran_files(&folder);
-    if files.is_empty() {
-        let is_ci = std::env::var_os("CI").is_some();
-        assert!(!(is_ci && must_be_there), "{name} is missing: run corpus/fetch {name}");
-        eprintln!("skipped: no {name} in {}; run corpus/fetch {name}", folder.display());
-        return None;
-    }
-    Some(files)
+/// Returns the Fortran files of a public package; there are none unless `corpus/fetch` has downloaded it.
+pub fn public_package(name: &str) -> Vec<PathBuf> {
+    fortran_files(&root().join("target/corpus").join(name))
 }
 
 /// The text with some of its parts, in order, replaced.
@@ -173,14 +162,11 @@ pub fn compiled_with_checks(source: &str, directory: &Path) -> Result<PathBuf, S
     if compiled.status.success() { Ok(executable) } else { Err(String::from_utf8_lossy(&compiled.stderr).into_owned()) }
 }
 
-/// Whether gfortran is there; where it should be and is not, the test fails.
-pub fn gfortran_is_there() -> bool {
-    let there = Command::new("gfortran").arg("--version").output().is_ok();
-    if !there {
-        assert!(std::env::var_os("CI").is_none(), "gfortran is missing: run .ci/setup --tests");
-        eprintln!("skipped: no gfortran");
-    }
-    there
+/// Reports that a test is skipped because the operating system lacks a feature. It writes to the stream directly, since
+/// the test runner hides what a passing test prints with `eprintln!`.
+pub fn report_skipped(reason: &str) {
+    let test = std::thread::current();
+    writeln!(std::io::stderr(), "test {} is skipped: {reason}", test.name().unwrap_or_default()).unwrap();
 }
 
 /// The number that a variable of the environment holds.

@@ -6,6 +6,7 @@
 //! one that moves alone adds elements and leaves every index as it is.
 
 use super::affine::{SymbolicSubscript, TextualSum};
+use crate::limits;
 
 /// Ranks up to which every order of dimensions is tried; of higher ones those that keep the order, and exchanges of
 /// two.
@@ -207,7 +208,7 @@ fn extend(
 ) {
     // A search among so many dimensions would not end.
     const MOST: usize = 4096;
-    if found.len() >= MOST || from.len() - at < left {
+    if limits::reached!(MOST, found.len() >= MOST) || from.len() - at < left {
         return;
     }
     if at == from.len() {

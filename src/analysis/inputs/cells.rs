@@ -3,6 +3,7 @@
 use super::data::DataPosition;
 use super::expression::{DataVariable, DataVariableId};
 use super::value::Value;
+use crate::limits;
 
 /// The most elements of an array that are kept.
 const MOST_ELEMENTS: usize = 1 << 24;
@@ -92,7 +93,7 @@ impl Store {
         match self.storage.get_mut(variable.index())? {
             Storage::Scalar(cell) => Some(cell),
             Storage::Array(cells) => {
-                if number >= MOST_ELEMENTS {
+                if limits::reached!(MOST_ELEMENTS, number >= MOST_ELEMENTS) {
                     return None;
                 }
                 if number >= cells.len() {

@@ -19,6 +19,7 @@ use super::functions::integer_of_kind;
 use super::plan::*;
 use super::reads::variable_of;
 use super::value::{DataType, Value};
+use crate::limits;
 
 /// How steps end.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -76,7 +77,7 @@ impl OpenDataFile<'_> {
         let is_possible = std::mem::take(&mut self.is_behind_record) && !self.is_ended && self.cursor.back();
         let line = self.cursor.place().line;
         self.backspaces = if self.backspaces.1 == line { (self.backspaces.0 + 1, line) } else { (0, line) };
-        self.is_lost |= !is_possible || self.backspaces.0 > MOST_BACKSPACES;
+        self.is_lost |= !is_possible || limits::exceeds!(self.backspaces.0, MOST_BACKSPACES);
     }
 }
 
@@ -398,7 +399,7 @@ impl<'p> Checker<'p, '_> {
             if rounds.is_none() {
                 let lines: u64 = self.files.iter().flatten().map(|(_, file)| u64::from(file.cursor.place().line)).sum();
                 (most_lines, idle_rounds) = if lines > most_lines { (lines, 0) } else { (most_lines, idle_rounds + 1) };
-                if self.order == before || idle_rounds > MOST_IDLE_ROUNDS {
+                if self.order == before || limits::exceeds!(idle_rounds, MOST_IDLE_ROUNDS) {
                     return Go::Abort;
                 }
             }
@@ -528,7 +529,7 @@ impl<'p> Checker<'p, '_> {
     }
 
     pub(super) fn add(&mut self, fact: DataFault) {
-        if self.facts.len() < MOST_FACTS {
+        if !limits::reached!(MOST_FACTS, self.facts.len() >= MOST_FACTS) {
             self.facts.push(DataFault { is_approximate: fact.is_approximate || self.is_guessing, ..fact });
         }
     }

@@ -22,6 +22,7 @@ use super::program::InlinedProgram;
 use super::reads;
 use super::simplify::simplified;
 use super::types;
+use crate::limits;
 
 /// How often conditions go around loops.
 const PASSES: usize = 3;
@@ -284,7 +285,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
     fn update(&mut self, node: CodeNodeId, approximate: bool) -> bool {
         let mut condition = self.before(node);
         let is_new = Rc::strong_count(&condition) == 1;
-        if is_new && (condition.size() > LARGEST || !approximate && !can_be(&condition, false)) {
+        if is_new && (limits::exceeds!(condition.size(), LARGEST) || !approximate && !can_be(&condition, false)) {
             condition = Rc::clone(&self.nothing);
         }
         let has_changed = condition != self.condition_before(node);

@@ -12,6 +12,7 @@ use super::expression::{DataExpression, DataSubscript, DataVariable, DataVariabl
 use super::functions;
 use super::types::type_of;
 use super::value::{DataType, Value};
+use crate::limits;
 
 /// The most elements that a condition is evaluated for.
 const MOST_ELEMENTS: i128 = 1 << 22;
@@ -98,7 +99,7 @@ impl<'c> DataEvaluator<'c> {
         let (lower, upper) = (self.integer(lower)?, self.integer(upper)?);
         let count = trip_count(lower, upper, step.into())?;
         let (lower, step) = (i64::try_from(lower).ok()?, step);
-        let count = i64::try_from(count).ok().filter(|&count| i128::from(count) <= MOST_ELEMENTS)?;
+        let count = i64::try_from(count).ok().filter(|&count| !limits::exceeds!(i128::from(count), MOST_ELEMENTS))?;
         Some((0..count).map(move |round| lower + round * step))
     }
 
@@ -155,7 +156,7 @@ impl<'c> DataEvaluator<'c> {
                 let count = bounds.iter().try_fold(1usize, |count, bounds| {
                     count.checked_mul(usize::try_from((bounds[1]? - bounds[0]? + 1).max(0)).ok()?)
                 });
-                Some((0..count.filter(|&count| count as i128 <= MOST_ELEMENTS)?).collect())
+                Some((0..count.filter(|&count| !limits::exceeds!(count as i128, MOST_ELEMENTS))?).collect())
             }
             DataExpression::Element(variable, subscripts) => Some(vec![self.element_of(*variable, subscripts)?]),
             DataExpression::Section(variable, subscripts) => self.section(self.cells.bounds(*variable), subscripts),
@@ -179,14 +180,15 @@ impl<'c> DataEvaluator<'c> {
                     };
                     let (lower, upper) = (bound(lower, bounds[0])?, bound(upper, bounds[1])?);
                     let step = step.as_ref().map_or(Some(1), |step| self.integer(step))?;
-                    let count = trip_count(lower, upper, step).filter(|&count| count <= MOST_ELEMENTS)?;
+                    let count =
+                        trip_count(lower, upper, step).filter(|&count| !limits::exceeds!(count, MOST_ELEMENTS))?;
                     (0..count).map(|round| lower + round * step).collect()
                 }
             });
         }
         // The first subscript varies fastest.
         for range in ranges.iter().rev() {
-            if (indices.len() as i128).checked_mul(range.len() as i128)? > MOST_ELEMENTS {
+            if limits::exceeds!((indices.len() as i128).checked_mul(range.len() as i128)?, MOST_ELEMENTS) {
                 return None;
             }
             let mut longer = Vec::with_capacity(indices.len() * range.len());

@@ -8,6 +8,7 @@ use super::expression::{DataExpression, DataOperator, DataSubscript, DataVariabl
 use super::types::converted;
 use super::value::{DataType, Value};
 use crate::analysis::preconditions::InitialValues;
+use crate::limits;
 use crate::names::{BaseType, Bounds, PartClass, Resolved, Shape, Symbol, SymbolId, SymbolKind, SymbolType, TypeId};
 use crate::syntax::{
     ArgumentList, ArgumentValue, BinaryOperator, DimensionSpec, Expression as Syntax, ExpressionKind, Literal,
@@ -496,7 +497,7 @@ impl<'t> Lowering<'t> {
             return Some(());
         };
         let table = self.resolved.derived_type(id)?;
-        if depth >= DEEPEST || table.parent.is_some() || table.is_open {
+        if limits::reached!(DEEPEST, depth >= DEEPEST) || table.parent.is_some() || table.is_open {
             return None;
         }
         for component in &table.components {

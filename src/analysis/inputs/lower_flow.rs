@@ -4,6 +4,7 @@ use super::code::{CodeLine, CodeNodeId, DoLoop, NodeKind, successors};
 use super::expression::{DataExpression, DataOperator, DataVariableId};
 use super::lower::{Enclosing, Lower};
 use super::value::{DataType, Value};
+use crate::limits;
 use crate::syntax::{CaseRange, Construct, ConstructKind, DoControl, Name, StatementId, StatementKind};
 
 /// How deep constructs are followed.
@@ -18,7 +19,7 @@ impl<'t> Lower<'t> {
         end: usize,
         next: CodeNodeId,
     ) -> CodeNodeId {
-        if self.depth >= DEEPEST {
+        if limits::reached!(DEEPEST, self.depth >= DEEPEST) {
             return self.add(CodeLine::default(), NodeKind::Lost);
         }
         self.depth += 1;

@@ -17,6 +17,7 @@ use super::expression::{DataExpression, DataVariable, DataVariableId};
 use super::reads::variable_of;
 use super::renaming::{is_alike, renamed, renamed_item};
 use super::targets::{CallTarget, Deeds, TargetKey};
+use crate::limits;
 
 /// The most nodes of a program; what would be more is not followed.
 const MOST_NODES: usize = 20_000;
@@ -427,9 +428,9 @@ impl Assembly<'_> {
         let callee = target.procedure();
         let reads = self.deeds(&target).reads;
         let is_far = self.program.nodes.len() > self.last_read + NEAR;
-        let is_too_much = self.under_way.len() >= DEEPEST
+        let is_too_much = limits::reached!(DEEPEST, self.under_way.len() >= DEEPEST)
             || self.under_way.contains(&target.key())
-            || self.program.nodes.len() + callee.nodes.len() > MOST_NODES
+            || limits::exceeds!(self.program.nodes.len() + callee.nodes.len(), MOST_NODES)
             || is_far && !reads;
         if is_too_much {
             return self.unfollowed(&targets, call.kind, unfollowed);

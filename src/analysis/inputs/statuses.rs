@@ -8,6 +8,7 @@ use super::expression::{DataExpression, DataVariableId};
 use super::program::InlinedProgram;
 use super::reads;
 use super::value::{DataType, Value};
+use crate::limits;
 
 /// How many nodes are copied behind a READ to see what its IOSTAT decides.
 const MOST_COPIED: usize = 12;
@@ -67,7 +68,7 @@ fn threaded(
             }
             _ => break,
         }
-        if known.is_empty() || between.len() > MOST_COPIED {
+        if known.is_empty() || limits::exceeds!(between.len(), MOST_COPIED) {
             break;
         }
     }

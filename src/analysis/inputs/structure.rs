@@ -18,6 +18,7 @@ use super::expression::DataExpression;
 use super::files::DataFiles;
 use super::plan::*;
 use super::program::InlinedProgram;
+use crate::limits;
 
 /// The most steps of a plan.
 const MOST_STEPS: usize = 50_000;
@@ -254,7 +255,7 @@ impl Structure<'_, '_> {
             if Some(node) == until {
                 return steps;
             }
-            if self.count > MOST_STEPS || self.is_dead(node) {
+            if limits::exceeds!(self.count, MOST_STEPS) || self.is_dead(node) {
                 steps.push(self.lost(node));
                 return steps;
             }

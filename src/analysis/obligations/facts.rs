@@ -2,6 +2,7 @@
 
 use rustc_hash::FxHashSet;
 
+use crate::limits;
 use crate::symbolic::{Condition, Place};
 
 /// Facts with more comparisons go with no question.
@@ -30,7 +31,7 @@ impl Facts {
     /// Notes that something holds wherever a premise does.
     pub fn add(&mut self, premise: Condition, what: Condition) {
         let is_new = self.known.insert((premise.clone(), what.clone()));
-        if !is_new || premise.size() + what.size() > LARGEST_FACT {
+        if !is_new || limits::exceeds!(premise.size() + what.size(), LARGEST_FACT) {
             return;
         }
         let condition = Condition::implies(&premise, what);

@@ -8,6 +8,7 @@ use std::rc::Rc;
 
 use smallvec::SmallVec;
 
+use crate::limits;
 use crate::symbolic::{Atom, Condition, Place, Term, place_term, places_of, substitute};
 
 use super::definition::{Deferred, chosen};
@@ -41,14 +42,14 @@ impl SymbolicUnit<'_> {
         let mut found: Vec<Instance> = Vec::new();
         let mut size = 0;
         for iterations in self.looked_at(chain, reached, condition) {
-            if found.len() >= MOST_INSTANCES {
+            if limits::reached!(MOST_INSTANCES, found.len() >= MOST_INSTANCES) {
                 return found;
             }
             let Some(instance) = self.instance(iterations, reached, condition) else { continue };
             if found.iter().all(|other| other.condition != instance.condition) {
                 size += instance.condition.size();
             }
-            if size > MOST_COMPARISONS {
+            if limits::exceeds!(size, MOST_COMPARISONS) {
                 return found;
             }
             found.push(instance);

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use crate::limits;
 use crate::symbolic::{Condition, Term, place_term, places_of};
 use crate::values::ArrayKey;
 
@@ -24,7 +25,8 @@ struct BranchConditions {
 
 impl BranchConditions {
     fn new(ways: Vec<Condition>) -> Self {
-        let is_followed = ways.len() <= LARGEST_DEFINITION && size_of_choice(&ways) <= LARGEST_DEFINITION;
+        let is_followed = !limits::exceeds!(ways.len(), LARGEST_DEFINITION)
+            && !limits::exceeds!(size_of_choice(&ways), LARGEST_DEFINITION);
         BranchConditions { ways: ways.into(), is_followed }
     }
 }

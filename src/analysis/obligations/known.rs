@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use rustc_hash::{FxBuildHasher, FxHashSet};
 
+use crate::limits;
 use crate::symbolic::{Condition, Place};
 
 use super::unit::SymbolicUnit;
@@ -83,14 +84,14 @@ impl SymbolicUnit<'_> {
                 if met.insert(place)
                     && defined < most_defined
                     && let Some(definition) = self.definition(place)
-                    && defined + definition.size() <= most_defined
+                    && !limits::exceeds!(defined + definition.size(), most_defined)
                 {
                     defined += definition.size();
                     definition.places(&mut pending);
                     known.push(definition);
                 }
             }
-            if !with_facts || taken.len() >= MOST_FACTS {
+            if !with_facts || limits::reached!(MOST_FACTS, taken.len() >= MOST_FACTS) {
                 break;
             }
             // The latest first: what they say is nearest.

@@ -13,6 +13,7 @@ use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
 use crate::flow::{BlockId, FlowPosition, LoopId, UnitFlow};
+use crate::limits;
 use crate::symbolic::{Condition, Place, Term};
 use crate::syntax::{Name, StatementId, StatementKind, Tree};
 
@@ -172,7 +173,7 @@ pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<LoopRegions, NotAnalysed>
         while open.len() > 1 && open.last().is_some_and(|&around| regions[around].end < first) {
             open.pop();
         }
-        if open.len() > DEEPEST {
+        if limits::exceeds!(open.len(), DEEPEST) {
             return Err(NotAnalysed::TooManyLoops);
         }
         let region = LoopRegion { parent: open.last().copied(), first, end, of_loop, ..LoopRegion::default() };
@@ -213,7 +214,7 @@ fn ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, NotAnalyse
     let is_by_goto =
         |&(first, end): &_| first <= end && !loops.iter().any(|&(header, last, _)| header == first && end <= last);
     let mut by_goto: Vec<_> = jumps.iter().map(|&(from, to)| (to, from.last)).filter(is_by_goto).collect();
-    if by_goto.len() > MOST_JUMPS_BACK {
+    if limits::exceeds!(by_goto.len(), MOST_JUMPS_BACK) {
         return Err(NotAnalysed::TooManyLoops);
     }
     // Each is made as large as what it overlaps and what jumps into it, until all are nested.

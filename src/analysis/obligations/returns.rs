@@ -2,6 +2,7 @@
 //! a procedure comes back itself.
 
 use crate::flow::{BlockId, FlowPosition};
+use crate::limits;
 use crate::names::SymbolId;
 use crate::symbolic::{Condition, Place, places_of};
 use crate::syntax::{ConstructId, ConstructKind, Reference, StatementId, StatementKind};
@@ -180,7 +181,7 @@ impl SymbolicUnit<'_> {
         // What is an argument depends on where it was entered.
         let is_entry = |id: &StatementId| matches!(self.tree.statements[*id].kind, StatementKind::Entry { .. });
         let all = Condition::any(self.ways_out.clone());
-        if all.size() > LARGEST_RETURN || self.flow.statements.iter().any(is_entry) {
+        if limits::exceeds!(all.size(), LARGEST_RETURN) || self.flow.statements.iter().any(is_entry) {
             return unknown;
         }
         let condition = self.follows_for_entry(&all);

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use rustc_hash::FxHashMap;
 use thin_vec::ThinVec;
 
+use crate::limits;
 use crate::symbolic::{Condition, Place, Term, place_term, substitute};
 
 use super::place::{PlaceInfo, PlaceOrigin};
@@ -136,10 +137,10 @@ pub fn summarise(
             let condition = Condition::all(of.parts.iter().cloned());
             // What is called before may end the program, under conditions that are not passed on.
             let is_exact = matches!(of.verdict, Verdict::Assumed)
-                && guard.size() + condition.size() <= LARGEST_ASSUMPTION
+                && !limits::exceeds!(guard.size() + condition.size(), LARGEST_ASSUMPTION)
                 && unmodelled_end.is_none_or(|first| first >= of.statement)
                 && unit.is_of_entry(&guard);
-            if assumptions.len() >= MOST_ASSUMPTIONS {
+            if limits::reached!(MOST_ASSUMPTIONS, assumptions.len() >= MOST_ASSUMPTIONS) {
                 continue;
             }
             let others = of.open[1..].iter().map(|&number| (of.demands[number].rule, text(unit, of, number))).collect();

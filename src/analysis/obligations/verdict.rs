@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::diagnostics::Rule;
+use crate::limits;
 use crate::solve::conditions::{Model, Satisfiable};
 use crate::symbolic::{Condition, Term, constant, sum, value_of};
 use crate::syntax::StatementId;
@@ -114,7 +115,7 @@ fn together(asked: &[InstantiatedDemand]) -> (Vec<Condition>, bool) {
             continue;
         }
         size += instance.condition.size();
-        if size > MOST_COMPARISONS {
+        if limits::exceeds!(size, MOST_COMPARISONS) {
             return (parts, false);
         }
         parts.push(instance.condition.clone());

@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use thin_vec::ThinVec;
 
 use crate::flow::{BlockId, FlowPosition};
+use crate::limits;
 use crate::symbolic::{Condition, Term, constant, difference, maximum, minimum, place_term, places_of, product, sum};
 use crate::syntax::{Attribute, ConcurrentHeader, DoControl, Expression, StatementId, StatementKind};
 use crate::values::ArrayKey;
@@ -202,7 +203,7 @@ impl<'t> SymbolicUnit<'t> {
 
     /// A condition, or a truth value that is the same if it is long.
     fn named_if_long(&mut self, condition: Condition, region: LoopRegionId) -> Condition {
-        if condition.size() <= MOST_PARTS {
+        if !limits::exceeds!(condition.size(), MOST_PARTS) {
             return condition;
         }
         let info = PlaceInfo { text: "a branch".into(), region, origin: PlaceOrigin::Joined, definition: None };

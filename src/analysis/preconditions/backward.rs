@@ -24,6 +24,7 @@ use super::procedure::GivenUp;
 use super::step::Touched;
 use super::unit::PreconditionContext;
 use crate::flow::{BlockId, FlowPosition};
+use crate::limits;
 use crate::syntax::StatementKind;
 
 /// What is needed at a point; `None`: whatever is true, all ways from here fail at another place.
@@ -226,7 +227,7 @@ impl<'u, 't> BackwardAnalysis<'u, 't> {
     /// What the unit needs on entry, and why a part of it was lost on the way; an error if all of it was.
     pub fn on_entry_in_part(&self, question: &Goal) -> Result<(Precondition, Option<GivenUp>), GivenUp> {
         let control = &self.unit.flow.control;
-        if control.blocks.is_empty() || self.work_left.get() == 0 {
+        if control.blocks.is_empty() || limits::reached!(MOST_WORK_OF_UNIT, self.work_left.get() == 0) {
             return Err(GivenUp::TooLarge);
         }
         let count = control.blocks.len();
@@ -332,7 +333,7 @@ impl Propagation<'_, '_, '_> {
         let need = if !self.leads_there.contains(block.index()) {
             // What is asked for does not lie behind it.
             self.otherwise(self.of.fails.contains(block.index()))
-        } else if self.depth > DEEPEST {
+        } else if limits::exceeds!(self.depth, DEEPEST) {
             self.is_given_up = true;
             None
         } else {
@@ -365,14 +366,14 @@ impl Propagation<'_, '_, '_> {
             }
             let may_shrink = |need: &Formula| position == of.first || need.size() > size.max(LARGEST / 4);
             need = need.map(|need| if may_shrink(&need) { self.reduced(position, need) } else { need });
-            let largest = if self.work > MOST_WORK { LARGEST_LATE } else { LARGEST };
-            if let Some(large) = need.take_if(|need| need.size() > largest) {
+            let largest = if limits::exceeds!(self.work, MOST_WORK) { LARGEST_LATE } else { LARGEST };
+            if let Some(large) = need.take_if(|need| limits::exceeds!(need.size(), largest)) {
                 need = self.without_large_parts(&large, largest / 2, position);
             }
         }
         self.work += u64::from(need.as_ref().map_or(1, Formula::size));
         let most = if self.question.at.is_some() { MOST_WORK + MOST_WORK / 4 } else { MOST_WORK };
-        self.is_given_up |= self.work > most;
+        self.is_given_up |= limits::exceeds!(self.work, most);
         need
     }
 

@@ -5,6 +5,7 @@ use super::connect::{all, any};
 use super::formula::{Formula, FormulaOperator, Kind, Type};
 use super::relation::RelationalOperator;
 use super::substitute::substitute;
+use crate::limits;
 
 /// So many characters are listed.
 const MOST_LISTED: usize = 8;
@@ -20,7 +21,7 @@ pub fn with_characters(condition: &Formula) -> Formula {
         return condition.clone();
     }
     substitute(condition, &mut |node| {
-        if node.type_() != Type::Logical || node.rank() != 0 || node.size() > LARGEST {
+        if node.type_() != Type::Logical || node.rank() != 0 || limits::exceeds!(node.size(), LARGEST) {
             return None;
         }
         let character = only_character(node)?;

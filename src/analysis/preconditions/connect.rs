@@ -7,6 +7,7 @@ use super::formula::{Formula, FormulaOperator, Kind, QuantifiedRange, Type};
 use super::linear::Linear;
 use super::relation::{RelationalOperator, SignedRelation};
 use super::substitute::replace;
+use crate::limits;
 
 /// Pairs of larger conditions are not compared.
 const LARGEST_PAIR: u64 = 1_000;
@@ -81,7 +82,7 @@ pub fn entails(known @ (left, is): SignedCondition<'_>, wanted @ (right, should)
     if !left.may_concern(right) {
         return false;
     }
-    if u64::from(left.size()) * u64::from(right.size()) > LARGEST_PAIR {
+    if limits::exceeds!(u64::from(left.size()) * u64::from(right.size()), LARGEST_PAIR) {
         return is != should && is_negation(left, right);
     }
     match (junction(known), junction(wanted)) {
@@ -227,7 +228,7 @@ fn connect(is_all: bool, parts: impl IntoIterator<Item = Formula>) -> Formula {
             _ => flat.push(part),
         }
     }
-    if flat.len() > 1 && flat.len() <= MOST_COMPARED {
+    if flat.len() > 1 && !limits::exceeds!(flat.len(), MOST_COMPARED) {
         flat = match reduced(is_all, flat) {
             Some(flat) => flat,
             None => return logical(!is_all),

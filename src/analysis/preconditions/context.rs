@@ -4,13 +4,18 @@
 use super::build::logical;
 use super::connect::{all, any, entails, implies, not};
 use super::formula::{Formula, Kind};
+use crate::limits;
 
 /// Larger conditions are left as they are.
 const LARGEST: u32 = 500;
 
 /// A condition in which parts that are unknown are left out where what stands around them decides.
 pub fn without_undecisive(condition: &Formula) -> Formula {
-    if condition.size() > LARGEST { condition.clone() } else { within(condition, &Hypotheses::default()) }
+    if limits::exceeds!(condition.size(), LARGEST) {
+        condition.clone()
+    } else {
+        within(condition, &Hypotheses::default())
+    }
 }
 
 /// What holds wherever a part of a condition matters.

@@ -13,6 +13,7 @@ use rustc_hash::FxHashMap;
 use super::build::number;
 use super::formula::{Formula, FormulaOperator, Kind, Type};
 use super::relation::{RelationalOperator, SignedRelation};
+use crate::limits;
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::{ConditionSolver, SharedAnswers};
 use crate::symbolic::{self, Condition, Place, Term, constant, place_term};
@@ -49,7 +50,7 @@ impl Decider {
         if let Kind::Logical(value) = formula.kind() {
             return Some(*value);
         }
-        if formula.size() > LARGEST {
+        if limits::exceeds!(formula.size(), LARGEST) {
             return None;
         }
         if let Some(known) = self.known.borrow().get(formula) {

@@ -5,6 +5,7 @@ use super::connect::{all, any};
 use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type};
 use super::relation::RelationalOperator;
 use super::substitute::substitute;
+use crate::limits;
 
 /// Arrays with more elements are not written out.
 const MOST_ELEMENTS: usize = 32;
@@ -111,7 +112,7 @@ fn elements(formula: &Formula) -> Option<usize> {
         }
         _ => None,
     });
-    count.filter(|count| is_known && *count <= MOST_ELEMENTS)
+    count.filter(|count| is_known && !limits::exceeds!(*count, MOST_ELEMENTS))
 }
 
 /// An element of an elementwise expression.

@@ -2,6 +2,7 @@
 
 use super::build::{arithmetic, integer, negative};
 use super::formula::{Formula, FormulaOperator, Kind, Type};
+use crate::limits;
 
 /// A sum of expressions with factors, none of them 0, and a number. The order is that of the text.
 #[derive(Clone, Debug, PartialEq)]
@@ -64,7 +65,7 @@ impl Linear {
             *known = known.checked_add(factor)?;
             return Some(());
         }
-        (self.terms.len() < MOST_TERMS).then(|| self.terms.push((atom.clone(), factor)))
+        (!limits::reached!(MOST_TERMS, self.terms.len() >= MOST_TERMS)).then(|| self.terms.push((atom.clone(), factor)))
     }
 
     /// The factor of an expression.

@@ -10,6 +10,7 @@ use super::relation::RelationalOperator;
 use super::unit::{PreconditionContext, type_of};
 use crate::flow::{canonical, selector_of};
 use crate::intrinsics::{self, Intrinsic, IntrinsicClass};
+use crate::limits;
 use crate::names::{PartClass, SymbolId, SymbolKind};
 use crate::syntax::{
     Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Operations, Part, Reference,
@@ -157,7 +158,7 @@ impl PreconditionContext<'_> {
         let of = self.resolved.symbol(symbol);
         if let SymbolKind::AssociateName { .. } = of.kind {
             let (statement, selector) = selector_of(self.tree, self.resolved, symbol)?;
-            return (depth < MOST_ASSOCIATIONS)
+            return (!limits::reached!(MOST_ASSOCIATIONS, depth >= MOST_ASSOCIATIONS))
                 .then(|| self.as_associated(statement, self.lower_within(statement, selector, depth + 1)));
         }
         if matches!(of.kind, SymbolKind::Parameter(_)) {
@@ -190,7 +191,11 @@ impl PreconditionContext<'_> {
         if let Some(known) = self.constants.borrow().get(&symbol) {
             return Some(known.clone());
         }
-        let Some((statement, value)) = self.initial.of_variable(symbol).filter(|_| depth < MOST_ASSOCIATIONS) else {
+        let Some((statement, value)) = self
+            .initial
+            .of_variable(symbol)
+            .filter(|_| !limits::reached!(MOST_ASSOCIATIONS, depth >= MOST_ASSOCIATIONS))
+        else {
             return Some(self.variable(symbol));
         };
         // Its value may inquire about itself: `big = huge(big)`.

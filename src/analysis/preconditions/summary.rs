@@ -19,6 +19,7 @@ use super::inquiries::substitute_values;
 use super::procedure::{CalleeDummy, Ends, GivenUp, ProcedureContract, Requirement, Undecided};
 use super::unit::PreconditionContext;
 use crate::flow::FlowPosition;
+use crate::limits;
 use crate::names::{SymbolId, SymbolKind};
 use crate::syntax::{DimensionSpec, DummyArgument, Intent, StatementKind, Subprogram, UnitKind};
 
@@ -87,7 +88,7 @@ pub fn summarise(
         on_entry.push(condition.clone());
         let Some(mut condition) = condition else { continue };
         // What can't happen, because of what was checked before, is not reported.
-        let is_exact = condition.unknown().is_none() && failures.all.len() <= MOST_FAILURES;
+        let is_exact = condition.unknown().is_none() && !limits::exceeds!(failures.all.len(), MOST_FAILURES);
         let is_dead = || {
             let strict = backward.on_entry(&Goal::avoiding(failure).counting_all_ways()).flatten();
             strict.is_some_and(|strict| decider.is_impossible(&not(&unit.on_entry(&strict))))
@@ -239,7 +240,7 @@ pub fn ends_of(unit: &PreconditionContext<'_>, backward: &BackwardAnalysis<'_, '
     let condition = all(conditions);
     if condition.is_logical(true) {
         Ends::Never
-    } else if condition.has_unknown() || condition.size() > LARGEST_END {
+    } else if condition.has_unknown() || limits::exceeds!(condition.size(), LARGEST_END) {
         Ends::Perhaps
     } else {
         Ends::Unless(condition)
@@ -363,7 +364,7 @@ pub fn subprogram<'t>(unit: &PreconditionContext<'t>) -> Option<&'t Subprogram> 
 
 /// Finds out what a procedure gives back.
 fn give_back(unit: &PreconditionContext<'_>, backward: &BackwardAnalysis<'_, '_>, procedure: &mut ProcedureContract) {
-    let is_small = unit.flow.control.blocks.len() <= MOST_BLOCKS;
+    let is_small = !limits::exceeds!(unit.flow.control.blocks.len(), MOST_BLOCKS);
     if !is_small || subprogram(unit).is_none() || procedure.always_fails {
         return;
     }
@@ -374,7 +375,7 @@ fn give_back(unit: &PreconditionContext<'_>, backward: &BackwardAnalysis<'_, '_>
         let made = known_choices(&unit.on_entry(&made), &|_| unknown.clone());
         (made.unknown().is_none() || is_known_in_part(&made))
             .then_some(made)
-            .filter(|made| made.size() <= LARGEST_VALUE)
+            .filter(|made| !limits::exceeds!(made.size(), LARGEST_VALUE))
     };
     if let Some(result) = result_of(unit) {
         procedure.result = at_return(&result);

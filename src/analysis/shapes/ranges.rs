@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::analysis::obligations::DeclaredArrays;
+use crate::limits;
 use crate::names::{PartClass, Resolved};
 use crate::source::Span;
 use crate::syntax::print::{Style, expression_text};
@@ -52,7 +53,7 @@ impl TupleReader<'_> {
     /// Goes on to the next statement.
     fn advance(&mut self, id: StatementId) {
         while self.loops.pop_if(|(.., last)| *last < id).is_some() {}
-        if self.loops.len() >= MOST_LOOPS {
+        if limits::reached!(MOST_LOOPS, self.loops.len() >= MOST_LOOPS) {
             return;
         }
         let own = self.tree.construct_of[id].map(|of| &self.tree.constructs[of]);

@@ -65,10 +65,8 @@ impl StencilOptions {
 /// What is sought in a file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Depth {
-    /// Its computations if something is specified; where nothing is, there is nothing to look for.
+    /// The computations of the program units that hold a specification.
     Specified,
-    /// All of its computations.
-    Computations,
     /// All of its computations, and what can be said of them.
     Inference,
 }
@@ -117,13 +115,16 @@ impl Stencils {
         let modules = ModuleRegions::new(context.project, &self.regions);
         let specifications = attach::specifications(tree, names, modules);
         let wanted: BTreeSet<_> = specifications.attached.iter().map(|attached| attached.statement).collect();
-        let computations = match depth == Depth::Specified && wanted.is_empty() {
-            true => Vec::new(),
-            false => computations::computations(tree, names, self.options.paper, &wanted, &context.summaries),
-        };
-        let inference = match depth {
-            Depth::Specified | Depth::Computations => Inference::default(),
-            Depth::Inference => infer::infer(tree, &computations, self.options.inference(), &self.drafts),
+        let (paper, library) = (self.options.paper, &context.summaries);
+        let (computations, inference) = match depth {
+            Depth::Specified => {
+                (computations::specified_computations(tree, names, paper, &wanted, library), Inference::default())
+            }
+            Depth::Inference => {
+                let computations = computations::computations(tree, names, paper, &wanted, library);
+                let inference = infer::infer(tree, &computations, self.options.inference(), &self.drafts);
+                (computations, inference)
+            }
         };
         StencilFile { view, modules, specifications, computations, inference, paper: self.options.paper }
     }

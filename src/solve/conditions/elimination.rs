@@ -5,6 +5,7 @@ use super::answer::{Preference, preferred};
 use super::conjunction::Conjunction;
 use super::linear::{Row, Variable};
 use super::rows::Inequalities;
+use crate::limits;
 use crate::symbolic::gcd;
 
 /// Rows of one conjunction.
@@ -61,7 +62,7 @@ pub fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: 
                 }
             }
         }
-        if sums.len() > MOST_ROWS {
+        if limits::exceeds!(sums.len(), MOST_ROWS) {
             return Eliminated::Unclear;
         }
         steps.push(EliminationStep::Bounded(variable, with));

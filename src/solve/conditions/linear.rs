@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use rustc_hash::FxHashMap;
 
+use crate::limits;
 use crate::symbolic::{Affine, Applied, Atom, Condition, Operation, Place, Relation, Term};
 
 /// A variable of a problem.
@@ -236,7 +237,7 @@ impl Problem {
             (Operation::Quotient, [left, right]) => quotient(&result, left, right)?,
             (Operation::Remainder, [left, right]) => self.remainder(&result, left, right)?,
             (Operation::Modulo, [left, right]) => self.modulo(&result, left, right)?,
-            (Operation::Product, [left, right]) if self.products < MOST_PRODUCTS => {
+            (Operation::Product, [left, right]) if !limits::reached!(MOST_PRODUCTS, self.products >= MOST_PRODUCTS) => {
                 self.products += 1;
                 product(&result, left, right)?
             }

@@ -27,6 +27,7 @@ use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
 use super::DecisionProcedure;
+use crate::limits;
 use crate::symbolic::Condition;
 use linear::Problem;
 use native::Decided;
@@ -161,6 +162,9 @@ impl ConditionSolver {
             (answer, work)
         });
         self.left = self.left.saturating_sub(work);
+        if self.left == 0 {
+            limits::report!(MOST_WORK);
+        }
         answer
     }
 }

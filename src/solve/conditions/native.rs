@@ -6,6 +6,7 @@ use super::bounds::VariableBounds;
 use super::conjunction::{Alternatives, Conjunction};
 use super::elimination::{Eliminated, eliminate};
 use super::linear::{LinearFormula, Problem, Variable, value_of};
+use crate::limits;
 use crate::symbolic::Condition;
 
 /// Conjunctions looked at for one question.
@@ -139,7 +140,7 @@ impl<'p> ModelSearch<'p> {
     /// Looks for values with which a conjunction holds.
     fn solve(&mut self, mut conjunction: Conjunction<'p>) -> CaseOutcome {
         self.cases += 1;
-        if self.cases > self.most_cases {
+        if limits::exceeds!(self.cases, self.most_cases) {
             return CaseOutcome::GaveUp;
         }
         if !prune(&mut conjunction, self.values.len()) {

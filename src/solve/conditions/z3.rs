@@ -4,6 +4,7 @@ use std::{panic, thread};
 
 use super::answer::{Satisfiable, model};
 use super::linear::{LinearFormula, Problem, Row};
+use crate::limits;
 use crate::solve::z3::require_room;
 use crate::symbolic::Condition;
 use ::z3::ast::{Bool, Int};
@@ -39,7 +40,10 @@ fn decide_in_this_context(problem: &Problem, condition: &Condition) -> Satisfiab
     }
     match solver.check() {
         SatResult::Unsat => Satisfiable::No,
-        SatResult::Unknown => Satisfiable::Unknown,
+        SatResult::Unknown => {
+            limits::report!(RESOURCES);
+            Satisfiable::Unknown
+        }
         SatResult::Sat => {
             let found = solver.get_model();
             let value = |variable: &Int| found.as_ref()?.eval(variable, true)?.as_i64();

@@ -10,6 +10,7 @@ use crate::analysis::stencil::spec::{
     SpecificationText, SpelledName, denote, parse, specification_texts,
 };
 use crate::diagnostics::Finding;
+use crate::limits;
 use crate::names::{Resolved, SymbolKind};
 use crate::source::Span;
 use crate::syntax::{Tree, UnitId, UnitKind};
@@ -275,7 +276,11 @@ impl<'t> Exports<'t> {
         }
         // In a ring of declarations none has a meaning.
         self.known.insert(key.clone(), None);
-        let meaning = if depth < VARIABLES_DEEP { self.denoted(module, name, depth) } else { None };
+        let meaning = if !limits::reached!(VARIABLES_DEEP, depth >= VARIABLES_DEEP) {
+            self.denoted(module, name, depth)
+        } else {
+            None
+        };
         self.known.insert(key, meaning.clone());
         meaning
     }

@@ -3,9 +3,9 @@
 use super::check;
 use super::input::{CheckInput, CheckRequest, Checked, ClaimFilter, Require};
 use crate::analysis::stencil::computations::FileFunctions;
-use crate::analysis::stencil::{Depth, StencilOptions, Stencils, rules, summarise};
+use crate::analysis::stencil::{Depth, StencilOptions, Stencils, summarise};
 use crate::analysis::{Analysis, Context};
-use crate::diagnostics::{Finding, Level, Rule};
+use crate::diagnostics::{Finding, Rule};
 use crate::solve::Solver;
 use crate::workspace::{FileView, SummaryLookup};
 
@@ -65,12 +65,8 @@ impl Check {
         context: &Context<'_, FileFunctions>,
         only: Option<&ClaimFilter<'_>>,
     ) -> CheckOutcome {
-        let options = &self.stencils.options;
-        let is_enabled = |rule| options.levels.level(rule, view.path()) != Level::Off;
         let depth = match self.require {
             Require::Nontrivial | Require::All => Depth::Inference,
-            // It needs no specification.
-            Require::Nothing if !options.paper && is_enabled(&rules::PERMUTED_SUBSCRIPTS) => Depth::Computations,
             Require::Nothing => Depth::Specified,
         };
         let file = self.stencils.file(view, context, depth);

@@ -20,7 +20,6 @@ mod fix;
 mod input;
 mod locate;
 mod notation;
-mod permuted;
 mod repair;
 mod rewrite;
 mod sets;
@@ -78,10 +77,7 @@ pub fn check(
         }
     }
     let mut covered = Covered::new();
-    let mut specified_along = BTreeSet::new();
     for ((statement, _), claims) in groups {
-        let says_along = |claim: &&Claim<'_>| claim.attached.specification.region.says_along();
-        specified_along.extend(claims.iter().find(says_along).map(|claim| (statement, claim.array.name())));
         let numbers: Vec<usize> = claims.iter().map(|claim| claim.number).collect();
         covered.entry(statement).or_default().extend(claims.first().map(|claim| claim.array.name()));
         if !checking.check_claims(claims) {
@@ -95,9 +91,6 @@ pub fn check(
     let (inactive, in_inactive_branches) = comments::in_inactive_branches(input.scopes.tree, request);
     found.extend(inactive);
     found.extend(comments::missing(input, &covered, request.require, &found));
-    if !input.paper {
-        found.extend(permuted::findings(input, &specified_along));
-    }
     let found = silence(input, found, request);
     let attached = input.specifications.attached.len();
     Checked {

@@ -11,6 +11,7 @@ use super::function::{
 use super::reader::Reader;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
 use crate::flow::canonical;
+use crate::limits;
 use crate::names::{PartClass, PassedObject, ScopeKind, SymbolId, SymbolKind};
 use crate::source::Span;
 use crate::syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, Reference, StatementId, StatementKind};
@@ -83,7 +84,7 @@ impl Reader<'_, '_> {
             return false;
         };
         let Some(dummies) = target.parts.first().and_then(|part| part.lists.first()) else { return false };
-        if self.depth >= DEPTH || !self.unit.may_inline() {
+        if limits::reached!(DEPTH, self.depth >= DEPTH) || !self.unit.may_inline() {
             return false;
         }
         self.arguments(list, &Alignments::scalar());

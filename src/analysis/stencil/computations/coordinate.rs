@@ -17,6 +17,7 @@ use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
 use crate::analysis::stencil::spec::ComputationKind;
 use crate::flow::{BlockId, FlowPosition, LoopId};
+use crate::limits;
 use crate::names::SymbolId;
 use crate::region::{DecodedIndex, SOME_FIXED};
 use crate::source::Span;
@@ -312,7 +313,7 @@ fn together(ways: &mut Combinations, before: &[Subscripted], possible: &Subscrip
             }
         }
     }
-    (ways.len() <= READS && !ways.is_empty()).then_some(())
+    (!limits::exceeds!(ways.len(), READS) && !ways.is_empty()).then_some(())
 }
 
 /// Classifies the left side of a root.

@@ -74,9 +74,37 @@ pub fn computations(
     wanted: &BTreeSet<StatementId>,
     library: &dyn Library,
 ) -> Vec<Computation> {
+    let is_needed = |statements: &[StatementId]| {
+        statements.iter().any(|&id| wanted.contains(&id) || may_be_in_root(tree, resolved, paper, id))
+    };
+    computations_of_units(tree, resolved, paper, wanted, library, is_needed)
+}
+
+/// Returns the [`computations`] of the program units that hold a `wanted` statement. No other unit is analysed.
+pub fn specified_computations(
+    tree: &Tree,
+    resolved: &Resolved,
+    paper: bool,
+    wanted: &BTreeSet<StatementId>,
+    library: &dyn Library,
+) -> Vec<Computation> {
+    if wanted.is_empty() {
+        return Vec::new();
+    }
+    let is_needed = |statements: &[StatementId]| statements.iter().any(|id| wanted.contains(id));
+    computations_of_units(tree, resolved, paper, wanted, library, is_needed)
+}
+
+fn computations_of_units(
+    tree: &Tree,
+    resolved: &Resolved,
+    paper: bool,
+    wanted: &BTreeSet<StatementId>,
+    library: &dyn Library,
+    is_needed: impl Fn(&[StatementId]) -> bool,
+) -> Vec<Computation> {
     let mut found = Vec::new();
-    let is_wanted = |statements: &[StatementId]| statements.iter().any(|statement| wanted.contains(statement));
-    each_unit(tree, resolved, paper, library, is_wanted, |unit| {
+    each_unit(tree, resolved, paper, library, is_needed, |unit| {
         let flow = unit.values.flow;
         let (Some(&first), Some(&last)) = (flow.statements.first(), flow.statements.last()) else { return };
         let positions = wanted.range(first..=last).filter_map(|&statement| flow.position(statement)).collect();
@@ -95,21 +123,15 @@ pub fn formed_computations(
     library: &dyn Library,
 ) -> Vec<FormedComputation> {
     let mut found = Vec::new();
-    each_unit(
-        tree,
-        resolved,
-        paper,
-        library,
-        |_| false,
-        |unit| {
-            found.extend(unit.roots(Further::FixedReads, |root| forms::describe(unit, root)));
-        },
-    );
+    let is_needed = |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper, id));
+    each_unit(tree, resolved, paper, library, is_needed, |unit| {
+        found.extend(unit.roots(Further::FixedReads, |root| forms::describe(unit, root)));
+    });
     found.sort_by_key(|one: &FormedComputation| one.computation.statement);
     found
 }
 
-/// Analyses the units that may have roots, and those with statements that are needed anyway.
+/// Analyses the units whose statements satisfy `is_needed`.
 fn each_unit(
     tree: &Tree,
     resolved: &Resolved,
@@ -123,12 +145,7 @@ fn each_unit(
     let changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
     for (unit, statements) in procedures.all_statements().iter_enumerated() {
         // What a template or a generic subprogram computes depends on its instance.
-        if tree.is_generic(unit) {
-            continue;
-        }
-        let may_have_roots = statements.iter().any(|&id| may_be_in_root(tree, resolved, paper, id));
-        // A unit without a loop and without array-valued assignments has no roots: spare its flow.
-        if !may_have_roots && !is_needed(statements) {
+        if tree.is_generic(unit) || !is_needed(statements) {
             continue;
         }
         let flow = unit_flow(tree, resolved, unit, statements.clone(), functions.effects(unit));
@@ -147,7 +164,8 @@ fn each_unit(
     }
 }
 
-/// Whether a statement opens a loop, or is an assignment to an array as a whole or in sections.
+/// Whether a statement opens a loop, or is an assignment to an array as a whole or in sections. A unit without such a
+/// statement has no roots.
 fn may_be_in_root(tree: &Tree, resolved: &Resolved, paper: bool, id: StatementId) -> bool {
     let kind = &tree.statements[id].kind;
     let context = ExpressionContext { tree, resolved, statement: id, paper };

@@ -15,6 +15,7 @@ use super::subscript::SubscriptKind;
 use super::unit::UnitContext;
 use super::{Reason, relative};
 use crate::flow::{Effects, FlowPosition, VariableId, Variables, unit_flow};
+use crate::limits;
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::{
     ArgumentEffect, ArgumentEffects, Dependencies, FileProcedures, KnownProcedures, ProcedureLocation,
@@ -237,7 +238,8 @@ impl<'t> Functions<'t> {
         // What is read on the way to several returns counts once.
         let mut met = FxHashSet::default();
         contributions.retain(|one| met.insert((one.position, one.read.span, one.read.ordinal, one.read.array.clone())));
-        if contributions.len() > READS || contributions.iter().any(|one| self.is_own_array(unit, one)) {
+        if limits::exceeds!(contributions.len(), READS) || contributions.iter().any(|one| self.is_own_array(unit, one))
+        {
             return None;
         }
         let position_of = |symbol: SymbolId| dummies.iter().position(|(_, dummy)| *dummy == Some(symbol));

@@ -7,6 +7,7 @@ use rustc_hash::FxHashSet;
 
 use super::function::Functions;
 use crate::flow::{DefinitionKind, FlowPosition};
+use crate::limits;
 use crate::names::SymbolId;
 use crate::syntax::StatementKind;
 use crate::syntax::visit::walk_references;
@@ -69,6 +70,6 @@ impl<'t> UnitContext<'t> {
     pub fn may_inline(&self) -> bool {
         let inlined = self.inlined.get() + 1;
         self.inlined.set(inlined);
-        inlined <= INLINED
+        !limits::exceeds!(inlined, INLINED)
     }
 }

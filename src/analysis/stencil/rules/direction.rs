@@ -3,44 +3,6 @@
 use super::SPECIFIED_LOOP;
 use crate::diagnostics::{Example, Level, Rule};
 
-/// S023.
-pub static PERMUTED_SUBSCRIPTS: Rule = Rule {
-    code: "S023",
-    name: "permuted-subscripts",
-    level: Level::Warning,
-    explanation: "In one statement one array is read with the loop variables in another order than on the left side, and \
-        another array of the same rank in that order, both without offsets. Two subscripts that were swapped by mistake \
-        look like this. It needs no specification; one for the array that says `along` silences it.",
-    breaks: Example::File(
-        "\
-subroutine add(d, b, e, n)
-  integer :: n, i, j
-  real :: d(n, n), b(n, n), e(n, n)
-  do j = 1, n
-    do i = 1, n
-      e(i, j) = d(i, j) + b(j, i)
-    end do
-  end do
-end subroutine
-",
-    ),
-    keeps: Example::File(
-        "\
-subroutine add(d, b, e, n)
-  integer :: n, i, j
-  real :: d(n, n), b(n, n), e(n, n)
-  do j = 1, n
-    do i = 1, n
-      e(i, j) = d(i, j) + b(i, j)
-    end do
-  end do
-end subroutine
-",
-    ),
-    commands: &["check"],
-    ..Rule::DEFAULT
-};
-
 /// S024.
 pub static OTHER_LOOP_VARIABLE: Rule = Rule {
     code: "S024",

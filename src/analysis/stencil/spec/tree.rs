@@ -123,16 +123,6 @@ impl Region {
             Region::Sum(operands) | Region::Product(operands) => operands.iter().any(Region::has_variables),
         }
     }
-
-    /// Whether a constant in it says which dimension of the left side it follows. (Region variables are not looked
-    /// into.)
-    pub fn says_along(&self) -> bool {
-        match self {
-            Region::Constant(constant) => matches!(constant.interval().direction(), Some(Direction::Along(_))),
-            Region::Variable(_) => false,
-            Region::Sum(operands) | Region::Product(operands) => operands.iter().any(Region::says_along),
-        }
-    }
 }
 
 /// `stencil` or `access`, modifiers, a region, the variables that it is about.

@@ -22,6 +22,7 @@ use super::input::CheckInput;
 use super::notation;
 use crate::analysis::stencil::computations::ClassifiedRead;
 use crate::diagnostics::{Finding, Location, Note, Suggestion};
+use crate::limits;
 use crate::source::Span;
 
 use change::{Change, ChangeSite, Slip};
@@ -64,8 +65,11 @@ impl<'j, 's> Repairs<'j, 's> {
         confirmed: &Confirmed,
     ) -> Self {
         let mut candidates: Vec<(Likelihood, Change)> = Vec::new();
-        let possible =
-            if judged.all_reads().count() > MOST_READS { Vec::new() } else { changes(input, judged, confirmed) };
+        let possible = if limits::exceeds!(judged.all_reads().count(), MOST_READS) {
+            Vec::new()
+        } else {
+            changes(input, judged, confirmed)
+        };
         for change in possible {
             let is_new = |(_, other): &(Likelihood, Change)| {
                 (other.span, &other.replacement) != (change.span, &change.replacement)

@@ -11,6 +11,7 @@ use crate::analysis::stencil::computations::{
     AbsoluteIndex, Axis, ClassifiedRead, Computation, Coordinate, LeftSide, relate,
 };
 use crate::analysis::stencil::spec::Approximation;
+use crate::limits;
 use crate::solve::Native;
 use crate::source::Span;
 use crate::syntax::StatementId;
@@ -159,7 +160,7 @@ pub fn suspects(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: Arra
     // Which loop variable is the usual one in a dimension follows from all reads: one slip can put the others outside.
     let axes = |read: &ClassifiedRead| read.coordinates.iter().map(Coordinate::axis).collect::<Vec<_>>();
     let have_same_axes = reads.windows(2).all(|pair| axes(&pair[0]) == axes(&pair[1]));
-    if !have_same_axes && reads.len() <= MOST_SUSPECTS {
+    if !have_same_axes && !limits::exceeds!(reads.len(), MOST_SUSPECTS) {
         return suspects;
     }
     let mut must_be_among = |spans: &BTreeSet<Span>| suspects.retain(|span| spans.contains(span));

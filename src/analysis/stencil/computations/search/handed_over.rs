@@ -10,6 +10,7 @@ use super::reaching::reaching_unvisited;
 use super::{FlowSearch, HOPS, REMEMBERED, VISITS, belongs};
 use crate::analysis::stencil::computations::contribution::{Contribution, Root};
 use crate::flow::DefinitionKind;
+use crate::limits;
 
 /// Arrays that are named as perhaps read by each root that is given up.
 const MISSED: usize = 64;
@@ -63,7 +64,9 @@ impl FlowSearch<'_, '_> {
             let mut found: Vec<Contribution> = Vec::new();
             for position in definitions.filter(|one| one.kind == DefinitionKind::Assigned).map(|one| one.position) {
                 for read in &self.own(self.nodes.statement(position)).reads {
-                    if found.len() < MISSED && found.iter().all(|other| other.read.array != read.array) {
+                    if !limits::reached!(MISSED, found.len() >= MISSED)
+                        && found.iter().all(|other| other.read.array != read.array)
+                    {
                         let (read, distance) = (Rc::clone(read), self.distances.get(0));
                         found.push(Contribution { read, position, distance, is_handed_over: false });
                     }

@@ -48,6 +48,7 @@ use super::reads::references;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
 use crate::flow::{FlowPosition, LoopId, VariableId, scalar_of};
+use crate::limits;
 use crate::source::Span;
 use crate::values::ArrayKey;
 
@@ -268,7 +269,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
     fn is_within_limits(&mut self, root: &mut Root, node: FlowNodeId) -> bool {
         self.visits += 1;
         let met = self.state.met[node].len();
-        let is_within = met <= DISTANCES && self.visits <= VISITS && self.hops <= HOPS;
+        let is_within =
+            met <= DISTANCES && !limits::exceeds!(self.visits, VISITS) && !limits::exceeds!(self.hops, HOPS);
         root.is_incomplete |= !is_within;
         is_within
     }
@@ -419,7 +421,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         if let Some(known) = &self.reaching[node] {
             return Some(Rc::clone(known));
         }
-        if self.found > FOUND {
+        if limits::exceeds!(self.found, FOUND) {
             return None;
         }
         let of = self.nodes.get(node);

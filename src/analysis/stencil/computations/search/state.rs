@@ -10,6 +10,7 @@ use super::levels::{LeftOut, insert, remove};
 use super::node::FlowNodeId;
 use super::reaching::{Hop, Inflow};
 use crate::flow::VariableId;
+use crate::limits;
 
 /// A statement may flow to a root from this many different distances; beyond, the root is given up.
 pub(super) const DISTANCES: usize = 16;
@@ -76,7 +77,7 @@ impl SearchState {
         if met.is_empty() {
             self.met_at.push(node);
         }
-        if met.len() <= DISTANCES && !met.iter().any(|met| met.distance == distance) {
+        if !limits::exceeds!(met.len(), DISTANCES) && !met.iter().any(|met| met.distance == distance) {
             met.push(Met { distance, searched: None });
         }
         met

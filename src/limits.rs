@@ -1,0 +1,38 @@
+//! Reports the limits that cut an analysis short.
+//!
+//! Every search in this crate is bounded by a count, so results are the same on every machine. A search that reaches
+//! its limit gives a conservative answer. These macros log that event, so that `CAMFORT_LOG=debug` shows why a finding
+//! or a specification is missing.
+
+/// Logs that a limit was reached. The argument is the constant that defines it.
+macro_rules! report {
+    ($limit:expr) => {
+        $crate::limits::log(module_path!(), stringify!($limit), &$limit)
+    };
+}
+
+/// Returns the condition, and logs the limit if the condition is true.
+macro_rules! reached {
+    ($limit:expr, $is_reached:expr) => {{
+        let is_reached = $is_reached;
+        if is_reached {
+            $crate::limits::report!($limit);
+        }
+        is_reached
+    }};
+}
+
+/// Returns whether a count is greater than a limit, and logs the limit if so.
+macro_rules! exceeds {
+    ($count:expr, $limit:expr) => {
+        $crate::limits::reached!($limit, $count > $limit)
+    };
+}
+
+pub(crate) use {exceeds, reached, report};
+
+/// Emits the event. All limits share this function, so each use of a macro adds only a call to the program.
+#[cold]
+pub(crate) fn log(module: &str, name: &str, value: &dyn std::fmt::Display) {
+    tracing::debug!("limit reached: {module}::{name} = {value}");
+}

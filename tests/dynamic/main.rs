@@ -1,0 +1,112 @@
+//! The tests whose list is only known at run time: one for each fixture file, and those that need gfortran or a public
+//! package. A test whose prerequisite is missing is reported as ignored, with the reason. If `CI` is set, it fails.
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+#[path = "../common/mod.rs"]
+mod common;
+
+mod array_or_call;
+mod check_fixtures;
+mod corpus;
+mod data_random;
+mod infer_fixtures;
+mod inputs_namelists;
+mod inputs_oracle;
+mod inputs_reader;
+mod inputs_soundness;
+mod records;
+mod requires_oracle;
+mod requires_running;
+mod round_trip;
+mod shapes_fixtures;
+mod shapes_oracle;
+
+use std::process::{Command, ExitCode};
+
+use libtest_mimic::{Arguments, Completion, Trial};
+
+/// The prerequisite of a test.
+#[derive(Clone, Copy)]
+enum Needs {
+    Nothing,
+    Gfortran,
+    /// A package of `corpus/public.toml`.
+    Package(&'static str),
+    /// An environment variable that names the input. CI does not set it.
+    Variable(&'static str),
+}
+
+impl Needs {
+    /// Returns the reason why the test cannot run, if there is one.
+    fn missing(self) -> Option<String> {
+        match self {
+            Needs::Nothing => None,
+            Needs::Gfortran => {
+                let failure = Command::new("gfortran").arg("--version").output().err();
+                failure.map(|_| "gfortran is missing: run .ci/setup --tests".to_owned())
+            }
+            Needs::Package(name) => {
+                common::public_package(name).is_empty().then(|| format!("{name} is missing: run corpus/fetch {name}"))
+            }
+            Needs::Variable(name) => std::env::var_os(name).is_none().then(|| format!("{name} is not set")),
+        }
+    }
+
+    /// Returns a test that runs `test` if the prerequisite is met.
+    fn trial(self, name: &str, test: fn()) -> Trial {
+        let is_required = std::env::var_os("CI").is_some() && !matches!(self, Needs::Variable(_));
+        Trial::ignorable_test(name, move || match self.missing() {
+            Some(reason) if is_required => Err(reason.into()),
+            Some(reason) => Ok(Completion::ignored_with(reason)),
+            None => {
+                test();
+                Ok(Completion::Completed)
+            }
+        })
+    }
+}
+
+/// Makes a test that is named after its function.
+macro_rules! trial {
+    ($test:path, $needs:expr) => {
+        $needs.trial(stringify!($test), $test)
+    };
+}
+
+fn main() -> ExitCode {
+    let mut trials = vec![
+        trial!(array_or_call::arrays_of_the_corpus_are_arrays, Needs::Nothing),
+        trial!(array_or_call::arrays_of_lapack_are_arrays, Needs::Package("lapack")),
+        trial!(array_or_call::arrays_of_cdftools_are_arrays, Needs::Package("cdftools")),
+        trial!(array_or_call::arrays_of_another_folder_are_arrays, Needs::Variable("CAMFORT_ARRAYS")),
+        trial!(corpus::insertion_is_neutral_on_the_corpus, Needs::Nothing),
+        trial!(corpus::insertion_is_neutral_on_lapack, Needs::Package("lapack")),
+        trial!(corpus::corpus_programs_compile, Needs::Gfortran),
+        trial!(corpus::unparsed_corpus_programs_compile, Needs::Gfortran),
+        trial!(inputs_namelists::namelists_are_read_as_by_gfortran, Needs::Gfortran),
+        trial!(inputs_oracle::errors_in_data_make_random_programs_fail, Needs::Gfortran),
+        trial!(inputs_reader::list_directed_records_are_read_as_by_gfortran, Needs::Gfortran),
+        trial!(inputs_reader::formatted_records_are_read_as_by_gfortran, Needs::Gfortran),
+        trial!(inputs_soundness::what_is_an_error_makes_the_program_fail, Needs::Gfortran),
+        trial!(requires_oracle::what_is_required_decides_whether_programs_fail, Needs::Gfortran),
+        trial!(requires_running::a_program_that_runs_is_not_said_to_fail, Needs::Gfortran),
+        trial!(round_trip::corpus_and_fixtures_round_trip, Needs::Nothing),
+        trial!(round_trip::grammar_round_trips, Needs::Nothing),
+        trial!(round_trip::a_quote_in_a_hollerith_constant_begins_no_text, Needs::Nothing),
+        trial!(round_trip::a_keyword_is_no_macro_in_front_of_a_subprogram, Needs::Nothing),
+        trial!(round_trip::lapack_round_trips, Needs::Package("lapack")),
+        trial!(round_trip::another_folder_round_trips, Needs::Variable("CAMFORT_ROUND_TRIP")),
+        trial!(round_trip::a_macro_may_follow_the_prefix_module, Needs::Nothing),
+        trial!(round_trip::a_second_type_is_no_macro, Needs::Nothing),
+        trial!(shapes_oracle::what_is_said_of_shapes_is_what_happens, Needs::Gfortran),
+    ];
+    let fixtures = [
+        ("check", check_fixtures::trials()),
+        ("infer", infer_fixtures::trials()),
+        ("shapes", shapes_fixtures::trials()),
+    ];
+    for (command, files) in fixtures {
+        trials.extend(files.into_iter().map(|trial| trial.with_kind(command)));
+    }
+    libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
+}

@@ -1,0 +1,20 @@
+//! The programs of tests/fixtures/running test themselves and come to their ends, as gfortran confirms: `requires` must
+//! not say that they fail. Each is of a kind that the test suites of compilers have shown.
+
+use std::process::Command;
+
+use crate::common::{Folder, compiled_with_checks, fortran_files, root};
+
+pub fn a_program_that_runs_is_not_said_to_fail() {
+    let files = fortran_files(&root().join("tests/fixtures/running"));
+    assert!(files.len() > 10);
+    for path in files {
+        let source = std::fs::read_to_string(&path).expect("a fixture");
+        let folder = Folder::with(&[("a.f90", &source)]);
+        let ran = folder.run(&["requires", "a.f90"]);
+        let said = ran.output + &ran.notes;
+        assert!(ran.status == 0 && !said.contains("R002"), "{}: {said}", path.display());
+        let program = compiled_with_checks(&source, &folder.path("")).expect("valid Fortran");
+        assert!(Command::new(program).status().expect("a program").success(), "{}", path.display());
+    }
+}

@@ -1,0 +1,127 @@
+//! `guard` spells names as the source does. Every name of these programs begins with `Zz`, so one that comes in lower
+//! or in upper case is found wherever it stands in the output.
+
+use std::collections::BTreeSet;
+
+use crate::common::Folder;
+
+/// In these texts `{before|now}` is what differs between the versions.
+const GRID: &str = "\
+MODULE ZzGrid
+  INTEGER, PARAMETER :: ZzNx = 4, ZzNy = 5{, ZzGone = 3|}
+  TYPE ZzCell
+    REAL :: ZzTemp({ZzNx,ZzNy|ZzNy,ZzNx})
+  END TYPE
+  TYPE(ZzCell) :: ZzState
+  {REAL|TYPE(ZzCell)} :: ZzCells({ZzGone|ZzNx})
+  REAL :: ZzFlux({ZzNx,ZzNy|ZzNy,ZzNx}), ZzSame(ZzNx,ZzNy), &
+          ZzDeep(ZzNx,ZzNy{|,2})
+END MODULE
+";
+const CALLED: &str = "\
+      SUBROUTINE ZzStep(ZzDummy, ZzN, ZzM)
+      COMMON /ZzBlock/ ZzShared({ZzN1,ZzN2|ZzN2,ZzN1})
+      REAL ZzDummy({ZzN,ZzM|ZzM,ZzN})
+      ZzDummy({1,2|2,1}) = ZzShared({1,2|2,1})
+      END
+      SUBROUTINE ZzRow(ZzElements)
+      COMMON /ZzBlock/ ZzShared(ZzN1,ZzN2)
+      REAL ZzElements({4,5|*})
+      END
+";
+const OCEAN: &str = "\
+SUBROUTINE ZzOcean(ZzOut)
+  USE ZzGrid
+  INTERFACE
+    SUBROUTINE ZzStep(ZzOwn, ZzK, ZzL)
+      REAL :: ZzOwn(ZzK,ZzL)
+    END SUBROUTINE
+  END INTERFACE
+  REAL :: ZzOut(ZzNx,ZzNy)
+  != region :: ZzWest = backward(depth=1, dim=1)*pointed(dim=2)
+  DO ZzJ = 1, ZzNy
+    DO ZzI = 2, ZzNx
+      != stencil readOnce, ZzWest :: ZzFlux
+      ZzOut(ZzI,ZzJ) = ZzFlux({ZzI,ZzJ|ZzJ,ZzI}) - ZzFlux({ZzI-1,ZzJ|ZzJ,ZzI-1})
+      != stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: ZzState%ZzTemp
+      ZzOut(ZzI,ZzJ) = ZzState%ZzTemp({ZzI+1,ZzJ|ZzJ,ZzI+1})
+    END DO
+  END DO
+  PRINT *, 'FLUX', ZzState%ZzTemp(ZzI,ZzJ), ZzFlux({ZzGone,1|1,ZzNx}), ZzDeep(1,1), SIZE(ZzFlux, 1), ZzDeep
+  ZzSame = &
+    ZzFlux
+  CALL ZzStep(ZzSame, 4, 5)
+  CALL ZzStep(ZzDeep, 4, 5)
+  CALL ZzRow(ZzDeep)
+  CALL ZzUnknown(ZzFlux)
+END SUBROUTINE
+";
+
+/// A text in the first or the second version.
+fn version(text: &str, side: usize) -> String {
+    let choose = |(at, part): (usize, &str)| part.split('|').nth(at % 2 * side).expect("there are two").to_owned();
+    text.split(['{', '}']).enumerate().map(choose).collect()
+}
+
+/// The folders `before` and `now`.
+fn versions(files: &[(&str, &str)]) -> Folder {
+    let mut texts = Vec::new();
+    for (side, folder) in ["before", "now"].into_iter().enumerate() {
+        texts.extend(files.iter().map(|(name, text)| (format!("{folder}/{name}"), version(text, side))));
+    }
+    Folder::with(&texts.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect::<Vec<_>>())
+}
+
+/// The names that are not spelt as in the source.
+fn misspelt(text: &str) -> BTreeSet<&str> {
+    let words = text.split(|c: char| !c.is_ascii_alphanumeric());
+    words.filter(|word| word.contains("zz") || word.contains("ZZ")).collect()
+}
+
+#[test]
+fn no_name_comes_in_another_case() {
+    let folder = versions(&[("grid.f90", GRID), ("called.f", CALLED), ("ocean.f90", OCEAN)]);
+    assert_eq!(folder.run_in("before", &["guard", "--save", "../now/arrays.lock"]).status, 0);
+    // A lock file has no letter case, so nothing tells that of a name which is gone.
+    for (base, unknown) in [("../before", BTreeSet::new()), ("arrays.lock", BTreeSet::from(["zzgone"]))] {
+        for options in [["--format", "concise"], ["-v", "--statistics"], ["-v", "--diff"]] {
+            let ran = folder.run_in("now", &[&["guard", "--base", base], &options[..]].concat());
+            let printed = ran.output + &ran.notes;
+            assert_eq!(misspelt(&printed), unknown, "{printed}");
+        }
+        let output = folder.run_in("now", &["guard", "--base", base, "-v", "--format", "json"]).output;
+        let mut document: serde_json::Value = serde_json::from_str(&output).expect("it is JSON");
+        let mut codes = BTreeSet::new();
+        for finding in document["findings"].as_array_mut().expect("it is a list") {
+            codes.insert(finding["code"].to_string());
+            // The keys that tie uses to their arrays are in lower case.
+            for key in ["/array/name", "/use/array"] {
+                finding.pointer_mut(key).map(serde_json::Value::take);
+            }
+        }
+        assert_eq!(codes.len(), 7, "every rule is to be seen: {codes:?}");
+        assert_eq!(misspelt(&document.to_string()), unknown, "{output}");
+    }
+}
+
+#[test]
+fn of_several_spellings_the_nearest_in_the_code_is_taken() {
+    let text = "\
+subroutine one
+  real :: flux({4,5|5,4})
+  print *, 'Flux', FLUX(1,2)
+  flux(2,3) = 0
+end subroutine
+";
+    let output = versions(&[("a.f90", text)]).run(&["guard", "--base", "before", "now", "--format", "concise"]).output;
+    for words in ["'one::flux' was", "'FLUX(1,2)' would be", "'flux(2,3)' would be"] {
+        assert!(output.contains(words), "{output}");
+    }
+}
+
+#[test]
+fn the_name_of_a_macro_is_no_spelling_of_the_name_that_it_gives() {
+    let text = "#define THE_Q q\nsubroutine one\n  real :: q({4,5|5,4})\n  THE_Q(2,3) = 0\nend subroutine\n";
+    let output = versions(&[("a.F90", text)]).run(&["guard", "--base", "before", "now", "--format", "concise"]).output;
+    assert!(output.contains("'q(2,3)' would be"), "{output}");
+}

@@ -1,0 +1,68 @@
+//! `inputs` on programs as large ones are written: in several files, with far more code than reads.
+
+use crate::common::{Folder, root};
+
+/// What is printed on both streams of `run.nml` with a text, held against the sources at a path.
+fn checked(source: &str, data: &str, arguments: &[&str]) -> String {
+    let folder = Folder::with(&[("main.f90", source), ("run.nml", data)]);
+    let ran = folder.run(&[&["inputs", "--format=concise", "--check=run.nml"], arguments].concat());
+    ran.output + &ran.notes
+}
+
+#[test]
+fn groups_and_defaults_come_from_other_files() {
+    let model = root().join("tests/fixtures/inputs/model").display().to_string();
+    for (data, expected) in [
+        ("&run halo = 5 /\n", "nothing found in the data"),
+        ("&run halo = 6 /\n", "run.nml:1:13: I002 error"),
+        ("&run hallo = 1 /\n", "run.nml:1:6: I005 error"),
+    ] {
+        let printed = checked("", data, &[&model]);
+        assert!(printed.starts_with(expected), "{data}: {printed}");
+    }
+}
+
+#[test]
+fn what_computes_leaves_room_for_what_reads() {
+    let work = "call work(x)\n".repeat(200);
+    let source = format!(
+        "{work}call configure()\n{work}end\nsubroutine work(x)\n{}end\n\
+         subroutine configure()\nread *, n\ncall validate(n)\nend\nsubroutine validate(n)\nif (n < 1) stop 1\nend\n",
+        "x = x + 1\n".repeat(200)
+    );
+    let printed = checked(&source, "0\n", &["main.f90"]);
+    assert!(printed.starts_with("run.nml:1:1: I002 error"), "{printed}");
+}
+
+#[test]
+fn what_is_not_checked_is_said_to_be() {
+    let source = "logical, external :: is_root\nif (is_root()) then\nread *, n\nelse\nread *, x\nend if\nend\n";
+    let printed = checked(source, "x\n", &["main.f90"]);
+    assert!(printed.starts_with("'run.nml' is not checked from line 1 on"), "{printed}");
+    let printed = checked(source, "x\n", &["--approximate", "main.f90"]);
+    assert!(printed.starts_with("run.nml:1:1: I001 warning") && !printed.contains("not checked"), "{printed}");
+}
+
+#[test]
+fn what_the_program_may_end_before_is_no_error() {
+    let source = "logical, external :: is_enough\nread *, n\nif (is_enough(n)) stop\nread *, m\nend\n";
+    let printed = checked(source, "1\n", &["main.f90"]);
+    assert!(printed.starts_with("run.nml:2:1: I003 warning"), "{printed}");
+}
+
+#[test]
+fn ways_that_cross_are_not_said_one_by_one() {
+    let tests: String =
+        (0..60).map(|it| format!("if (x > {it}) then\nx = f(x)\nif (x < 0) go to 9\nend if\n")).collect();
+    let printed = checked(&format!("{tests}x = 0\n9 read *, n\nend\n"), "x\n", &["main.f90"]);
+    assert!(printed.starts_with("run.nml:1:1: I001 error"), "{printed}");
+}
+
+#[test]
+fn rounds_that_get_no_further_are_given_up() {
+    for round in ["read (5, layout()) n", "read (5, *) n\nrewind 5"] {
+        let source = format!("character(9), external :: layout\ndo\n{round}\nend do\nend\n");
+        let printed = checked(&source, "1\n2\n", &["main.f90"]);
+        assert!(printed.contains("'run.nml' is not checked"), "{printed}");
+    }
+}

@@ -1,0 +1,46 @@
+//! The integration tests, with a module for each area. They form one program so that the library is linked once and all
+//! tests run in parallel. Tests whose list is only known at run time are in `tests/dynamic`.
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+#[path = "../common/mod.rs"]
+mod common;
+
+mod adoption;
+mod bounds;
+mod check_command;
+mod cli;
+mod config;
+mod docs;
+mod edit;
+mod expansion;
+mod experiments;
+mod formats;
+mod grammar;
+mod guard_command;
+mod guard_docs;
+mod guard_fix;
+mod guard_refactorings;
+mod guard_spelling;
+mod hardening;
+mod hints;
+mod included;
+mod inputs_fixtures;
+mod inputs_programs;
+mod large_inputs;
+mod layers;
+mod mutants;
+mod oracle;
+mod parse_cases;
+mod positions;
+mod preserving;
+mod project;
+mod reasons;
+mod requires_fixtures;
+mod robust;
+mod server;
+mod shapes_command;
+mod shapes_slips;
+mod survey_command;
+mod survey_fixtures;
+#[cfg(feature = "parquet")]
+mod survey_parquet;

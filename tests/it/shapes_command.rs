@@ -1,0 +1,61 @@
+//! What the command `shapes` prints.
+
+use crate::common::Folder;
+
+#[test]
+fn assumptions_of_procedures_are_listed() {
+    let text = "subroutine step(a, m)\n  integer, intent(in) :: m\n  real, intent(inout) :: a(:)\n  \
+                if (m > 1) a(m) = 0\nend subroutine\n";
+    let folder = Folder::with(&[("a.f90", text)]);
+    let ran = folder.run(&["shapes", "--assumptions", "a.f90"]);
+    assert!(ran.output.contains("= subscript 1 of 'a(m)' within 1:size(a)  exact  A004  line 4"), "{}", ran.output);
+    let json = folder.run(&["shapes", "--assumptions", "--format", "json", "a.f90"]).output;
+    let document: serde_json::Value = serde_json::from_str(&json).unwrap();
+    assert_eq!(document["procedures"][0]["procedure"], "step");
+    assert_eq!(document["procedures"][0]["requires"][0]["rule"], "A004");
+    assert!(!folder.run(&["shapes", "--format", "json", "a.f90"]).output.contains("\"procedures\""));
+}
+
+#[test]
+fn what_shapes_does_not_decide_is_listed() {
+    let text = "subroutine step(a, b, n)\n  integer, intent(in) :: n\n  real, intent(inout) :: a(n), b(n)\n  \
+                if (all(a(1:n) > b(1:n)) .eqv. is_wide(n)) a(n + 1) = 0\nend subroutine\n";
+    let folder = Folder::with(&[("a.f90", text)]);
+    let ran = folder.run(&["shapes", "--undecided", "a.f90"]);
+    let line = "= subscript 1 of 'a(n+1)' within 1:n  undecided  A004  line 4  (depends on '";
+    assert!(ran.output.contains(line), "{}", ran.output);
+    let json = folder.run(&["shapes", "--undecided", "--format", "json", "a.f90"]).output;
+    let document: serde_json::Value = serde_json::from_str(&json).unwrap();
+    assert_eq!(document["procedures"][0]["undecided"][0]["rule"], "A004");
+}
+
+#[test]
+fn a_unit_that_shapes_gives_up_is_listed() {
+    let text = "subroutine s(a, n)\nreal a(n)\nif (n > 3) go to 1\ndo i = 1, n\n1 a(i) = 0\nend do\nend\n";
+    let ran = Folder::with(&[("a.f90", text)]).run(&["shapes", "--undecided", "a.f90"]);
+    assert!(ran.output.contains("(control jumps into a DO loop)"), "{}", ran.output);
+}
+
+#[test]
+fn shapes_names_what_does_not_fit() {
+    for (statement, told) in [
+        ("print *, 0.5*b*c", "'b' and 'c' have different extents"),
+        ("print *, min(x, b, x, c)", "'b' and 'c' have different extents"),
+        ("print *, cshift(a, [1, 2], dim=1)", "Dimension 2 of 'a' has the extent 3"),
+        ("d(3*(n/2) + 1) = 0", "subscript 1 is 3*(n/2)+1"),
+        ("w(1, 1) = 0\nx = c(n) - c(n - 3)", ""),
+    ] {
+        let text = format!("subroutine s(n, w)\nreal a(2, 3), b(2), c(4), d(3*(n/2)), w(n, 4)\n{statement}\nend\n");
+        let output = Folder::with(&[("a.f90", &text)]).run(&["shapes", "--format=concise", "a.f90"]).output;
+        assert!(output.contains(told) && output.is_empty() == told.is_empty(), "{statement}: {output}");
+    }
+}
+
+#[test]
+fn what_leaves_its_bounds_is_shown_with_its_region() {
+    let text = "subroutine step(a, b, n)\n  integer :: n, i\n  real :: a(n), b(n)\n  do i = 1, n\n    \
+                b(i) = a(i) + a(i-1)\n  end do\nend subroutine\n";
+    let folder = Folder::with(&[("a.f90", text)]);
+    let ran = folder.run(&["shapes", "a.f90"]);
+    assert!(ran.output.contains("inferred: stencil readOnce, backward(depth=1, dim=1) :: a"), "{}", ran.output);
+}
