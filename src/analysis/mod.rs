@@ -13,6 +13,7 @@ use crate::diagnostics::{Registry, rules};
 
 pub mod guard;
 pub mod inputs;
+pub mod lint;
 pub mod obligations;
 pub mod preconditions;
 pub mod requires;
@@ -21,7 +22,7 @@ pub mod shapes;
 pub mod stencil;
 pub mod survey;
 
-pub use session::{Analysis, Context, Session, analyse};
+pub use session::{Analysis, AnalysisState, Context, Session, analyse};
 
 /// The rules of all analyses, and those of the source itself: the one list in which an analysis is entered.
 pub const RULES: Registry = Registry::new(&[

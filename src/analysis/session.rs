@@ -37,17 +37,47 @@ pub struct Context<'c, S> {
     pub summaries: SummaryLookup<'c, S>,
 }
 
+/// An analysis and the summaries that it has computed. It must be used with the files of one project only. An analysis
+/// that is part of another one is held in this form; a command uses a [`Session`].
+pub struct AnalysisState<A: Analysis> {
+    analysis: A,
+    summaries: FileSummaries<A::Summary>,
+}
+
+impl<A: Analysis> AnalysisState<A> {
+    /// Creates the state at the start of a run.
+    pub fn new(options: A::Options) -> Self {
+        AnalysisState { analysis: A::new(options), summaries: FileSummaries::default() }
+    }
+
+    /// Analyses a file of the project.
+    pub fn analyse(&self, view: &FileView<'_>) -> A::Outcome {
+        self.ask(view.project(), |analysis, context| analysis.analyse(view, context))
+    }
+
+    /// Computes and stores the summary of a file, so that the file need not be parsed when a caller needs it.
+    pub fn summarise(&self, view: &FileView<'_>) {
+        self.ask(view.project(), |_, context| context.summaries.of_view(view));
+    }
+
+    fn ask<R>(&self, project: &Project, ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
+        let summarise =
+            |view: &FileView<'_>, others: &SummaryLookup<'_, A::Summary>| self.analysis.summarise(view, others);
+        let summaries = SummaryLookup::new(project, &self.summaries, &summarise, A::ASKS);
+        ask(&self.analysis, &Context { project, summaries })
+    }
+}
+
 /// An analysis over the files of a project.
 pub struct Session<'p, A: Analysis> {
     project: &'p Project,
-    analysis: A,
-    summaries: FileSummaries<A::Summary>,
+    state: AnalysisState<A>,
 }
 
 impl<'p, A: Analysis> Session<'p, A> {
     /// The beginning of a run.
     pub fn new(project: &'p Project, options: A::Options) -> Self {
-        Session { project, analysis: A::new(options), summaries: FileSummaries::default() }
+        Session { project, state: AnalysisState::new(options) }
     }
 
     /// The files.
@@ -62,10 +92,7 @@ impl<'p, A: Analysis> Session<'p, A> {
 
     /// What else the analysis can say.
     pub fn ask<R>(&self, ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
-        let summarise =
-            |view: &FileView<'_>, others: &SummaryLookup<'_, A::Summary>| self.analysis.summarise(view, others);
-        let summaries = SummaryLookup::new(self.project, &self.summaries, &summarise, A::ASKS);
-        ask(&self.analysis, &Context { project: self.project, summaries })
+        self.state.ask(self.project, ask)
     }
 }
 

@@ -1,4 +1,4 @@
-//! `camfort-rs check PATH…`: from what was typed to a [`CheckTask`], and what the plan does with one file.
+//! `camfort-rs check PATH…`, and the task that it shares with `lint`: analyse a file, narrow the findings, apply fixes.
 
 use anyhow::bail;
 use clap::Args;
@@ -12,12 +12,12 @@ use super::run::{self, FileOutcome, OutputSettings, Task};
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
-use crate::analysis::Session;
 use crate::analysis::stencil::check::Require;
 use crate::analysis::stencil::{Check, CheckCounts, CheckOptions, CheckOutcome};
-use crate::diagnostics::counts::counted;
+use crate::analysis::{Analysis, Session};
+use crate::diagnostics::counts::{Additive, counted};
 use crate::diagnostics::edit;
-use crate::diagnostics::{Contents, Report};
+use crate::diagnostics::{Contents, Finding, Report, Severity};
 use crate::workspace::FileView;
 
 /// Closes the help of `check`.
@@ -48,7 +48,7 @@ pub struct CheckArguments {
     /// With --fix or --diff, also replace specifications that the code contradicts by inferred ones
     #[arg(long, requires = "mode")]
     pub unsafe_fixes: bool,
-    /// With --fix or --diff, also change the code where one change, and no other, makes it conform to its specification
+    /// With --fix or --diff, also change the code where a finding suggests exactly one replacement; review the result
     #[arg(long, requires = "mode", conflicts_with = "unsafe_fixes")]
     pub fix_code: bool,
     /// Report computations that lack a specification too: `all`, or `nontrivial` where it would say more than `pointed`
@@ -84,19 +84,66 @@ enum FixDestination {
     Filter,
 }
 
+/// The behaviour in which `check` and `lint` differ.
+pub trait Checker: Sync {
+    /// The analysis that produces the findings.
+    type Analysis: Analysis<Options: Clone, Outcome: Send>;
+    /// The counts for the closing sentence.
+    type Counts: Additive;
+    /// Returns the options of the analysis.
+    fn options(&self) -> <Self::Analysis as Analysis>::Options;
+    /// Changes the usual output settings.
+    fn adjust_output(&self, _settings: &mut OutputSettings) {}
+    /// Returns the findings and the counts of a file.
+    fn analyse(&self, session: &Session<'_, Self::Analysis>, view: &FileView<'_>) -> (Vec<Finding>, Self::Counts);
+    /// Prepares for printing the findings that remain after narrowing and fixing.
+    fn present(&self, _view: &FileView<'_>, findings: Vec<Finding>) -> Vec<Finding> {
+        findings
+    }
+    /// Returns the text that closes a run.
+    fn sentence(&self, summary: &Summary<Self::Counts>, output: &OutputSettings) -> String;
+}
+
+impl Checker for CheckOptions {
+    type Analysis = Check;
+    type Counts = CheckCounts;
+
+    fn options(&self) -> CheckOptions {
+        self.clone()
+    }
+
+    fn analyse(&self, session: &Session<'_, Check>, view: &FileView<'_>) -> (Vec<Finding>, CheckCounts) {
+        let CheckOutcome { findings, specifications: checked, holding } = session.analyse(view);
+        (findings, CheckCounts { checked, holding })
+    }
+
+    fn sentence(&self, summary: &Summary<CheckCounts>, _: &OutputSettings) -> String {
+        summary.sentence(&summary.counts.sentence())
+    }
+}
+
+/// The findings of a file that are to be reported, and its counts.
+struct CheckedFile<C> {
+    findings: Vec<Finding>,
+    counts: C,
+}
+
+/// The fixed text of a file, and the findings that remain in it.
+type FixedFile<'p, C> = (FileView<'p>, CheckedFile<C>);
+
 /// What a run is to do with each file.
 #[derive(Debug)]
-struct CheckTask {
+struct CheckTask<C> {
     mode: CheckMode,
     extent: FixScope,
-    options: CheckOptions,
+    checker: C,
     narrowing: FindingFilter,
     output_settings: OutputSettings,
 }
 
-impl CheckTask {
+impl<C: Checker> CheckTask<C> {
     /// What the arguments mean; an error when they contradict each other.
-    fn new(arguments: &CheckArguments, settings: &Settings) -> anyhow::Result<Self> {
+    fn new(checker: C, arguments: &CheckArguments, settings: &Settings) -> anyhow::Result<Self> {
         let from_stdin = arguments.paths.reads_stdin()?;
         let mode = match (arguments.diff, arguments.fix) {
             (true, _) => CheckMode::Edit(FixDestination::Diff),
@@ -108,21 +155,29 @@ impl CheckTask {
         let writes_files = mode == CheckMode::Edit(FixDestination::InPlace);
         let options = &arguments.output_options;
         let contents = Contents::Findings;
-        let output_settings = OutputSettings::new(options, settings, contents, prints_data, writes_files)?;
+        let mut output_settings = OutputSettings::new(options, settings, contents, prints_data, writes_files)?;
+        checker.adjust_output(&mut output_settings);
         let narrowing = FindingFilter::new(&arguments.narrowing, &arguments.paths)?;
         let extent = match (arguments.unsafe_fixes, arguments.fix_code) {
             (true, _) => FixScope::Unsafe,
             (false, true) => FixScope::Code,
             (false, false) => FixScope::Safe,
         };
-        Ok(CheckTask { mode, extent, options: settings.check_options(), narrowing, output_settings })
+        Ok(CheckTask { mode, extent, checker, narrowing, output_settings })
     }
 
     /// What is to be reported of a file.
-    fn analyse(&self, session: &Session<'_, Check>, view: &FileView<'_>) -> CheckOutcome {
-        let mut result = session.analyse(view);
-        self.options.stencils.levels.apply(&mut result.findings);
+    fn analyse(&self, session: &Session<'_, C::Analysis>, view: &FileView<'_>) -> CheckedFile<C::Counts> {
+        let (findings, counts) = self.checker.analyse(session, view);
+        let mut result = CheckedFile { findings, counts };
+        let output = &self.output_settings.output;
+        output.levels.apply(&mut result.findings);
         self.narrowing.apply(view.path(), view.texts(), &mut result.findings);
+        if self.extent == FixScope::Code && output.lowest_severity > Severity::Note {
+            // The code is not changed on the strength of a note that the user does not see.
+            let notes = result.findings.iter_mut().filter(|finding| finding.severity == Severity::Note);
+            notes.for_each(|note| note.suggestions.clear());
+        }
         result
     }
 
@@ -130,15 +185,15 @@ impl CheckTask {
     fn fix<'p>(
         &self,
         edit: FixDestination,
-        session: &Session<'p, Check>,
+        session: &Session<'p, C::Analysis>,
         view: &FileView<'_>,
-        result: &CheckOutcome,
-        outcome: &mut FileOutcome<CheckCounts>,
-    ) -> anyhow::Result<Option<(FileView<'p>, CheckOutcome)>> {
-        let check = |text: &[u8]| session.analyse(&session.project().view(view.path(), text)).findings;
+        result: &CheckedFile<C::Counts>,
+        outcome: &mut FileOutcome<C::Counts>,
+    ) -> anyhow::Result<Option<FixedFile<'p, C::Counts>>> {
+        let check = |text: &[u8]| self.checker.analyse(session, &session.project().view(view.path(), text)).0;
         let changes = FileFixes::new(self.extent, view, &result.findings, &check);
         let (path, bytes) = (view.path(), view.bytes());
-        outcome.summary.counts.other_fixes = changes.others;
+        outcome.summary.other_fixes = changes.others;
         if changes.lines.is_empty() {
             if edit == FixDestination::Filter {
                 outcome.data = bytes.to_vec();
@@ -175,15 +230,15 @@ impl CheckTask {
     }
 }
 
-impl Task for CheckTask {
-    type Analysis = Check;
-    type Counts = CheckCounts;
+impl<C: Checker> Task for CheckTask<C> {
+    type Analysis = C::Analysis;
+    type Counts = C::Counts;
 
-    fn options(&self) -> CheckOptions {
-        self.options.clone()
+    fn options(&self) -> <C::Analysis as Analysis>::Options {
+        self.checker.options()
     }
 
-    fn act(&self, session: &Session<'_, Check>, view: &FileView<'_>) -> FileOutcome<CheckCounts> {
+    fn act(&self, session: &Session<'_, C::Analysis>, view: &FileView<'_>) -> FileOutcome<C::Counts> {
         let mut outcome = FileOutcome::default();
         let result = self.analyse(session, view);
         let mut left = None;
@@ -193,12 +248,11 @@ impl Task for CheckTask {
                 Err(error) => outcome.failures.push(format!("{error:#}")),
             }
         }
-        let (view, result) = match &left {
-            Some((view, left)) => (view, left.clone()),
-            None => (view, result),
-        };
-        let CheckOutcome { findings, specifications: checked, holding } = result;
-        outcome.summary.add(&Summary::new(view, CheckCounts { checked, holding, other_fixes: 0 }));
+        let (fixed_view, remaining) = left.unzip();
+        let view = fixed_view.as_ref().unwrap_or(view);
+        let CheckedFile { findings, counts } = remaining.unwrap_or(result);
+        outcome.summary.add(&Summary::new(view, counts));
+        let findings = self.checker.present(view, findings);
         let report = Report::of_findings(view.path(), Some(view.texts()), findings);
         outcome.report = self.output_settings.output.render(report);
         outcome
@@ -208,7 +262,7 @@ impl Task for CheckTask {
         &self.output_settings
     }
 
-    fn closing(&self, summary: &Summary<CheckCounts>, failed: bool) -> String {
+    fn closing(&self, summary: &Summary<C::Counts>, failed: bool) -> String {
         let files = counted(summary.changed_files, "file");
         let edit_line = match self.mode {
             CheckMode::Report | CheckMode::Edit(FixDestination::Filter) => String::new(),
@@ -217,11 +271,11 @@ impl Task for CheckTask {
             CheckMode::Edit(FixDestination::InPlace) => format!("{files} fixed"),
             CheckMode::Edit(FixDestination::Diff) => format!("{files} would be fixed"),
         };
-        let others = match summary.counts.other_fixes {
+        let others = match summary.other_fixes {
             0 => String::new(),
             count => format!("{} could be fixed with --unsafe-fixes", counted(count, "finding")),
         };
-        let mut lines = vec![summary.sentence(&summary.counts.sentence()), others, edit_line];
+        let mut lines = vec![self.checker.sentence(summary, &self.output_settings), others, edit_line];
         lines.retain(|line| !line.is_empty());
         lines.join("\n")
     }
@@ -229,10 +283,19 @@ impl Task for CheckTask {
 
 /// Runs the command.
 pub fn run(arguments: &CheckArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+    run_checker(arguments, Settings::check_options, terminal)
+}
+
+/// Runs a command that has the options of `check`, with the checker that `checker` builds from the settings.
+pub fn run_checker<C: Checker>(
+    arguments: &CheckArguments,
+    checker: impl FnOnce(&Settings) -> C,
+    terminal: &mut Terminal,
+) -> anyhow::Result<Exit> {
     let CheckArguments { paths, source, output_options, .. } = arguments;
     let flags = Flags { require: arguments.require, ..run::flags(paths, source, output_options) };
     let settings = run::settings(flags, paths, source)?;
-    let plan = CheckTask::new(arguments, &settings)?;
+    let plan = CheckTask::new(checker(&settings), arguments, &settings)?;
     let exit = run::run(&plan, settings, paths, output_options, false, terminal)?;
     if let Some(sentence) = plan.narrowing.close(exit == Exit::Failure)?
         && !output_options.quiet

@@ -8,15 +8,17 @@ use super::check::{CHECK_EXAMPLES, CheckArguments};
 use super::guard::{GUARD_EXAMPLES, GuardArguments};
 use super::infer::{INFER_EXAMPLES, InferArguments};
 use super::inputs::{INPUTS_EXAMPLES, InputsArguments};
+use super::lint::{LINT_EXAMPLES, LintArguments};
 use super::requires::{REQUIRES_EXAMPLES, RequiresArguments};
 use super::server::ServerArguments;
 use super::shapes::{SHAPES_EXAMPLES, ShapesArguments};
 use super::survey::arguments::{SURVEY_EXAMPLES, SurveyArguments};
 
-/// Infers the shape of array accesses in Fortran programs and writes it down as comments
+/// Finds array bugs in Fortran programs. Start with `camfort-rs lint`
 ///
-/// camfort-rs reads Fortran (fixed and free form, FORTRAN 77 to Fortran 2023), finds the assignments that read arrays
-/// in loops, and states for each array which neighbours are read: `!= stencil readOnce, centered(depth=1, dim=1) :: a`.
+/// `camfort-rs lint` checks the Fortran files in the current directory (fixed and free form, FORTRAN 77 to Fortran
+/// 2023). It needs no annotations, configuration or build. To protect correct code from later mistakes, `infer` records
+/// the neighbours that each statement reads in a comment, and `guard` checks changes of array layouts.
 #[derive(Parser, Debug)]
 #[command(name = "camfort-rs", bin_name = "camfort-rs", version, max_term_width = 100, subcommand_required = true)]
 pub struct Arguments {
@@ -28,6 +30,12 @@ pub struct Arguments {
 /// The commands. The hidden ones are the names that CamFort gives them.
 #[derive(Subcommand, Debug)]
 pub enum Command {
+    /// Find array bugs, with no annotations or configuration
+    ///
+    /// Runs all rule families in one pass, and verifies the specifications that are present. An error is wrong whenever
+    /// the statement is reached. A warning contradicts strong evidence in the code. A note is worth a look in a review.
+    #[command(after_help = LINT_EXAMPLES)]
+    Lint(LintArguments),
     /// Infer specifications and insert them as comments above their statements
     ///
     /// Files are changed in place unless --diff, --report or --output is given. Only comment lines are added: every

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::diagnostics::edit::{self, LineChange};
 use crate::diagnostics::{Finding, Severity, Suggestion};
-use crate::source::SourceText;
+use crate::source::{SourceForm, SourceText};
 use crate::workspace::FileView;
 
 /// Which changes are made.
@@ -40,7 +40,8 @@ impl FileFixes {
     pub fn new(extent: FixScope, view: &FileView<'_>, findings: &[Finding], check: &Recheck<'_>) -> FileFixes {
         let mut repairs = if extent == FixScope::Code { repairs(view, findings) } else { BTreeMap::new() };
         let line_change = |(line, parts): (&u32, &BTreeSet<Repair>)| repaired_line(view.texts().root(), *line, parts);
-        let proposed: Vec<LineChange> = repairs.iter().map(line_change).collect();
+        let proposed: Vec<LineChange> =
+            repairs.iter().map(line_change).filter(|change| keeps_columns(view, change)).collect();
         let in_code = without_new_errors(view, &proposed, check);
         repairs.retain(|line, _| in_code.binary_search_by_key(line, |change| change.first_line).is_ok());
         let of_finding = |finding: &Finding| match (&finding.fix, extent) {
@@ -91,12 +92,14 @@ fn without_new_errors(view: &FileView<'_>, lines: &[LineChange], check: &Recheck
     kept
 }
 
-/// The one change of the code that a finding suggests.
-fn only_suggestion(finding: &Finding) -> Option<&Suggestion> {
-    match &finding.suggestions[..] {
-        [only] => Some(only),
-        _ => None,
-    }
+/// Whether a repaired line moves no text across the last column of fixed form. A compiler ignores the text after that
+/// column without a message.
+fn keeps_columns(view: &FileView<'_>, change: &LineChange) -> bool {
+    let source = &view.tree().source;
+    let Some(columns) = source.columns.filter(|_| source.form == SourceForm::Fixed) else { return true };
+    let old = view.texts().root().line(change.first_line);
+    let fits = |line: &[u8]| line.trim_ascii_end().len() <= columns as usize;
+    change.lines.iter().all(|new| new.len() == old.len() || (fits(old) && fits(new)))
 }
 
 /// A part of a line, in characters from 1, and what should stand there.
@@ -106,7 +109,7 @@ type Repair = (u32, u32, String);
 /// don't touch each other.
 fn repairs(view: &FileView<'_>, findings: &[Finding]) -> BTreeMap<u32, BTreeSet<Repair>> {
     let mut lines: BTreeMap<u32, BTreeSet<Repair>> = BTreeMap::new();
-    for Suggestion { location, replacement } in findings.iter().filter_map(only_suggestion) {
+    for Suggestion { location, replacement } in findings.iter().filter_map(Finding::replacement) {
         let (start, end) = (location.start, location.end);
         if location.path == view.path() && start.line == end.line {
             lines.entry(start.line).or_default().insert((start.column, end.column, replacement.clone()));
@@ -118,7 +121,7 @@ fn repairs(view: &FileView<'_>, findings: &[Finding]) -> BTreeMap<u32, BTreeSet<
 }
 
 fn is_repaired(finding: &Finding, repairs: &BTreeMap<u32, BTreeSet<Repair>>) -> bool {
-    only_suggestion(finding).is_some_and(|Suggestion { location, replacement }| {
+    finding.replacement().is_some_and(|Suggestion { location, replacement }| {
         let repair = (location.start.column, location.end.column, replacement.clone());
         repairs.get(&location.start.line).is_some_and(|parts| parts.contains(&repair))
     })

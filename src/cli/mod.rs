@@ -23,6 +23,7 @@ mod flags;
 mod guard;
 mod infer;
 mod inputs;
+mod lint;
 mod man;
 mod narrowing;
 mod process;
@@ -89,6 +90,7 @@ fn answer(answer: &clap::Error, terminal: &mut Terminal) -> Exit {
 /// What the commands give back: `Err` is for what stops the whole run.
 fn execute(command: Command, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     match command {
+        Command::Lint(arguments) => lint::run(&arguments, terminal),
         Command::Infer(arguments) | Command::StencilsSynth(arguments) => infer::run(&arguments, terminal),
         Command::StencilsInfer(arguments) => infer::run(&InferArguments { report: true, ..arguments }, terminal),
         Command::Check(arguments) | Command::StencilsCheck(arguments) => check::run(&arguments, terminal),

@@ -18,6 +18,7 @@ use super::flags::Flags;
 use super::terminal::Terminal;
 use crate::analysis::RULES;
 use crate::analysis::inputs::{InputOptions, split};
+use crate::analysis::lint::LintOptions;
 use crate::analysis::preconditions::{FailureOptions, FatalProcedure};
 use crate::analysis::requires::RequireOptions;
 use crate::analysis::shapes::ShapeOptions;
@@ -176,6 +177,11 @@ impl Settings {
     pub fn require_options(&self) -> RequireOptions {
         let StencilOptions { solver, rules, levels, .. } = self.stencils.clone();
         RequireOptions { solver, failures: self.failures.clone(), rules, levels }
+    }
+
+    /// Returns the options of `lint`.
+    pub fn lint_options(&self) -> LintOptions {
+        LintOptions { check: self.check_options(), shapes: self.shape_options(), requires: self.require_options() }
     }
 
     /// What `inputs` is asked.

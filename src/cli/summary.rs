@@ -15,6 +15,8 @@ pub struct Summary<C> {
     not_understood: usize,
     /// Files that were changed, or would be.
     pub changed_files: usize,
+    /// Findings that only `--unsafe-fixes` would remove.
+    pub other_fixes: usize,
     /// Findings. (Of one file there are none here: the document knows which are new.)
     pub findings: FindingCounts,
     /// What the analysis counts.
@@ -34,6 +36,7 @@ impl<C: Additive> Summary<C> {
         self.statements += other.statements;
         self.not_understood += other.not_understood;
         self.changed_files += other.changed_files;
+        self.other_fixes += other.other_fixes;
         self.counts.add(&other.counts);
     }
 

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use serde::Serialize;
 use serde_json::value::RawValue;
 
+use super::counts::capitalised;
 use super::edit::LineChange;
 use super::rule::{Rule, Severity};
 use crate::source::{LineColumn, SourceTexts, Span};
@@ -26,14 +27,22 @@ impl Location {
         let (path, start, end) = texts.locate(span);
         Location { path: path.to_path_buf(), start, end }
     }
+
+    /// Whether `other` lies within this location. Equal locations enclose each other.
+    pub fn encloses(&self, other: &Location) -> bool {
+        self.path == other.path && self.start <= other.start && other.end <= self.end
+    }
 }
 
 /// Something to report about the code.
+///
+/// An analysis starts with [`Finding::new`] and adds the suspect token ([`Finding::blame`]), the evidence
+/// ([`Finding::cite`], [`Finding::remark`]) and advice ([`Finding::replace`], [`Finding::help`]).
 #[derive(Clone, Debug)]
 pub struct Finding {
     /// The rule.
     pub rule: &'static Rule,
-    /// How much it matters: what the rule says, unless the configuration says otherwise.
+    /// The rule's default, unless the configuration changes it. An analysis may lower it where the evidence is weaker.
     pub severity: Severity,
     /// Where.
     pub location: Location,
@@ -43,6 +52,10 @@ pub struct Finding {
     pub marks: Vec<Mark>,
     /// Further sentences, and what was inferred.
     pub notes: Vec<Note>,
+    /// Advice on how to remove the fault, in the imperative and in lower case: `use 'a(i+1)'`.
+    pub help: Option<String>,
+    /// Further locations with the same fault, whose findings were merged into this one.
+    pub repeats: Vec<Location>,
     /// Changes of the code, each of which would be enough, the likeliest first. None is certain: a person chooses.
     pub suggestions: Vec<Suggestion>,
     /// A change of comment lines that removes the finding.
@@ -65,10 +78,58 @@ impl Finding {
             message: message.into(),
             marks: Vec::new(),
             notes: Vec::new(),
+            help: None,
+            repeats: Vec::new(),
             suggestions: Vec::new(),
             fix: None,
             records: Vec::new(),
             cause: None,
+        }
+    }
+
+    /// Marks the text that is wrong.
+    pub fn blame(&mut self, location: Location, label: impl Into<String>) {
+        let position = self.marks.iter().take_while(|mark| mark.is_primary).count();
+        self.marks.insert(position, Mark { location, label: label.into(), is_primary: true });
+    }
+
+    /// Marks evidence, such as a declaration or a twin statement.
+    pub fn cite(&mut self, location: Location, label: impl Into<String>) {
+        self.marks.push(Mark { location, label: label.into(), is_primary: false });
+    }
+
+    /// Sets the `help:` line.
+    pub fn help(&mut self, text: impl Into<String>) {
+        self.help = Some(text.into());
+    }
+
+    /// Proposes the one change of the code that removes the fault. The `help:` line shows it, editors offer it as a
+    /// quick fix, and `--fix-code` applies it. The location must not lie in the expansion of a macro.
+    pub fn replace(&mut self, location: Location, replacement: impl Into<String>) {
+        let replacement = replacement.into();
+        self.help(format!("use '{replacement}'"));
+        self.suggestions = vec![Suggestion { location, replacement }];
+    }
+
+    /// Records further locations with the same fault, and lists their lines in a remark.
+    pub fn add_repeats(&mut self, locations: Vec<Location>) {
+        let mut lines: Vec<String> = locations.iter().map(|location| location.start.line.to_string()).collect();
+        lines.dedup();
+        let noun = if lines.len() == 1 { "line" } else { "lines" };
+        self.remark(format!("This occurs {} more times, in {noun} {}", locations.len(), lines.join(", ")));
+        self.repeats.extend(locations);
+    }
+
+    /// Returns the first location that is marked as wrong, or else the location of the finding.
+    pub fn suspect(&self) -> &Location {
+        self.marks.iter().find(|mark| mark.is_primary).map_or(&self.location, |mark| &mark.location)
+    }
+
+    /// Returns the suggested change of the code if there is exactly one.
+    pub fn replacement(&self) -> Option<&Suggestion> {
+        match &self.suggestions[..] {
+            [only] => Some(only),
+            _ => None,
         }
     }
 
@@ -114,6 +175,7 @@ impl Finding {
         sentences.extend(primary.map(|mark| format!("{} {}", place(&mark.location), mark.label)));
         sentences.extend(self.remarks().map(str::to_owned));
         sentences.extend(self.inferred().map(|text| format!("Inferred: {text}")));
+        sentences.extend(self.help.as_deref().map(capitalised));
         sentences.retain(|sentence| !sentence.is_empty());
         // What is quoted from the source may hold anything, and a line is a line.
         sentences.join("; ").replace(char::is_control, " ")

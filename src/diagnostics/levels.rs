@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use globset::{GlobBuilder, GlobMatcher};
 
-use super::{Finding, Level, Rule, paths};
+use super::{Finding, Level, Rule, Severity, paths};
 
 /// The rules whose level is not their own.
 #[derive(Clone, Debug, Default)]
@@ -68,8 +68,10 @@ impl Levels {
     pub fn turn_on(&mut self, rule: &'static Rule) {
         let own = if rule.level == Level::Off { Level::Warning } else { rule.level };
         let of_files = self.in_files.iter_mut().filter_map(|files| files.levels.get_mut(rule));
-        let everywhere = self.everywhere.entry(rule).or_insert(own);
-        of_files.chain([everywhere]).filter(|level| **level == Level::Off).for_each(|level| *level = own);
+        if rule.level == Level::Off {
+            self.everywhere.entry(rule).or_insert(own);
+        }
+        of_files.chain(self.everywhere.get_mut(rule)).filter(|level| **level == Level::Off).for_each(|level| *level = own);
     }
 
     /// The level of a rule in a file. What was asked for by an option is no longer off.
@@ -77,6 +79,11 @@ impl Levels {
         let is_asked = rule.level == Level::Off && !rule.options.is_empty();
         let own = if is_asked { Level::Error } else { rule.level };
         self.configured(rule, path).unwrap_or(own)
+    }
+
+    /// Whether at least one of the rules is not turned off in a file.
+    pub fn is_any_on(&self, rules: &[&'static Rule], path: &Path) -> bool {
+        rules.iter().any(|&rule| self.level(rule, path) != Level::Off)
     }
 
     /// Whether a level was asked for in a file.
@@ -94,12 +101,14 @@ impl Levels {
     }
 
     /// All findings pass through here before they are counted or printed: those of rules that are off are taken out,
-    /// and of rules that the configuration speaks of the others get the severity that it asks for.
+    /// and of rules that the configuration speaks of the others get the severity that it asks for. A finding that its
+    /// analysis lowered to a note, because the evidence is weak, remains a note.
     pub fn apply(&self, findings: &mut Vec<Finding>) {
         findings.retain_mut(|finding| {
             let Some(severity) = self.level(finding.rule, &finding.location.path).severity() else { return false };
             let is_configured = self.configured(finding.rule, &finding.location.path).is_some();
-            if is_configured || finding.rule.level == Level::Off {
+            let is_weak = finding.severity == Severity::Note && finding.rule.level > Level::Note;
+            if (is_configured || finding.rule.level == Level::Off) && !is_weak {
                 finding.severity = severity;
             }
             true
@@ -110,7 +119,7 @@ impl Levels {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::diagnostics::{Location, Severity, rules};
+    use crate::diagnostics::{Location, rules};
     use crate::source::LineColumn;
 
     #[test]

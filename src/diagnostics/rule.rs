@@ -135,8 +135,8 @@ pub struct Rule {
 }
 
 impl Rule {
-    /// What most rules have in common: specifications are looked at by `infer` and `check`. (The names and texts are
-    /// each rule's own.)
+    /// What most rules have in common: specifications are looked at by `infer`, `check` and `lint`. (The names and
+    /// texts are each rule's own.)
     pub const DEFAULT: Rule = Rule {
         code: "",
         name: "",
@@ -144,7 +144,7 @@ impl Rule {
         explanation: "",
         breaks: Example::File(""),
         keeps: Example::File(""),
-        commands: &["check", "infer"],
+        commands: &["check", "infer", "lint"],
         options: &[],
         fix: None,
         is_fix_safe: false,

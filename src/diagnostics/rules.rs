@@ -210,7 +210,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    commands: &["check", "guard"],
+    commands: &["check", "guard", "lint"],
     is_silenceable: false,
     ..Rule::DEFAULT
 };

@@ -26,6 +26,7 @@ fn diagnostic(finding: &Finding, path: &Path, uri: &Uri, places: &PositionMap<'_
     sentences.extend(primary.filter(|mark| !mark.label.is_empty()).map(|mark| capitalised(&mark.label)));
     sentences.extend(finding.remarks().map(str::to_owned));
     sentences.extend(finding.inferred().map(|text| format!("Inferred: {text}")));
+    sentences.extend(finding.help.as_deref().map(capitalised));
     let related = finding.marks.iter().filter(|mark| here(&mark.location) && !mark.label.is_empty());
     let related = related.map(|mark| DiagnosticRelatedInformation {
         location: PlaceOfFile { uri: uri.clone(), range: places.range(&mark.location) },

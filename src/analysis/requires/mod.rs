@@ -19,5 +19,5 @@ mod tests;
 pub use analysis::{RequireOptions, Requires, RequiresOutcome};
 pub use counts::RequirementCounts;
 pub use entry::{ArgumentRecord, ProcedureRequirements, RequirementsEntry};
-pub use rules::REQUIREMENT_UNDOCUMENTED;
+pub use rules::{CALL_ALWAYS_FAILS, REQUIREMENT_UNDOCUMENTED};
 pub use schema::schema;

@@ -12,6 +12,7 @@ const OF_REQUIREMENTS: Rule = Rule { commands: &["requires"], ..Rule::DEFAULT };
 pub static CALL_ALWAYS_FAILS: Rule = Rule {
     code: "R001",
     name: "call-always-fails",
+    commands: &["requires", "lint"],
     explanation: "Whenever this call is reached, the procedure that is called stops the program: what it needs of its \
         arguments and of variables of modules and COMMON blocks can't be true together, by what is assigned and asked \
         before. A call under a condition of a procedure that only checks and reports (it has no result, and changes \

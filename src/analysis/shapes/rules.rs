@@ -21,7 +21,7 @@ pub const ALL: &[&Rule] = &[
 ];
 
 /// What these rules have in common.
-const OF_SHAPES: Rule = Rule { commands: &["shapes"], ..Rule::DEFAULT };
+const OF_SHAPES: Rule = Rule { commands: &["shapes", "lint"], ..Rule::DEFAULT };
 
 /// A001.
 pub static SHAPES_DIFFER: Rule = Rule {

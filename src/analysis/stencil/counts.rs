@@ -12,15 +12,12 @@ pub struct CheckCounts {
     pub checked: usize,
     /// Those of them that hold.
     pub holding: usize,
-    /// Findings that could be removed by other fixes than those that were asked for.
-    pub other_fixes: usize,
 }
 
 impl Additive for CheckCounts {
     fn add(&mut self, other: &Self) {
         self.checked += other.checked;
         self.holding += other.holding;
-        self.other_fixes += other.other_fixes;
     }
 }
 

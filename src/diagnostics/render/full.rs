@@ -71,6 +71,9 @@ fn render_finding(finding: &Finding, texts: Option<&SourceTexts>, palette: &Pale
     for text in finding.inferred() {
         group = group.element(Level::NOTE.with_name("inferred").message(text));
     }
+    if let Some(text) = &finding.help {
+        group = group.element(Level::HELP.message(printable(text)));
+    }
     let text = palette.renderer().render(&[group]);
     // The renderer shows the control characters of ASCII; those of Latin 1 command some terminals too.
     let text = text.replace(|c: char| ('\u{80}'..='\u{9f}').contains(&c), "\u{FFFD}");

@@ -275,6 +275,9 @@ pub struct FindingRecord<'f, W> {
     message: &'f str,
     /// Further sentences.
     notes: Vec<&'f str>,
+    /// Advice on how to remove the fault.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    help: Option<&'f str>,
     witness: Option<W>,
     /// Other places that are part of it, those to blame first.
     related: Vec<RelatedRecord<'f>>,
@@ -293,6 +296,10 @@ impl<'f> FindingRecord<'f, &'f RawValue> {
         let Finding { rule, severity, location, message, marks, suggestions, fix, records, .. } = finding;
         let file = &location.path;
         let witness = records.iter().find(|record| record.name == DataRecord::WITNESS);
+        let repeats = finding.repeats.iter().map(|location| RelatedRecord::repeat(location, file));
+        let mut related: Vec<_> = marks.iter().map(|mark| RelatedRecord::new(mark, file)).collect();
+        let blamed = marks.iter().take_while(|mark| mark.is_primary).count();
+        related.splice(blamed..blamed, repeats);
         FindingRecord {
             code: rule.code,
             name: rule.name,
@@ -301,8 +308,9 @@ impl<'f> FindingRecord<'f, &'f RawValue> {
             span: SpanRecord::within(file, location),
             message,
             notes: finding.remarks().collect(),
+            help: finding.help.as_deref(),
             witness: witness.map(|record| record.json.as_ref()),
-            related: marks.iter().map(|mark| RelatedRecord::new(mark, file)).collect(),
+            related,
             inferred: finding.inferred().collect(),
             repairs: suggestions.iter().map(|suggestion| RepairRecord::new(suggestion, file)).collect(),
             fix: fix.as_ref().and_then(FixRecord::new),
@@ -340,6 +348,10 @@ struct RelatedRecord<'f> {
 impl<'f> RelatedRecord<'f> {
     fn new(mark: &'f Mark, file: &Path) -> Self {
         RelatedRecord { span: SpanRecord::within(file, &mark.location), label: &mark.label, to_blame: mark.is_primary }
+    }
+
+    fn repeat(location: &Location, file: &Path) -> Self {
+        RelatedRecord { span: SpanRecord::within(file, location), label: "also here", to_blame: true }
     }
 }
 

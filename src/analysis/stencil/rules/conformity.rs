@@ -273,7 +273,7 @@ subroutine step(g, b, n)
 end subroutine
 ",
     ),
-    commands: &["check"],
+    commands: &["check", "lint"],
     ..Rule::DEFAULT
 };
 
@@ -289,7 +289,7 @@ pub static MISSING_SPECIFICATION: Rule = Rule {
     keeps: Example::File(SPECIFIED_LOOP),
     fix: Some("Insert the inferred specification"),
     is_fix_safe: true,
-    commands: &["check"],
+    commands: &["check", "lint"],
     options: &["--require", "all"],
     ..Rule::DEFAULT
 };

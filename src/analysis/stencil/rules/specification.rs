@@ -274,6 +274,6 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    commands: &["check"],
+    commands: &["check", "lint"],
     ..Rule::DEFAULT
 };

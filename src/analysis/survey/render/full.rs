@@ -5,6 +5,7 @@ use std::fmt::Write;
 use super::outline::{LevelOfDetail, TOTAL, parts};
 use super::tables::{SHAPES, StudyTables, Table, percentage};
 use crate::analysis::survey::Study;
+use crate::diagnostics::counts::grouped;
 
 /// So many shapes stand in a summary.
 const SHAPES_IN_SUMMARY: usize = 5;
@@ -99,19 +100,6 @@ fn table_text(table: &Table) -> String {
 /// The percentage of a whole, with two decimals.
 pub(super) fn percent(count: u64, whole: u64) -> String {
     format!("{:.2}", percentage(count, whole))
-}
-
-/// A number with its thousands apart: 1,234,567.
-pub(super) fn grouped(number: u64) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (at, digit) in digits.chars().enumerate() {
-        if at > 0 && (digits.len() - at).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
 }
 
 /// Cells in columns that are as wide as they must be.

@@ -10,12 +10,13 @@ use minijinja::value::Serde;
 use minijinja::{Environment, Value, context};
 use serde_json::json;
 
-use super::full::{grouped, percent};
+use super::full::percent;
 use super::outline::{Heading, TOTAL, parts};
 use super::picture::{Picture, picture};
 use super::tables::{Hypothesis, REST_OF_SHAPES, SHAPES, StudyTables, Table, TableRow};
 use crate::analysis::survey::Study;
 use crate::analysis::survey::places::FirstOccurrences;
+use crate::diagnostics::counts::grouped;
 
 /// The template.
 const PAGE: &str = include_str!("page.html");

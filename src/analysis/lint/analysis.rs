@@ -1,0 +1,108 @@
+//! The analysis `lint`, file by file.
+
+use std::collections::BTreeSet;
+
+use super::{flood, local};
+use crate::analysis::requires::{CALL_ALWAYS_FAILS, RequireOptions, Requires};
+use crate::analysis::shapes::{ShapeOptions, Shapes};
+use crate::analysis::stencil::{Check, CheckOptions};
+use crate::analysis::{Analysis, AnalysisState, Context};
+use crate::diagnostics::{Finding, Levels, Registry, Rule};
+use crate::workspace::{Asks, FileView, SummaryLookup};
+
+/// The options of the analyses that `lint` combines.
+#[derive(Clone, Debug)]
+pub struct LintOptions {
+    /// For the S rules. Its registry and levels also apply to the file-local rules.
+    pub check: CheckOptions,
+    /// For the A rules.
+    pub shapes: ShapeOptions,
+    /// For R001.
+    pub requires: RequireOptions,
+}
+
+/// The result of `lint` for one file.
+#[derive(Debug)]
+pub struct LintOutcome {
+    /// The findings in source order, with their configured severities. No token has findings of two rules.
+    pub findings: Vec<Finding>,
+    /// The number of specifications in the file's comments.
+    pub specifications: usize,
+}
+
+/// Runs all rule families on one syntax tree of each file. A family is skipped if all its rules are turned off.
+pub struct Lint {
+    check: AnalysisState<Check>,
+    shapes: AnalysisState<Shapes>,
+    requires: AnalysisState<Requires>,
+    registry: Registry,
+    levels: Levels,
+}
+
+impl Analysis for Lint {
+    const NAME: &'static str = "lint";
+    /// Each family registers its own rules.
+    const RULES: &'static [&'static Rule] = &[];
+    const ASKS: Option<Asks> = Shapes::ASKS;
+    type Options = LintOptions;
+    /// The combined analyses store their own summaries.
+    type Summary = ();
+    type Outcome = LintOutcome;
+
+    fn new(options: LintOptions) -> Self {
+        let LintOptions { check, shapes, requires } = options;
+        Lint {
+            registry: check.stencils.rules,
+            levels: check.stencils.levels.clone(),
+            check: AnalysisState::new(check),
+            shapes: AnalysisState::new(shapes),
+            requires: AnalysisState::new(requires),
+        }
+    }
+
+    /// Computes both interprocedural summaries from one syntax tree. Otherwise each analysis would parse the file of a
+    /// callee for itself.
+    fn summarise(&self, view: &FileView<'_>, _: &SummaryLookup<'_, ()>) {
+        self.shapes.summarise(view);
+        self.requires.summarise(view);
+    }
+
+    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> LintOutcome {
+        let checked = self.check.analyse(view);
+        let mut findings = checked.findings;
+        findings.extend(self.interprocedural_findings(view, context));
+        findings.extend(local::findings(view, self.registry, &self.levels));
+        self.levels.apply(&mut findings);
+        let mut findings = flood::one_rule_per_token(view.tree(), without_copies(findings));
+        findings.sort_by(|left, right| (&left.location, left.rule).cmp(&(&right.location, right.rule)));
+        LintOutcome { findings, specifications: checked.specifications }
+    }
+}
+
+impl Lint {
+    /// Returns the findings of the families that follow calls into other files. The front end's findings are included
+    /// once for each family.
+    pub fn interprocedural_findings(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> Vec<Finding> {
+        let needs_shapes = self.levels.is_any_on(Shapes::RULES, view.path());
+        let needs_requires = self.levels.is_any_on(&[&CALL_ALWAYS_FAILS], view.path());
+        if needs_shapes && needs_requires {
+            context.summaries.of_view(view);
+        }
+        let mut findings = Vec::new();
+        if needs_shapes {
+            findings.extend(self.shapes.analyse(view).findings);
+        }
+        if needs_requires {
+            findings.extend(self.requires.analyse(view).findings);
+        }
+        findings.retain(|finding| finding.rule.is_reported_by(Self::NAME));
+        findings
+    }
+}
+
+/// Keeps the first of equal findings. Every analysis reports the faults of the source text and of `allow` comments.
+fn without_copies(mut findings: Vec<Finding>) -> Vec<Finding> {
+    let mut seen = BTreeSet::new();
+    findings.retain(|finding| seen.insert((finding.rule, finding.location.clone(), finding.text())));
+    findings
+}

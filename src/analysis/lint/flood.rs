@@ -1,0 +1,91 @@
+//! Flood control for all rule families: one fault should not produce many findings.
+//!
+//! The two steps are separate because [`merge_repeats`] must come last. A baseline, `--since` and fixes apply to single
+//! findings; otherwise a new occurrence could hide in a known group.
+
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use crate::diagnostics::{Finding, Location, rules};
+use crate::syntax::Tree;
+
+/// More findings than this, of one rule about the same names in one file, become one finding.
+const MAX_REPEATS: usize = 5;
+
+/// Where several rules object to one token, keeps only the findings of the most certain rule.
+///
+/// The higher severity is the more certain one, and then a finding that knows the replacement. The order of `findings`
+/// decides a tie. A mark that encloses another one, as `a(i,j)` encloses `j`, refers to the same token unless it covers
+/// a whole statement. A finding that carries the fix of a specification is always kept.
+pub fn one_rule_per_token(tree: &Tree, findings: Vec<Finding>) -> Vec<Finding> {
+    let statements: LazyCell<BTreeSet<Location>, _> = LazyCell::new(|| {
+        tree.statements.iter().map(|statement| Location::from_span(&tree.source.texts, statement.span)).collect()
+    });
+    let is_part = |inner: &Location, outer: &Location| outer.encloses(inner) && !statements.contains(outer);
+    let mut by_line: BTreeMap<(&Path, u32), Vec<usize>> = BTreeMap::new();
+    for (index, finding) in findings.iter().enumerate().filter(|(_, finding)| marks_a_token(finding)) {
+        let token = finding.suspect();
+        by_line.entry((&token.path, token.start.line)).or_default().push(index);
+    }
+    let mut is_kept = vec![true; findings.len()];
+    for mut indices in by_line.into_values() {
+        indices.sort_by_key(|&index| {
+            std::cmp::Reverse((findings[index].severity, findings[index].replacement().is_some()))
+        });
+        let mut kept: Vec<&Finding> = Vec::new();
+        for index in indices {
+            let (finding, token) = (&findings[index], findings[index].suspect());
+            let is_rival = |other: &&Finding| {
+                other.rule != finding.rule && (is_part(token, other.suspect()) || is_part(other.suspect(), token))
+            };
+            if finding.fix.is_none() && kept.iter().any(is_rival) {
+                is_kept[index] = false;
+            } else {
+                kept.push(finding);
+            }
+        }
+    }
+    findings.into_iter().zip(is_kept).filter_map(|(finding, is_kept)| is_kept.then_some(finding)).collect()
+}
+
+/// Merges each large group of findings into its first finding, which then lists the other locations.
+///
+/// A group shares the rule, the severity, the file and the names that the message quotes. Findings that quote no name
+/// are never merged.
+pub fn merge_repeats(findings: Vec<Finding>) -> Vec<Finding> {
+    let mut groups: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+    for (index, finding) in findings.iter().enumerate().filter(|(_, finding)| is_about_code(finding)) {
+        let names = quoted_names(&finding.message);
+        if !names.is_empty() {
+            groups.entry((finding.rule, finding.severity, &finding.location.path, names)).or_default().push(index);
+        }
+    }
+    let floods: Vec<Vec<usize>> = groups.into_values().filter(|group| group.len() > MAX_REPEATS).collect();
+    let mut findings: Vec<Option<Finding>> = findings.into_iter().map(Some).collect();
+    for group in floods {
+        let others: Vec<Finding> = group[1..].iter().filter_map(|&index| findings[index].take()).collect();
+        if let Some(first) = &mut findings[group[0]] {
+            first.add_repeats(others.iter().map(|other| other.suspect().clone()).collect());
+        }
+    }
+    findings.into_iter().flatten().collect()
+}
+
+fn marks_a_token(finding: &Finding) -> bool {
+    finding.marks.iter().any(|mark| mark.is_primary)
+}
+
+/// Whether a finding objects to the program. The F rules are about reading the source, and limit their own number.
+fn is_about_code(finding: &Finding) -> bool {
+    !rules::ALL.contains(&finding.rule)
+}
+
+/// Returns the name at the start of each quotation in a message, in lower case: `g%dx` for `'G%dx(i,j-1)'`.
+fn quoted_names(message: &str) -> BTreeSet<String> {
+    let is_in_name = |character: char| character.is_ascii_alphanumeric() || matches!(character, '_' | '%' | '$');
+    // An apostrophe inside a word ("the dummy's") does not open a quotation.
+    let quotations = message.strip_prefix('\'').into_iter().chain(message.split(" '").skip(1));
+    let names = quotations.filter_map(|quotation| quotation.split(|character| !is_in_name(character)).next());
+    names.filter(|name| name.starts_with(char::is_alphabetic)).map(str::to_ascii_lowercase).collect()
+}

@@ -1,0 +1,17 @@
+//! `lint`: every rule family that needs no annotation, and the specifications that are present.
+//!
+//! [`Lint`] finds nothing by itself. It passes one view of each file to the other analyses and combines their findings.
+//!
+//! - The *file-local* families (`local`) need only the file and the declarations that it uses. They are fast enough to
+//!   run at each edit.
+//! - The *interprocedural* families (A and R001) need summaries of the procedures in other files.
+//! - *Flood control* (`flood`) keeps one fault from producing many findings.
+//! - [`Coverage`] records which parts of the input could not be analysed.
+
+mod analysis;
+mod coverage;
+pub mod flood;
+pub mod local;
+
+pub use analysis::{Lint, LintOptions, LintOutcome};
+pub use coverage::{COVERAGE_RULES, Coverage};
