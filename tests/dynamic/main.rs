@@ -14,6 +14,7 @@ mod inputs_namelists;
 mod inputs_oracle;
 mod inputs_reader;
 mod inputs_soundness;
+mod marked;
 mod records;
 mod requires_oracle;
 mod requires_running;
@@ -108,5 +109,6 @@ fn main() -> ExitCode {
     for (command, files) in fixtures {
         trials.extend(files.into_iter().map(|trial| trial.with_kind(command)));
     }
+    trials.extend(marked::trials());
     libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
 }

@@ -28,6 +28,7 @@ mod inputs_fixtures;
 mod inputs_programs;
 mod large_inputs;
 mod layers;
+mod lint_command;
 mod mutants;
 mod oracle;
 mod parse_cases;

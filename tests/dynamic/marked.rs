@@ -1,0 +1,197 @@
+//! The self-describing cases in `tests/fixtures/marked/TOPIC`. The README in that folder explains their format.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::ops::RangeInclusive;
+use std::path::{Path, PathBuf};
+
+use libtest_mimic::{Failed, Trial};
+use regex::RegexBuilder;
+use serde_json::Value;
+
+use crate::common::{Folder, root};
+
+/// The rules whose marks a note satisfies, because their severity depends on the strength of the evidence.
+const MAY_BE_NOTES: [&str; 7] = ["A022", "X003", "T003", "L002", "L005", "L006", "L007"];
+
+/// Returns a test for each case, named `marked/TOPIC/CASE`, and the tests of this runner.
+pub fn trials() -> Vec<Trial> {
+    let fixtures = root().join("tests/fixtures");
+    let topics = entries(&fixtures.join("marked")).into_iter().filter(|topic| topic.is_dir());
+    let cases = topics.flat_map(|topic| entries(&topic)).map(|case| {
+        let name = case.strip_prefix(&fixtures).unwrap().display().to_string();
+        Trial::test(name, move || run(&read_files(&case)).map_err(Failed::from))
+    });
+    let own = Trial::test("marked::wrong_expectations_fail", || {
+        wrong_expectations_fail();
+        Ok(())
+    });
+    cases.chain([own]).collect()
+}
+
+fn entries(folder: &Path) -> Vec<PathBuf> {
+    let mut paths: Vec<PathBuf> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+    paths.sort();
+    paths
+}
+
+/// Returns the name and the text of each file of a case, which is a file or a folder.
+fn read_files(case: &Path) -> Vec<(String, String)> {
+    let base = if case.is_dir() { case } else { case.parent().unwrap() };
+    let paths = walkdir::WalkDir::new(case).sort_by_file_name().into_iter().map(|entry| entry.unwrap().into_path());
+    let read =
+        |path: PathBuf| (path.strip_prefix(base).unwrap().display().to_string(), fs::read_to_string(&path).unwrap());
+    paths.filter(|path| path.is_file()).map(read).collect()
+}
+
+/// A finding that must or may be reported.
+#[derive(Debug)]
+struct Expectation {
+    file: String,
+    lines: RangeInclusive<u64>,
+    /// Any of these rules satisfies it.
+    codes: Vec<String>,
+    is_required: bool,
+}
+
+impl Expectation {
+    fn new(file: &str, lines: RangeInclusive<u64>, codes: &str, is_required: bool) -> Self {
+        Expectation { file: file.to_owned(), lines, codes: codes.split('|').map(str::to_owned).collect(), is_required }
+    }
+
+    /// Whether the finding has one of the codes, and it or a token that it blames touches the lines.
+    fn matches(&self, finding: &Value) -> bool {
+        let blamed = finding["related"].as_array().unwrap().iter().filter(|related| related["toBlame"] == true);
+        let touches = |span: &Value| {
+            let path = span.get("path").unwrap_or(&finding["path"]).as_str().unwrap();
+            let line = |end: &str| span[end]["line"].as_u64().unwrap();
+            path.trim_start_matches("./") == self.file
+                && line("start") <= *self.lines.end()
+                && *self.lines.start() <= line("end")
+        };
+        self.codes.iter().any(|code| finding["code"] == code.as_str())
+            && blamed.chain([finding]).any(|record| touches(&record["span"]))
+    }
+}
+
+/// The directives and the marks of a case.
+#[derive(Default)]
+struct Case {
+    directives: BTreeMap<String, Vec<String>>,
+    expectations: Vec<Expectation>,
+}
+
+impl Case {
+    fn read(&mut self, name: &str, text: &str) {
+        let is_fixed_form = name.to_ascii_lowercase().ends_with(".f");
+        let (mut statement, mut is_continued) = (0..=0, false);
+        for (number, line) in (1..).zip(text.lines()) {
+            if let Some(directive) = line.strip_prefix("!case ") {
+                let (key, value) = directive.split_once(':').expect("a directive has a colon");
+                self.add_directive(key, value.trim());
+            } else if let Some(mark) = line.trim().strip_prefix("!~") {
+                let codes = mark.trim_start_matches('?').trim().split(',');
+                let expect = |codes| Expectation::new(name, statement.clone(), codes, !mark.starts_with('?'));
+                self.expectations.extend(codes.map(expect));
+            } else {
+                let sixth_column = line.strip_prefix("     ").and_then(|rest| rest.chars().next());
+                let continues = is_continued || (is_fixed_form && sixth_column.is_some_and(|c| c != ' ' && c != '0'));
+                statement = if continues { *statement.start() } else { number }..=number;
+                is_continued = line.split('!').next().unwrap().trim_end().ends_with('&');
+            }
+        }
+    }
+
+    fn add_directive(&mut self, key: &str, value: &str) {
+        match key {
+            "expect" | "allow" => {
+                let (place, codes) = value.split_once(' ').expect("FILE:LINE CODE");
+                let (file, line) = place.rsplit_once(':').expect("FILE:LINE");
+                let line = line.parse().unwrap();
+                self.expectations.push(Expectation::new(file, line..=line, codes.trim(), key == "expect"));
+            }
+            "run" | "status" | "says" => self.directives.entry(key.to_owned()).or_default().push(value.to_owned()),
+            _ => panic!("unknown directive '{key}'"),
+        }
+    }
+
+    fn values(&self, key: &str) -> &[String] {
+        self.directives.get(key).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns a line for each missing finding and for each unexpected one.
+    fn differences(&self, findings: &[Value]) -> Vec<String> {
+        let code = |finding: &Value| finding["code"].as_str().unwrap().to_owned();
+        let findings = || findings.iter().filter(|finding| !code(finding).starts_with('F'));
+        let is_note = |finding: &Value| finding["severity"] == "note";
+        let counts = |finding: &&Value| !is_note(finding) || MAY_BE_NOTES.contains(&code(finding).as_str());
+        let mut differences = Vec::new();
+        for expected in self.expectations.iter().filter(|expected| expected.is_required) {
+            if !findings().filter(counts).any(|finding| expected.matches(finding)) {
+                let Expectation { file, lines, codes, .. } = expected;
+                differences.push(format!("missing: {file}:{} {}", lines.start(), codes.join("|")));
+            }
+        }
+        for finding in findings().filter(|finding| !is_note(finding)) {
+            if !self.expectations.iter().any(|expected| expected.matches(finding)) {
+                let (path, line) = (finding["path"].as_str().unwrap(), &finding["span"]["start"]["line"]);
+                differences.push(format!("unexpected: {path}:{line} {} {}", code(finding), finding["message"]));
+            }
+        }
+        differences
+    }
+}
+
+/// Runs a case in a project of its own. The error says how the result differs from the expectations.
+fn run(files: &[(String, String)]) -> Result<(), String> {
+    let mut case = Case::default();
+    files.iter().for_each(|(name, text)| case.read(name, text));
+    let folder = Folder::with(&files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect::<Vec<_>>());
+    fs::create_dir(folder.path(".git")).unwrap();
+    for (name, text) in files.iter().filter(|(name, _)| name.ends_with("compile_commands.json")) {
+        fs::write(folder.path(name), text.replace("@ROOT@", folder.path(".").to_str().unwrap())).unwrap();
+    }
+    let [command] = case.values("run") else { return Err("a case needs one '!case run:' line".to_owned()) };
+    let arguments: Vec<&str> = command.split_whitespace().collect();
+    let ran = folder.run(&[&arguments[..], &["--format", "json"]].concat());
+    let document: Value = serde_json::from_str(&ran.output).map_err(|_| format!("no JSON: {}", ran.notes))?;
+    let mut failures = case.differences(document["findings"].as_array().unwrap());
+    let allowed_statuses = case.values("status").first().map_or("0|1", String::as_str);
+    if !allowed_statuses.split('|').any(|status| status == ran.status.to_string()) {
+        failures.push(format!("exit status {}: {}", ran.status, ran.notes));
+    }
+    if !case.values("says").is_empty() {
+        let ran = folder.run(&arguments);
+        let text = ran.output + &ran.notes;
+        for pattern in case.values("says") {
+            if !RegexBuilder::new(pattern).case_insensitive(true).build().unwrap().is_match(&text) {
+                failures.push(format!("the output does not match '{pattern}':\n{text}"));
+            }
+        }
+    }
+    if failures.is_empty() { Ok(()) } else { Err(failures.join("\n")) }
+}
+
+fn wrong_expectations_fail() {
+    let outcome = |subscript: u32, lines: &str| {
+        let text =
+            format!("!case run: lint\nsubroutine s(a)\n  real :: a(3)\n  a({subscript}) = &\n    0\n{lines}\nend\n");
+        run(&[("s.f90".to_owned(), text)]).err().unwrap_or_else(|| "passes".to_owned())
+    };
+    let table = [
+        (4, "!~ A004", "passes"),
+        (4, "!~ A001|A004\n!case status: 1\n!case says: 1 ERROR", "passes"),
+        (3, "!~? A004", "passes"),
+        (4, "!case expect: s.f90:4 A004", "passes"),
+        (3, "!~ A004", "missing: s.f90:4 A004"),
+        (4, "!~ A004,A001", "missing: s.f90:4 A001"),
+        (4, "a(1) = 0\n!~ A004", "missing: s.f90:6 A004"),
+        (4, "", "unexpected: "),
+        (4, "!~ A004\n!case status: 0", "exit status 1"),
+        (4, "!~ A004\n!case says: 2 errors", "the output does not match"),
+    ];
+    for (subscript, lines, expected) in table {
+        let outcome = outcome(subscript, lines);
+        assert!(outcome.starts_with(expected), "{lines}: {outcome}");
+    }
+}

@@ -1,0 +1,139 @@
+//! The command `lint`. The findings of its rule families are tested by the cases in `tests/fixtures/marked`.
+
+use serde_json::Value;
+
+use crate::common::{Folder, KERNEL, git};
+
+/// Returns a subroutine whose statements start in line 3.
+fn subroutine(statements: &str) -> String {
+    format!("subroutine fill(a, b)\n  real :: a(3), b(3)\n{statements}end subroutine\n")
+}
+
+/// Returns statements that assign the elements of an array from 4 on, all of which are out of bounds.
+fn overruns(array: &str, count: usize) -> String {
+    (4..4 + count).map(|index| format!("  {array}({index}) = 0.0\n")).collect()
+}
+
+/// Returns the code, the line and the severity of each finding, as `A004:3 error`.
+fn findings(folder: &Folder, options: &[&str]) -> Vec<String> {
+    let ran = folder.run(&[&["lint", "--format", "json"], options].concat());
+    let document: Value = serde_json::from_str(&ran.output).unwrap_or_else(|_| panic!("{}", ran.notes));
+    let describe = |finding: &Value| {
+        let text = |key: &str| finding[key].as_str().unwrap();
+        format!("{}:{} {}", text("code"), finding["span"]["start"]["line"], text("severity"))
+    };
+    document["findings"].as_array().unwrap().iter().map(describe).collect()
+}
+
+const ALL_FAMILIES: &str = include_str!("../fixtures/marked/lint/all_families.f90");
+
+#[test]
+fn a_clean_project_needs_no_arguments() {
+    let ran = Folder::with(&[("src/a.f90", KERNEL)]).run(&["lint"]);
+    assert_eq!((ran.status, ran.output.as_str()), (0, ""));
+    assert_eq!(ran.notes, "1 file, 7 lines; 100 % analysed\n0 errors, 0 warnings\n");
+}
+
+#[test]
+fn families_are_selected_and_ignored_by_their_letter() {
+    let folder = Folder::with(&[("a.f90", ALL_FAMILIES)]);
+    assert_eq!(findings(&folder, &["--select", "A,R"]), ["R001:16 error", "A004:23 error"]);
+    assert_eq!(findings(&folder, &["--select", "r"]), ["R001:16 error"]);
+    assert_eq!(findings(&folder, &["--ignore", "A,R"]), ["S010:34 error"]);
+}
+
+#[test]
+fn calls_are_followed_into_other_files() {
+    let callee = "module memory\ncontains\nsubroutine reserve(a, n)\n  integer, intent(in) :: n\n  real :: a(5)\n  \
+        if (n < 1) error stop 'n'\n  a(5) = 0\nend subroutine\nend module\n";
+    let caller = "program p\n  use memory\n  real :: small(2), large(5)\n  call reserve(small, 1)\n  \
+        call reserve(large, 0)\nend program\n";
+    let folder = Folder::with(&[("camfort.toml", ""), ("main.f90", caller), ("memory.f90", callee)]);
+    assert_eq!(findings(&folder, &[]), ["A003:4 error", "R001:5 error"]);
+    assert_eq!(findings(&folder, &["main.f90"]), ["A003:4 error", "R001:5 error"]);
+}
+
+#[test]
+fn notes_need_pedantic_except_in_formats_for_programs() {
+    let text = subroutine(&overruns("a", 1));
+    let folder = Folder::with(&[("a.f90", &text), ("camfort.toml", "rules.A004 = \"note\"\n")]);
+    let ran = folder.run(&["lint"]);
+    assert_eq!((ran.status, ran.output.as_str()), (0, ""));
+    assert!(ran.notes.ends_with("0 errors, 0 warnings, 1 note (--pedantic shows notes)\n"), "{}", ran.notes);
+    let ran = folder.run(&["lint", "--pedantic"]);
+    assert!(ran.output.starts_with("note[A004]") && ran.notes.ends_with("1 note\n"), "{}{}", ran.output, ran.notes);
+    for format in ["json", "jsonl", "sarif", "github", "gitlab", "junit", "rdjsonl"] {
+        let output = folder.run(&["lint", "--format", format]).output;
+        assert!(output.contains("'a(4)'") || output.contains("&apos;a(4)"), "{format}: {output}");
+    }
+}
+
+#[test]
+fn gaps_are_summarised_in_the_closing_line() {
+    let text = "subroutine s\n  use ocean\n  use ice\n  include 'grid.inc'\n#ifdef TIDES\n  x = 1\n  y = 2\n#endif\n  \
+        x = = 3\nend\n";
+    let folder = Folder::with(&[("a.F90", text), ("b.f90", "subroutine t\n  use ocean\nend\n")]);
+    let ran = folder.run(&["lint", "--pedantic", "--error-on-warning"]);
+    assert_eq!((ran.status, ran.output.as_str()), (0, ""));
+    assert_eq!(
+        ran.notes,
+        "2 files, 13 lines; 76 % analysed (2 lines are in inactive preprocessor branches; 1 line could not be parsed; \
+         2 modules are missing; 1 include file is missing); -v shows the details\n0 errors, 0 warnings\n"
+    );
+    let listed = folder.run(&["lint", "-v"]).output;
+    for expected in ["note[F004]: Module 'ocean'", "note[F004]: Module 'ice'", "note[F003]", "note[F001]"] {
+        assert!(listed.contains(expected), "{expected}: {listed}");
+    }
+    assert_eq!(folder.run(&["lint", "--format", "github"]).output, "");
+    assert_eq!(findings(&folder, &["b.f90"]), ["F004:2 note"]);
+    assert_eq!(findings(&folder, &["b.f90", "--select", "F004"]), ["F004:2 warning"]);
+    assert_eq!(folder.run(&["lint", "--config", "rules.F004=\"error\""]).status, 1);
+}
+
+#[test]
+fn more_than_five_findings_about_one_array_are_merged() {
+    let text = subroutine(&(overruns("a", 6) + &overruns("b", 5)));
+    let folder = Folder::with(&[("a.f90", &text)]);
+    let lines = [3, 9, 10, 11, 12, 13].map(|line| format!("A004:{line} error"));
+    assert_eq!(findings(&folder, &[]), lines);
+    let shown = folder.run(&["lint"]).output;
+    assert!(shown.contains("note: This occurs 5 more times, in lines 4, 5, 6, 7, 8\n"), "{shown}");
+    let document: Value = serde_json::from_str(&folder.run(&["lint", "--format", "json"]).output).unwrap();
+    let blamed = document["findings"][0]["related"].as_array().unwrap().iter().filter(|one| one["toBlame"] == true);
+    assert_eq!(blamed.map(|one| one["span"]["start"]["line"].clone()).collect::<Vec<_>>(), [3, 4, 5, 6, 7, 8]);
+}
+
+#[test]
+fn a_new_finding_does_not_hide_in_a_known_group() {
+    let folder = Folder::with(&[("a.f90", &subroutine(&overruns("a", 6)))]);
+    git(&folder, ".", &["init", "--quiet"], "");
+    git(&folder, ".", &["add", "."], "");
+    git(&folder, ".", &["commit", "--quiet", "-m", "Start"], "");
+    assert_eq!(folder.run(&["lint", "--baseline", "known.txt", "--write-baseline"]).status, 0);
+    assert_eq!(folder.run(&["lint", "--baseline", "known.txt"]).status, 0);
+    assert_eq!(folder.run(&["lint", "--since", "HEAD"]).status, 0);
+    std::fs::write(folder.path("a.f90"), subroutine(&overruns("a", 7))).unwrap();
+    assert_eq!(findings(&folder, &["--baseline", "known.txt"]), ["A004:9 error"]);
+    assert_eq!(findings(&folder, &["--since", "HEAD"]), ["A004:9 error"]);
+}
+
+/// Returns a fixed-form kernel with a wrong offset. Its last subscript is repaired by inserting two characters.
+fn fixed_form_kernel(indentation: usize) -> String {
+    format!(
+        "      subroutine s(a, b, c, n)\n      real a(n), b(n), c(n)\n      do i = 2, n\n\
+         c= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a\n\
+         c= stencil readOnce, pointed(dim=1) :: c\n{}b(i) = c(i)*a(i)\n      end do\n      end\n",
+        " ".repeat(indentation)
+    )
+}
+
+#[test]
+fn code_is_fixed_on_request_and_stays_within_column_72() {
+    let (short, long) = (fixed_form_kernel(54), fixed_form_kernel(55));
+    let folder = Folder::with(&[("short.f", &short), ("long.f", &long)]);
+    folder.run(&["lint", "--fix"]);
+    assert_eq!(folder.text("short.f"), short);
+    let ran = folder.run(&["lint", "--fix", "--fix-code"]);
+    assert_eq!(folder.text("short.f"), short.replace("*a(i)", "*a(i-1)"), "{}{}", ran.output, ran.notes);
+    assert_eq!((ran.status, folder.text("long.f")), (1, long));
+}
