@@ -100,14 +100,14 @@ pub struct SourceArguments {
 }
 
 /// The values of `--format`, as help shows them.
-pub const FORMATS: &str = "full|concise|json|jsonl|sarif|github|gitlab|junit|rdjsonl";
+pub const FORMATS: &str = "full|concise|json|jsonl|sarif|github|gitlab|junit|rdjsonl|html";
 
 /// What is printed and how.
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Output")]
 pub struct OutputArguments {
-    /// How results are printed: `full` and `concise` are for people, `json` and `jsonl` hold everything for programs,
-    /// the others hold the findings for the services that show them beside the code [default: full]
+    /// How results are printed: `full`, `concise` and `html` are for people, `json` and `jsonl` hold everything for
+    /// programs, the others hold the findings for the services that show them beside the code [default: full]
     #[arg(long, value_enum, hide_possible_values = true, value_name = FORMATS)]
     pub format: Option<Format>,
     /// Close with the number of findings by rule (and, of `infer`, with the share of array computations of which all is

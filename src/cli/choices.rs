@@ -36,6 +36,7 @@ choices! {
         Gitlab = "gitlab": "The Code Quality report of GitLab",
         Junit = "junit": "JUnit's XML",
         Rdjsonl = "rdjsonl": "reviewdog's diagnostics, a line of JSON each",
+        Html = "html": "One self-contained page for a browser",
     }
     SurveyFormat {
         Full = "full": "The tables, for a person",

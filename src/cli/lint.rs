@@ -8,7 +8,7 @@ use super::run::OutputSettings;
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
-use crate::analysis::lint::{COVERAGE_RULES, Coverage, Lint, LintOptions, LintOutcome, flood};
+use crate::analysis::lint::{COVERAGE_RULES, Coverage, Lint, LintOptions, LintOutcome, compare_twins, flood};
 use crate::analysis::{RULES, Session};
 use crate::diagnostics::counts::{Additive, counted};
 use crate::diagnostics::{Finding, Format, Rule, Severity};
@@ -21,6 +21,7 @@ Examples:
   camfort-rs lint --since main             report only the findings that this branch introduced
   camfort-rs lint --select A,S src/        run some rule families
   camfort-rs lint --pedantic               also show the less certain findings (notes)
+  camfort-rs lint --format html >lint.html write a page to browse and search
   camfort-rs lint --diff --fix-code        show the suggested replacements as a diff
   camfort-rs lint --baseline known.txt     hide known findings (--write-baseline writes the file)
 
@@ -55,6 +56,7 @@ impl Additive for LintCounts {
 #[derive(Debug)]
 struct Linter {
     options: LintOptions,
+    format: Format,
     /// The coverage rules that `--select` does not name.
     summarised_rules: Vec<&'static Rule>,
     /// Whether the findings of the summarised rules are reported, as notes.
@@ -68,6 +70,7 @@ impl Linter {
         let selected: Vec<&Rule> = output.select.iter().flat_map(|word| RULES.select(word)).collect();
         Linter {
             options: settings.lint_options(),
+            format: settings.format,
             summarised_rules: COVERAGE_RULES.iter().copied().filter(|rule| !selected.contains(rule)).collect(),
             lists_gaps: output.verbose || matches!(settings.format, Format::Json | Format::Jsonl),
             shows_notes: arguments.pedantic || output.verbose,
@@ -90,7 +93,8 @@ impl Checker for Linter {
     }
 
     fn adjust_output(&self, settings: &mut OutputSettings) {
-        if self.shows_notes || !settings.output.format.is_for_people() {
+        let is_for_programs = !self.format.is_for_people() && self.format != Format::Html;
+        if self.shows_notes || is_for_programs {
             settings.output.lowest_severity = Severity::Note;
         }
     }
@@ -104,8 +108,12 @@ impl Checker for Linter {
         (findings, LintCounts { coverage: Coverage::new(view), specifications })
     }
 
-    fn present(&self, _: &FileView<'_>, findings: Vec<Finding>) -> Vec<Finding> {
-        flood::merge_repeats(findings)
+    fn present(&self, view: &FileView<'_>, findings: Vec<Finding>) -> Vec<Finding> {
+        let mut findings = flood::merge_repeats(findings);
+        if self.format == Format::Html {
+            compare_twins(view.tree(), &mut findings);
+        }
+        findings
     }
 
     fn sentence(&self, summary: &Summary<LintCounts>, output: &OutputSettings) -> String {
@@ -115,7 +123,8 @@ impl Checker for Linter {
             input += "; -v shows the details";
         }
         let count = |severity| summary.findings.of_severity(severity);
-        let mut result = [Severity::Error, Severity::Warning].map(|severity| counted(count(severity), severity.name())).join(", ");
+        let mut result =
+            [Severity::Error, Severity::Warning].map(|severity| counted(count(severity), severity.name())).join(", ");
         if count(Severity::Note) > 0 {
             result += &format!(", {}", counted(count(Severity::Note), "note"));
             if output.output.lowest_severity > Severity::Note {

@@ -330,7 +330,9 @@ impl<T: Task> Run<'_, T> {
         exit_settings: &ExitSettings,
         always_table: bool,
     ) -> anyhow::Result<Exit> {
-        let Run { task, terminal, document, summary, failed } = self;
+        let Run { task, terminal, mut document, summary, failed } = self;
+        let closing = task.closing(&summary, failed);
+        document.set_closing(&closing);
         document.tail(|text| task.output_settings().print(text, terminal))?;
         // When the reader has gone, the run may have ended early, and counts would mislead.
         let is_complete = !terminal.output_closed() || task.output_settings().writes_files;
@@ -338,7 +340,7 @@ impl<T: Task> Run<'_, T> {
             terminal.lines(&task.table(&summary));
         }
         if is_complete && !options.quiet && summary.files > 0 {
-            terminal.lines(&task.closing(&summary, failed));
+            terminal.lines(&closing);
         }
         Ok(exit(failed, &summary.findings, exit_settings))
     }

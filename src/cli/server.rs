@@ -53,9 +53,9 @@ fn load(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Result<Server
     let paths = discovery::find(roots, &exclusions).files;
     let assist =
         AssistOptions { check: settings.check_options(), marker: settings.marker, line_length: settings.line_length };
-    let (shapes, inputs) = (settings.shape_options(), settings.input_options());
+    let (lint, inputs) = (settings.lint_options(), settings.input_options());
     let StencilOptions { paper, levels, .. } = settings.stencils;
     let data = settings.data.clone();
     let guard = Some(GuardSettings { exclusions, paper, levels });
-    Ok(ServerSettings { source, paths, assist, shapes, inputs, data, guard })
+    Ok(ServerSettings { source, paths, assist, lint, inputs, data, guard })
 }

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use serde::Serialize;
 use serde_json::value::RawValue;
 
+use super::comparison::StatementComparison;
 use super::counts::capitalised;
 use super::edit::LineChange;
 use super::rule::{Rule, Severity};
@@ -60,6 +61,8 @@ pub struct Finding {
     pub suggestions: Vec<Suggestion>,
     /// A change of comment lines that removes the finding.
     pub fix: Option<Fix>,
+    /// The suspect statement beside its twin. It is computed only for the formats that show it.
+    pub comparison: Option<Box<StatementComparison>>,
     /// Additional data for machine-readable output.
     pub records: Vec<DataRecord>,
     /// What outside of the file the finding comes from, such as the name of a module that is missing. Thousands of
@@ -82,6 +85,7 @@ impl Finding {
             repeats: Vec::new(),
             suggestions: Vec::new(),
             fix: None,
+            comparison: None,
             records: Vec::new(),
             cause: None,
         }

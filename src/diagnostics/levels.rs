@@ -71,7 +71,10 @@ impl Levels {
         if rule.level == Level::Off {
             self.everywhere.entry(rule).or_insert(own);
         }
-        of_files.chain(self.everywhere.get_mut(rule)).filter(|level| **level == Level::Off).for_each(|level| *level = own);
+        of_files
+            .chain(self.everywhere.get_mut(rule))
+            .filter(|level| **level == Level::Off)
+            .for_each(|level| *level = own);
     }
 
     /// The level of a rule in a file. What was asked for by an option is no longer off.

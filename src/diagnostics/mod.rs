@@ -7,6 +7,7 @@
 //! place as an editor counts it; an *entry* is what an analysis lists in addition to findings.
 
 pub mod baseline;
+mod comparison;
 pub mod counts;
 #[cfg(test)]
 pub(crate) mod documented;
@@ -17,12 +18,14 @@ mod finding;
 pub mod fingerprint;
 mod levels;
 pub mod paths;
+pub mod picture;
 mod registry;
 pub mod render;
 mod rule;
 pub mod rules;
 mod suppression;
 
+pub use comparison::{AlignedPair, ComparedStatement, StatementComparison};
 pub use counts::FindingCounts;
 pub use entry::{Entry, FileSummary, NoEntry, Report};
 pub use finding::{DataRecord, Finding, Fix, Location, Mark, Note, Suggestion};

@@ -1,7 +1,8 @@
 //! What takes longer than a person waits at a key: the thread that looks at documents when nobody types.
 //!
-//! It lives as long as a project, and says what `shapes` and `guard` find. What the other thread found is published at
-//! once and again with it, since the protocol has one list of diagnostics for a document.
+//! It lives as long as a project, and runs `guard` and the interprocedural rules of `lint`. The findings of the other
+//! thread are published at once, and again with these, since the protocol has one list of diagnostics for a
+//! document.
 
 use std::collections::{BTreeSet, HashMap};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -19,7 +20,7 @@ use super::documents::{Documents, OpenDocument};
 use super::lines::PositionMap;
 use super::settings::DataSettings;
 use crate::analysis::inputs::{self, DataPath, InputOptions, Inputs, data_path};
-use crate::analysis::shapes::{ShapeOptions, Shapes};
+use crate::analysis::lint::{Lint, LintOptions};
 use crate::analysis::stencil::Check;
 use crate::analysis::{Analysis, Session};
 use crate::diagnostics::Finding;
@@ -139,9 +140,9 @@ fn of_document(path: &Path, document: &OpenDocument, findings: &[Finding]) -> Ve
 pub struct Look<'l> {
     /// The project that they belong to.
     pub project: &'l Project,
-    /// What is asked of the analysis of shapes.
-    pub shapes: &'l ShapeOptions,
-    /// What is asked of that of data files.
+    /// The options of the interprocedural rules.
+    pub lint: &'l LintOptions,
+    /// The options for checking data files.
     pub inputs: &'l InputOptions,
     /// Data files, and the programs that read them.
     pub data: &'l [DataSettings],
@@ -172,11 +173,12 @@ impl Look<'_> {
         if !document.is_fortran {
             return self.in_data(path, document);
         }
-        let session: Session<'_, Shapes> = Session::new(self.project, self.shapes.clone());
-        let mut findings = session.analyse(&self.project.view(path, document.text.as_bytes())).findings;
+        let session: Session<'_, Lint> = Session::new(self.project, self.lint.clone());
+        let view = self.project.view(path, document.text.as_bytes());
+        let mut findings = session.ask(|lint, context| lint.interprocedural_findings(&view, context));
         // What the other thread finds too, it reports.
         findings.retain(|finding| !finding.rule.is_reported_by(Check::NAME));
-        self.shapes.levels.apply(&mut findings);
+        self.lint.shapes.levels.apply(&mut findings);
         // Git knows of saved files.
         let is_saved = || files::read(path).is_ok_and(|bytes| bytes == document.text.as_bytes());
         if let Some(comparison) = self.comparison.as_ref().filter(|_| is_saved()) {
@@ -202,7 +204,7 @@ impl Look<'_> {
                 }
             }
         }
-        self.shapes.levels.apply(&mut findings);
+        self.lint.shapes.levels.apply(&mut findings);
         findings
     }
 }

@@ -3,6 +3,9 @@
 use std::path::PathBuf;
 
 use crate::analysis::inputs::InputOptions;
+use crate::analysis::lint::LintOptions;
+use crate::analysis::preconditions::FailureOptions;
+use crate::analysis::requires::RequireOptions;
 use crate::analysis::shapes::ShapeOptions;
 use crate::analysis::stencil::{AssistOptions, CheckOptions, StencilOptions};
 use crate::diagnostics::Levels;
@@ -21,9 +24,9 @@ pub struct ServerSettings {
     pub paths: Vec<PathBuf>,
     /// What is asked of the analysis.
     pub assist: AssistOptions,
-    /// What is asked of that of shapes.
-    pub shapes: ShapeOptions,
-    /// What is asked of that of data files.
+    /// The options of the interprocedural rules.
+    pub lint: LintOptions,
+    /// The options for checking data files.
     pub inputs: InputOptions,
     /// Data files, and the programs that read them.
     pub data: Vec<DataSettings>,
@@ -56,13 +59,15 @@ pub struct GuardSettings {
 impl Default for ServerSettings {
     fn default() -> Self {
         let StencilOptions { solver, rules, levels, .. } = StencilOptions::default();
+        let requires = RequireOptions { solver, failures: FailureOptions::default(), rules, levels: levels.clone() };
         let shapes = ShapeOptions { solver, possible: false, rules, levels };
+        let lint = LintOptions { check: CheckOptions::default(), shapes, requires };
         let assist = AssistOptions { check: CheckOptions::default(), marker: '=', line_length: None };
         ServerSettings {
             source: SourceOptions::default(),
             paths: Vec::new(),
             assist,
-            shapes,
+            lint,
             inputs: InputOptions::default(),
             data: Vec::new(),
             guard: None,

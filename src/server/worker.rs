@@ -20,7 +20,7 @@ use super::queue::{Job, JobQueue};
 use super::settings::{DataSettings, GuardSettings, LoadSettings, STACK_BYTES, ServerSettings};
 use crate::analysis::Session;
 use crate::analysis::inputs::InputOptions;
-use crate::analysis::shapes::ShapeOptions;
+use crate::analysis::lint::{LintOptions, with_local_findings};
 use crate::analysis::stencil::{Assist, AssistOptions, AssistOutcome};
 use crate::names::ModuleSummary;
 use crate::workspace::{Driver, ModuleSearch, Project, SourceOptions};
@@ -81,7 +81,7 @@ impl Worker<'_> {
     /// Works until the queue is closed.
     pub fn run(&self) {
         loop {
-            let ServerSettings { source, paths, assist, shapes, inputs, data, guard } = match (self.load)(&self.roots) {
+            let ServerSettings { source, paths, assist, lint, inputs, data, guard } = match (self.load)(&self.roots) {
                 Ok(settings) => settings,
                 Err(error) => {
                     self.log(MessageType::Error, format!("{error:#}"));
@@ -100,7 +100,7 @@ impl Worker<'_> {
             self.check_all();
             loop {
                 let project = Project::new(&state.paths, state.modules.concat(), options.clone());
-                match self.work_on(&project, &assist, (&shapes, &inputs, &data, guard.as_ref()), &mut state) {
+                match self.work_on(&project, &assist, (&lint, &inputs, &data, guard.as_ref()), &mut state) {
                     Next::Session | Next::Project => {}
                     Next::Settings => break,
                     Next::Stop => return,
@@ -114,7 +114,7 @@ impl Worker<'_> {
         &self,
         project: &Project,
         assist: &AssistOptions,
-        (shapes, inputs, data, guard): (&ShapeOptions, &InputOptions, &[DataSettings], Option<&GuardSettings>),
+        (lint, inputs, data, guard): (&LintOptions, &InputOptions, &[DataSettings], Option<&GuardSettings>),
         state: &mut WorkerState,
     ) -> Next {
         let (waiting, paths) = (WaitingDocuments::default(), state.paths.clone());
@@ -126,16 +126,8 @@ impl Worker<'_> {
             driver: &self.driver,
         });
         let log = |message| self.log(MessageType::Warning, message);
-        let look = Look {
-            project,
-            shapes,
-            inputs,
-            data,
-            comparison,
-            documents: self.documents,
-            board: &self.board,
-            log: &log,
-        };
+        let look =
+            Look { project, lint, inputs, data, comparison, documents: self.documents, board: &self.board, log: &log };
         std::thread::scope(|scope| {
             let builder = std::thread::Builder::new().stack_size(STACK_BYTES);
             if let Err(error) = builder.spawn_scoped(scope, || look.run(&waiting)) {
@@ -232,9 +224,17 @@ impl Worker<'_> {
         }
     }
 
-    /// Analyses a document. An internal error is logged, and nothing is known then.
+    /// Checks the specifications of a document and runs the file-local rules of `lint`.
+    /// An internal error is logged, and nothing is known then.
     fn analyse(&self, session: &Session<'_, Assist>, path: &Path, document: &OpenDocument) -> AssistOutcome {
-        let analyse = || session.analyse(&session.project().view(path, document.text.as_bytes()));
+        let analyse = || {
+            let view = session.project().view(path, document.text.as_bytes());
+            let mut outcome = session.analyse(&view);
+            let checked = std::mem::take(&mut outcome.findings);
+            let findings = session
+                .ask(|assist, _| with_local_findings(&view, assist.options().rules, &assist.options().levels, checked));
+            AssistOutcome { findings, ..outcome }
+        };
         catch_unwind(AssertUnwindSafe(analyse)).unwrap_or_else(|_| {
             let text = format!("internal error in '{}': please report it with this file", path.display());
             self.log(MessageType::Error, text);

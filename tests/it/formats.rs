@@ -108,7 +108,7 @@ fn nasty() -> Vec<Case> {
     vec![Case { path, texts, findings: vec![finding.clone(), finding] }]
 }
 
-const ALL: [Format; 9] = [
+const ALL: [Format; 10] = [
     Format::Full,
     Format::Concise,
     Format::Json,
@@ -118,6 +118,7 @@ const ALL: [Format; 9] = [
     Format::Gitlab,
     Format::Junit,
     Format::Rdjsonl,
+    Format::Html,
 ];
 
 fn document(format: Format, lowest_severity: Severity, cases: &[Case]) -> String {
@@ -199,7 +200,26 @@ fn errors(format: Format, text: &str) -> Vec<String> {
         Format::Gitlab => gitlab_errors(text),
         Format::Junit => junit_errors(text),
         Format::Rdjsonl => lines_that(text, |line| !is_diagnostic(line)),
+        Format::Html => html_errors(text),
     }
+}
+
+/// Finds control characters, and tags that the templates do not write or do not close.
+fn html_errors(text: &str) -> Vec<String> {
+    let body = text.split_once("<main>").and_then(|(_, rest)| rest.split_once("</main>")).unwrap().0;
+    let mut errors = lines_that(text, |line| line.contains(char::is_control));
+    let mut open = Vec::new();
+    for tag in body.split('<').skip(1).filter_map(|rest| rest.split([' ', '>']).next()) {
+        match tag.strip_prefix('/') {
+            Some(name) if open.pop() == Some(name) => {}
+            None if ["article", "h3", "p", "a", "b", "i", "code", "pre", "mark", "span"].contains(&tag) => {
+                open.push(tag)
+            }
+            _ => errors.push(format!("unexpected <{tag}>")),
+        }
+    }
+    errors.extend(open.iter().map(|tag| format!("<{tag}> is not closed")));
+    errors
 }
 
 /// Whether a line is a `Diagnostic` of reviewdog, of which these fields are known.
@@ -288,6 +308,7 @@ fn the_checks_of_documents_see_what_is_wrong() {
         (Format::Gitlab, of(Format::Gitlab).replace("\"major\"", "\"grave\"")),
         (Format::Junit, of(Format::Junit).replace("</testsuite>", "")),
         (Format::Rdjsonl, of(Format::Rdjsonl).replace("ERROR", "FATAL")),
+        (Format::Html, of(Format::Html).replace("</pre>", "<img>")),
     ];
     for (format, text) in broken {
         assert!(!errors(format, &text).is_empty(), "{format:?}:\n{text}");
@@ -351,7 +372,7 @@ fn sarif_knows_every_rule_and_refers_to_it() {
 #[test]
 fn services_get_what_a_person_sees_and_json_gets_everything() {
     for format in ALL {
-        let text = document(format, Severity::Error, &ordinary());
+        let text = document(format, Severity::Error, &ordinary()).replace("&#x27;", "'");
         let has_note = text.contains("Module 'lost'");
         assert_eq!(has_note, matches!(format, Format::Json | Format::Jsonl), "{format:?}:\n{text}");
         assert!(text.contains("The specification of 'a' and the code differ") || format == Format::Junit, "{text}");

@@ -141,7 +141,7 @@ fn an_include_file_concerns_what_includes_it() {
 #[test]
 fn the_formats_for_programs_hold_the_findings() {
     let folder = repository();
-    for format in ["json", "jsonl", "sarif", "github", "gitlab", "junit", "rdjsonl"] {
+    for format in ["json", "jsonl", "sarif", "github", "gitlab", "junit", "rdjsonl", "html"] {
         let ran = folder.run(&["guard", "--base", "v1", "--format", format, "."]);
         assert!(ran.status == 1 && ran.output.contains("G002"), "{format}: {}", ran.output);
         if ["json", "sarif", "gitlab"].contains(&format) {

@@ -71,10 +71,7 @@ impl Analysis for Lint {
         let checked = self.check.analyse(view);
         let mut findings = checked.findings;
         findings.extend(self.interprocedural_findings(view, context));
-        findings.extend(local::findings(view, self.registry, &self.levels));
-        self.levels.apply(&mut findings);
-        let mut findings = flood::one_rule_per_token(view.tree(), without_copies(findings));
-        findings.sort_by(|left, right| (&left.location, left.rule).cmp(&(&right.location, right.rule)));
+        let findings = with_local_findings(view, self.registry, &self.levels, findings);
         LintOutcome { findings, specifications: checked.specifications }
     }
 }
@@ -98,6 +95,21 @@ impl Lint {
         findings.retain(|finding| finding.rule.is_reported_by(Self::NAME));
         findings
     }
+}
+
+/// Adds the findings of the file-local families to those of other analyses. Returns them all in source order, with
+/// their configured severities, and with one rule for each token.
+pub fn with_local_findings(
+    view: &FileView<'_>,
+    registry: Registry,
+    levels: &Levels,
+    mut findings: Vec<Finding>,
+) -> Vec<Finding> {
+    findings.extend(local::findings(view, registry, levels));
+    levels.apply(&mut findings);
+    let mut findings = flood::one_rule_per_token(view.tree(), without_copies(findings));
+    findings.sort_by(|left, right| (&left.location, left.rule).cmp(&(&right.location, right.rule)));
+    findings
 }
 
 /// Keeps the first of equal findings. Every analysis reports the faults of the source text and of `allow` comments.

@@ -7,11 +7,15 @@
 //! - The *interprocedural* families (A and R001) need summaries of the procedures in other files.
 //! - *Flood control* (`flood`) keeps one fault from producing many findings.
 //! - [`Coverage`] records which parts of the input could not be analysed.
+//! - [`compare_twins`] prepares the picture of a twin finding for the HTML page.
 
 mod analysis;
+mod comparison;
 mod coverage;
 pub mod flood;
-pub mod local;
+mod local;
+mod stencil_sketch;
 
-pub use analysis::{Lint, LintOptions, LintOutcome};
+pub use analysis::{Lint, LintOptions, LintOutcome, with_local_findings};
+pub use comparison::compare_twins;
 pub use coverage::{COVERAGE_RULES, Coverage};

@@ -11,7 +11,7 @@ use super::check::{CheckInput, CheckOptions, CheckRequest, Require, check, offse
 use super::computations::{Computation, FileFunctions};
 use super::infer::{Inference, InferredComputation, insertions};
 use super::spec::{Region, SpecificationText};
-use super::{Depth, Stencils, attach, summarise};
+use super::{Depth, StencilOptions, Stencils, attach, summarise};
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::edit::{LineInsertion, wrapped};
 use crate::diagnostics::{Finding, Location, Rule};
@@ -177,6 +177,11 @@ impl Analysis for Assist {
 }
 
 impl Assist {
+    /// Returns the options that it shares with the other analyses of stencils.
+    pub fn options(&self) -> &StencilOptions {
+        &self.stencils.options
+    }
+
     /// The region variables that the named file mentions, without a look at its computations.
     pub fn regions(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> Vec<RegionMention> {
         let file = self.stencils.comments(view, context);

@@ -4,6 +4,7 @@ pub mod concise;
 pub mod full;
 mod github;
 mod gitlab;
+mod html;
 pub mod json;
 mod jsonl;
 mod junit;

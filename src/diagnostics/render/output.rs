@@ -10,7 +10,7 @@
 //! its cause outside of the files, such as a missing module: the first file reports it, and the end says in how many
 //! more it was found.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::fmt::Write;
 use std::io;
 use std::path::PathBuf;
@@ -22,7 +22,7 @@ use super::json::{self, Records, Tags};
 use super::piece::{Contents, Piece};
 use super::quotation::printable;
 use super::style::Palette;
-use super::{concise, full, github, gitlab, jsonl, junit, rdjsonl, sarif};
+use super::{concise, full, github, gitlab, html, jsonl, junit, rdjsonl, sarif};
 use crate::diagnostics::fingerprint::{Fingerprints, fnv1a};
 use crate::diagnostics::{Entry, Finding, Levels, Registry, Report, Rule, Severity, paths};
 
@@ -50,6 +50,8 @@ pub enum Format {
     Junit,
     /// reviewdog's diagnostics, a line of JSON each.
     Rdjsonl,
+    /// One self-contained page for a browser.
+    Html,
 }
 
 impl Format {
@@ -216,6 +218,7 @@ impl Output {
             Format::Github => each(&mut |finding| github::command(&self.root, finding)),
             Format::Gitlab => each(&mut |finding| gitlab::issue(&self.root, finding, fingerprints.of_next(finding))),
             Format::Rdjsonl => each(&mut |finding| rdjsonl::diagnostic(&self.root, report.texts, finding)),
+            Format::Html => DocumentContent::Pieces(html::findings(&self.root, report.texts, findings, &selected)),
             Format::Junit => {
                 let cases = selected.iter().map(|&number| (number, junit::case(&self.root, &findings[number])));
                 DocumentContent::Suite(junit::name(&self.root, report.path), cases.collect())
@@ -236,6 +239,10 @@ pub struct Document {
     /// The identities of the findings so far.
     emitted: HashSet<u128>,
     causes: Causes,
+    /// The rules of the findings so far.
+    rules: BTreeSet<&'static Rule>,
+    /// The closing sentences of the run.
+    closing: String,
 }
 
 /// What a file added to a document.
@@ -258,7 +265,14 @@ impl Document {
             has_pieces: false,
             emitted: HashSet::new(),
             causes: output.causes.clone(),
+            rules: BTreeSet::new(),
+            closing: String::new(),
         }
+    }
+
+    /// Sets the closing sentences of the run. A page includes them, because its reader does not see the terminal.
+    pub fn set_closing(&mut self, text: &str) {
+        text.clone_into(&mut self.closing);
     }
 
     /// What stands before the first file.
@@ -268,6 +282,7 @@ impl Document {
             Format::Sarif => sarif::head(self.registry),
             Format::Gitlab => gitlab::HEAD.to_owned(),
             Format::Json => self.records.head(),
+            Format::Html => html::HEAD.to_owned(),
             Format::Full | Format::Concise | Format::Github | Format::Junit | Format::Rdjsonl => String::new(),
         }
     }
@@ -282,7 +297,8 @@ impl Document {
             | Format::Jsonl
             | Format::Github
             | Format::Junit
-            | Format::Rdjsonl => "",
+            | Format::Rdjsonl
+            | Format::Html => "",
         }
     }
 
@@ -294,6 +310,7 @@ impl Document {
     pub fn add(&mut self, rendered: Rendered) -> io::Result<Emitted> {
         let Rendered { findings, causes, content } = rendered;
         let is_new: Vec<bool> = findings.iter().map(|finding| self.emitted.insert(finding.identity)).collect();
+        self.rules.extend(findings.iter().map(|finding| finding.rule));
         let mut is_shown = is_new.clone();
         for (number, cause, message) in causes {
             is_shown[number] = is_new[number] && self.causes.is_first(cause, message);
@@ -330,6 +347,7 @@ impl Document {
             Format::Sarif => print(sarif::TAIL),
             Format::Gitlab => print(gitlab::TAIL),
             Format::Junit => print(&junit::render(self.suites)),
+            Format::Html => print(&html::tail(&self.rules, &self.closing)),
             Format::Full => print(&self.causes.render()),
             Format::Concise | Format::Jsonl | Format::Github | Format::Rdjsonl => Ok(()),
         }

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::json;
 use crate::diagnostics::edit::LineChange;
-use crate::diagnostics::{Finding, Location, Severity, paths};
+use crate::diagnostics::{Finding, Location, Severity, Suggestion, paths};
 use crate::source::{LineColumn, SourceText, SourceTexts};
 
 #[derive(Serialize)]
@@ -61,12 +61,17 @@ pub fn diagnostic(root: &Path, texts: Option<&SourceTexts>, finding: &Finding) -
     let Location { path, start, end } = &finding.location;
     let text = texts.and_then(|texts| texts.of_path(path));
     let position = |at: &LineColumn| Position { line: at.line, column: byte_column(text, *at) };
+    let range = |start, end| TextRange { start: position(start), end: position(end) };
+    let suggestions = match (&finding.fix, finding.replacement()) {
+        (Some(fix), _) => fix.changes.iter().filter_map(suggestion).collect(),
+        (None, Some(Suggestion { location, replacement })) if location.path == *path => {
+            vec![SuggestionRecord { range: range(&location.start, &location.end), text: replacement.clone() }]
+        }
+        (None, _) => Vec::new(),
+    };
     let line = json::text(&Diagnostic {
         message: finding.text(),
-        location: DiagnosticLocation {
-            path: paths::relative_text(root, path),
-            range: TextRange { start: position(start), end: position(end) },
-        },
+        location: DiagnosticLocation { path: paths::relative_text(root, path), range: range(start, end) },
         severity: match finding.severity {
             Severity::Error => "ERROR",
             Severity::Warning => "WARNING",
@@ -74,7 +79,7 @@ pub fn diagnostic(root: &Path, texts: Option<&SourceTexts>, finding: &Finding) -
         },
         source: SourceRecord { name: "camfort-rs" },
         code: Code { value: finding.rule.code },
-        suggestions: finding.fix.iter().flat_map(|fix| &fix.changes).filter_map(suggestion).collect(),
+        suggestions,
     });
     line + "\n"
 }

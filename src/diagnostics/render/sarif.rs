@@ -11,7 +11,7 @@ use serde::Serialize;
 
 use super::json;
 use crate::diagnostics::edit::LineChange;
-use crate::diagnostics::{Finding, Fix, Level, Location, Registry, Rule, explanation, paths};
+use crate::diagnostics::{Finding, Fix, Level, Location, Registry, Rule, Suggestion, explanation, paths};
 use crate::source::{LineColumn, SourceText, SourceTexts};
 
 /// The schema that documents name.
@@ -195,7 +195,10 @@ pub fn result(
         locations: [location(root, &finding.location)],
         related_locations: related.collect(),
         partial_fingerprints: BTreeMap::from([(FINGERPRINT, fingerprint)]),
-        fixes: finding.fix.iter().filter_map(|fix| sarif_fix(root, texts, &finding.location.path, fix)).collect(),
+        fixes: match &finding.fix {
+            Some(fix) => sarif_fix(root, texts, &finding.location.path, fix).into_iter().collect(),
+            None => finding.replacement().map(|suggestion| code_fix(root, suggestion)).into_iter().collect(),
+        },
     })
 }
 
@@ -228,6 +231,18 @@ fn sarif_fix(root: &Path, texts: Option<&SourceTexts>, path: &Path, fix: &Fix) -
     let replacements = fix.changes.iter().map(|change| replacement(text, change)).collect::<Option<_>>()?;
     let changes = ArtifactChange { artifact_location: artifact(root, path), replacements };
     Some(SarifFix { description: message(fix.description.to_owned()), artifact_changes: [changes] })
+}
+
+fn code_fix(root: &Path, suggestion: &Suggestion) -> SarifFix {
+    let Suggestion { location, replacement } = suggestion;
+    let replacements = vec![ReplacementRecord {
+        deleted_region: region(location.start, location.end),
+        inserted_content: ArtifactContent { text: replacement.clone() },
+    }];
+    SarifFix {
+        description: message(format!("Change the code to '{replacement}'")),
+        artifact_changes: [ArtifactChange { artifact_location: artifact(root, &location.path), replacements }],
+    }
 }
 
 fn replacement(text: Option<&SourceText>, change: &LineChange) -> Option<ReplacementRecord> {

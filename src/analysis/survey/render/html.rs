@@ -12,11 +12,12 @@ use serde_json::json;
 
 use super::full::percent;
 use super::outline::{Heading, TOTAL, parts};
-use super::picture::{Picture, picture};
+use super::picture::picture;
 use super::tables::{Hypothesis, REST_OF_SHAPES, SHAPES, StudyTables, Table, TableRow};
 use crate::analysis::survey::Study;
 use crate::analysis::survey::places::FirstOccurrences;
 use crate::diagnostics::counts::grouped;
+use crate::diagnostics::picture::Picture;
 
 /// The template.
 const PAGE: &str = include_str!("page.html");

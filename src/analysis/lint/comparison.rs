@@ -1,0 +1,148 @@
+//! Aligns the two statements of a twin finding for display.
+//!
+//! The twin rules have already decided that the statements correspond, and have marked one token in each. The alignment
+//! here only guides the reader's eye. It puts the marked tokens into one column, and aligns the text on each side of
+//! them by a diff in which all operands are equal.
+
+use std::cell::LazyCell;
+use std::ops::Range;
+
+use similar::{Algorithm, capture_diff_slices};
+
+use super::stencil_sketch::{ArrayElement, elements, sketches};
+use crate::diagnostics::{AlignedPair, ComparedStatement, Finding, Location, StatementComparison};
+use crate::source::{LogicalStatement, Prescanned, Span};
+use crate::syntax::{StatementId, Tree};
+
+/// The first letter of the codes of the twin rules.
+const TWIN_FAMILY: char = 'T';
+
+/// Adds a comparison to each twin finding whose first primary mark and first secondary mark lie in two statements.
+pub fn compare_twins(tree: &Tree, findings: &mut [Finding]) {
+    let statements: LazyCell<Vec<(StatementId, Location)>, _> = LazyCell::new(|| {
+        tree.statements
+            .indices()
+            .map(|id| (id, Location::from_span(&tree.source.texts, tree.statements[id].span)))
+            .collect()
+    });
+    let side = |mark: &Location| {
+        let (id, _) = statements.iter().find(|(_, statement)| statement.encloses(mark))?;
+        MarkedStatement::new(tree, *id, mark)
+    };
+    for finding in findings.iter_mut().filter(|finding| finding.rule.code.starts_with(TWIN_FAMILY)) {
+        if let Some(evidence) = finding.marks.iter().find(|mark| !mark.is_primary)
+            && let (Some(twin), Some(suspect)) = (side(&evidence.location), side(finding.suspect()))
+            && twin.id != suspect.id
+        {
+            finding.comparison = Some(Box::new(compare(&twin, &suspect)));
+        }
+    }
+}
+
+/// A name, a number, a whole array element, or one other character.
+struct DisplayToken {
+    text: String,
+    span: Span,
+    /// Tokens of the same class can be aligned.
+    class: u8,
+}
+
+/// The class of all names, numbers and array elements.
+const OPERAND: u8 = b'a';
+
+/// A statement in which a finding marks some tokens.
+struct MarkedStatement {
+    id: StatementId,
+    line: u32,
+    tokens: Vec<DisplayToken>,
+    /// The indices of the marked tokens; not empty.
+    marked: Range<usize>,
+    elements: Vec<ArrayElement>,
+}
+
+impl MarkedStatement {
+    fn new(tree: &Tree, id: StatementId, mark: &Location) -> Option<Self> {
+        let (source, span) = (&tree.source, tree.statements[id].span);
+        let logical = source.statements.iter().find(|logical| logical.span.encloses(span))?;
+        let elements = elements(tree, id);
+        let tokens = tokens(source, logical, &elements);
+        let is_marked = |token: &DisplayToken| {
+            let location = Location::from_span(&source.texts, token.span);
+            location.path == mark.path && location.start < mark.end && mark.start < location.end
+        };
+        let marked = tokens.iter().position(is_marked)?..tokens.iter().rposition(is_marked)? + 1;
+        Some(MarkedStatement { id, line: source.texts.locate(span).1.line, tokens, marked, elements })
+    }
+
+    fn marked_text(&self) -> String {
+        self.tokens[self.marked.clone()].iter().map(|token| token.text.as_str()).collect()
+    }
+
+    /// Returns the array element that is marked, and all elements of the statement.
+    fn marked_element(&self) -> Option<(&ArrayElement, &[ArrayElement])> {
+        let [token] = &self.tokens[self.marked.clone()] else { return None };
+        let element = self.elements.iter().find(|element| element.span.start == token.span.start)?;
+        Some((element, &self.elements))
+    }
+}
+
+/// Splits the cooked text of a statement into tokens, which are spelt as in the source.
+fn tokens(source: &Prescanned, statement: &LogicalStatement, elements: &[ArrayElement]) -> Vec<DisplayToken> {
+    let is_in_word = |byte: u8| byte.is_ascii_alphanumeric() || !byte.is_ascii() || b"_$%.".contains(&byte);
+    let mut tokens: Vec<DisplayToken> = Vec::new();
+    let mut start = statement.start;
+    while start < statement.end {
+        let (first, origin) = (source.cooked[start as usize], source.origins[start as usize]);
+        let element = elements.iter().find(|element| element.span.start == origin);
+        let continues = |&index: &u32| match element {
+            Some(element) => (origin..element.span.end).contains(&source.origins[index as usize]),
+            None => is_in_word(first) && is_in_word(source.cooked[index as usize]),
+        };
+        let end = start + 1 + (start + 1..statement.end).take_while(continues).count() as u32;
+        let span = source.span(start, end);
+        if first != b' ' {
+            let cooked = || source.cooked[start as usize..end as usize].to_vec();
+            // Every token out of a macro has the span of the macro's name.
+            let spelling = source
+                .part_of(statement, span)
+                .filter(|text| !statement.from_macro || text.eq_ignore_ascii_case(&cooked()));
+            let blank = if tokens.last().is_some_and(|last| last.span.end < span.start) { " " } else { "" };
+            let text = format!("{blank}{}", String::from_utf8_lossy(&spelling.unwrap_or_else(cooked)));
+            let class = match first {
+                b'-' => b'+',
+                _ if is_in_word(first) => OPERAND,
+                _ => first,
+            };
+            tokens.push(DisplayToken { text, span, class });
+        }
+        start = end;
+    }
+    tokens
+}
+
+fn compare(twin: &MarkedStatement, suspect: &MarkedStatement) -> StatementComparison {
+    let mut pairs = align(&twin.tokens[..twin.marked.start], &suspect.tokens[..suspect.marked.start]);
+    pairs.push(AlignedPair { twin: twin.marked_text(), suspect: suspect.marked_text(), is_marked: true });
+    pairs.extend(align(&twin.tokens[twin.marked.end..], &suspect.tokens[suspect.marked.end..]));
+    let stencils = twin.marked_element().zip(suspect.marked_element()).and_then(|(left, right)| sketches(left, right));
+    let (twin_stencil, suspect_stencil) = stencils.unzip();
+    StatementComparison {
+        twin: ComparedStatement { line: twin.line, stencil: twin_stencil },
+        suspect: ComparedStatement { line: suspect.line, stencil: suspect_stencil },
+        pairs,
+    }
+}
+
+fn align(twin: &[DisplayToken], suspect: &[DisplayToken]) -> Vec<AlignedPair> {
+    let classes = |tokens: &[DisplayToken]| tokens.iter().map(|token| token.class).collect::<Vec<u8>>();
+    let text =
+        |tokens: &[DisplayToken], index: usize| tokens.get(index).map(|token| token.text.clone()).unwrap_or_default();
+    let mut pairs = Vec::new();
+    for operation in capture_diff_slices(Algorithm::Myers, &classes(twin), &classes(suspect)) {
+        let (twin, suspect) = (&twin[operation.old_range()], &suspect[operation.new_range()]);
+        for index in 0..twin.len().max(suspect.len()) {
+            pairs.push(AlignedPair { twin: text(twin, index), suspect: text(suspect, index), is_marked: false });
+        }
+    }
+    pairs
+}

@@ -1,0 +1,103 @@
+//! The stencil of one array in one statement, read directly from its subscripts.
+//!
+//! Unlike `infer`, this follows no scalars and needs no loop: the picture shows exactly what the reader sees in the
+//! statement. Each axis is labelled with the variable that the subscripts use.
+
+use std::collections::BTreeSet;
+
+use crate::diagnostics::picture::StencilGrid;
+use crate::source::Span;
+use crate::syntax::visit::walk_references;
+use crate::syntax::{Argument, BinaryOperator, Expression, ExpressionKind, LiteralKind, StatementId, Tree};
+
+/// The number of dimensions that a picture can show.
+const MAX_AXES: usize = 3;
+
+/// A reference whose subscripts hold no further parentheses, such as `g%dx(i,j-1)`. It may also be a call.
+pub struct ArrayElement {
+    /// The whole reference.
+    pub span: Span,
+    /// The name of the array in lower case.
+    array: String,
+    /// Each subscript as a variable plus a constant; `None` for a subscript of another form.
+    subscripts: Vec<Option<(String, i64)>>,
+}
+
+/// Returns the array elements of a statement in source order.
+pub fn elements(tree: &Tree, statement: StatementId) -> Vec<ArrayElement> {
+    let mut elements: Vec<ArrayElement> = Vec::new();
+    walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
+        let (Some(first), Some(last)) = (reference.parts.first(), reference.parts.last()) else { return };
+        let [list] = last.lists.as_slice() else { return };
+        let span = Span::new(first.name.span.start, list.span.end);
+        // Outer references are visited first.
+        elements.pop_if(|outer| outer.span.encloses(span));
+        let names: Vec<&str> = reference.parts.iter().map(|part| tree.names.text(part.name.name)).collect();
+        let subscripts = list.items.iter().map(|subscript| variable_and_offset(tree, subscript)).collect();
+        elements.push(ArrayElement { span, array: names.join("%"), subscripts });
+    });
+    elements
+}
+
+fn variable_and_offset(tree: &Tree, subscript: &Argument) -> Option<(String, i64)> {
+    let variable = |expression: &Expression| {
+        let ExpressionKind::Reference(reference) = &expression.kind else { return None };
+        Some(tree.names.text(reference.as_name()?.name).to_owned())
+    };
+    let expression = subscript.expression()?;
+    let ExpressionKind::Binary(sum) = &expression.kind else { return Some((variable(expression)?, 0)) };
+    let [(operator, Expression { kind: ExpressionKind::Literal(literal), .. })] = sum.rest.as_slice() else {
+        return None;
+    };
+    match (operator, &literal.kind) {
+        (BinaryOperator::Add, LiteralKind::Integer(Some(offset))) => Some((variable(&sum.first)?, *offset)),
+        (BinaryOperator::Subtract, LiteralKind::Integer(Some(offset))) => Some((variable(&sum.first)?, -offset)),
+        _ => None,
+    }
+}
+
+/// A marked element, and all elements of its statement.
+type MarkedElement<'e> = (&'e ArrayElement, &'e [ArrayElement]);
+
+/// The name of an array, and its stencil.
+type Sketch = (String, StencilGrid);
+
+/// Returns the stencils of two marked arrays, drawn over the same dimensions. Returns `None` if either has no stencil,
+/// or if neither has an offset to show.
+pub fn sketches(left: MarkedElement<'_>, right: MarkedElement<'_>) -> Option<(Sketch, Sketch)> {
+    let has_offset = |dimension: &usize| {
+        let mut elements = same_array(left).chain(same_array(right));
+        elements.any(|element| matches!(element.subscripts.get(*dimension), Some(Some((_, offset))) if *offset != 0))
+    };
+    let rank = left.0.subscripts.len().min(right.0.subscripts.len());
+    let mut dimensions: BTreeSet<usize> = (0..rank).filter(has_offset).collect();
+    if dimensions.is_empty() || dimensions.len() > MAX_AXES {
+        return None;
+    }
+    if dimensions.len() == 1 {
+        // A second axis shows in which direction the stencil extends.
+        let can_be_drawn = |dimension: &usize| [left, right].iter().all(|side| axis(*side, *dimension).is_some());
+        let second = (0..rank).filter(can_be_drawn).find(|dimension| !dimensions.contains(dimension));
+        dimensions.extend(second);
+    }
+    Some((sketch(left, &dimensions)?, sketch(right, &dimensions)?))
+}
+
+fn same_array<'e>((marked, elements): MarkedElement<'e>) -> impl Iterator<Item = &'e ArrayElement> {
+    elements.iter().filter(move |element| element.array == marked.array)
+}
+
+/// Returns the variable of a dimension, if all elements of the array use the same one.
+fn axis<'e>(side: MarkedElement<'e>, dimension: usize) -> Option<&'e str> {
+    let variable = |element: &'e ArrayElement| Some(element.subscripts.get(dimension)?.as_ref()?.0.as_str());
+    variable(side.0).filter(|&name| same_array(side).all(|element| variable(element) == Some(name)))
+}
+
+fn sketch(side: MarkedElement<'_>, dimensions: &BTreeSet<usize>) -> Option<Sketch> {
+    let axes = dimensions.iter().map(|&dimension| axis(side, dimension).map(str::to_owned)).collect::<Option<_>>()?;
+    let offsets = |element: &ArrayElement| -> Vec<Option<i64>> {
+        dimensions.iter().map(|&dimension| element.subscripts[dimension].as_ref().map(|(_, offset)| *offset)).collect()
+    };
+    let marked = offsets(side.0).into_iter().collect();
+    Some((side.0.array.clone(), StencilGrid { points: same_array(side).map(offsets).collect(), axes, marked }))
+}

@@ -1,0 +1,37 @@
+//! Two similar statements side by side, as data that a renderer can draw.
+
+use serde::Serialize;
+
+use super::picture::StencilGrid;
+
+/// A suspect statement and its twin, aligned token by token.
+#[derive(Clone, Debug)]
+pub struct StatementComparison {
+    /// The statement that serves as evidence.
+    pub twin: ComparedStatement,
+    /// The statement that holds the suspect token.
+    pub suspect: ComparedStatement,
+    /// The tokens of both statements, from left to right.
+    pub pairs: Vec<AlignedPair>,
+}
+
+/// One side of a comparison.
+#[derive(Clone, Debug)]
+pub struct ComparedStatement {
+    /// The line in which the statement starts.
+    pub line: u32,
+    /// The name of the marked array and the elements of it that the statement refers to; `None` if the marked token is
+    /// not an array element, or if the elements do not form a stencil.
+    pub stencil: Option<(String, StencilGrid)>,
+}
+
+/// Corresponding tokens of two statements. A text is empty if the other token has no counterpart.
+#[derive(Clone, Debug, Serialize)]
+pub struct AlignedPair {
+    /// The token of the twin, with a leading blank if the source has white space there.
+    pub twin: String,
+    /// The token of the suspect statement, in the same form.
+    pub suspect: String,
+    /// Whether these are the tokens that the finding marks.
+    pub is_marked: bool,
+}

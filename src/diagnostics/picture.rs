@@ -1,0 +1,158 @@
+//! Pictures of stencils: a grid for one or two dimensions, a row of grids for three, with the elements that are read.
+//!
+//! The first dimension runs to the right, the second upwards, the third from grid to grid. A dimension in which all
+//! indices are absolute stands for every offset; its elements are paler.
+
+use std::collections::BTreeSet;
+use std::fmt::Write;
+use std::ops::RangeInclusive;
+
+/// Side of an element.
+const CELL: i64 = 22;
+/// Room between the grids of three dimensions, and around all.
+const GAP: i64 = 12;
+/// Room for the names of the dimensions.
+const LABEL: i64 = 14;
+/// Width of a character in the name of a dimension.
+const LETTER: i64 = 7;
+/// Offsets farther away are left out of a picture.
+const FARTHEST: i64 = 6;
+/// Of the third dimension, as a grid each takes more room.
+const FARTHEST_GRID: i64 = 2;
+
+/// The drawing of a shape: elements of SVG, and the room that they take.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Picture {
+    /// Its width.
+    pub width: i64,
+    /// Its height.
+    pub height: i64,
+    /// The elements.
+    pub drawing: String,
+}
+
+/// Whether an element is read.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+enum PictureCell {
+    Unread,
+    /// By an absolute index: it may be this one.
+    Perhaps,
+    Read,
+}
+
+/// A stencil in one to three dimensions, ready to be drawn.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct StencilGrid {
+    /// The offsets that are read, each with one entry per axis. `None` stands for an absolute index.
+    pub points: BTreeSet<Vec<Option<i64>>>,
+    /// The name of each axis. A name must not contain characters that are special in XML.
+    pub axes: Vec<String>,
+    /// The offset that is highlighted.
+    pub marked: Option<Vec<i64>>,
+}
+
+impl StencilGrid {
+    /// Draws the stencil. The page must style the classes `read`, `perhaps`, `unread`, `marked` and `origin`.
+    pub fn picture(&self) -> Picture {
+        let across = self.range(0, FARTHEST);
+        let upward = self.range(1, FARTHEST);
+        let grids = self.range(2, FARTHEST_GRID);
+        let columns = across.end() - across.start() + 1;
+        let rows = upward.end() - upward.start() + 1;
+        let count = grids.end() - grids.start() + 1;
+        let (is_flat, is_deep) = (self.axes.len() > 1, self.axes.len() > 2);
+        let left = if is_flat { LETTER * (self.axes[1].len() as i64 + 1) } else { 2 };
+        let top = if is_deep { LABEL } else { 2 };
+        let width = left + count * columns * CELL + (count - 1) * GAP + 2;
+        let far = self.far([&across, &upward, &grids]);
+        let height = top + rows * CELL + LABEL + if far > 0 { LABEL } else { 0 } + 2;
+        let mut svg = String::new();
+        for (number, deep) in grids.clone().enumerate() {
+            let x = left + number as i64 * (columns * CELL + GAP);
+            if is_deep {
+                let middle = x + columns * CELL / 2;
+                let _ =
+                    write!(svg, "<text x=\"{middle}\" y=\"11\" text-anchor=\"middle\">{}</text>", self.label(2, deep));
+            }
+            for (row, up) in upward.clone().rev().enumerate() {
+                for (column, over) in across.clone().enumerate() {
+                    let at = [over, up, deep];
+                    let place = (x + column as i64 * CELL, top + row as i64 * CELL);
+                    self.element(&mut svg, place, &at[..self.axes.len()]);
+                }
+            }
+            let (middle, below) = (x + columns * CELL / 2, top + rows * CELL + 11);
+            let _ = write!(svg, "<text x=\"{middle}\" y=\"{below}\" text-anchor=\"middle\">{} →</text>", self.axes[0]);
+        }
+        if is_flat {
+            let middle = top + rows * CELL / 2 + 5;
+            let _ = write!(svg, "<text x=\"0\" y=\"{middle}\">{}↑</text>", self.axes[1]);
+        }
+        if far > 0 {
+            let below = height - 4;
+            let _ = write!(svg, "<text x=\"{left}\" y=\"{below}\">+{far} far off</text>");
+        }
+        Picture { width, height, drawing: svg }
+    }
+
+    /// How many of the elements that are read lie outside of these ranges.
+    fn far(&self, ranges: [&RangeInclusive<i64>; 3]) -> usize {
+        let is_far = |point: &&Vec<Option<i64>>| {
+            let mut offsets = point.iter().zip(ranges);
+            offsets.any(|(offset, range)| offset.is_some_and(|offset| !range.contains(&offset)))
+        };
+        self.points.iter().filter(is_far).count()
+    }
+
+    fn element(&self, svg: &mut String, (x, y): (i64, i64), at: &[i64]) {
+        let class = match self.is_read(at) {
+            _ if self.marked.as_deref() == Some(at) => "marked",
+            PictureCell::Read => "read",
+            PictureCell::Perhaps => "perhaps",
+            PictureCell::Unread => "unread",
+        };
+        let side = CELL - 2;
+        let _ = write!(
+            svg,
+            "<rect class=\"{class}\" x=\"{}\" y=\"{}\" width=\"{side}\" height=\"{side}\" rx=\"2\"/>",
+            x + 1,
+            y + 1
+        );
+        if at.iter().all(|&offset| offset == 0) {
+            let (middle, centre) = (x + CELL / 2, y + CELL / 2);
+            let _ = write!(svg, "<circle class=\"origin\" cx=\"{middle}\" cy=\"{centre}\" r=\"4\"/>");
+        }
+    }
+
+    fn is_read(&self, at: &[i64]) -> PictureCell {
+        let read = |point: &Vec<Option<i64>>| {
+            let is_there = point.iter().zip(at).all(|(offset, &at)| offset.is_none_or(|offset| offset == at));
+            match (is_there, point.iter().any(Option::is_none)) {
+                (false, _) => PictureCell::Unread,
+                (true, true) => PictureCell::Perhaps,
+                (true, false) => PictureCell::Read,
+            }
+        };
+        self.points.iter().map(read).max().unwrap_or(PictureCell::Unread)
+    }
+
+    /// The offsets that are shown of a dimension: all that are read, the origin, and those around it.
+    fn range(&self, dimension: usize, farthest: i64) -> RangeInclusive<i64> {
+        if dimension >= self.axes.len() {
+            return 0..=0;
+        }
+        let offsets = || self.points.iter().filter_map(|point| point[dimension]);
+        let lowest = offsets().min().unwrap_or(0).min(-1).max(-farthest);
+        let highest = offsets().max().unwrap_or(0).max(1).min(farthest);
+        lowest..=highest
+    }
+
+    /// The name of a grid of three dimensions: `k−1`.
+    fn label(&self, shown: usize, offset: i64) -> String {
+        match offset {
+            0 => self.axes[shown].clone(),
+            1.. => format!("{}+{offset}", self.axes[shown]),
+            _ => format!("{}−{}", self.axes[shown], offset.unsigned_abs()),
+        }
+    }
+}

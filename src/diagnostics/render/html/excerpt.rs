@@ -1,0 +1,100 @@
+//! The source lines around the marks of a finding, split where the highlighting changes.
+
+use std::collections::{BTreeSet, HashSet};
+use std::path::Path;
+
+use serde::Serialize;
+
+use crate::diagnostics::render::quotation::printable;
+use crate::diagnostics::{Finding, Location, Mark, paths};
+use crate::source::{LineColumn, SourceText, SourceTexts};
+
+/// Lines shown before and after a mark.
+const CONTEXT_LINES: u32 = 2;
+/// The maximum number of lines shown of one mark.
+const MAX_MARKED_LINES: u32 = 12;
+/// The maximum number of characters shown of a line. Generated code can have lines of megabytes.
+const MAX_LINE_LENGTH: usize = 400;
+/// The maximum number of merged findings whose source is shown.
+const MAX_REPEATS_SHOWN: usize = 10;
+
+/// The lines of one file.
+#[derive(Serialize)]
+pub struct FileExcerpt {
+    /// The file, unless it is the file of the finding.
+    path: Option<String>,
+    lines: Vec<ExcerptLine>,
+}
+
+#[derive(Serialize)]
+struct ExcerptLine {
+    number: u32,
+    /// Whether lines before this one are omitted.
+    follows_gap: bool,
+    segments: Vec<StyledText>,
+    /// The labels of the marks that start in this line, indented to their columns.
+    labels: Vec<StyledText>,
+}
+
+#[derive(Serialize)]
+struct StyledText {
+    text: String,
+    /// The CSS class; empty for text that is not marked.
+    class: &'static str,
+}
+
+fn class(mark: &Mark) -> &'static str {
+    if mark.is_primary { "suspect" } else { "evidence" }
+}
+
+/// Returns the excerpts of a finding, starting with its own file.
+pub fn excerpts(root: &Path, texts: &SourceTexts, finding: &Finding) -> Vec<FileExcerpt> {
+    let unlabelled = |location: &Location| Mark { location: location.clone(), label: String::new(), is_primary: true };
+    let mut marks = finding.marks.clone();
+    if !marks.iter().any(|mark| mark.is_primary) {
+        marks.push(unlabelled(&finding.location));
+    }
+    marks.extend(finding.repeats.iter().take(MAX_REPEATS_SHOWN).map(unlabelled));
+    // Where marks overlap, the first one decides the style.
+    marks.sort_by_key(|mark| !mark.is_primary);
+    let own = &finding.location;
+    let mut seen = HashSet::new();
+    let files = std::iter::once(own).chain(marks.iter().map(|mark| &mark.location)).map(|location| &location.path);
+    let excerpt = |text: &SourceText| {
+        let marks: Vec<&Mark> = marks.iter().filter(|mark| mark.location.path == text.path).collect();
+        let is_own = text.path == own.path;
+        let shown = marks.iter().map(|mark| &mark.location).chain(is_own.then_some(own));
+        let numbers: BTreeSet<u32> = shown.flat_map(|location| lines_around(text, location)).collect();
+        let follows_gap = |number: u32| numbers.first() != Some(&number) && !numbers.contains(&(number - 1));
+        FileExcerpt {
+            path: (!is_own).then(|| printable(&paths::relative_text(root, &text.path)).into_owned()),
+            lines: numbers.iter().map(|&number| line(text, number, follows_gap(number), &marks)).collect(),
+        }
+    };
+    files.filter(|&path| seen.insert(path)).filter_map(|path| texts.of_path(path)).map(excerpt).collect()
+}
+
+fn lines_around(text: &SourceText, location: &Location) -> std::ops::RangeInclusive<u32> {
+    let last = location.end.line.min(location.start.line.saturating_add(MAX_MARKED_LINES - 1));
+    location.start.line.saturating_sub(CONTEXT_LINES).max(1)..=last.saturating_add(CONTEXT_LINES).min(text.line_count())
+}
+
+fn line(text: &SourceText, number: u32, follows_gap: bool, marks: &[&Mark]) -> ExcerptLine {
+    let source = String::from_utf8_lossy(text.line(number)).replace('\t', " ");
+    let mut segments: Vec<StyledText> = Vec::new();
+    for (column, character) in (1..).zip(printable(source.trim_end()).chars().take(MAX_LINE_LENGTH)) {
+        let position = LineColumn { line: number, column };
+        let mark = marks.iter().find(|mark| (mark.location.start..mark.location.end).contains(&position));
+        let class = mark.map_or("", |mark| class(mark));
+        match segments.last_mut() {
+            Some(last) if last.class == class => last.text.push(character),
+            _ => segments.push(StyledText { text: character.to_string(), class }),
+        }
+    }
+    let label = |mark: &&Mark| {
+        let indentation = (mark.location.start.column.saturating_sub(1) as usize).min(MAX_LINE_LENGTH);
+        StyledText { text: format!("{:indentation$}└ {}", "", printable(&mark.label)), class: class(mark) }
+    };
+    let labelled = marks.iter().filter(|mark| mark.location.start.line == number && !mark.label.is_empty());
+    ExcerptLine { number, follows_gap, segments, labels: labelled.map(label).collect() }
+}

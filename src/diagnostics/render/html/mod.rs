@@ -1,0 +1,81 @@
+//! One self-contained page for a browser: the findings with their source, searchable and grouped by file or rule.
+//!
+//! The page is printed as the run proceeds: `head.html`, then `finding.html` for each finding, then `tail.html`. The
+//! script in the tail builds the lists of rules and files from the findings. The page can be read without it. The
+//! templates escape all text that comes from the source, and the page's security policy forbids any network access.
+
+mod excerpt;
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use minijinja::value::Serde;
+use minijinja::{Environment, Value, context};
+
+use super::piece::Piece;
+use super::quotation::printable;
+use crate::diagnostics::picture::Picture;
+use crate::diagnostics::{ComparedStatement, Finding, Rule, StatementComparison, paths};
+use crate::source::SourceTexts;
+
+/// The text before the first finding.
+pub const HEAD: &str = include_str!("head.html");
+
+/// Renders the findings of one file that have the `selected` indices. Paths are shown relative to `root`.
+pub fn findings(root: &Path, texts: Option<&SourceTexts>, findings: &[Finding], selected: &[usize]) -> Vec<Piece> {
+    let contexts = selected.iter().map(|&index| finding_context(root, texts, &findings[index]));
+    let rendered = render(include_str!("finding.html"), contexts);
+    selected.iter().zip(rendered).map(|(&index, text)| Piece::of_finding(index, text)).collect()
+}
+
+/// Returns the text after the last finding: the explanations of the `rules`, the run's `closing` lines and the script.
+pub fn tail(rules: &BTreeSet<&'static Rule>, closing: &str) -> String {
+    let rule = |rule: &&Rule| context! { code => rule.code, name => rule.name, explanation => rule.explanation };
+    let context = context! {
+        rules => rules.iter().map(rule).collect::<Vec<_>>(),
+        closing => closing.lines().map(str::to_owned).collect::<Vec<_>>(),
+        version => env!("CARGO_PKG_VERSION"),
+    };
+    render(include_str!("tail.html"), std::iter::once(context)).concat()
+}
+
+/// Renders a template once for each context.
+fn render(source: &'static str, contexts: impl ExactSizeIterator<Item = Value>) -> Vec<String> {
+    if contexts.len() == 0 {
+        return Vec::new();
+    }
+    // The extension turns escaping on.
+    const NAME: &str = "part.html";
+    let mut environment = Environment::new();
+    environment.add_template(NAME, source).expect("the template is well formed");
+    let template = environment.get_template(NAME).expect("the template was just added");
+    contexts.map(|context| template.render(context).expect("the template uses only its context") + "\n").collect()
+}
+
+fn finding_context(root: &Path, texts: Option<&SourceTexts>, finding: &Finding) -> Value {
+    let shown = |text: &str| printable(text).into_owned();
+    context! {
+        code => finding.rule.code,
+        name => finding.rule.name,
+        severity => finding.severity.name(),
+        path => shown(&paths::relative_text(root, &finding.location.path)),
+        line => finding.location.start.line,
+        message => shown(&finding.message),
+        excerpts => Serde(texts.map(|texts| excerpt::excerpts(root, texts, finding)).unwrap_or_default()),
+        comparison => finding.comparison.as_deref().map(comparison_context),
+        remarks => finding.remarks().map(shown).collect::<Vec<_>>(),
+        inferred => finding.inferred().map(shown).collect::<Vec<_>>(),
+        help => finding.help.as_deref().map(shown),
+    }
+}
+
+fn comparison_context(comparison: &StatementComparison) -> Value {
+    let side = |statement: &ComparedStatement| {
+        let stencil = statement.stencil.as_ref().map(|(array, grid)| {
+            let Picture { width, height, drawing } = grid.picture();
+            context! { array => array.as_str(), width => width, height => height, drawing => Value::from_safe_string(drawing) }
+        });
+        context! { line => statement.line, stencil => stencil }
+    };
+    context! { twin => side(&comparison.twin), suspect => side(&comparison.suspect), pairs => Serde(&comparison.pairs) }
+}
