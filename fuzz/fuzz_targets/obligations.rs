@@ -26,7 +26,10 @@ fuzz_target!(|bytes: &[u8]| {
         let view = project.view(path, bytes);
         analyse::<Shapes>(&view, ShapeOptions { solver, possible: true, rules, levels: levels.clone() });
         let failures = Default::default();
-        analyse::<Requires>(&view, RequireOptions { solver, failures, rules, levels: levels.clone() });
+        analyse::<Requires>(
+            &view,
+            RequireOptions { solver, failures, rules, levels: levels.clone(), schema_entry: None },
+        );
         for plan in analyse::<Inputs>(&view, InputOptions { approximate: true, ..InputOptions::default() }).plans {
             plan_text(&plan);
             let all = (0..plan.files.len()).map(|file| DataPath { file, path: data_path.clone(), text: None });

@@ -130,10 +130,10 @@ pub fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> anyhow::Re
     if *undocumented {
         settings.stencils.levels.ask(&REQUIREMENT_UNDOCUMENTED, Level::Note);
     }
-    let options = settings.require_options();
     let contents = Contents::Entries(RequirementsEntry::NAME);
     let output_settings = OutputSettings::new(output_options, &settings, contents, *schema, false)?;
     let entry = entry.as_ref().map(|entry| entry.to_ascii_lowercase());
+    let options = RequireOptions { schema_entry: entry.clone().filter(|_| *schema), ..settings.require_options() };
     let schema = schema.then(|| SchemaPrinting { approximate: *approximate, found: Mutex::default() });
     let task = RequiresTask { options, output_settings, entry, undecided: *undecided, schema };
     let exit = run::run(&task, settings, paths, output_options, false, terminal)?;

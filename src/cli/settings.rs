@@ -176,7 +176,7 @@ impl Settings {
     /// What `requires` is asked.
     pub fn require_options(&self) -> RequireOptions {
         let StencilOptions { solver, rules, levels, .. } = self.stencils.clone();
-        RequireOptions { solver, failures: self.failures.clone(), rules, levels }
+        RequireOptions { solver, failures: self.failures.clone(), rules, levels, schema_entry: None }
     }
 
     /// Returns the options of `lint`.

@@ -59,7 +59,13 @@ pub struct GuardSettings {
 impl Default for ServerSettings {
     fn default() -> Self {
         let StencilOptions { solver, rules, levels, .. } = StencilOptions::default();
-        let requires = RequireOptions { solver, failures: FailureOptions::default(), rules, levels: levels.clone() };
+        let requires = RequireOptions {
+            solver,
+            failures: FailureOptions::default(),
+            rules,
+            levels: levels.clone(),
+            schema_entry: None,
+        };
         let shapes = ShapeOptions { solver, possible: false, rules, levels };
         let lint = LintOptions { check: CheckOptions::default(), shapes, requires };
         let assist = AssistOptions { check: CheckOptions::default(), marker: '=', line_length: None };

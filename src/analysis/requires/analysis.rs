@@ -27,6 +27,9 @@ pub struct RequireOptions {
     pub rules: Registry,
     /// The severities of the rules.
     pub levels: Levels,
+    /// The lower-case name of the procedure for which a schema is wanted. Only its outcome lists the types of arguments
+    /// and namelist groups: for all procedures of a program with deeply nested types, they would take gigabytes.
+    pub schema_entry: Option<String>,
 }
 
 /// What `requires` says of a file.
@@ -78,15 +81,17 @@ impl Analysis for Requires {
             findings.extend(findings::of_unit(view.tree(), unit, &outcome));
             let path = view.tree().unit_path(unit);
             let of = &view.tree().units[unit];
+            let name = path.rsplit("::").next().unwrap_or_default().to_ascii_lowercase();
+            let needs_types = self.options.schema_entry.as_ref() == Some(&name);
             procedures.push(ProcedureRequirements {
-                name: path.rsplit("::").next().unwrap_or_default().to_ascii_lowercase(),
+                name,
                 path,
                 span: view.tree().statements[of.opening.unwrap_or(of.first)].span,
                 is_outermost: !called.contains(&unit),
                 requirements: outcome.procedure.requirements.clone(),
                 undecided: outcome.procedure.undecided.clone(),
-                arguments: arguments(&conditions, unit, &outcome),
-                groups: groups(&conditions, calls, unit),
+                arguments: if needs_types { arguments(&conditions, unit, &outcome) } else { Vec::new() },
+                groups: if needs_types { groups(&conditions, calls, unit) } else { Vec::new() },
             });
         }
         let RequireOptions { rules, levels, .. } = &self.options;

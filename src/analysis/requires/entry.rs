@@ -26,9 +26,9 @@ pub struct ProcedureRequirements {
     pub requirements: Vec<Requirement>,
     /// Where it may fail under conditions that are not found out.
     pub undecided: Vec<Undecided>,
-    /// The arguments that it is given.
+    /// The arguments that it is given; empty unless a schema of it is wanted.
     pub arguments: Vec<ArgumentRecord>,
-    /// The namelist groups that it reads, each with its variables.
+    /// The namelist groups that it reads, each with its variables; empty unless a schema of it is wanted.
     pub groups: Vec<(String, Vec<(String, SchemaType)>)>,
 }
 
