@@ -102,6 +102,10 @@ class Diff(ToolTest):
         crashing = self.variant("crashing", '[ "$2" = --help ] || exit 101')
         self.expect(self.diff(self.binary, crashing), 1, "FAILURE: 'shapes' of NEW failed: exit status 101")
 
+    def test_an_unreadable_file_is_a_finding_and_not_a_crash(self):
+        confused = self.variant("confused", 'exec "$real" "$@" missing.f90')
+        self.expect(self.diff(self.binary, confused, "bug"), 0, "shapes, F002: 1 appeared")
+
     def test_a_missing_package_or_an_unknown_verdict_is_refused(self):
         self.expect([HERE / "diff", "-", self.binary, "lapack", "--target", self.folder], 2, "corpus/fetch lapack")
         self.expect(self.diff("-", self.binary, "bgu"), 2, "the verdict must be one of")

@@ -18,14 +18,14 @@ use super::settings::{ExitSettings, Settings};
 use super::summary::Summary;
 use super::terminal::{Progress, Terminal, coloured, coloured_notes};
 use crate::analysis::{Analysis, RULES, Session};
-use crate::diagnostics::counts::Additive;
+use crate::diagnostics::counts::{Additive, counted};
 use crate::diagnostics::render::quotation;
 use crate::diagnostics::{
     Causes, Contents, Document, Emitted, FileSummary, Finding, FindingCounts, Location, Output, Palette, Rendered,
     Report, Severity, rules,
 };
 use crate::source::{LineColumn, Span};
-use crate::workspace::discovery::{self, DiscoveredFiles, Exclusions};
+use crate::workspace::discovery::{self, DiscoveredFiles, Exclusions, PassedOver};
 use crate::workspace::{Driver, FileFailure, FileView, Project, SourceOptions};
 
 /// What a command does with each file, and how it prints what came of it.
@@ -195,12 +195,7 @@ pub fn run<T: Task>(
         true => DiscoveredFiles { files: vec![paths.stdin_name().to_path_buf()], ..DiscoveredFiles::default() },
         false => discovery::find(&paths.paths, &exclusions),
     };
-    if paths.show_files || options.verbose {
-        found
-            .passed_over
-            .iter()
-            .for_each(|(path, why)| terminal.note(&format!("note: '{}' is skipped: {why}", path.display())));
-    }
+    report_skipped(&found, paths.show_files || options.verbose, terminal);
     if paths.show_files {
         return show_files(&found, terminal);
     }
@@ -221,6 +216,21 @@ pub fn run<T: Task>(
     let is_own = |path: &Path| exclusions.leave(&paths.paths, path);
     run.over_files(&found, other_files, is_own, settings.source, &driver, !options.quiet)?;
     run.close(options, &settings.exit, always_table)
+}
+
+/// Lists the skipped paths if `lists_all` is set. Otherwise only counts the source files that are missing.
+fn report_skipped(found: &DiscoveredFiles, lists_all: bool, terminal: &mut Terminal) {
+    let dangling = found.passed_over.iter().filter(|(_, reason)| *reason == PassedOver::DanglingLink).count();
+    if lists_all {
+        for (path, reason) in &found.passed_over {
+            terminal.note(&format!("note: '{}' is skipped: {reason}", path.display()));
+        }
+    } else if dangling > 0 {
+        terminal.note(&format!(
+            "warning: skipped {} to missing files (-v lists them); is a submodule not checked out?",
+            counted(dangling, "symbolic link")
+        ));
+    }
 }
 
 /// Prints the files that would be read, a line each.

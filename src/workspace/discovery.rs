@@ -51,6 +51,8 @@ pub enum PassedOver {
     Excluded,
     /// The run writes there.
     Output,
+    /// It is a symbolic link to a missing file, such as one in a submodule that is not checked out.
+    DanglingLink,
 }
 
 impl fmt::Display for PassedOver {
@@ -60,6 +62,7 @@ impl fmt::Display for PassedOver {
             PassedOver::BuildDirectory => "a directory of builds",
             PassedOver::Excluded => "excluded",
             PassedOver::Output => "written by this run",
+            PassedOver::DanglingLink => "a symbolic link to a missing file",
         })
     }
 }
@@ -234,8 +237,12 @@ fn search(root: &Path, exclusions: &Exclusions, found: &mut DiscoveredFiles) {
             Err(error) if error.loop_ancestor().is_some() => {}
             Err(error) => {
                 let path = error.path().unwrap_or(root).to_path_buf();
-                // A link that leads nowhere is of no concern, unless it looks like source.
-                if !path.is_symlink() || is_fortran(&path) {
+                if path.is_symlink() && !is_fortran(&path) {
+                    continue;
+                }
+                if path.is_symlink() && error.io_error().is_some_and(|error| error.kind() == io::ErrorKind::NotFound) {
+                    found.passed_over.push((path, PassedOver::DanglingLink));
+                } else {
                     let reason = error.io_error().map_or_else(|| error.to_string(), reason);
                     found.unreadable.push((path, reason));
                 }

@@ -137,3 +137,15 @@ fn code_is_fixed_on_request_and_stays_within_column_72() {
     assert_eq!(folder.text("short.f"), short.replace("*a(i)", "*a(i-1)"), "{}{}", ran.output, ran.notes);
     assert_eq!((ran.status, folder.text("long.f")), (1, long));
 }
+
+#[cfg(unix)]
+#[test]
+fn a_link_into_a_missing_submodule_does_not_fail_the_run() {
+    let folder = Folder::with(&[("a.f90", KERNEL)]);
+    std::os::unix::fs::symlink("submodule/b.f90", folder.path("b.f90")).unwrap();
+    let ran = folder.run(&["lint"]);
+    assert_eq!((ran.status, ran.output.as_str()), (0, ""));
+    assert!(ran.notes.starts_with("warning: skipped 1 symbolic link to missing files"), "{}", ran.notes);
+    assert!(folder.run(&["lint", "-v"]).notes.contains("'./b.f90' is skipped: a symbolic link to a missing file"));
+    assert_eq!(folder.run(&["lint", "b.f90"]).status, 2);
+}
