@@ -1,5 +1,5 @@
 name: camfort-rs
-description: Compares array uses with an older revision, checks stencil specifications, and shows findings beside the code
+description: Finds array bugs in Fortran code, compares array uses with an older revision, and shows findings beside the code
 inputs:
   install:
     description: What pip installs - a name in an index, or the path or address of a wheel
@@ -10,11 +10,11 @@ inputs:
   guard-base:
     description: A branch, tag or commit to compare with (`camfort-rs guard --base`); nothing compares nothing
     default: ""
-  check:
-    description: Arguments of `camfort-rs check` such as `--since origin/main`; `off` does not run it
+  lint:
+    description: Arguments of `camfort-rs lint` such as `--since origin/main`; `off` does not run it
     default: ""
   sarif:
-    description: A file for the findings of `check`, to be uploaded to code scanning
+    description: A file for the findings of `lint`, to be uploaded to code scanning
     default: ""
 runs:
   using: composite
@@ -37,14 +37,14 @@ runs:
         git rev-parse --quiet --verify "$BASE^{commit}" > /dev/null || git fetch --quiet --depth 1 origin "$BASE:$BASE"
         # shellcheck disable=SC2086 # several paths
         camfort-rs guard --base "$BASE" --format github $PATHS
-    - name: Check specifications
-      if: ${{ !cancelled() && inputs.check != 'off' }}
+    - name: Find array bugs
+      if: ${{ !cancelled() && inputs.lint != 'off' }}
       shell: bash
       env:
-        CHECK: ${{ inputs.check }}
+        LINT: ${{ inputs.lint }}
         PATHS: ${{ inputs.paths }}
         SARIF: ${{ inputs.sarif }}
       run: |
         # shellcheck disable=SC2086 # several arguments and paths
-        [ -z "$SARIF" ] || camfort-rs check --quiet --exit-zero --format sarif --output-file "$SARIF" $CHECK $PATHS
-        camfort-rs check --format github $CHECK $PATHS
+        [ -z "$SARIF" ] || camfort-rs lint --quiet --exit-zero --format sarif --output-file "$SARIF" $LINT $PATHS
+        camfort-rs lint --format github $LINT $PATHS
