@@ -21,6 +21,7 @@ mod session;
 pub mod shapes;
 pub mod stencil;
 pub mod survey;
+pub mod twins;
 
 pub use session::{Analysis, AnalysisState, Context, Session, analyse};
 
@@ -34,6 +35,7 @@ pub const RULES: Registry = Registry::new(&[
     shapes::Shapes::RULES,
     requires::Requires::RULES,
     inputs::Inputs::RULES,
+    twins::RULES,
 ]);
 
 #[cfg(test)]

@@ -16,11 +16,11 @@ use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::{Terminal, confirmed, is_interactive};
-use crate::analysis::Session;
 use crate::analysis::stencil::infer::{
     IncludedInsertions, InferenceFilter, ListedComputation, ReportSelection, remaining,
 };
 use crate::analysis::stencil::{Infer, InferOptions, InferOutcome, InferenceCounts};
+use crate::analysis::{Session, lint};
 use crate::diagnostics::counts::counted;
 use crate::diagnostics::edit::{self, LineInsertion};
 use crate::diagnostics::render::quotation::{self, printable};
@@ -215,7 +215,11 @@ impl Task for InferTask {
 
     fn act(&self, session: &Session<'_, Infer>, view: &FileView<'_>) -> FileOutcome<InferenceCounts> {
         let mut result = session.analyse(view);
-        let findings = std::mem::take(&mut result.findings);
+        let mut findings = std::mem::take(&mut result.findings);
+        let annotated = result.inference.computations.iter().filter(|one| !one.specifications.is_empty());
+        let annotated: Vec<_> = annotated.map(|computation| computation.span).collect();
+        let stencils = &self.options.stencils;
+        findings.extend(lint::twin_findings_in(view, &annotated, stencils.rules, &stencils.levels));
         let computations = result.inference.computations.iter();
         let entries = computations.map(|computation| ListedComputation {
             computation,

@@ -45,3 +45,4 @@ mod survey_command;
 mod survey_fixtures;
 #[cfg(feature = "parquet")]
 mod survey_parquet;
+mod twins;

@@ -1,6 +1,8 @@
 //! The rule families that need only one file and the declarations that it uses.
 
-use crate::diagnostics::{Allowances, Finding, Levels, Registry, Rule};
+use crate::analysis::twins;
+use crate::diagnostics::{Allowances, Finding, Levels, Location, Registry, Rule};
+use crate::source::Span;
 use crate::workspace::FileView;
 
 /// A family of file-local rules.
@@ -11,7 +13,7 @@ struct LocalFamily {
 }
 
 /// The file-local families. If two of them object to one token with the same certainty, the earlier one is reported.
-const FAMILIES: &[LocalFamily] = &[];
+const FAMILIES: &[LocalFamily] = &[LocalFamily { rules: twins::RULES, findings: twins::findings }];
 
 /// Returns the findings of the file-local rules that are neither turned off nor allowed by a comment, in source order.
 /// Comments that allow one of these rules needlessly are reported too.
@@ -24,4 +26,19 @@ pub fn findings(view: &FileView<'_>, registry: Registry, levels: &Levels) -> Vec
     let findings = families.iter().flat_map(|family| (family.findings)(view)).collect();
     let is_judged = |rule: &Rule| families.iter().any(|family| family.rules.contains(&rule));
     Allowances::unsuppressed(&view.tree().source, registry, levels, findings, is_judged)
+}
+
+/// Returns the twin findings within some statements, unless they are turned off or allowed by a comment. `infer`
+/// reports them, because a specification inferred from such a statement would record the slip as intended.
+pub fn twin_findings_in(view: &FileView<'_>, statements: &[Span], registry: Registry, levels: &Levels) -> Vec<Finding> {
+    if statements.is_empty() || !levels.is_any_on(twins::RULES, view.path()) {
+        return Vec::new();
+    }
+    let mut findings =
+        Allowances::unsuppressed(&view.tree().source, registry, levels, twins::findings(view), |_| false);
+    findings.retain(|finding| {
+        let encloses = |&span: &Span| Location::from_span(view.texts(), span).encloses(finding.suspect());
+        twins::RULES.contains(&finding.rule) && statements.iter().any(encloses)
+    });
+    findings
 }

@@ -19,3 +19,4 @@ mod stencil_sketch;
 pub use analysis::{Lint, LintOptions, LintOutcome, with_local_findings};
 pub use comparison::compare_twins;
 pub use coverage::{COVERAGE_RULES, Coverage};
+pub use local::twin_findings_in;
