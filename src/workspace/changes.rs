@@ -4,10 +4,11 @@ use std::collections::{HashMap, HashSet};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use similar::{Algorithm, DiffOp, capture_diff_slices};
+use similar::{Algorithm, DiffOp};
 
 use super::files;
 use super::revision::{self, Revision};
+use crate::diagnostics::edit::differences;
 use crate::diagnostics::paths;
 use crate::source::{SourceText, SourceTexts};
 
@@ -76,7 +77,7 @@ fn changed(before: &SourceText, now: &SourceText) -> Vec<Range<u32>> {
         (1..=text.line_count()).map(|line| text.line(line)).collect()
     }
     let (before, now) = (lines(before), lines(now));
-    let operations = capture_diff_slices(Algorithm::Myers, &before, &now);
+    let operations = differences(Algorithm::Myers, &before, &now);
     let is_change = |operation: &&DiffOp| !matches!(operation, DiffOp::Equal { .. });
     let lines = |operation: &DiffOp| {
         let Range { start, end } = operation.new_range();

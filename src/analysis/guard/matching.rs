@@ -10,11 +10,12 @@ use std::hash::Hash;
 use std::ops::Range;
 use std::sync::Arc;
 
-use similar::{Algorithm, DiffOp, capture_diff_slices};
+use similar::{Algorithm, DiffOp};
 
 use super::affine::renamed;
 use super::disambiguate::plain_name;
 use super::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, UseKind, own_name};
+use crate::diagnostics::edit::differences;
 use crate::diagnostics::fingerprint::fnv1a;
 
 /// Units that share less than this part of their statements are not the same.
@@ -183,7 +184,7 @@ impl<'s> StatementMatching<'s> {
         let old = keys(self.old, self.tokens.0, &olds, self.names);
         let new = keys(self.new, self.tokens.1, &news, &no_names);
         let algorithm = if level == AlignmentLevel::Head { Algorithm::Myers } else { Algorithm::Patience };
-        for op in capture_diff_slices(algorithm, &old, &new) {
+        for op in differences(algorithm, &old, &new) {
             let in_olds = olds.start + op.old_range().start..olds.start + op.old_range().end;
             let in_news = news.start + op.new_range().start..news.start + op.new_range().end;
             match (op, level) {
@@ -235,7 +236,7 @@ pub fn uses(
 ) -> Vec<(usize, usize)> {
     let olds: Vec<_> = old.uses.iter().map(|used| (new_name(&used.array), kind_group(&used.role))).collect();
     let news: Vec<_> = new.uses.iter().map(|used| (used.array.to_string(), kind_group(&used.role))).collect();
-    let ops = capture_diff_slices(Algorithm::Myers, &olds, &news);
+    let ops = differences(Algorithm::Myers, &olds, &news);
     let equal = ops.into_iter().filter(|op| matches!(op, DiffOp::Equal { .. }));
     equal.flat_map(|op| op.old_range().zip(op.new_range())).collect()
 }

@@ -7,9 +7,10 @@
 use std::cell::LazyCell;
 use std::ops::Range;
 
-use similar::{Algorithm, capture_diff_slices};
+use similar::Algorithm;
 
 use super::stencil_sketch::{ArrayElement, elements, sketches};
+use crate::diagnostics::edit::differences;
 use crate::diagnostics::{AlignedPair, ComparedStatement, Finding, Location, StatementComparison};
 use crate::source::{LogicalStatement, Prescanned, Span};
 use crate::syntax::{StatementId, Tree};
@@ -138,7 +139,7 @@ fn align(twin: &[DisplayToken], suspect: &[DisplayToken]) -> Vec<AlignedPair> {
     let text =
         |tokens: &[DisplayToken], index: usize| tokens.get(index).map(|token| token.text.clone()).unwrap_or_default();
     let mut pairs = Vec::new();
-    for operation in capture_diff_slices(Algorithm::Myers, &classes(twin), &classes(suspect)) {
+    for operation in differences(Algorithm::Myers, &classes(twin), &classes(suspect)) {
         let (twin, suspect) = (&twin[operation.old_range()], &suspect[operation.new_range()]);
         for index in 0..twin.len().max(suspect.len()) {
             pairs.push(AlignedPair { twin: text(twin, index), suspect: text(suspect, index), is_marked: false });

@@ -1,14 +1,30 @@
 //! Unified diffs of bytes, which may be no valid UTF-8.
 
+use std::hash::Hash;
 use std::ops::Range;
 use std::path::{Component, Path};
 
+use rustc_hash::FxHashMap;
 use similar::{Algorithm, DiffOp, capture_diff_slices, group_diff_ops};
 
 use crate::diagnostics::paths;
 
 /// Lines of context around a change, as `diff -u` and git give.
 const CONTEXT: usize = 3;
+
+/// Returns the operations that turn one sequence into another.
+///
+/// The items are numbered first. The diff algorithms are large, and would otherwise be compiled for each type of item.
+pub fn differences<T: Eq + Hash>(algorithm: Algorithm, old: &[T], new: &[T]) -> Vec<DiffOp> {
+    let mut numbers = FxHashMap::default();
+    let mut number = |item| {
+        let next = numbers.len();
+        *numbers.entry(item).or_insert(next)
+    };
+    let items: Vec<usize> = old.iter().chain(new).map(&mut number).collect();
+    let (old, new) = items.split_at(old.len());
+    capture_diff_slices(algorithm, old, new)
+}
 
 /// The change from `old` to `new` as a unified diff that `git apply` and `patch -p1` take; empty when nothing changed.
 ///
@@ -19,7 +35,7 @@ const CONTEXT: usize = 3;
 pub fn unified_diff(path: &Path, old: &[u8], new: &[u8]) -> Vec<u8> {
     let old_lines: Vec<&[u8]> = old.split_inclusive(|&byte| byte == b'\n').collect();
     let new_lines: Vec<&[u8]> = new.split_inclusive(|&byte| byte == b'\n').collect();
-    let operations = capture_diff_slices(Algorithm::Myers, &old_lines, &new_lines);
+    let operations = differences(Algorithm::Myers, &old_lines, &new_lines);
     let mut result = Vec::new();
     for group in group_diff_ops(operations, CONTEXT) {
         let (Some(first), Some(last)) = (group.first(), group.last()) else { continue };

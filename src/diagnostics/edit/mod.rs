@@ -20,7 +20,7 @@ mod wrap;
 mod write;
 
 pub use change::{LineChange, change, in_turn, is_change_of};
-pub use diff::unified_diff;
+pub use diff::{differences, unified_diff};
 pub use temporary::remove_all as remove_temporary_files;
 pub use wrap::wrapped;
 pub use write::{NewFile, WriteError, write_atomically, write_new};
