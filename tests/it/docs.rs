@@ -111,7 +111,7 @@ fn what_is_not_there_is_found() {
     assert_eq!(broken_links(&readme, text).len(), 2);
     assert!(words(text).contains(&"src/gone.rs"));
     assert!(is_repository_path("src/gone.rs") && is_repository_path("flow/gone.rs") && !is_repository_path("a.f90"));
-    assert!(exists(&root().join("tests/d*.rs")) && !exists(&root().join("tests/gone*.rs")));
+    assert!(exists(&root().join("tests/it/d*.rs")) && !exists(&root().join("tests/gone*.rs")));
 }
 
 #[test]

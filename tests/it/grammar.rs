@@ -1,6 +1,6 @@
 //! Walks `grammar/fortran.toml`: each example gives the statement it is listed for, no rule of the standards is
-//! missing, and `docs/grammar.md` says what the list says. `CAMFORT_WRITE_DOCS=1 cargo test --test it grammar` writes the
-//! page anew.
+//! missing, and `docs/grammar.md` says what the list says. `CAMFORT_WRITE_DOCS=1 cargo test --test it grammar` writes
+//! the page again.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;

@@ -29,6 +29,7 @@ mod inputs_programs;
 mod large_inputs;
 mod layers;
 mod lint_command;
+mod log;
 mod mutants;
 mod oracle;
 mod parse_cases;

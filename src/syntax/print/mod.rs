@@ -5,7 +5,7 @@
 //! in a tree and so not in the text; included files and expanded macros are part of it. A form that has an older or a
 //! shorter spelling is written in the one of the standard.
 //!
-//! The text shows what the parser understood: what it dropped is missing there, and `tests/dynamic/round_trip.rs` finds it.
+//! The text shows what the parser understood: what it dropped is missing there, and the round-trip test finds it.
 //! Brackets of an expression are nodes of the tree, so none have to be added. How a tree is nested, and which operands
 //! an operator has, is shown by [`tree_text`] (command: `camfort-rs debug tree FILE`), which writes the same text in
 //! another [style](Style).

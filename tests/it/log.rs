@@ -1,0 +1,35 @@
+//! The log for developers, which `CAMFORT_LOG` switches on.
+
+use crate::common::{Folder, KERNEL};
+
+/// Returns the exit status and the standard error of `infer --report` on a text.
+fn logged(text: &str, level: &str) -> (Option<i32>, String) {
+    let folder = Folder::with(&[("a.f90", text)]);
+    let ran = folder.command(&["infer", "--report", "a.f90"]).env("CAMFORT_LOG", level).output().unwrap();
+    (ran.status.code(), String::from_utf8(ran.stderr).unwrap())
+}
+
+#[test]
+fn info_shows_the_time_of_each_phase() {
+    let (status, log) = logged(KERNEL, "info");
+    assert_eq!(status, Some(0));
+    for phase in ["discover", "index", "analyse"] {
+        assert!(log.lines().any(|line| line.contains(phase) && line.contains("time.busy")), "{phase}: {log}");
+    }
+    assert!(!logged(KERNEL, "").1.contains("time.busy"));
+}
+
+#[test]
+fn debug_names_the_file_and_the_limit_that_was_reached() {
+    let constant = format!("  integer, parameter :: deep = {}1{}\n", "abs(".repeat(70), ")".repeat(70));
+    let deep = KERNEL.replace("  real ::", &format!("{constant}  real ::"));
+    let log = logged(&deep, "debug").1;
+    assert!(log.lines().any(|line| line.contains("a.f90") && line.contains("constant::DEPTH_LIMIT = 64")), "{log}");
+    assert!(!logged(KERNEL, "debug").1.contains("limit reached"));
+}
+
+#[test]
+fn an_unknown_level_is_an_error() {
+    let (status, log) = logged(KERNEL, "loud");
+    assert!(status == Some(2) && log.contains("CAMFORT_LOG must be"), "{log}");
+}
