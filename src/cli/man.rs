@@ -1,6 +1,7 @@
 //! `camfort-rs man DIR`.
 
-use std::fs;
+use std::path::Path;
+use std::{fs, io};
 
 use anyhow::Context;
 use clap::CommandFactory;
@@ -8,12 +9,24 @@ use clap::CommandFactory;
 use super::Exit;
 use super::arguments::ManArguments;
 use super::command::Arguments;
+use crate::diagnostics::edit;
 
 /// Writes a page for the program and one for each command.
 pub fn run(arguments: &ManArguments) -> anyhow::Result<Exit> {
     let directory = &arguments.directory;
-    fs::create_dir_all(directory)
-        .and_then(|()| clap_mangen::generate_to(Arguments::command(), directory))
-        .with_context(|| format!("the man pages can't be written to '{}'", directory.display()))?;
+    write_pages(directory).with_context(|| format!("the man pages can't be written to '{}'", directory.display()))?;
     Ok(Exit::Clean)
+}
+
+/// Generates the pages in a temporary directory and copies them, because the generator follows every symbolic link.
+fn write_pages(directory: &Path) -> io::Result<()> {
+    edit::refuse_escaping_links(directory)?;
+    fs::create_dir_all(directory)?;
+    let generated = tempfile::tempdir()?;
+    clap_mangen::generate_to(Arguments::command(), generated.path())?;
+    for page in fs::read_dir(generated.path())? {
+        let page = page?;
+        edit::write_new(&directory.join(page.file_name()), &fs::read(page.path())?)?;
+    }
+    Ok(())
 }

@@ -3,6 +3,9 @@
 use std::fmt::Write;
 use std::path::{Component, Path, PathBuf};
 
+/// The entries that make a directory the root of a project.
+const PROJECT_MARKS: [&str; 3] = ["camfort.toml", "fpm.toml", ".git"];
+
 /// The path without `.`, and without the directory `root` in front.
 pub fn below(root: &Path, path: &Path) -> PathBuf {
     let path: PathBuf = path.components().filter(|component| *component != Component::CurDir).collect();
@@ -33,6 +36,31 @@ pub fn resolved(path: &Path) -> PathBuf {
         }
     }
     resolved
+}
+
+/// Returns the absolute path without symbolic links. A file that is not on the disk, such as an editor's buffer or a
+/// file of a revision, is placed below its nearest existing directory.
+pub fn real(path: &Path) -> PathBuf {
+    if let Ok(real) = path.canonicalize() {
+        return real;
+    }
+    let resolved = resolved(path);
+    for there in resolved.ancestors().skip(1) {
+        if let (Ok(real), Ok(below)) = (there.canonicalize(), resolved.strip_prefix(there)) {
+            return real.join(below);
+        }
+    }
+    resolved
+}
+
+/// Returns the nearest directory, from this one upward, that is the root of a project.
+pub fn project(directory: &Path) -> Option<&Path> {
+    directory.ancestors().find(|directory| PROJECT_MARKS.iter().any(|mark| directory.join(mark).exists()))
+}
+
+/// Returns the nearest directory, from this one upward, that is the root of a git work tree.
+pub fn work_tree(directory: &Path) -> Option<&Path> {
+    directory.ancestors().find(|directory| directory.join(".git").exists())
 }
 
 /// The path as text. What isn't Unicode becomes replacement characters.

@@ -8,11 +8,8 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::diagnostics::paths;
+use crate::diagnostics::paths::{self, project, real};
 use crate::source::prescan::MayInclude;
-
-/// What makes a directory that of a project.
-const PROJECT_MARKS: [&str; 3] = ["camfort.toml", "fpm.toml", ".git"];
 
 /// Some directories; by default all.
 #[derive(Clone, Debug, Default)]
@@ -41,7 +38,7 @@ impl SourceRoots {
                 _ => path,
             };
             let real = real(&directory);
-            projects.extend(project(&directory).map(self::real));
+            projects.extend(project(&directory).map(paths::real));
             projects.extend(project(&real).map(Path::to_path_buf));
             roots.push(real);
         }
@@ -86,25 +83,4 @@ impl SourceRoots {
         let roots = self.clone();
         Arc::new(move |path| roots.enclose(path))
     }
-}
-
-/// The nearest directory upward that is that of a project.
-fn project(directory: &Path) -> Option<&Path> {
-    let is_project = |directory: &&Path| PROJECT_MARKS.iter().any(|mark| directory.join(mark).exists());
-    directory.ancestors().find(is_project)
-}
-
-/// The path without symbolic links. What is not on the disk (the text of an editor, a file of a revision) lies where
-/// the directories that are there lead to.
-fn real(path: &Path) -> PathBuf {
-    if let Ok(real) = path.canonicalize() {
-        return real;
-    }
-    let resolved = paths::resolved(path);
-    for there in resolved.ancestors().skip(1) {
-        if let (Ok(real), Ok(below)) = (there.canonicalize(), resolved.strip_prefix(there)) {
-            return real.join(below);
-        }
-    }
-    resolved
 }

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, anyhow, bail};
 
 use super::partial::{Digest, FileCounts, FileName, PartialHeader, PartialMerge, PartialReader, line};
-use crate::diagnostics::edit::NewFile;
+use crate::diagnostics::edit::{NewFile, refuse_escaping_links};
 use crate::workspace::files;
 
 /// A partial result that is being added to.
@@ -22,6 +22,7 @@ impl PartialFile {
     /// Opens a partial result, or begins one. A last line that was cut off is taken away.
     pub fn open(path: &Path, header: &PartialHeader) -> anyhow::Result<Self> {
         let about = || format!("partial result '{}'", path.display());
+        refuse_escaping_links(path).with_context(|| format!("cannot write '{}'", path.display()))?;
         if path.exists() {
             files::open(path).with_context(|| format!("cannot open '{}'", path.display()))?;
         }

@@ -15,12 +15,14 @@ use crate::source::line_end;
 mod attributes;
 mod change;
 mod diff;
+mod links;
 mod temporary;
 mod wrap;
 mod write;
 
 pub use change::{LineChange, change, in_turn, is_change_of};
 pub use diff::{differences, unified_diff};
+pub use links::refuse_escaping_links;
 pub use temporary::remove_all as remove_temporary_files;
 pub use wrap::wrapped;
 pub use write::{NewFile, WriteError, write_atomically, write_new};

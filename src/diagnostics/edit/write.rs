@@ -6,6 +6,7 @@ use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
 use super::attributes::{Lost, transfer};
+use super::links::refuse_escaping_links;
 use super::temporary::Temporary;
 
 /// Why a file was not written. It then is as it was.
@@ -46,13 +47,14 @@ pub enum WriteError {
 /// The new content goes to a temporary file in the same directory, is flushed to the disk, and takes the old file's
 /// place by a rename: whoever interrupts this leaves the old file or the new one, never half of one. Owner,
 /// permissions, access control lists and extended attributes stay. A symbolic link stays a link; the file it leads to
-/// is replaced. Other hard links to the file keep the old content.
+/// is replaced, unless [`refuse_escaping_links`] objects. Other hard links to the file keep the old content.
 ///
 /// # Errors
 ///
 /// When something of this can't be; then the file is as it was.
 pub fn write_atomically(path: &Path, original: &[u8], new: &[u8]) -> Result<(), WriteError> {
     let system = |source| WriteError::System { path: path.to_path_buf(), source };
+    refuse_escaping_links(path).map_err(system)?;
     let real = fs::canonicalize(path).map_err(system)?;
     let metadata = fs::metadata(&real).map_err(system)?;
     if !metadata.is_file() {
@@ -108,8 +110,9 @@ impl NewFile {
     ///
     /// # Errors
     ///
-    /// When nothing can be written in its directory.
+    /// When nothing can be written in its directory, or [`refuse_escaping_links`] objects.
     pub fn begin(path: &Path) -> io::Result<Self> {
+        refuse_escaping_links(path)?;
         let metadata = fs::metadata(path).ok();
         if metadata.as_ref().is_some_and(|metadata| !metadata.is_file()) {
             let file = OpenOptions::new().write(true).open(path)?;
