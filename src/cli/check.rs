@@ -26,7 +26,7 @@ Examples:
   camfort-rs check src/                      check every specification
   camfort-rs check --require nontrivial src/ also ask for the ones that are missing
   camfort-rs check --diff --unsafe-fixes a.f90  show how the wrong ones would be replaced
-  camfort-rs check --since main src/         only what concerns lines changed since branch main
+  camfort-rs check --since main src/         only the findings that branch main does not have
   camfort-rs check --baseline known.txt src/ only what is not known (--write-baseline writes the file)
   camfort-rs check --format sarif src/       for a service that shows findings beside the code
 
@@ -40,10 +40,10 @@ pub struct CheckArguments {
 
     /// Change comments where that is safe (what is written means the same, or is added), after showing the change; then
     /// report what is left
-    #[arg(long, group = "mode")]
+    #[arg(long, group = "mode", conflicts_with = "write_baseline")]
     pub fix: bool,
     /// Show as a unified diff what --fix would change, and write nothing
-    #[arg(long, group = "mode")]
+    #[arg(long, group = "mode", conflicts_with = "write_baseline")]
     pub diff: bool,
     /// With --fix or --diff, also replace specifications that the code contradicts by inferred ones
     #[arg(long, requires = "mode")]
@@ -137,7 +137,7 @@ struct CheckTask<C> {
     mode: CheckMode,
     extent: FixScope,
     checker: C,
-    narrowing: FindingFilter,
+    narrowing: NarrowingArguments,
     output_settings: OutputSettings,
 }
 
@@ -157,7 +157,7 @@ impl<C: Checker> CheckTask<C> {
         let contents = Contents::Findings;
         let mut output_settings = OutputSettings::new(options, settings, contents, prints_data, writes_files)?;
         checker.adjust_output(&mut output_settings);
-        let narrowing = FindingFilter::new(&arguments.narrowing, &arguments.paths)?;
+        let narrowing = arguments.narrowing.clone();
         let extent = match (arguments.unsafe_fixes, arguments.fix_code) {
             (true, _) => FixScope::Unsafe,
             (false, true) => FixScope::Code,
@@ -167,12 +167,16 @@ impl<C: Checker> CheckTask<C> {
     }
 
     /// What is to be reported of a file.
-    fn analyse(&self, session: &Session<'_, C::Analysis>, view: &FileView<'_>) -> CheckedFile<C::Counts> {
+    fn analyse(
+        &self,
+        session: &Session<'_, C::Analysis>,
+        view: &FileView<'_>,
+        filter: &FindingFilter<'_, C::Analysis>,
+    ) -> CheckedFile<C::Counts> {
         let (findings, counts) = self.checker.analyse(session, view);
         let mut result = CheckedFile { findings, counts };
         let output = &self.output_settings.output;
-        output.levels.apply(&mut result.findings);
-        self.narrowing.apply(view.path(), view.texts(), &mut result.findings);
+        filter.apply(view, &mut result.findings, |session, view| self.checker.analyse(session, view).0);
         if self.extent == FixScope::Code && output.lowest_severity > Severity::Note {
             // The code is not changed on the strength of a note that the user does not see.
             let notes = result.findings.iter_mut().filter(|finding| finding.severity == Severity::Note);
@@ -186,6 +190,7 @@ impl<C: Checker> CheckTask<C> {
         &self,
         edit: FixDestination,
         session: &Session<'p, C::Analysis>,
+        filter: &FindingFilter<'_, C::Analysis>,
         view: &FileView<'_>,
         result: &CheckedFile<C::Counts>,
         outcome: &mut FileOutcome<C::Counts>,
@@ -205,7 +210,7 @@ impl<C: Checker> CheckTask<C> {
             bail!("'{}' is left as it is: fixing would change the program (please report this)", path.display());
         }
         let fixed_view = session.project().view(path, fixed.as_slice());
-        let after = self.analyse(session, &fixed_view);
+        let after = self.analyse(session, &fixed_view, filter);
         // What is left may be more: a region variable that nothing uses any more.
         if FileFixes::new(self.extent, &fixed_view, &after.findings, &check).findings >= changes.findings {
             bail!("'{}' is left as it is: fixing would not help (please report this)", path.display());
@@ -238,12 +243,17 @@ impl<C: Checker> Task for CheckTask<C> {
         self.checker.options()
     }
 
-    fn act(&self, session: &Session<'_, C::Analysis>, view: &FileView<'_>) -> FileOutcome<C::Counts> {
+    fn act(
+        &self,
+        session: &Session<'_, C::Analysis>,
+        view: &FileView<'_>,
+        filter: &FindingFilter<'_, C::Analysis>,
+    ) -> FileOutcome<C::Counts> {
         let mut outcome = FileOutcome::default();
-        let result = self.analyse(session, view);
+        let result = self.analyse(session, view, filter);
         let mut left = None;
         if let CheckMode::Edit(edit) = self.mode {
-            match self.fix(edit, session, view, &result, &mut outcome) {
+            match self.fix(edit, session, filter, view, &result, &mut outcome) {
                 Ok(fixed) => left = fixed,
                 Err(error) => outcome.failures.push(format!("{error:#}")),
             }
@@ -256,6 +266,10 @@ impl<C: Checker> Task for CheckTask<C> {
         let report = Report::of_findings(view.path(), Some(view.texts()), findings);
         outcome.report = self.output_settings.output.render(report);
         outcome
+    }
+
+    fn narrowing(&self) -> NarrowingArguments {
+        self.narrowing.clone()
     }
 
     fn output_settings(&self) -> &OutputSettings {
@@ -296,11 +310,5 @@ pub fn run_checker<C: Checker>(
     let flags = Flags { require: arguments.require, ..run::flags(paths, source, output_options) };
     let settings = run::settings(flags, paths, source)?;
     let plan = CheckTask::new(checker(&settings), arguments, &settings)?;
-    let exit = run::run(&plan, settings, paths, output_options, false, terminal)?;
-    if let Some(sentence) = plan.narrowing.close(exit == Exit::Failure)?
-        && !output_options.quiet
-    {
-        terminal.note(&sentence);
-    }
-    Ok(exit)
+    run::run(&plan, settings, paths, output_options, false, terminal)
 }

@@ -12,6 +12,7 @@ use clap::Args;
 use super::Exit;
 use super::arguments::{MarkerArgument, OutputArguments, PathArguments, SourceArguments};
 use super::flags::Flags;
+use super::narrowing::FindingFilter;
 use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::summary::Summary;
@@ -213,7 +214,12 @@ impl Task for InferTask {
         self.options.clone()
     }
 
-    fn act(&self, session: &Session<'_, Infer>, view: &FileView<'_>) -> FileOutcome<InferenceCounts> {
+    fn act(
+        &self,
+        session: &Session<'_, Infer>,
+        view: &FileView<'_>,
+        _: &FindingFilter<'_, Infer>,
+    ) -> FileOutcome<InferenceCounts> {
         let mut result = session.analyse(view);
         let mut findings = std::mem::take(&mut result.findings);
         let annotated = result.inference.computations.iter().filter(|one| !one.specifications.is_empty());
@@ -448,7 +454,8 @@ fn copy_path(folder: &Path, path: &Path) -> PathBuf {
 
 fn write_copy(path: &Path, text: &[u8]) -> anyhow::Result<()> {
     if let Some(parent) = path.parent() {
-        fs::create_dir_all(parent).with_context(|| format!("'{}' could not be made", parent.display()))?;
+        let created = edit::refuse_escaping_links(parent).and_then(|()| fs::create_dir_all(parent));
+        created.with_context(|| format!("'{}' could not be made", parent.display()))?;
     }
     edit::write_new(path, text).with_context(|| format!("'{}' could not be written", path.display()))
 }

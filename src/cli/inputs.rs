@@ -10,6 +10,7 @@ use clap::Args;
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
+use super::narrowing::FindingFilter;
 use super::run::{self, FileOutcome, OutputSettings, Task};
 use super::settings::Settings;
 use super::summary::Summary;
@@ -87,7 +88,12 @@ impl Task for InputsTask {
         self.options.clone()
     }
 
-    fn act(&self, session: &Session<'_, Inputs>, view: &FileView<'_>) -> FileOutcome<()> {
+    fn act(
+        &self,
+        session: &Session<'_, Inputs>,
+        view: &FileView<'_>,
+        _: &FindingFilter<'_, Inputs>,
+    ) -> FileOutcome<()> {
         let plans = session.analyse(view).plans;
         let mut outcome = FileOutcome { summary: Summary::new(view, ()), ..FileOutcome::default() };
         if self.check.is_empty() {

@@ -32,6 +32,7 @@ mod run;
 mod server;
 mod settings;
 mod shapes;
+mod since;
 mod summary;
 mod survey;
 mod terminal;

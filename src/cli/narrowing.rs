@@ -1,6 +1,12 @@
-//! What of the findings a run of `check` is about: not those of a baseline, and only those in changed statements.
+//! Narrows a run to new findings: those that are not in a baseline, or not in an earlier revision.
+//!
+//! A command flattens [`NarrowingArguments`] into its own and returns them from [`Task::narrowing`]. The runner then
+//! passes a [`FindingFilter`] to [`Task::act`].
+//!
+//! [`Task::narrowing`]: super::run::Task::narrowing
+//! [`Task::act`]: super::run::Task::act
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
@@ -8,34 +14,43 @@ use anyhow::Context;
 use clap::Args;
 
 use super::arguments::PathArguments;
+use super::since::BaseSession;
+use crate::analysis::{Analysis, Session};
 use crate::diagnostics::baseline::{Baseline, KnownFinding};
 use crate::diagnostics::counts::counted;
-use crate::diagnostics::{Finding, Location, edit};
+use crate::diagnostics::{Finding, Levels, edit};
 use crate::source::SourceTexts;
-use crate::workspace::changes::{ChangedLines, Changes};
-use crate::workspace::files;
+use crate::workspace::revision::{self, Revision};
+use crate::workspace::{FileView, files};
 
-/// What was typed of it.
-#[derive(Args, Debug)]
+/// The options that narrow a run to new findings.
+#[derive(Args, Clone, Debug, Default)]
 #[command(next_help_heading = "Adoption")]
 pub struct NarrowingArguments {
-    /// Report (and fix) only what is not in this file of known findings
+    /// Ignore the findings that are listed in this file
     #[arg(long, value_name = "FILE")]
     pub baseline: Option<PathBuf>,
-    /// Write what is found to the file that --baseline names, and report nothing
-    #[arg(long, requires = "baseline", conflicts_with_all = ["fix", "diff", "since"])]
+    /// Write the findings to the file that --baseline names, and report nothing
+    #[arg(long, requires = "baseline", conflicts_with = "since")]
     pub write_baseline: bool,
-    /// Report (and fix) only what concerns lines that were changed since this git revision (a tag, a branch, `HEAD`) of
-    /// the repository that holds the first path
+    /// Ignore the findings that this git revision (a tag, a branch, `HEAD`) also has; the repository is the one that
+    /// contains the first path
     #[arg(long, value_name = "REV")]
     pub since: Option<String>,
 }
 
-/// What a run reports of its findings.
-#[derive(Debug, Default)]
-pub struct FindingFilter {
+/// The baseline and the revision that a run is compared with.
+#[derive(Debug)]
+pub struct KnownFindings {
     baseline: Option<BaselineUse>,
-    changes: Option<Changes>,
+    revision: Option<Revision>,
+}
+
+/// Removes the findings that a run of the analysis `A` must not report.
+pub struct FindingFilter<'f, A: Analysis> {
+    levels: &'f Levels,
+    baseline: Option<&'f BaselineUse>,
+    base: Option<BaseSession<'f, A>>,
 }
 
 /// A baseline, and what a run finds of it.
@@ -55,8 +70,27 @@ struct Found {
     findings: BTreeSet<KnownFinding>,
 }
 
-impl FindingFilter {
-    /// What the arguments mean.
+impl<A: Analysis> FindingFilter<'_, A> {
+    /// Removes the findings of a file that are turned off or already known. `analyse` returns the findings of a file,
+    /// and is called for the file's version in the base revision.
+    pub fn apply(
+        &self,
+        view: &FileView<'_>,
+        findings: &mut Vec<Finding>,
+        analyse: impl FnOnce(&Session<'_, A>, &FileView<'_>) -> Vec<Finding>,
+    ) {
+        self.levels.apply(findings);
+        if let Some(baseline) = self.baseline {
+            baseline.apply(view.path(), view.texts(), findings);
+        }
+        if let Some(base) = &self.base {
+            base.retain_new(view, findings, analyse);
+        }
+    }
+}
+
+impl KnownFindings {
+    /// Reads the baseline and the revision that the arguments name.
     ///
     /// # Errors
     ///
@@ -65,29 +99,20 @@ impl FindingFilter {
         let baseline = arguments.baseline.as_deref().map(|file| BaselineUse::open(file, arguments.write_baseline));
         let named = paths.named();
         let first = named.first().map_or(Path::new("."), PathBuf::as_path);
-        let changes = arguments
-            .since
-            .as_deref()
-            .map(|revision| Changes::since(revision, first).with_context(|| format!("--since '{revision}'")));
-        Ok(FindingFilter { baseline: baseline.transpose()?, changes: changes.transpose()? })
+        let read = |name| revision::read(name, first).with_context(|| format!("--since '{name}'"));
+        let revision = arguments.since.as_deref().map(read);
+        Ok(KnownFindings { baseline: baseline.transpose()?, revision: revision.transpose()? })
     }
 
-    /// Takes out of the findings of a file those that are not to be reported.
-    pub fn apply(&self, path: &Path, texts: &SourceTexts, findings: &mut Vec<Finding>) {
-        if let Some(baseline) = &self.baseline {
-            baseline.apply(path, texts, findings);
-        }
-        if let Some(changes) = &self.changes {
-            let mut lines: HashMap<PathBuf, ChangedLines> = HashMap::new();
-            let mut is_changed = |location: &Location| {
-                let Some(text) = texts.of_path(&location.path) else { return true };
-                let lines = lines.entry(location.path.clone()).or_insert_with(|| changes.lines(text));
-                lines.touch(location.start.line, location.end.line)
-            };
-            findings.retain(|finding| {
-                is_changed(&finding.location) || finding.marks.iter().any(|mark| is_changed(&mark.location))
-            });
-        }
+    /// Returns the revision of `--since`.
+    pub fn revision(&self) -> Option<&Revision> {
+        self.revision.as_ref()
+    }
+
+    /// Returns the filter for a run. `base` analyses the project as it was in [`KnownFindings::revision`].
+    pub fn filter<'f, A: Analysis>(&'f self, levels: &'f Levels, base: Option<Session<'f, A>>) -> FindingFilter<'f, A> {
+        let base = self.revision().zip(base).map(|(revision, session)| BaseSession { revision, session });
+        FindingFilter { levels, baseline: self.baseline.as_ref(), base }
     }
 
     /// Writes the baseline, if that was asked for; gives a sentence on what was done with it.

@@ -9,6 +9,7 @@ use clap::Args;
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
+use super::narrowing::{FindingFilter, NarrowingArguments};
 use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::summary::Summary;
@@ -57,6 +58,8 @@ pub struct RequiresArguments {
     pub undocumented: bool,
 
     #[command(flatten)]
+    pub narrowing: NarrowingArguments,
+    #[command(flatten)]
     pub source: SourceArguments,
     #[command(flatten)]
     pub output_options: OutputArguments,
@@ -66,6 +69,7 @@ pub struct RequiresArguments {
 #[derive(Debug)]
 struct RequiresTask {
     options: RequireOptions,
+    narrowing: NarrowingArguments,
     output_settings: OutputSettings,
     entry: Option<String>,
     undecided: bool,
@@ -87,8 +91,14 @@ impl Task for RequiresTask {
         self.options.clone()
     }
 
-    fn act(&self, session: &Session<'_, Requires>, view: &FileView<'_>) -> FileOutcome<RequirementCounts> {
-        let RequiresOutcome { findings, procedures } = session.analyse(view);
+    fn act(
+        &self,
+        session: &Session<'_, Requires>,
+        view: &FileView<'_>,
+        filter: &FindingFilter<'_, Requires>,
+    ) -> FileOutcome<RequirementCounts> {
+        let RequiresOutcome { mut findings, procedures } = session.analyse(view);
+        filter.apply(view, &mut findings, |session, view| session.analyse(view).findings);
         let not_understood = view.not_understood();
         let file = file_summary(view, &not_understood);
         let is_asked = |procedure: &&ProcedureRequirements| Some(&procedure.name) == self.entry.as_ref();
@@ -113,6 +123,10 @@ impl Task for RequiresTask {
         FileOutcome { report, summary, ..FileOutcome::default() }
     }
 
+    fn narrowing(&self) -> NarrowingArguments {
+        self.narrowing.clone()
+    }
+
     fn output_settings(&self) -> &OutputSettings {
         &self.output_settings
     }
@@ -124,8 +138,17 @@ impl Task for RequiresTask {
 
 /// Runs the command.
 pub fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
-    let RequiresArguments { paths, entry, schema, approximate, undecided, undocumented, source, output_options } =
-        arguments;
+    let RequiresArguments {
+        paths,
+        entry,
+        schema,
+        approximate,
+        undecided,
+        undocumented,
+        narrowing,
+        source,
+        output_options,
+    } = arguments;
     let mut settings: Settings = run::settings(run::flags(paths, source, output_options), paths, source)?;
     if *undocumented {
         settings.stencils.levels.ask(&REQUIREMENT_UNDOCUMENTED, Level::Note);
@@ -135,7 +158,8 @@ pub fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> anyhow::Re
     let entry = entry.as_ref().map(|entry| entry.to_ascii_lowercase());
     let options = RequireOptions { schema_entry: entry.clone().filter(|_| *schema), ..settings.require_options() };
     let schema = schema.then(|| SchemaPrinting { approximate: *approximate, found: Mutex::default() });
-    let task = RequiresTask { options, output_settings, entry, undecided: *undecided, schema };
+    let task =
+        RequiresTask { options, narrowing: narrowing.clone(), output_settings, entry, undecided: *undecided, schema };
     let exit = run::run(&task, settings, paths, output_options, false, terminal)?;
     if let (Some(printing), Some(entry)) = (&task.schema, &task.entry)
         && !output_options.show_settings

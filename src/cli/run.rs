@@ -14,6 +14,7 @@ use super::Exit;
 use super::arguments::{Color, OutputArguments, PathArguments, SourceArguments};
 use super::config;
 use super::flags::Flags;
+use super::narrowing::{FindingFilter, KnownFindings, NarrowingArguments};
 use super::settings::{ExitSettings, Settings};
 use super::summary::Summary;
 use super::terminal::{Progress, Terminal, coloured, coloured_notes};
@@ -26,6 +27,7 @@ use crate::diagnostics::{
 };
 use crate::source::{LineColumn, Span};
 use crate::workspace::discovery::{self, DiscoveredFiles, Exclusions, PassedOver};
+use crate::workspace::revision::Revision;
 use crate::workspace::{Driver, FileFailure, FileView, Project, SourceOptions};
 
 /// What a command does with each file, and how it prints what came of it.
@@ -36,8 +38,17 @@ pub trait Task: Sync {
     type Counts: Additive;
     /// What it asks of the analysis.
     fn options(&self) -> <Self::Analysis as Analysis>::Options;
-    /// Analyses a file, and acts on it.
-    fn act(&self, session: &Session<'_, Self::Analysis>, view: &FileView<'_>) -> FileOutcome<Self::Counts>;
+    /// Analyses a file, and acts on it. A task with [`Task::narrowing`] passes its findings through `filter`.
+    fn act(
+        &self,
+        session: &Session<'_, Self::Analysis>,
+        view: &FileView<'_>,
+        filter: &FindingFilter<'_, Self::Analysis>,
+    ) -> FileOutcome<Self::Counts>;
+    /// Returns the values of `--baseline` and `--since`, if the command has these options.
+    fn narrowing(&self) -> NarrowingArguments {
+        NarrowingArguments::default()
+    }
     /// How its results are printed.
     fn output_settings(&self) -> &OutputSettings;
     /// A directory in which the run writes, to be passed over.
@@ -185,6 +196,7 @@ pub fn run<T: Task>(
         terminal.print(settings.show().as_bytes())?;
         return Ok(Exit::Clean);
     }
+    let known = KnownFindings::new(&task.narrowing(), paths)?;
     terminal.write_to(options.output_file.as_deref())?;
     settings.report_refused(terminal);
     let driver = Driver::new(options.jobs.or_else(|| T::Analysis::ASKS.and_then(|_| Driver::with_spare_thread())))?;
@@ -203,19 +215,48 @@ pub fn run<T: Task>(
         let (name, text) = (paths.stdin_name().to_path_buf(), standard_input()?);
         settings.source.files = settings.source.files.with_overlay(move |path| (path == name).then(|| text.clone()));
     }
-    let other_files = || match paths.isolated {
-        true => Vec::new(),
-        false => discovery::rest_of_projects(&found.files, &exclusions),
-    };
     task.inspect(&found.files)?;
     // From here on no file stops the run, so that a document which is begun will be closed; only an output that can't
     // be written to does.
     let document = Document::new(&task.output_settings().output, task.output_settings().contents);
     terminal.print(document.head().as_bytes())?;
     let mut run = Run { task, terminal, document, summary: Summary::default(), failed: false };
-    let is_own = |path: &Path| exclusions.leave(&paths.paths, path);
-    run.over_files(&found, other_files, is_own, settings.source, &driver, !options.quiet)?;
-    run.close(options, &settings.exit, always_table)
+    let sources = RunSources { found: &found, paths, exclusions: &exclusions, options: &settings.source };
+    run.over_files(&sources, &known, &driver, !options.quiet)?;
+    let exit = run.close(options, &settings.exit, always_table)?;
+    if let Some(sentence) = known.close(exit == Exit::Failure)?.filter(|_| !options.quiet) {
+        terminal.note(&sentence);
+    }
+    Ok(exit)
+}
+
+/// The files of a run, and how to find and read the rest of their project.
+struct RunSources<'s> {
+    found: &'s DiscoveredFiles,
+    paths: &'s PathArguments,
+    exclusions: &'s Exclusions,
+    options: &'s SourceOptions,
+}
+
+impl RunSources<'_> {
+    /// Indexes the project, as it is now or as it was in a revision. Calls `indexed` after each file.
+    fn project(&self, revision: Option<&Revision>, driver: &Driver, indexed: impl FnMut()) -> Project {
+        let RunSources { found, paths, exclusions, options } = *self;
+        let removed =
+            |named: &[PathBuf]| revision.map(|old| old.removed_sources(named, exclusions)).unwrap_or_default();
+        let files = [found.files.clone(), removed(&paths.named())].concat();
+        let other_files = || {
+            if paths.isolated {
+                return Vec::new();
+            }
+            let mut others = discovery::rest_of_projects(&found.files, exclusions);
+            others.extend(removed(options.roots.projects()).into_iter().filter(|file| !files.contains(file)));
+            others
+        };
+        let options = revision.map_or_else(|| options.clone(), |old| old.source_options(options));
+        let project = driver.project(&files, &files, options, other_files, indexed);
+        project.owning(|path| exclusions.leave(&paths.paths, path))
+    }
 }
 
 /// Lists the skipped paths if `lists_all` is set. Otherwise only counts the source files that are missing.
@@ -278,14 +319,12 @@ impl<T: Task> Run<'_, T> {
     /// Analyses the files in parallel, and prints what came of them in the order of their paths.
     fn over_files(
         &mut self,
-        found: &DiscoveredFiles,
-        other_files: impl FnOnce() -> Vec<PathBuf>,
-        is_own: impl Fn(&Path) -> bool,
-        options: SourceOptions,
+        sources: &RunSources<'_>,
+        known: &KnownFindings,
         driver: &Driver,
         show_progress: bool,
     ) -> anyhow::Result<()> {
-        let task = self.task;
+        let (task, found) = (self.task, sources.found);
         for (path, reason) in &found.unreadable {
             self.print(unreadable(task, path, reason))?;
         }
@@ -295,10 +334,13 @@ impl<T: Task> Run<'_, T> {
         // Each file is looked at twice: for its modules, and to be analysed.
         let mut progress = Progress::new(2 * found.files.len(), show_progress);
         let files = &found.files;
-        let project = driver.project(files, files, options, other_files, || progress.advance(1)).owning(is_own);
+        let project = sources.project(None, driver, || progress.advance(1));
         let session = Session::new(&project, task.options());
+        let base = known.revision().map(|revision| sources.project(Some(revision), driver, || ()));
+        let base_session = base.as_ref().map(|base| Session::new(base, task.options()));
+        let filter = known.filter(&task.output_settings().output.levels, base_session);
         progress.aside(|| task.approve(driver, &project, &session, files))?;
-        let act = |_: &PathBuf, view: &FileView<'_>| task.act(&session, view);
+        let act = |_: &PathBuf, view: &FileView<'_>| task.act(&session, view, &filter);
         let ended = driver.each_file(&project, files, PathBuf::as_path, act, |path, outcome| {
             progress.advance(1);
             let outcome = outcome.unwrap_or_else(|failure| failed(task, path, &failure));

@@ -4,6 +4,7 @@ use clap::Args;
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
+use super::narrowing::{FindingFilter, NarrowingArguments};
 use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::summary::Summary;
@@ -41,6 +42,8 @@ pub struct ShapesArguments {
     pub undecided: bool,
 
     #[command(flatten)]
+    pub narrowing: NarrowingArguments,
+    #[command(flatten)]
     pub source: SourceArguments,
     #[command(flatten)]
     pub output_options: OutputArguments,
@@ -50,6 +53,7 @@ pub struct ShapesArguments {
 #[derive(Debug)]
 struct ShapesTask {
     options: ShapeOptions,
+    narrowing: NarrowingArguments,
     output_settings: OutputSettings,
     shown: Shown,
 }
@@ -62,8 +66,14 @@ impl Task for ShapesTask {
         self.options.clone()
     }
 
-    fn act(&self, session: &Session<'_, Shapes>, view: &FileView<'_>) -> FileOutcome<VerdictCounts> {
-        let ShapesOutcome { findings, counts, mut procedures } = session.analyse(view);
+    fn act(
+        &self,
+        session: &Session<'_, Shapes>,
+        view: &FileView<'_>,
+        filter: &FindingFilter<'_, Shapes>,
+    ) -> FileOutcome<VerdictCounts> {
+        let ShapesOutcome { mut findings, counts, mut procedures } = session.analyse(view);
+        filter.apply(view, &mut findings, |session, view| session.analyse(view).findings);
         let not_understood = view.not_understood();
         let file = file_summary(view, &not_understood);
         procedures.iter_mut().for_each(|procedure| procedure.shown = self.shown);
@@ -71,6 +81,10 @@ impl Task for ShapesTask {
         let report = Report { path: view.path(), texts: Some(view.texts()), findings, listing };
         let report = self.output_settings.output.render(report);
         FileOutcome { report, summary: Summary::new(view, counts), ..FileOutcome::default() }
+    }
+
+    fn narrowing(&self) -> NarrowingArguments {
+        self.narrowing.clone()
     }
 
     fn output_settings(&self) -> &OutputSettings {
@@ -84,12 +98,12 @@ impl Task for ShapesTask {
 
 /// Runs the command.
 pub fn run(arguments: &ShapesArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
-    let ShapesArguments { paths, possible, assumptions, undecided, source, output_options } = arguments;
+    let ShapesArguments { paths, possible, assumptions, undecided, narrowing, source, output_options } = arguments;
     let shown = Shown { assumptions: *assumptions, undecided: *undecided };
     let settings: Settings = run::settings(run::flags(paths, source, output_options), paths, source)?;
     let options = ShapeOptions { possible: *possible, ..settings.shape_options() };
     let contents = if shown.is_any() { Contents::Entries(ListedProcedure::NAME) } else { Contents::Findings };
     let output_settings = OutputSettings::new(output_options, &settings, contents, false, false)?;
-    let task = ShapesTask { options, output_settings, shown };
+    let task = ShapesTask { options, narrowing: narrowing.clone(), output_settings, shown };
     run::run(&task, settings, paths, output_options, false, terminal)
 }

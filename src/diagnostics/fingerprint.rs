@@ -31,18 +31,22 @@ impl<'a> Fingerprints<'a> {
 
     /// The same, if its file is called by another path.
     pub fn next_as(&mut self, finding: &Finding, path: &Path) -> String {
-        let at = &finding.location;
-        let path = paths::below(self.root, path);
-        let text = self.texts.and_then(|texts| texts.of_path(&at.path));
-        let line = text.map_or(&b""[..], |text| text.line(at.start.line).trim_ascii());
-        // No part can end like the beginning of the next: a NUL is in no code and no path.
-        let parts = [finding.rule.code.as_bytes(), path.as_os_str().as_encoded_bytes(), line].join(&0);
+        let parts = identity(finding, &paths::below(self.root, path), self.texts);
         let hash = fnv1a(&parts);
         let earlier = self.seen.entry(hash).or_default();
         let numbered = [&parts[..], &[0], earlier.to_string().as_bytes()].concat();
         *earlier += 1;
         format!("{:032x}", fnv1a(&numbered))
     }
+}
+
+/// Returns the part of a fingerprint that equal findings share: the rule, the given path and the text of the line.
+pub fn identity(finding: &Finding, path: &Path, texts: Option<&SourceTexts>) -> Vec<u8> {
+    let at = &finding.location;
+    let text = texts.and_then(|texts| texts.of_path(&at.path));
+    let line = text.map_or(&b""[..], |text| text.line(at.start.line).trim_ascii());
+    // No part can end like the beginning of the next: a NUL is in no code and no path.
+    [finding.rule.code.as_bytes(), path.as_os_str().as_encoded_bytes(), line].join(&0)
 }
 
 /// The hash FNV-1a of 128 bits. (The standard library's may change with its version; this one must not.)

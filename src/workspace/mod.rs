@@ -18,6 +18,7 @@ mod external;
 pub mod files;
 mod forms;
 mod front_end;
+mod git;
 mod in_order;
 mod linked;
 mod module_search;

@@ -1,15 +1,15 @@
 //! A program and another version of it, side by side: the same files under the same names, wherever each version lies.
 
 use std::collections::HashMap;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use anyhow::bail;
 use walkdir::WalkDir;
 
 use super::discovery::{self, Exclusions};
-use super::revision::{self, LARGEST_INCLUDE, Revision};
-use super::{Files, SourceOptions, files};
+use super::revision::{self, DifferentFiles, LARGEST_INCLUDE, Revision};
+use super::{SourceOptions, files};
 use crate::diagnostics::paths;
 
 /// A file of a program.
@@ -29,7 +29,7 @@ pub struct Program {
     /// How they are read.
     pub options: SourceOptions,
     /// For a revision: what is otherwise in the work tree.
-    different: Option<HashMap<PathBuf, Option<Vec<u8>>>>,
+    different: Option<Arc<DifferentFiles>>,
     /// The directories in which included files are looked for, each with its name.
     roots: Vec<PathBuf>,
 }
@@ -184,27 +184,8 @@ pub fn with_revision(
 
 /// The program of a revision: what is the same is read from the work tree.
 fn of_revision(revision: Revision, named: &[PathBuf], options: &SourceOptions, exclusions: &Exclusions) -> Program {
-    let Revision { root, files, different } = revision;
-    let named: Vec<PathBuf> =
-        named.iter().map(|path| path.canonicalize().unwrap_or_else(|_| paths::resolved(path))).collect();
-    let is_wanted = |file: &PathBuf| {
-        named.iter().any(|path| match file.strip_prefix(path) {
-            Ok(below) if below.as_os_str().is_empty() => true,
-            Ok(below) => discovery::is_fortran(file) && !exclusions.passes_over(path, below),
-            Err(_) => false,
-        })
-    };
-    let files: Vec<SourceFile> = files
-        .into_iter()
-        .filter(is_wanted)
-        .map(|path| SourceFile { name: paths::text(path.strip_prefix(&root).unwrap_or(&path)), path })
-        .collect();
-    let there = different.clone();
-    let read = move |path: &Path| match there.get(&paths::resolved(path)) {
-        Some(Some(bytes)) => Ok(bytes.clone()),
-        Some(None) => Err(io::Error::from(io::ErrorKind::NotFound)),
-        None => files::read(path),
-    };
-    let options = SourceOptions { files: Files::new(read), ..options.clone() };
-    Program { files, options, different: Some(different), roots: Vec::new() }
+    let name = |path: &Path| paths::text(path.strip_prefix(&revision.root).unwrap_or(path));
+    let sources = revision.sources(named, exclusions);
+    let files = sources.into_iter().map(|path| SourceFile { name: name(&path), path }).collect();
+    Program { files, options: revision.source_options(options), different: Some(revision.different), roots: Vec::new() }
 }

@@ -1,33 +1,77 @@
 //! An older revision of a git repository, read without touching the work tree or its index.
 //!
-//! The `git` program is asked for objects and never to look at the work tree: to compare that, it would run the filters
-//! that the configuration of the repository names, and nothing of a repository under test is executed. Contents are
-//! compared here, byte for byte; what is the same is read from the disk. Nothing is fetched: where the clone lacks the
-//! revision, that is said.
+//! Git is only asked for objects and for the list of the index (module `git`). Contents are compared here, byte for
+//! byte, and an unchanged file is read from the disk. Nothing is fetched: a revision that the clone lacks is an error.
 
 use std::collections::{HashMap, HashSet};
-use std::io::{BufRead, BufReader, Read, Write};
-use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::io::{self, BufRead, BufReader, Read, Write};
+use std::path::{Component, Path, PathBuf};
+use std::process::Stdio;
+use std::sync::Arc;
 
 use anyhow::{Context, anyhow, bail};
 
-use super::{discovery, files};
+use super::discovery::{self, Exclusions};
+use super::git::{GitQuery, Repository, path_from_bytes};
+use super::{Files, SourceOptions, files};
+use crate::diagnostics::paths;
 
 /// Larger files are no sources.
 const LARGEST: u64 = 64 << 20;
 /// Larger files are not included anywhere.
 pub(super) const LARGEST_INCLUDE: u64 = 4 << 20;
 
+/// For each file that differs in the work tree, its bytes in the revision, or `None` if it was added since.
+pub(super) type DifferentFiles = HashMap<PathBuf, Option<Vec<u8>>>;
+
 /// What a revision holds.
 #[derive(Debug)]
 pub struct Revision {
     /// The root of the work tree.
     pub root: PathBuf,
-    /// Its files, as paths in the work tree.
-    pub files: Vec<PathBuf>,
-    /// What is otherwise in the work tree: the bytes in the revision, or `None` if the file isn't there.
-    pub different: HashMap<PathBuf, Option<Vec<u8>>>,
+    /// Its files, as sorted paths in the work tree.
+    files: Vec<PathBuf>,
+    /// The files that differ in the work tree.
+    pub(super) different: Arc<DifferentFiles>,
+}
+
+impl Revision {
+    /// Returns whether the revision has a version of a file.
+    pub fn contains(&self, path: &Path) -> bool {
+        self.files.binary_search(&paths::real(path)).is_ok()
+    }
+
+    /// Returns the files that a run on the named paths would have found in the revision.
+    pub fn sources(&self, named: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
+        let named: Vec<PathBuf> = named.iter().map(|path| paths::real(path)).collect();
+        let is_wanted = |file: &&PathBuf| {
+            named.iter().any(|path| match file.strip_prefix(path) {
+                Ok(below) if below.as_os_str().is_empty() => true,
+                Ok(below) => discovery::is_fortran(file) && !exclusions.passes_over(path, below),
+                Err(_) => false,
+            })
+        };
+        self.files.iter().filter(is_wanted).cloned().collect()
+    }
+
+    /// Returns those of [`Revision::sources`] that no longer exist in the work tree.
+    pub fn removed_sources(&self, named: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
+        let mut sources = self.sources(named, exclusions);
+        sources.retain(|file| self.different.contains_key(file) && !file.exists());
+        sources
+    }
+
+    /// Returns options that read files as they were in the revision. A file that git does not track, such as a
+    /// generated one or one of a submodule, is read from the disk.
+    pub fn source_options(&self, options: &SourceOptions) -> SourceOptions {
+        let different = Arc::clone(&self.different);
+        let read = move |path: &Path| match different.get(&paths::real(path)) {
+            Some(Some(bytes)) => Ok(bytes.clone()),
+            Some(None) => Err(io::Error::from(io::ErrorKind::NotFound)),
+            None => files::read(path),
+        };
+        SourceOptions { files: Files::new(read), ..options.clone() }
+    }
 }
 
 /// Reads a revision of the repository in which a path lies.
@@ -36,25 +80,23 @@ pub struct Revision {
 ///
 /// When there is no repository, no such revision, or a part of it is not in this clone.
 pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
-    let directory = if path.is_dir() { path } else { path.parent().unwrap_or(Path::new(".")) };
-    let directory = if directory.as_os_str().is_empty() { Path::new(".") } else { directory };
-    let root = git(directory, &["rev-parse", "--show-toplevel"])
-        .with_context(|| format!("'{}' is in no git repository", path.display()))?;
-    let root = path_of(root.strip_suffix(b"\n").unwrap_or(&root)).canonicalize()?;
-    let commit = commit(&root, name)?;
-    let tree = git(&root, &["ls-tree", "-r", "-l", "-z", "--full-tree", &commit])?;
+    let repository = Repository::containing(path)?;
+    let root = repository.root().to_path_buf();
+    let tree = repository.output(GitQuery::Tree(&commit(&repository, name)?));
+    let tree =
+        tree.with_context(|| format!("this clone lacks a part of '{name}' (a partial clone?): fetch it first"))?;
     let entries: HashMap<PathBuf, Blob> = tree.split(|&byte| byte == 0).filter_map(blob).collect();
     let all: HashSet<PathBuf> = tree.split(|&byte| byte == 0).filter_map(entry).map(|(path, _)| path).collect();
     // What was added since is not there in the revision.
-    let tracked = git(&root, &["ls-files", "--cached", "-z"])?;
-    let tracked = tracked.split(|&byte| byte == 0).filter(|path| !path.is_empty()).map(path_of);
-    let mut different: HashMap<PathBuf, Option<Vec<u8>>> =
+    let tracked = repository.output(GitQuery::Index)?;
+    let tracked = tracked.split(|&byte| byte == 0).filter(|path| !path.is_empty()).map(path_from_bytes);
+    let mut different: DifferentFiles =
         tracked.filter(|path| !all.contains(path)).map(|path| (root.join(path), None)).collect();
     let largest = |path: &Path| if discovery::is_fortran(path) { LARGEST } else { LARGEST_INCLUDE };
     let comparable = entries.iter().filter(|(path, blob)| blob.size <= largest(path));
     let mut wanted: Vec<(PathBuf, String)> = comparable.map(|(path, blob)| (path.clone(), blob.id.clone())).collect();
     wanted.sort();
-    blobs(&root, name, wanted, |path, bytes| {
+    blobs(&repository, name, wanted, |path, bytes| {
         let path = root.join(path);
         if files::read(&path).ok().as_ref() != Some(&bytes) {
             different.insert(path, Some(bytes));
@@ -62,7 +104,12 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
     })?;
     let mut files: Vec<PathBuf> = entries.into_keys().map(|path| root.join(path)).collect();
     files.sort();
-    Ok(Revision { root, files, different })
+    Ok(Revision { root, files, different: Arc::new(different) })
+}
+
+/// Returns whether a name is a revision of the repository that contains a path.
+pub fn exists(name: &str, path: &Path) -> bool {
+    Repository::containing(path).is_ok_and(|repository| repository.output(GitQuery::Commit(name)).is_ok())
 }
 
 /// A file of a revision.
@@ -74,7 +121,7 @@ struct Blob {
 /// An entry of `git ls-tree -l -z`: its path, and what stands before that.
 fn entry(entry: &[u8]) -> Option<(PathBuf, &str)> {
     let at = entry.iter().position(|&byte| byte == b'\t')?;
-    Some((path_of(&entry[at + 1..]), std::str::from_utf8(&entry[..at]).ok()?))
+    Some((path_from_bytes(&entry[at + 1..]), std::str::from_utf8(&entry[..at]).ok()?))
 }
 
 /// The file that an entry is; links and submodules are none.
@@ -83,39 +130,29 @@ fn blob(text: &[u8]) -> Option<(PathBuf, Blob)> {
     let mut parts = head.split_ascii_whitespace();
     let (mode, kind, id, size) = (parts.next()?, parts.next()?, parts.next()?, parts.next()?);
     let is_file = kind == "blob" && mode.starts_with("100");
-    is_file.then(|| (path, Blob { id: id.to_owned(), size: size.parse().unwrap_or(0) }))
+    // A crafted tree can have an entry named `..`.
+    let is_inside = path.components().all(|component| matches!(component, Component::Normal(_)));
+    (is_file && is_inside).then(|| (path, Blob { id: id.to_owned(), size: size.parse().unwrap_or(0) }))
 }
 
-fn path_of(bytes: &[u8]) -> PathBuf {
-    #[cfg(unix)]
-    {
-        use std::os::unix::ffi::OsStrExt;
-        PathBuf::from(std::ffi::OsStr::from_bytes(bytes))
-    }
-    #[cfg(not(unix))]
-    PathBuf::from(String::from_utf8_lossy(bytes).into_owned())
-}
-
-/// The commit that a name means.
-fn commit(root: &Path, name: &str) -> anyhow::Result<String> {
-    let wanted = format!("{name}^{{commit}}");
-    if let Ok(id) = git(root, &["rev-parse", "--verify", "--quiet", "--end-of-options", &wanted]) {
+/// Returns the id of the commit that a name means.
+fn commit(repository: &Repository, name: &str) -> anyhow::Result<String> {
+    if let Ok(id) = repository.output(GitQuery::Commit(name)) {
         return Ok(String::from_utf8_lossy(&id).trim().to_owned());
     }
-    let is_shallow =
-        git(root, &["rev-parse", "--is-shallow-repository"]).is_ok_and(|answer| answer.starts_with(b"true"));
-    let advice = match is_shallow {
+    // This fails too if git refuses the whole repository, and then its message gives the reason.
+    let advice = match repository.output(GitQuery::IsShallow)?.starts_with(b"true") {
         true => {
             ": this clone is shallow and may not reach back so far (`git fetch --unshallow`, or `--deepen N`, brings more)"
         }
         false => "",
     };
-    bail!("'{name}' is no revision of the repository in '{}'{advice}", root.display())
+    bail!("'{name}' is no revision of the repository in '{}'{advice}", repository.root().display())
 }
 
 /// Hands on the contents of blobs, each with its path.
 fn blobs(
-    root: &Path,
+    repository: &Repository,
     name: &str,
     wanted: Vec<(PathBuf, String)>,
     mut take: impl FnMut(PathBuf, Vec<u8>),
@@ -123,7 +160,8 @@ fn blobs(
     if wanted.is_empty() {
         return Ok(());
     }
-    let mut child = command(root, &["cat-file", "--batch"])
+    let mut child = repository
+        .command(GitQuery::Objects)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .stderr(Stdio::null())
@@ -152,29 +190,4 @@ fn blobs(
     let _ = child.wait();
     let _ = writer.join();
     Ok(())
-}
-
-/// Git, so that it neither writes nor fetches anything.
-fn command(directory: &Path, arguments: &[&str]) -> Command {
-    let mut command = Command::new("git");
-    command
-        .arg("-C")
-        .arg(directory)
-        .args(["-c", "protocol.allow=never", "-c", "core.quotepath=off", "-c", "core.fsmonitor=false"])
-        .args(arguments)
-        .env("GIT_OPTIONAL_LOCKS", "0")
-        .env("GIT_NO_LAZY_FETCH", "1")
-        .env("GIT_TERMINAL_PROMPT", "0")
-        .env("LC_ALL", "C");
-    command
-}
-
-/// What git prints.
-fn git(directory: &Path, arguments: &[&str]) -> anyhow::Result<Vec<u8>> {
-    let output = command(directory, arguments).output().context("git can't be started")?;
-    if !output.status.success() {
-        let message = String::from_utf8_lossy(&output.stderr);
-        bail!("git {}: {}", arguments.first().unwrap_or(&""), message.trim());
-    }
-    Ok(output.stdout)
 }

@@ -138,7 +138,7 @@ fn repository(change: impl Fn(&Folder)) -> Folder {
     folder
 }
 
-/// The places of what is reported in the statements that were changed since `v1`.
+/// Returns the locations of the findings that `v1` does not have.
 fn since(folder: &Folder) -> Vec<String> {
     let ran = folder.run(&["check", "--format", "concise", "--since", "v1", "src"]);
     assert_ne!(ran.status, 2, "{}", ran.notes);
@@ -155,12 +155,10 @@ fn only_what_was_changed_since_a_revision_is_reported() {
     });
     assert_eq!(since(&folder).len(), 1);
     assert!(since(&folder)[0].starts_with("src/a.f90:1"), "{:?}", since(&folder));
-    // The comment, or the code, or a line in the midst of a statement.
-    let specification = wrong().replace("readOnce, ", "");
-    let code = wrong().replace("a(i-1)", "a(i-2)");
-    for text in [specification, code] {
+    // The fingerprint has the line of the finding, but not its specification.
+    for (text, count) in [(wrong().replace("depth=1", "depth=2"), 0), (wrong().replace("a(i-1)", "a(i-2)"), 1)] {
         let folder = repository(|folder| fs::write(folder.path("src/a.f90"), &text).unwrap());
-        assert!(!since(&folder).is_empty(), "{text}");
+        assert_eq!(since(&folder).len(), count, "{text}");
     }
     // A file that is not in the revision, whether git knows of it or not.
     let folder = repository(|folder| fs::write(folder.path("src/b.f90"), called("other", &wrong())).unwrap());

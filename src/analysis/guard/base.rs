@@ -7,7 +7,7 @@ use anyhow::{Context, bail};
 use super::{Snapshot, lock};
 use crate::workspace::discovery::Exclusions;
 use crate::workspace::program::{self, Program, Versions};
-use crate::workspace::{SourceOptions, files};
+use crate::workspace::{SourceOptions, files, revision};
 
 /// What a program is compared with.
 #[derive(Debug)]
@@ -22,7 +22,7 @@ pub enum Base {
 ///
 /// # Errors
 ///
-/// When it is nothing that can be compared with.
+/// When it is nothing that can be compared with, or is both a path and a revision.
 pub fn open(
     name: &str,
     named: &[PathBuf],
@@ -31,6 +31,10 @@ pub fn open(
     exclusions: &Exclusions,
 ) -> anyhow::Result<(Base, Program)> {
     let path = Path::new(name);
+    // A change under review must not replace the revision that it is compared with by adding a directory `main`.
+    if path.exists() && named.first().is_some_and(|first| revision::exists(name, first)) {
+        bail!("'{name}' is both a path and a git revision: write './{name}' for the path, or the id of the commit");
+    }
     if path.is_dir() {
         let Versions { before, now } = program::with_directory(path, named, options, exclusions)?;
         return Ok((Base::Program(Box::new(before)), now));

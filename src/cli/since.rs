@@ -1,0 +1,104 @@
+//! `--since REV`: removes the findings that the base revision also has.
+//!
+//! The same analysis runs on the project as it was in that revision, so a finding is new wherever the edit that causes
+//! it was made. Findings are matched by [fingerprint](crate::diagnostics::fingerprint). A file of the revision is only
+//! analysed if its current version has findings.
+
+use std::collections::HashMap;
+use std::hash::Hash;
+use std::path::{Path, PathBuf};
+
+use crate::analysis::{Analysis, Session};
+use crate::diagnostics::{Finding, fingerprint};
+use crate::source::{SourceText, SourceTexts};
+use crate::workspace::FileView;
+use crate::workspace::changes::LineMap;
+use crate::workspace::revision::Revision;
+
+/// An analysis of the project as it was in a revision.
+pub struct BaseSession<'b, A: Analysis> {
+    /// The base revision.
+    pub revision: &'b Revision,
+    /// The analysis of its files, with the options of the current run.
+    pub session: Session<'b, A>,
+}
+
+impl<A: Analysis> BaseSession<'_, A> {
+    /// Removes the findings of a file that its version in the revision also has.
+    pub fn retain_new(
+        &self,
+        view: &FileView<'_>,
+        findings: &mut Vec<Finding>,
+        analyse: impl FnOnce(&Session<'_, A>, &FileView<'_>) -> Vec<Finding>,
+    ) {
+        if findings.is_empty() || !self.revision.contains(view.path()) {
+            return;
+        }
+        let Ok(old_view) = self.session.project().read(view.path()) else { return };
+        let old_findings = analyse(&self.session, &old_view);
+        let maps = line_maps(old_view.texts(), view.texts());
+        let moved_line = |finding: &Finding| {
+            let index = (finding.location.start.line as usize).checked_sub(1)?;
+            Some(maps.get(&finding.location.path)?.new_index(index)? + 1)
+        };
+        let mut old: Vec<_> =
+            old_findings.iter().map(|old| VersionedFinding::new(old, old_view.texts(), moved_line(old))).collect();
+        let own_line = |finding: &Finding| Some(finding.location.start.line as usize);
+        let mut new: Vec<_> =
+            findings.iter().map(|new| VersionedFinding::new(new, view.texts(), own_line(new))).collect();
+        // The fingerprint decides how many findings are new. Where several have the same rule and line text, the
+        // position and the message decide which.
+        pair(&mut old, &mut new, |finding| (finding.identity, finding.line, finding.message));
+        pair(&mut old, &mut new, |finding| (finding.identity, finding.message));
+        pair(&mut old, &mut new, |finding| finding.identity);
+        let is_old: Vec<bool> = new.iter().map(|finding| finding.is_paired).collect();
+        let mut is_old = is_old.into_iter();
+        findings.retain(|_| is_old.next() == Some(false));
+    }
+}
+
+/// A finding of one version that may have a counterpart in the other.
+struct VersionedFinding<'f> {
+    /// The fingerprint without the number that distinguishes equal findings.
+    identity: u128,
+    /// The line in the current version, unless it was deleted.
+    line: Option<usize>,
+    message: &'f str,
+    is_paired: bool,
+}
+
+impl<'f> VersionedFinding<'f> {
+    fn new(finding: &'f Finding, texts: &SourceTexts, line: Option<usize>) -> Self {
+        let identity = fingerprint::fnv1a(&fingerprint::identity(finding, &finding.location.path, Some(texts)));
+        VersionedFinding { identity, line, message: &finding.message, is_paired: false }
+    }
+}
+
+/// Pairs the unpaired findings of two versions that have equal keys, one to one and in order.
+fn pair<'f, K: Hash + Eq>(
+    old: &mut [VersionedFinding<'f>],
+    new: &mut [VersionedFinding<'f>],
+    key: impl Fn(&VersionedFinding<'f>) -> K,
+) {
+    let mut waiting: HashMap<K, Vec<&mut VersionedFinding<'f>>> = HashMap::new();
+    for finding in old.iter_mut().rev().filter(|finding| !finding.is_paired) {
+        waiting.entry(key(finding)).or_default().push(finding);
+    }
+    for finding in new.iter_mut().filter(|finding| !finding.is_paired) {
+        if let Some(counterpart) = waiting.get_mut(&key(finding)).and_then(Vec::pop) {
+            (counterpart.is_paired, finding.is_paired) = (true, true);
+        }
+    }
+}
+
+/// Compares the two versions of a file and of each file that both include.
+fn line_maps(old: &SourceTexts, new: &SourceTexts) -> HashMap<PathBuf, LineMap> {
+    fn lines(text: &SourceText) -> Vec<&[u8]> {
+        (1..=text.line_count()).map(|line| text.line(line)).collect()
+    }
+    let compare = |old: &SourceText| {
+        let path: &Path = &old.path;
+        Some((path.to_path_buf(), LineMap::new(&lines(old), &lines(new.of_path(path)?))))
+    };
+    old.all().iter().filter_map(compare).collect()
+}

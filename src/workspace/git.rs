@@ -1,0 +1,158 @@
+//! The only place that starts `git`, in an environment in which a repository cannot make it run a program.
+//!
+//! A repository under test is untrusted, and its configuration can name commands: transports, filters, hooks and a
+//! file system monitor. There are three independent defences.
+//!
+//! 1. The repository is the nearest directory with a `.git` entry. A clone cannot contain such an entry, whereas git's
+//!    own search also accepts a committed directory that looks like a bare repository.
+//! 2. Only the subcommands of [`GitQuery`] run. They read objects, references and the index, and never the work tree,
+//!    so they apply no filter. Hooks and the file system monitor are turned off.
+//! 3. A missing object cannot be fetched. Every transport is forbidden, and git has no search path on which it could
+//!    find `git fetch`. This also holds for versions that do not know `GIT_NO_LAZY_FETCH`.
+//!
+//! A library that executes nothing, such as `gix`, would need none of this, but is a large addition to the build.
+
+use std::env;
+use std::ffi::OsStr;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use anyhow::{Context, bail};
+
+use crate::diagnostics::paths;
+
+/// The variables that git inherits: those it needs to start, and those that locate the user's own configuration,
+/// which may declare a `safe.directory`.
+const INHERITED: [&str; 9] = [
+    "HOME",
+    "XDG_CONFIG_HOME",
+    "SUDO_UID",
+    "LD_LIBRARY_PATH",
+    "DYLD_LIBRARY_PATH",
+    "SYSTEMROOT",
+    "USERPROFILE",
+    "HOMEDRIVE",
+    "HOMEPATH",
+];
+
+/// A path that is not a directory and contains no program.
+const NOWHERE: &str = if cfg!(windows) { "NUL" } else { "/dev/null" };
+
+/// A request to git.
+#[derive(Clone, Copy, Debug)]
+pub enum GitQuery<'q> {
+    /// The id of the commit that a revision names.
+    Commit(&'q str),
+    /// `true` if the clone is shallow.
+    IsShallow,
+    /// The entries of the commit with this id, with their sizes, separated by NUL.
+    Tree(&'q str),
+    /// The paths in the index, separated by NUL.
+    Index,
+    /// The objects whose ids are written to standard input.
+    Objects,
+}
+
+/// The git repository of a work tree.
+#[derive(Debug)]
+pub struct Repository {
+    /// The root of the work tree, without symbolic links.
+    root: PathBuf,
+    /// The git program itself, or `None` if only the search path leads to it.
+    program: Option<PathBuf>,
+}
+
+impl Repository {
+    /// Finds the repository that contains a file or directory.
+    ///
+    /// # Errors
+    ///
+    /// When no directory above the path has a `.git` entry.
+    pub fn containing(path: &Path) -> anyhow::Result<Self> {
+        let directory = if path.is_dir() { path } else { path.parent().unwrap_or(path) };
+        let directory = paths::real(&Path::new(".").join(directory));
+        let Some(root) = paths::work_tree(&directory) else { bail!("'{}' is in no git repository", path.display()) };
+        Ok(Repository { root: root.to_path_buf(), program: installed_program() })
+    }
+
+    /// Returns the root of the work tree, without symbolic links.
+    pub fn root(&self) -> &Path {
+        &self.root
+    }
+
+    /// Runs a query and returns its output.
+    ///
+    /// # Errors
+    ///
+    /// When git cannot be started or fails. The error quotes git's message.
+    pub fn output(&self, query: GitQuery<'_>) -> anyhow::Result<Vec<u8>> {
+        let output = self.command(query).output().context("git can't be started")?;
+        if !output.status.success() {
+            bail!("git: {}", String::from_utf8_lossy(&output.stderr).trim());
+        }
+        Ok(output.stdout)
+    }
+
+    /// Builds the command for a query.
+    pub fn command(&self, query: GitQuery<'_>) -> Command {
+        let mut command = self.closed_environment();
+        command.arg("--no-pager").arg("-C").arg(&self.root);
+        for setting in ["safe.bareRepository=explicit", "core.fsmonitor=", &format!("core.hooksPath={NOWHERE}")] {
+            command.args(["-c", setting]);
+        }
+        match query {
+            GitQuery::Commit(name) => {
+                command.args(["rev-parse", "--verify", "--quiet", "--end-of-options", &format!("{name}^{{commit}}")])
+            }
+            GitQuery::IsShallow => command.args(["rev-parse", "--is-shallow-repository"]),
+            GitQuery::Tree(commit) => command.args(["ls-tree", "-r", "-l", "-z", "--full-tree", commit]),
+            GitQuery::Index => command.args(["ls-files", "--cached", "-z"]),
+            GitQuery::Objects => command.args(["cat-file", "--batch"]),
+        };
+        command
+    }
+
+    fn closed_environment(&self) -> Command {
+        let mut command = Command::new(self.program.as_deref().unwrap_or(Path::new("git")));
+        command.env_clear().envs(env::vars_os().filter(|(name, _)| is_inherited(name)));
+        match self.program {
+            Some(_) => command.env("PATH", NOWHERE).env("GIT_EXEC_PATH", NOWHERE),
+            None => command.envs(env::var_os("PATH").map(|path| ("PATH", path))),
+        };
+        command
+            .envs(self.root.parent().map(|parent| ("GIT_CEILING_DIRECTORIES", parent)))
+            // This list of allowed transports overrides every `protocol.*.allow`.
+            .env("GIT_ALLOW_PROTOCOL", "none")
+            .env("GIT_NO_LAZY_FETCH", "1")
+            .env("GIT_OPTIONAL_LOCKS", "0")
+            .env("GIT_TERMINAL_PROMPT", "0")
+            .env("LC_ALL", "C")
+            .stdin(Stdio::null());
+        command
+    }
+}
+
+fn is_inherited(name: &OsStr) -> bool {
+    let name = name.to_string_lossy().to_ascii_uppercase();
+    INHERITED.contains(&name.as_str()) || name.starts_with("GIT_CONFIG_")
+}
+
+/// Returns the git program in git's own directory. The `git` on the search path may be a wrapper that needs that path.
+fn installed_program() -> Option<PathBuf> {
+    // This option reads no repository.
+    let output = Command::new("git").arg("--exec-path").stdin(Stdio::null()).output().ok()?;
+    let directory = path_from_bytes(output.stdout.trim_ascii_end());
+    let program = directory.join(format!("git{}", env::consts::EXE_SUFFIX));
+    (program.is_absolute() && program.is_file()).then_some(program)
+}
+
+/// Converts a path that git printed.
+pub fn path_from_bytes(bytes: &[u8]) -> PathBuf {
+    #[cfg(unix)]
+    {
+        use std::os::unix::ffi::OsStrExt;
+        PathBuf::from(OsStr::from_bytes(bytes))
+    }
+    #[cfg(not(unix))]
+    PathBuf::from(String::from_utf8_lossy(bytes).into_owned())
+}

@@ -1,0 +1,104 @@
+//! `--since REV` reports the findings that the revision does not have, wherever their cause was edited.
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+use std::fs;
+
+use crate::common::{Folder, git};
+
+const SLOPE: &str = "\
+subroutine slope(f, g, n)
+  use grid
+  integer :: n, i, east
+  real :: f(n), g(n), own
+  include 'step.inc'
+  do i = 1, n - 2
+    east = i + reach*step
+    own = 2*f(i)
+    != stencil readOnce, forward(depth=1, dim=1) :: f
+    g(i) = f(east) - own
+  end do
+end subroutine
+";
+const GRID: &str = "module grid\n  integer, parameter :: reach = 1\nend module\n";
+
+fn committed(files: &[(&str, &str)]) -> Folder {
+    let folder = Folder::with(files);
+    git(&folder, ".", &["init", "--quiet"], "");
+    git(&folder, ".", &["add", "."], "");
+    git(&folder, ".", &["commit", "--quiet", "--message", "Before"], "");
+    folder
+}
+
+fn edit(folder: &Folder, file: &str, old: &str, new: &str) {
+    let text = folder.text(file);
+    assert!(text.contains(old), "{text}");
+    fs::write(folder.path(file), text.replacen(old, new, 1)).unwrap();
+}
+
+/// Returns the file, line and rule of each new finding.
+fn new_findings(folder: &Folder, command: &str, path: &str) -> Vec<String> {
+    let ran = folder.run(&[command, "--format", "json", "--since", "HEAD", path]);
+    let document: serde_json::Value = serde_json::from_str(&ran.output).expect(&ran.notes);
+    let describe = |finding: &serde_json::Value| {
+        let text = |name: &str| finding[name].as_str().unwrap().to_owned();
+        format!("{}:{} {}", text("path"), finding["span"]["start"]["line"], text("code"))
+    };
+    let findings: Vec<String> = document["findings"].as_array().unwrap().iter().map(describe).collect();
+    assert_eq!(ran.status, i32::from(!findings.is_empty()), "{}", ran.notes);
+    findings
+}
+
+#[test]
+fn the_cause_of_a_new_finding_may_be_on_any_line_of_any_file() {
+    for (file, old, new) in [
+        ("src/a.f90", "i + reach", "i + 2*reach"),
+        ("src/a.f90", "2*f(i)", "2"),
+        ("src/a.f90", "    own = 2*f(i)\n", ""),
+        ("src/step.inc", "= 1", "= 2"),
+        ("lib/grid.f90", "= 1", "= 2"),
+    ] {
+        let step = "integer, parameter :: step = 1\n";
+        let folder = committed(&[("src/a.f90", SLOPE), ("src/step.inc", step), ("lib/grid.f90", GRID)]);
+        edit(&folder, file, old, new);
+        let line = if new.is_empty() { 9 } else { 10 };
+        assert_eq!(new_findings(&folder, "check", "src"), [format!("src/a.f90:{line} S010")], "{file}: {new}");
+    }
+}
+
+#[test]
+fn the_base_revision_has_the_modules_of_files_that_were_moved() {
+    let wrong = SLOPE.replace("include 'step.inc'", "integer, parameter :: step = 2");
+    let folder = committed(&[("src/a.f90", &wrong), ("lib/grid.f90", GRID)]);
+    git(&folder, ".", &["mv", "lib/grid.f90", "src/grid.f90"], "");
+    assert_eq!(folder.run(&["check", "src"]).status, 1);
+    assert!(new_findings(&folder, "check", "src").is_empty());
+}
+
+#[test]
+fn the_added_one_of_two_equal_findings_is_reported() {
+    let folder = committed(&[("a.f90", "program p\n  real :: a(3)\n  read (*, *) a\n  a(4) = 0\n  print *, a\nend\n")]);
+    assert!(new_findings(&folder, "shapes", "a.f90").is_empty());
+    edit(&folder, "a.f90", "  read", "  a(4) = 0\n  read");
+    let findings = new_findings(&folder, "shapes", "a.f90");
+    assert!(matches!(&findings[..], [only] if only.starts_with("a.f90:3 A")), "{findings:?}");
+}
+
+#[test]
+fn a_changed_callee_makes_a_finding_at_its_call_new() {
+    let callee = "subroutine put(k, x)\n  if (k > 9) error stop 'k'\n  x = 1\nend\n";
+    let folder = committed(&[("put.f90", callee), ("a.f90", "program p\n  call put(5, x)\nend\n")]);
+    edit(&folder, "put.f90", "9", "4");
+    assert_eq!(new_findings(&folder, "requires", "."), ["./a.f90:2 R001"]);
+    git(&folder, ".", &["commit", "--quiet", "--all", "--message", "After"], "");
+    assert!(new_findings(&folder, "requires", ".").is_empty());
+}
+
+#[cfg(unix)]
+#[test]
+fn a_path_through_a_link_is_compared_with_its_old_version() {
+    let text = SLOPE.replace("include 'step.inc'", "integer, parameter :: step = 1");
+    let folder = committed(&[("src/a.f90", &text), ("src/grid.f90", GRID)]);
+    std::os::unix::fs::symlink("src", folder.path("link")).unwrap();
+    edit(&folder, "src/grid.f90", "= 1", "= 2");
+    assert_eq!(new_findings(&folder, "check", "link"), ["link/a.f90:10 S010"]);
+}
