@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use anyhow::anyhow;
 use clap::Args;
-use lsp_server::Connection;
 
 use super::Exit;
 use super::arguments::{ExcludeArguments, SourceArguments};
@@ -30,13 +30,13 @@ pub struct ServerArguments {
 /// Serves an editor until it says good-bye.
 pub fn run(arguments: &ServerArguments) -> anyhow::Result<Exit> {
     let driver = Driver::new(None)?;
-    let (connection, threads) = Connection::stdio();
+    let (connection, writer) = server::stdio()?;
     let ended = server::serve(&connection, driver, &|roots| load(arguments, roots));
     // The thread that writes ends when nobody can send any more.
     drop(connection);
-    let written = threads.join();
+    let written = writer.join().map_err(|_| anyhow!("internal error while writing to the editor"));
     ended?;
-    written?;
+    written??;
     Ok(Exit::Clean)
 }
 

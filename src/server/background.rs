@@ -15,7 +15,7 @@ use gen_lsp_types::{Diagnostic, PublishDiagnosticsParams};
 use lsp_server::{Message, Notification};
 
 use super::comparison::ProjectComparison;
-use super::diagnostics::diagnostics;
+use super::diagnostics::{diagnostics, moved};
 use super::documents::{Documents, OpenDocument};
 use super::lines::PositionMap;
 use super::settings::DataSettings;
@@ -89,10 +89,14 @@ pub struct Board {
     published: Mutex<HashMap<PathBuf, Published>>,
 }
 
+/// The diagnostics of one version of a document.
 #[derive(Debug)]
 struct Published {
-    version: i32,
-    diagnostics: Vec<Diagnostic>,
+    document: OpenDocument,
+    /// The diagnostics that are computed after every edit.
+    immediate: Vec<Diagnostic>,
+    /// The diagnostics of the background thread, which may come from an earlier version.
+    background: Vec<Diagnostic>,
 }
 
 impl Board {
@@ -105,27 +109,39 @@ impl Board {
         self.published.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Publishes what was found in a document.
+    /// Publishes the findings of a new version of a document. The background diagnostics of the previous version move
+    /// with their lines and stay until they are replaced.
     pub fn publish(&self, path: &Path, document: &OpenDocument, findings: &[Finding]) {
-        let diagnostics = of_document(path, document, findings);
+        let immediate = of_document(path, document, findings);
         let mut published = self.lock();
-        self.send(document, diagnostics.clone());
-        published.insert(path.to_path_buf(), Published { version: document.version, diagnostics });
+        let previous = published.remove(path);
+        let background = previous.map(|old| moved(old.background, &old.document.text, &document.text));
+        let current = Published { document: document.clone(), immediate, background: background.unwrap_or_default() };
+        self.send(&current);
+        published.insert(path.to_path_buf(), current);
     }
 
-    /// Publishes what else was found in it, unless there is nothing, or another version was looked at since.
+    /// Replaces the background diagnostics of a document, unless another version was published in the meantime.
     fn publish_more(&self, path: &Path, document: &OpenDocument, findings: &[Finding]) {
-        let more = of_document(path, document, findings);
-        let published = self.lock();
-        let first = published.get(path).filter(|first| first.version == document.version && !more.is_empty());
-        if let Some(first) = first {
-            self.send(document, first.diagnostics.iter().cloned().chain(more).collect());
+        let background = of_document(path, document, findings);
+        if let Some(current) = self.lock().get_mut(path)
+            && current.document == *document
+            && current.background != background
+        {
+            current.background = background;
+            self.send(current);
         }
     }
 
+    /// Forgets the diagnostics of the documents that are no longer open.
+    pub fn forget_closed(&self, documents: &Documents) {
+        self.lock().retain(|path, _| documents.get(path).is_some());
+    }
+
     /// Where nobody listens any more, there is nobody to send it to.
-    fn send(&self, document: &OpenDocument, diagnostics: Vec<Diagnostic>) {
+    fn send(&self, Published { document, immediate, background }: &Published) {
         let (uri, version) = (document.uri.clone(), Some(document.version));
+        let diagnostics = [&immediate[..], background].concat();
         let parameters = PublishDiagnosticsParams { uri, version, diagnostics };
         let notification = Notification::new("textDocument/publishDiagnostics".to_owned(), parameters);
         let _ = self.sender.send(notification.into());

@@ -4,17 +4,43 @@ use std::path::Path;
 
 use gen_lsp_types::{
     Code, Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity, DiagnosticTag, Location as PlaceOfFile,
-    Message, Uri,
+    Message, Range, Uri,
 };
 
 use super::lines::PositionMap;
 use crate::diagnostics::counts::capitalised;
 use crate::diagnostics::{Finding, Severity, rules};
+use crate::workspace::changes::LineMap;
 
 /// What is reported for a document: the findings in it. (Those in files that it includes are reported for these.)
 pub fn diagnostics(findings: &[Finding], path: &Path, uri: &Uri, places: &PositionMap<'_>) -> Vec<Diagnostic> {
     let here = findings.iter().filter(|finding| finding.location.path == path);
     here.map(|finding| diagnostic(finding, path, uri, places)).collect()
+}
+
+/// Moves diagnostics to their lines in a new version of the text, and drops those whose line was deleted.
+pub fn moved(mut diagnostics: Vec<Diagnostic>, old: &str, new: &str) -> Vec<Diagnostic> {
+    if diagnostics.is_empty() {
+        return diagnostics;
+    }
+    let map = LineMap::new(&old.lines().collect::<Vec<_>>(), &new.lines().collect::<Vec<_>>());
+    let new_line = |line: u32| map.new_index(line as usize).map(|index| index as u32);
+    let shift = |range: &mut Range| {
+        let Some(start) = new_line(range.start.line) else { return false };
+        range.start.line = start;
+        range.end.line = new_line(range.end.line).unwrap_or(start);
+        if range.end.line == start {
+            range.end.character = range.end.character.max(range.start.character);
+        }
+        true
+    };
+    diagnostics.retain_mut(|diagnostic| {
+        if let Some(related) = &mut diagnostic.related_information {
+            related.retain_mut(|related| shift(&mut related.location.range));
+        }
+        shift(&mut diagnostic.range)
+    });
+    diagnostics
 }
 
 fn diagnostic(finding: &Finding, path: &Path, uri: &Uri, places: &PositionMap<'_>) -> Diagnostic {

@@ -22,6 +22,7 @@ mod queue;
 mod regions;
 mod settings;
 mod symbols;
+mod transport;
 mod worker;
 
 use std::collections::BTreeSet;
@@ -44,6 +45,7 @@ use documents::{Documents, OpenDocument, path_of};
 use queue::{Job, JobQueue};
 use settings::STACK_BYTES;
 pub use settings::{DataSettings, GuardSettings, LoadSettings, ServerSettings};
+pub use transport::stdio;
 use worker::{Worker, cancelled};
 
 /// Serves an editor until it says good-bye.
@@ -52,8 +54,7 @@ use worker::{Worker, cancelled};
 ///
 /// When the editor breaks the protocol.
 pub fn serve(connection: &Connection, driver: Driver, load: &LoadSettings<'_>) -> anyhow::Result<()> {
-    let (id, parameters) = connection.initialize_start()?;
-    let parameters: InitializeParams = serde_json::from_value(parameters).context("initialize")?;
+    let (id, parameters) = initialize_request(connection)?;
     let roots = roots(&parameters);
     let options = serde_json::to_value(&parameters.initialization_options).unwrap_or_default();
     let wants_hints = options.get("inlayHints").and_then(serde_json::Value::as_bool);
@@ -76,6 +77,20 @@ pub fn serve(connection: &Connection, driver: Driver, load: &LoadSettings<'_>) -
         let _ = thread.join();
         ended
     })
+}
+
+/// Waits for a valid `initialize` request, and answers an invalid one with an error.
+fn initialize_request(connection: &Connection) -> anyhow::Result<(RequestId, InitializeParams)> {
+    loop {
+        let (id, parameters) = connection.initialize_start()?;
+        match serde_json::from_value(parameters) {
+            Ok(parameters) => return Ok((id, parameters)),
+            Err(error) => {
+                let response = Response::new_err(id, ErrorCode::InvalidParams as i32, error.to_string());
+                connection.sender.send(response.into())?;
+            }
+        }
+    }
 }
 
 /// The folders that the editor shows.

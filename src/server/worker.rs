@@ -211,6 +211,7 @@ impl Worker<'_> {
     fn refresh(&self, files: &BTreeSet<PathBuf>, search: &ModuleSearch<'_>, state: &mut WorkerState) -> bool {
         let is_new: Vec<bool> = files.iter().map(|path| state.reindex(search, path)).collect();
         state.known.clear();
+        self.board.forget_closed(self.documents);
         self.check_all();
         is_new.contains(&true)
     }

@@ -516,3 +516,65 @@ fn memory_is_flat_over_10_000_edits() {
     editor.stop();
     assert!(after[9] < after[0] + after[0] / 10, "{after:?}");
 }
+
+/// Frames the body of a message.
+fn framed(body: &str) -> String {
+    format!("Content-Length: {}\r\n\r\n{body}", body.len())
+}
+
+#[test]
+fn a_message_that_cannot_be_read_is_answered_and_the_next_one_is_served() {
+    let initialize = |id: i32, parameters: Value| {
+        framed(&json!({"id": id, "method": "initialize", "params": parameters}).to_string())
+    };
+    let input = [
+        initialize(1, json!(7)),
+        initialize(2, json!({"capabilities": {}, "processId": null})),
+        framed(r#"{"method": "initialized", "params": {}}"#),
+        framed("{not JSON"),
+        framed(r#"{"id": 3, "method": 5}"#),
+        format!("Content-Length: {}\r\n\r\n{}", u64::MAX, "x".repeat(5000)),
+        "Content-Length: -1\r\n\r\n{}".to_owned(),
+        "Content-Type: text\r\n\r\n{}".to_owned(),
+        framed(r#"{"id": 4, "method": "shutdown"}"#),
+        framed(r#"{"method": "exit"}"#),
+    ];
+    let ran = Folder::with(&[]).run_with_input(&["server"], &input.concat());
+    assert_eq!(ran.status, 0, "{}", ran.notes);
+    let bodies = ran.output.split("Content-Length: ").filter_map(|message| message.split_once("\r\n\r\n"));
+    let describe = |body: Value| format!("{} {}", body["id"], body["error"]["code"]);
+    let mut answers: Vec<String> = bodies.map(|(_, body)| describe(serde_json::from_str(body).unwrap())).collect();
+    answers.sort();
+    assert_eq!(answers[..4], ["1 -32602", "2 null", "3 -32600", "4 null"]);
+    assert_eq!(answers[4..], ["null -32700"; 4]);
+}
+
+#[test]
+fn a_document_with_an_unpaired_surrogate_is_analysed() {
+    let folder = Folder::with(&[("a.f90", KERNEL)]);
+    let (mut editor, path) = (Editor::start(&folder, json!({})), folder.path("a.f90"));
+    let text = format!("! MARK \\ud800\n{}", specified("!= stencil readOnce, pointed(dim=1) :: a"));
+    let document = json!({"uri": uri(&path), "languageId": "fortran", "version": 1, "text": text});
+    let message = json!({"method": "textDocument/didOpen", "params": {"textDocument": document}});
+    let body = message.to_string().replace("MARK", r"\ud83d \udc00 \ud83d\ud83d\ude00");
+    std::io::Write::write_all(editor.input.as_mut().unwrap(), framed(&body).as_bytes()).unwrap();
+    assert_eq!(editor.diagnostics(&path, 1)[0]["code"], "S010");
+    editor.stop();
+}
+
+#[test]
+fn findings_of_shapes_move_with_their_lines_until_they_are_replaced() {
+    let text = "program p\n  real :: a(3)\n  a(4) = 0\nend\n";
+    let folder = Folder::with(&[("a.f90", text)]);
+    let (mut editor, path) = (Editor::start(&folder, json!({})), folder.path("a.f90"));
+    let lines = |diagnostics: Vec<Value>| -> Vec<Value> {
+        diagnostics.iter().map(|diagnostic| diagnostic["range"]["start"]["line"].clone()).collect()
+    };
+    editor.open(&path, text);
+    assert!(editor.diagnostics(&path, 1).is_empty());
+    assert_eq!(lines(editor.diagnostics(&path, 1)), [2]);
+    editor.change(&path, 2, &format!("! A comment\n{}", text.replace("a(3)", "a(4)")));
+    assert_eq!(lines(editor.diagnostics(&path, 2)), [3]);
+    assert!(editor.diagnostics(&path, 2).is_empty());
+    editor.stop();
+}

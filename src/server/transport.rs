@@ -1,0 +1,145 @@
+//! The base protocol on standard input and output.
+//!
+//! The transport of `lsp_server` stops at the first message that it cannot read. This one answers such a message with
+//! an error and continues with the next header.
+
+use std::io::{self, BufRead, Read, Write};
+use std::thread::{self, JoinHandle};
+
+use crossbeam_channel::{Sender, bounded};
+use lsp_server::{Connection, ErrorCode, Message};
+use serde_json::{Value, json};
+
+/// The maximum length of a message, in bytes.
+const MAX_MESSAGE: u64 = 512 << 20;
+/// The maximum length of a header line, in bytes. Only the end of a longer line is kept.
+const MAX_HEADER: usize = 1 << 10;
+/// The name of the only header that matters, in lower case.
+const LENGTH_HEADER: &str = "content-length:";
+
+/// Connects to standard input and output. The returned thread writes, and ends when every sender is dropped.
+///
+/// # Errors
+///
+/// When a thread cannot be started.
+pub fn stdio() -> io::Result<(Connection, JoinHandle<io::Result<()>>)> {
+    let (sender, outgoing) = bounded::<Message>(0);
+    let (incoming, receiver) = bounded(0);
+    let write = move || outgoing.iter().try_for_each(|message| message.write(&mut io::stdout().lock()));
+    let writer = thread::Builder::new().spawn(write)?;
+    // Nobody waits for the reader, which may be blocked. When it ends or fails, the server sees a closed channel.
+    thread::Builder::new().spawn(move || read_messages(&mut io::stdin().lock(), &incoming))?;
+    Ok((Connection { sender, receiver }, writer))
+}
+
+/// The reason why a message cannot be read.
+struct Rejection {
+    /// The id of the request, or null if it is unknown.
+    id: Value,
+    code: ErrorCode,
+    message: String,
+}
+
+impl Rejection {
+    fn unparsed(message: impl Into<String>) -> Self {
+        Rejection { id: Value::Null, code: ErrorCode::ParseError, message: message.into() }
+    }
+
+    /// Sends the error response. A [`Message`] cannot have a null id.
+    fn send(self) -> io::Result<()> {
+        let error = json!({"code": self.code as i32, "message": self.message});
+        let body = json!({"jsonrpc": "2.0", "id": self.id, "error": error}).to_string();
+        let mut output = io::stdout().lock();
+        write!(output, "Content-Length: {}\r\n\r\n{body}", body.len())?;
+        output.flush()
+    }
+}
+
+/// Forwards messages until the `exit` notification or the end of the input.
+fn read_messages(input: &mut impl BufRead, incoming: &Sender<Message>) -> io::Result<()> {
+    loop {
+        let message = match read_header(input)? {
+            Ok(length) => parse(&read_body(input, length)?),
+            Err(rejection) => Err(rejection),
+        };
+        match message {
+            Ok(message) => {
+                let is_exit = matches!(&message, Message::Notification(notification) if notification.method == "exit");
+                if incoming.send(message).is_err() || is_exit {
+                    return Ok(());
+                }
+            }
+            Err(rejection) => rejection.send()?,
+        }
+    }
+}
+
+/// Reads a header and returns the length of the body.
+///
+/// The body of a rejected header remains in the input, and the next header follows it on the same line. That is why
+/// the length is searched for at the end of a line.
+fn read_header(input: &mut impl BufRead) -> io::Result<Result<u64, Rejection>> {
+    let (mut length, mut has_begun) = (None, false);
+    loop {
+        let line = read_line_end(input)?.to_ascii_lowercase();
+        if let Some((_, value)) = line.rsplit_once(LENGTH_HEADER) {
+            length = Some(value.trim().parse().ok().filter(|&length| length <= MAX_MESSAGE));
+        }
+        if line.is_empty() && has_begun {
+            let invalid = || Rejection::unparsed(format!("Content-Length must be a number up to {MAX_MESSAGE}"));
+            return Ok(length.flatten().ok_or_else(invalid));
+        }
+        has_begun |= !line.is_empty();
+    }
+}
+
+/// Reads a line and returns at least its last [`MAX_HEADER`] bytes, without trailing white space.
+fn read_line_end(input: &mut impl BufRead) -> io::Result<String> {
+    let mut line = Vec::new();
+    while !line.ends_with(b"\n") {
+        line.drain(..line.len().saturating_sub(MAX_HEADER));
+        if input.take(MAX_HEADER as u64).read_until(b'\n', &mut line)? == 0 {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
+    }
+    Ok(String::from_utf8_lossy(line.trim_ascii_end()).into_owned())
+}
+
+/// Reads a body. Memory grows with the bytes that arrive, not with the announced length.
+fn read_body(input: &mut impl BufRead, length: u64) -> io::Result<Vec<u8>> {
+    let mut body = Vec::new();
+    match input.take(length).read_to_end(&mut body)? as u64 == length {
+        true => Ok(body),
+        false => Err(io::ErrorKind::UnexpectedEof.into()),
+    }
+}
+
+fn parse(body: &[u8]) -> Result<Message, Rejection> {
+    let text = replace_lone_surrogates(&String::from_utf8_lossy(body));
+    let value: Value = serde_json::from_str(&text).map_err(|error| Rejection::unparsed(error.to_string()))?;
+    let id = value.get("id").filter(|id| id.is_number() || id.is_string()).cloned().unwrap_or_default();
+    let message = "the message is not a request, a response or a notification".to_owned();
+    serde_json::from_value(value).map_err(|_| Rejection { id, code: ErrorCode::InvalidRequest, message })
+}
+
+/// Replaces each JSON escape of an unpaired UTF-16 surrogate by that of U+FFFD.
+///
+/// An editor's buffer may contain such a code unit, but a Rust string cannot. The replacement is also one code unit
+/// long, so positions in the document stay valid.
+fn replace_lone_surrogates(json: &str) -> String {
+    let code_unit = |text: &str| u16::from_str_radix(text.strip_prefix("\\u")?.get(..4)?, 16).ok();
+    let (mut result, mut rest) = (String::with_capacity(json.len()), json);
+    while let Some(start) = rest.find('\\') {
+        let (before, escape) = rest.split_at(start);
+        let (length, is_lone) = match code_unit(escape) {
+            Some(0xD800..=0xDBFF) if matches!(code_unit(&escape[6..]), Some(0xDC00..=0xDFFF)) => (12, false),
+            Some(0xD800..=0xDFFF) => (6, true),
+            _ if escape.starts_with("\\\\") => (2, false),
+            _ => (1, false),
+        };
+        result.push_str(before);
+        result.push_str(if is_lone { "\\uFFFD" } else { &escape[..length] });
+        rest = &escape[length..];
+    }
+    result + rest
+}
