@@ -102,6 +102,11 @@ fn keeps_columns(view: &FileView<'_>, change: &LineChange) -> bool {
     change.lines.iter().all(|new| new.len() == old.len() || (fits(old) && fits(new)))
 }
 
+/// Returns the change of the code that a finding suggests, if no other change would do.
+fn automatic_repair(finding: &Finding) -> Option<&Suggestion> {
+    finding.replacement().filter(|_| !finding.has_other_repairs)
+}
+
 /// A part of a line, in characters from 1, and what should stand there.
 type Repair = (u32, u32, String);
 
@@ -109,7 +114,7 @@ type Repair = (u32, u32, String);
 /// don't touch each other.
 fn repairs(view: &FileView<'_>, findings: &[Finding]) -> BTreeMap<u32, BTreeSet<Repair>> {
     let mut lines: BTreeMap<u32, BTreeSet<Repair>> = BTreeMap::new();
-    for Suggestion { location, replacement } in findings.iter().filter_map(Finding::replacement) {
+    for Suggestion { location, replacement } in findings.iter().filter_map(automatic_repair) {
         let (start, end) = (location.start, location.end);
         if location.path == view.path() && start.line == end.line {
             lines.entry(start.line).or_default().insert((start.column, end.column, replacement.clone()));
@@ -121,7 +126,7 @@ fn repairs(view: &FileView<'_>, findings: &[Finding]) -> BTreeMap<u32, BTreeSet<
 }
 
 fn is_repaired(finding: &Finding, repairs: &BTreeMap<u32, BTreeSet<Repair>>) -> bool {
-    finding.replacement().is_some_and(|Suggestion { location, replacement }| {
+    automatic_repair(finding).is_some_and(|Suggestion { location, replacement }| {
         let repair = (location.start.column, location.end.column, replacement.clone());
         repairs.get(&location.start.line).is_some_and(|parts| parts.contains(&repair))
     })

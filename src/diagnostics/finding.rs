@@ -59,6 +59,8 @@ pub struct Finding {
     pub repeats: Vec<Location>,
     /// Changes of the code, each of which would be enough, the likeliest first. None is certain: a person chooses.
     pub suggestions: Vec<Suggestion>,
+    /// Whether a less likely change that is not suggested would remove the finding too. `--fix-code` then does nothing.
+    pub has_other_repairs: bool,
     /// A change of comment lines that removes the finding.
     pub fix: Option<Fix>,
     /// The suspect statement beside its twin. It is computed only for the formats that show it.
@@ -84,6 +86,7 @@ impl Finding {
             help: None,
             repeats: Vec::new(),
             suggestions: Vec::new(),
+            has_other_repairs: false,
             fix: None,
             comparison: None,
             records: Vec::new(),

@@ -91,10 +91,11 @@ fn without_being_asked_only_what_is_safe_is_fixed() {
     let text = specified("!= stencil readOnce, reflexive(dim=1) :: a");
     let folder = Folder::with(&[("a.f90", &text), ("b.f90", &specified("!= stencil backward(depth=1, dim=1) :: a"))]);
     let ran = folder.run(&["check", "--fix", "."]);
-    assert!(ran.notes.ends_with("1 finding could be fixed with --unsafe-fixes\n2 files fixed\n"), "{}", ran.notes);
+    assert!(ran.notes.ends_with("2 findings could be fixed with --unsafe-fixes\n1 file fixed\n"), "{}", ran.notes);
     // Of one comment what is safe is done, and the rest left.
     assert_eq!(folder.text("a.f90"), specified("!= stencil readOnce, pointed(dim=1) :: a"));
-    assert_eq!(folder.text("b.f90"), specified(RIGHT));
+    // A missing `readOnce` may mean that the code should read an element twice.
+    assert_eq!(folder.text("b.f90"), specified("!= stencil backward(depth=1, dim=1) :: a"));
     assert_eq!(folder.run(&["check", "--unsafe-fixes", "."]).status, 2);
     assert_eq!(folder.run(&["check", "--fix", "--unsafe-fixes", "."]).status, 0);
     assert_eq!(folder.text("a.f90"), specified(RIGHT));
@@ -602,4 +603,11 @@ fn what_is_unknown_is_not_spelt_as_the_macro_that_gives_it() {
     let text = "#define THE_H h\nuse m\nreal b(9), q(9)\ndo i = 1, 9\n!= stencil pointed(dim=1) :: q\nb(i) = q(i+THE_H)\nend do\nend\n";
     let ran = Folder::with(&[("a.F90", text)]).run(&["check", "a.F90"]);
     assert!(ran.output.contains("'h' is unknown"), "{}", ran.output);
+}
+
+#[test]
+fn statements_that_only_pass_for_macros_are_no_reason_for_fixed_form() {
+    let text = "      CHECKED(call start(p), ierr)\n".repeat(3) + "      end\n";
+    let ran = Folder::with(&[("a.F90", &text)]).run(&["check", "--verbose", "a.F90"]);
+    assert!(ran.output.contains("F001") && !ran.output.contains("F005"), "{}", ran.output);
 }

@@ -152,3 +152,22 @@ fn a_section_in_a_constructor_is_not_taken_for_the_whole_operand() {
     let output = checked("y(1:n-1) = [x(2:n-1), 0.0] + x(1:n-1)", "x(2:n-1)", "x(3:n)");
     assert!(output.contains("is made 'x(2:n-1)'"), "{output}");
 }
+
+#[test]
+fn the_code_is_not_repaired_where_repeated_reads_leave_a_choice() {
+    for (specification, wrong) in [
+        // Any of the three offsets could be the one that is read twice.
+        ("centered(depth=1, dim=1)", "(x(i+1) - x(i))*(x(i+2) - x(i-1)) + x(i)"),
+        // Either x(i) could be the missing x(i-1).
+        ("readOnce, centered(depth=2, dim=1)", "x(i-2) + x(i) + x(i+1) + x(i+2) + x(i)"),
+    ] {
+        let text = format!(
+            "subroutine s(x, y, n)\nreal :: x(n), y(n)\ndo i = 3, n-2\n\
+             != stencil {specification} :: x\ny(i) = {wrong}\nend do\nend\n"
+        );
+        let folder = Folder::with(&[("a.f90", &text)]);
+        let ran = folder.run(&["check", "--fix", "--fix-code", "a.f90"]);
+        assert!(ran.status == 1 && ran.output.contains("conforms if"), "{}", ran.output);
+        assert_eq!(folder.text("a.f90"), text);
+    }
+}

@@ -118,7 +118,11 @@ fn add_hints<'s, 'j>(
     let cleared = repair::cleared(&all);
     for repairs in &all {
         let hints = repairs.likeliest(&cleared);
-        repairs.findings().for_each(|number| repair::add(input, &hints, &mut found[number].finding));
+        for number in repairs.findings() {
+            let finding = &mut found[number].finding;
+            repair::add(input, &hints, finding);
+            finding.has_other_repairs = matches!(hints[..], [only] if !repairs.is_unrivalled(only, &cleared));
+        }
     }
 }
 

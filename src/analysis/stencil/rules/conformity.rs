@@ -46,7 +46,8 @@ pub static MISSING_READ_ONCE: Rule = Rule {
     name: "missing-read-once",
     level: Level::Error,
     explanation: "The region is right and every element is read only once, but the specification lacks `readOnce`. Without \
-        it a specification says that some element is read twice.",
+        it a specification says that some element is read twice. The fix is unsafe, because the code may be at fault: \
+        a wrong subscript can make two reads differ that were meant to be the same.",
     breaks: Example::File(
         "\
 subroutine step(a, b, n)
@@ -61,7 +62,6 @@ end subroutine
     ),
     keeps: Example::File(SPECIFIED_LOOP),
     fix: Some("Replace the specification by the inferred one"),
-    is_fix_safe: true,
     ..Rule::DEFAULT
 };
 

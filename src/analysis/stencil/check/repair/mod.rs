@@ -105,6 +105,27 @@ impl<'j, 's> Repairs<'j, 's> {
         }
         candidates.into_iter().map(|(_, change)| change).collect()
     }
+
+    /// Returns whether the specifications single out a change. The ranking of hints is a guess, which is good enough
+    /// for advice but not for an edit: after the wrong edit the code conforms, and the bug can no longer be found.
+    ///
+    /// A shift of the left side is not a rival, because it is possible wherever all reads are off by the same amount.
+    pub fn is_unrivalled(&self, change: &Change, cleared: &ClearedStatements) -> bool {
+        let count = |change: &Change| cleared.get(&(change.span, change.replacement.clone()));
+        let is_rival = |other: &Change| {
+            !std::ptr::eq(other, change) && other.site != ChangeSite::LeftSide && count(other) >= count(change)
+        };
+        !self.candidates.iter().any(|(_, other)| is_rival(other)) && !repeats_one_of_several(change)
+    }
+}
+
+/// Returns whether a changed reference repeats one of several different reads. It could as well repeat another one.
+fn repeats_one_of_several(change: &Change) -> bool {
+    change.changed.reads.values().any(|reads| {
+        let (changed, others): (Vec<_>, Vec<_>) = reads.iter().partition(|read| read.span == change.span);
+        let others: BTreeSet<_> = others.iter().map(|read| &read.coordinates).collect();
+        others.len() > 1 && changed.iter().any(|read| others.contains(&read.coordinates))
+    })
 }
 
 /// Those of some changes that are as likely as any other one.
