@@ -1,7 +1,9 @@
 //! What names are whose declarations leave it open, by the [evidence](super::evidence) of their uses.
 
+use rustc_hash::FxHashMap;
+
 use super::resolve::Resolution;
-use super::symbol::{Shape, SymbolId, SymbolKind};
+use super::symbol::{Shape, Symbol, SymbolId, SymbolKind};
 use crate::intrinsics;
 
 impl Resolution<'_> {
@@ -17,6 +19,24 @@ impl Resolution<'_> {
                 continue;
             }
             self.conclude_symbol(id);
+        }
+        self.share_undeclared_arrays();
+    }
+
+    /// Makes an undeclared name with a list an array if another unit of the file defines or sections it. Both units
+    /// must get the name from a module or an included file that was not found.
+    fn share_undeclared_arrays(&mut self) {
+        let is_unseen = |symbol: &Symbol| symbol.is_doubtful && symbol.declared.is_none();
+        let unseen = self.resolved.symbols.iter().filter(|symbol| is_unseen(symbol));
+        let shapes: FxHashMap<_, _> = unseen.filter_map(|symbol| Some((symbol.name, symbol.shape.clone()?))).collect();
+        for (id, symbol) in self.resolved.symbols.iter_mut_enumerated() {
+            if is_unseen(symbol)
+                && matches!(symbol.kind, SymbolKind::Unknown)
+                && !self.evidence[id].is_procedure
+                && let Some(shape) = shapes.get(&symbol.name)
+            {
+                (symbol.kind, symbol.shape) = (SymbolKind::Variable, Some(shape.clone()));
+            }
         }
     }
 

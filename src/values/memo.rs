@@ -9,6 +9,7 @@ use super::index::{Index, IndexSum};
 use super::jump::Jump;
 use crate::flow::{FlowPosition, LoopId, VariableId};
 use crate::names::SymbolId;
+use crate::syntax::StatementId;
 
 /// A position and the scalar that is asked for there.
 type ScalarAtPosition = (FlowPosition, SymbolId);
@@ -24,6 +25,8 @@ pub struct ScalarMemo {
     pub(super) ways: RefCell<FxHashMap<(LoopId, VariableId, FlowPosition, FlowPosition), bool>>,
     /// By what the variable of a loop is divided in it.
     pub(super) divisors: RefCell<FxHashMap<(LoopId, SymbolId), Vec<IndexSum>>>,
+    /// For a conditional assignment, the last statement that it certainly precedes in later iterations of its loop.
+    pub(super) executed_until: RefCell<FxHashMap<FlowPosition, Option<StatementId>>>,
     /// The conditional jumps forward.
     pub(super) jumps: OnceCell<Vec<Jump>>,
     /// Number of questions so far.

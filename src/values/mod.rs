@@ -26,6 +26,7 @@ mod evaluator;
 mod expression;
 mod index;
 mod jump;
+mod later_iterations;
 mod memo;
 mod ring;
 mod scalar_values;

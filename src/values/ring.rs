@@ -39,7 +39,7 @@ impl ValueContext<'_> {
 
     /// The first and the last value of a loop's variable.
     #[expect(clippy::wildcard_enum_match_arm, reason = "of any other loop no bounds are known")]
-    fn bounds_of(&self, id: LoopId, symbol: SymbolId) -> Option<(Index, Index)> {
+    pub(super) fn bounds_of(&self, id: LoopId, symbol: SymbolId) -> Option<(Index, Index)> {
         let of = &self.flow.loops.loops[id];
         let (lower, upper) = match &self.tree.statements[of.header].kind {
             StatementKind::Do { control: DoControl::Counted { lower, upper, .. }, .. } => (&**lower, &**upper),

@@ -292,7 +292,14 @@ impl<'t> Subject<'t> {
         if self.tree.statements[statement].kind.action().is_some() {
             return false;
         }
-        !is_assignment || sign.is_some_and(|sign| stands(range.start..sign) == stands(sign..range.end))
+        // Only a neighbourhood index on the left shifts the reads with it.
+        let is_neighbour = |place: Range<usize>| {
+            let before = self.code[..place.start].trim_ascii_end().last();
+            let after = self.code[place.end..].iter().find(|byte| !byte.is_ascii_digit() && !b" +-".contains(byte));
+            matches!((before, after), (Some(b'(' | b','), Some(b')' | b',')))
+        };
+        let follows = |sign: usize| mentions(self.code, range.start..sign, name).into_iter().all(is_neighbour);
+        !is_assignment || sign.is_some_and(|sign| stands(range.start..sign) == stands(sign..range.end) && follows(sign))
     }
 
     fn declares(&self, statement: StatementId) -> bool {

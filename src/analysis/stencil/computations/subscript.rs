@@ -1,8 +1,10 @@
 //! References to arrays by their subscripts.
 
+use std::borrow::Cow;
+
 use super::Reason;
 use crate::source::Span;
-use crate::syntax::{Part, StatementId};
+use crate::syntax::{Name, Part, StatementId};
 use crate::values::{ArrayKey, ExpressionContext, Index};
 
 /// One subscript with its place.
@@ -74,7 +76,16 @@ pub(super) fn spelling(context: ExpressionContext<'_>, parts: &[Part]) -> String
         if !spelt.is_empty() {
             spelt.push('%');
         }
-        spelt.push_str(&context.tree.spelling(context.statement, part.name));
+        let written = context.tree.written_name(context.statement, part.name);
+        let text = written.or_else(|| spelt.is_empty().then(|| declared_spelling(context, part.name.name)).flatten());
+        spelt.push_str(text.as_deref().unwrap_or(context.tree.names.text(part.name.name)));
     }
     spelt
+}
+
+/// Returns a name as its declaration in this file spells it. The text that a macro produces has no letter case.
+fn declared_spelling<'t>(context: ExpressionContext<'t>, name: Name) -> Option<Cow<'t, str>> {
+    let symbol = context.resolved.symbol(context.resolved.symbol_at(context.statement, name)?);
+    let written = context.tree.source.texts.bytes(symbol.declared?);
+    written.eq_ignore_ascii_case(context.tree.names.text(name).as_bytes()).then(|| String::from_utf8_lossy(written))
 }

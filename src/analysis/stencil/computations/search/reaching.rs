@@ -1,5 +1,6 @@
 //! What reaches one node.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use fixedbitset::FixedBitSet;
@@ -50,7 +51,8 @@ pub(super) fn reaching(
         }
         let definitions = unit.values.definitions_of(index);
         found.hops.reserve(definitions.len());
-        for reaching in definitions {
+        let overwriting = LazyCell::new(|| unit.values.overwriting_loops(node.position(), &definitions));
+        for &reaching in &definitions {
             let definition = effects.definitions[reaching.definition];
             if !may_belong(unit, around, definition.position) || is_own_result(unit, node, definition) {
                 continue;
@@ -59,7 +61,11 @@ pub(super) fn reaching(
                 found.unparsed.push(definition.position);
             }
             if let Some(node) = node_of(unit, nodes, definition) {
-                let distance = distances.id(&unit.values.distance(index, reaching));
+                let distance = unit.values.distance(index, reaching);
+                if distance.iter().any(|(id, _)| overwriting.contains(id)) {
+                    continue;
+                }
+                let distance = distances.id(&distance);
                 let is_earlier = distance != 0 || !unit.values.summarises && reaching.scope != around;
                 found.hops.push(Hop { node, variable, distance, is_earlier });
             }

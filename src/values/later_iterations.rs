@@ -1,0 +1,130 @@
+//! Assignments that are executed in every iteration of a loop after the first, such as `if (k > 1) below = edge(k-1)`.
+//!
+//! The control flow graph has a path around such an assignment, along which the value of the previous iteration seems
+//! to arrive. Only the first iteration takes that path, and it has no previous iteration.
+
+use std::cmp::Ordering;
+
+use super::context::ValueContext;
+use super::evaluator::Evaluator;
+use super::index::{IndexAtom, IndexSum, combined};
+use crate::flow::{DefinitionKind, FlowPosition, LoopId, Reaching};
+use crate::syntax::{
+    BinaryOperator, ConstructKind, Expression, ExpressionKind, StatementId, StatementKind, UnaryOperator,
+};
+
+impl ValueContext<'_> {
+    /// Returns the loops in which no value of an earlier iteration reaches a use, because one of the use's reaching
+    /// `definitions` overwrites it.
+    pub fn overwriting_loops(&self, used: FlowPosition, definitions: &[Reaching]) -> Vec<LoopId> {
+        let overwrites = |reaching: &Reaching| {
+            let definition = self.flow.effects.definitions[reaching.definition];
+            let position = definition.position;
+            if definition.kind != DefinitionKind::Assigned || position >= used {
+                return None;
+            }
+            let id = self.flow.loops.innermost(position)?;
+            let known = self.memo.executed_until.borrow().get(&position).copied();
+            let last = known.unwrap_or_else(|| self.executed_until(id, position));
+            self.memo.executed_until.borrow_mut().insert(position, last);
+            (self.flow.statements[used] <= last?).then_some(id)
+        };
+        definitions.iter().filter_map(overwrites).collect()
+    }
+
+    /// Returns the last statement up to which an assignment has certainly been executed, in every iteration of its loop
+    /// after the first. Returns `None` unless a condition distinguishes these iterations.
+    fn executed_until(&self, id: LoopId, position: FlowPosition) -> Option<StatementId> {
+        let assignment = self.flow.statements[position];
+        let kind = &self.tree.statements[assignment].kind;
+        let mut guard = match kind.action() {
+            Some(_) if self.is_taken(id, assignment)? => Some(assignment),
+            Some(_) => return None,
+            None => None,
+        };
+        let mut construct = &self.tree.constructs[self.tree.construct_of[assignment]?];
+        while construct.kind == ConstructKind::If {
+            let (before, _) = construct.headers.split_at(construct.headers.partition_point(|&at| at < assignment));
+            let (&own, earlier) = before.split_last()?;
+            if self.is_taken(id, own) != Some(true) || earlier.iter().any(|&at| self.is_taken(id, at) != Some(false)) {
+                break;
+            }
+            guard = before.first().copied();
+            construct = &self.tree.constructs[construct.parent?];
+        }
+        let guard = guard?;
+        let end_of_block = construct.headers.iter().copied().find(|&at| at > assignment).unwrap_or(construct.last);
+        let kind_of = |at: usize| self.tree.statements[StatementId::new(at)].kind.executed();
+        // An EXIT can leave an IF construct before the assignment, and a label after it can be the target of a jump.
+        if (guard.index()..assignment.index()).any(|at| matches!(kind_of(at), StatementKind::Exit(Some(_)))) {
+            return None;
+        }
+        let after = (assignment.index() + 1..=end_of_block.index()).map(StatementId::new);
+        after.take_while(|&at| self.tree.statements[at].label.is_none()).last()
+    }
+
+    /// Returns whether the branch that a statement opens is taken after the first iteration, if that never varies.
+    fn is_taken(&self, id: LoopId, statement: StatementId) -> Option<bool> {
+        let kind = &self.tree.statements[statement].kind;
+        let (StatementKind::If { condition, .. }
+        | StatementKind::IfThen(condition)
+        | StatementKind::ElseIf(condition, _)) = kind
+        else {
+            return matches!(kind, StatementKind::Else(_)).then_some(true);
+        };
+        Evaluator::new(self, self.flow.position(statement)?).truth_after_first(id, condition)
+    }
+}
+
+impl Evaluator<'_, '_> {
+    /// Returns the value that a condition has in all iterations of a loop after the first, if it has one.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "the value of any other condition is unknown")]
+    fn truth_after_first(&self, id: LoopId, condition: &Expression) -> Option<bool> {
+        let operations = match &condition.kind {
+            ExpressionKind::Parenthesised(inner) => return self.truth_after_first(id, inner),
+            ExpressionKind::Unary(UnaryOperator::Not, inner) => return Some(!self.truth_after_first(id, inner)?),
+            ExpressionKind::Binary(operations) => operations,
+            _ => return None,
+        };
+        let (operator, right) = operations.rest.first()?;
+        let accepts: fn(Ordering) -> bool = match operator {
+            _ if operations.rest.iter().any(|(other, _)| other != operator) => return None,
+            BinaryOperator::And | BinaryOperator::Or => {
+                let decisive = *operator == BinaryOperator::Or;
+                let values: Vec<_> = operations.operands().map(|operand| self.truth_after_first(id, operand)).collect();
+                let is_decided = values.contains(&Some(decisive));
+                return (is_decided || !values.contains(&None)).then_some(is_decided == decisive);
+            }
+            BinaryOperator::Equal => Ordering::is_eq,
+            BinaryOperator::NotEqual => Ordering::is_ne,
+            BinaryOperator::Less => Ordering::is_lt,
+            BinaryOperator::LessEqual => Ordering::is_le,
+            BinaryOperator::Greater => Ordering::is_gt,
+            BinaryOperator::GreaterEqual => Ordering::is_ge,
+            _ => return None,
+        };
+        let (second, slope) = self.difference_in_second_iteration(id, &operations.first, right)?;
+        // The difference moves away from 0 in the direction of the slope, or else its sign changes on the way.
+        let (now, later) = (second.cmp(&0), slope.cmp(&0));
+        (now != later.reverse() && accepts(now) == accepts(later)).then_some(accepts(later))
+    }
+
+    /// Returns `left - right` in the second iteration of a loop and its change per iteration, if both are constants.
+    fn difference_in_second_iteration(&self, id: LoopId, left: &Expression, right: &Expression) -> Option<(i64, i64)> {
+        let [variable] = self.values.flow.loops.loops[id].variables.as_slice() else { return None };
+        let [difference] = &combined(&self.evaluate(left), &self.evaluate(right), -1)?[..] else { return None };
+        let (first, _) = self.values.bounds_of(id, variable.symbol)?;
+        // A periodic or clamped index has another value at the border than its normal form says.
+        let is_exact = !difference.derivation.at_border && !first.derivation.at_border;
+        if !is_exact || !first.is_linear() || first.variables().any(|symbol| self.values.may_change(id, symbol)) {
+            return None;
+        }
+        let counter = IndexAtom::Variable(variable.symbol);
+        let factor = difference.form.coefficient(&counter);
+        let without_counter =
+            difference.form.clone().checked_add_multiple(&IndexSum::atom(counter), factor.checked_neg()?)?;
+        let in_first = without_counter.checked_add_multiple(&first.form, factor)?.as_constant()?;
+        let slope = factor.checked_mul(variable.step?).filter(|&slope| slope != 0)?;
+        Some((in_first.checked_add(slope)?, slope))
+    }
+}
