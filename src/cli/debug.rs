@@ -15,6 +15,7 @@ use crate::analysis::Session;
 use crate::analysis::shapes::{self, Shapes};
 use crate::analysis::stencil::computations;
 use crate::syntax::print::{tree_text, unparse};
+use crate::workspace::discovery::{self, Exclusions};
 use crate::workspace::{Driver, Project, files};
 use crate::{flow, procedures, source};
 
@@ -35,15 +36,22 @@ fn print(phase: Phase, arguments: &FileArguments, terminal: &mut Terminal) -> an
     let config = config::find(&named, &arguments.source.config)?;
     let settings = Settings::new(&named, arguments.source.flags(), config.as_ref())?;
     settings.report_refused(terminal);
-    let text = Driver::new(Some(1))?.install(|| dump(phase, path, bytes, settings));
+    let driver = Driver::new(Some(1))?;
+    let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None, settings.source.roots.clone())?;
+    let other_files = || match phase {
+        Phase::Statements | Phase::Tree | Phase::Unparse => Vec::new(),
+        Phase::Names | Phase::Flow | Phase::Computations | Phase::Obligations => {
+            discovery::rest_of_projects(&named, &exclusions)
+        }
+    };
+    let project = driver.project(&named, &named, settings.source.clone(), other_files, || ());
+    let text = driver.install(|| dump(phase, &project, path, bytes, &settings));
     terminal.print(&text)?;
     Ok(Exit::Clean)
 }
 
-/// The text of a phase. Modules are those of this file only.
-fn dump(phase: Phase, path: &Path, bytes: Vec<u8>, settings: Settings) -> Vec<u8> {
-    let shape_options = settings.shape_options();
-    let project = Project::load(&[path.to_path_buf()], settings.source);
+/// Returns the text of a phase for a file of a project.
+fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: &Settings) -> Vec<u8> {
     let view = project.view(path, bytes);
     let (tree, resolved) = (view.tree(), view.names());
     let text = match phase {
@@ -71,7 +79,7 @@ fn dump(phase: Phase, path: &Path, bytes: Vec<u8>, settings: Settings) -> Vec<u8
             computations::dump(tree, &computations)
         }
         Phase::Obligations => {
-            let session = Session::<Shapes>::new(&project, shape_options);
+            let session = Session::<Shapes>::new(project, settings.shape_options());
             session.ask(|_, context| shapes::dump(&view, &context.summaries, settings.stencils.solver))
         }
     };

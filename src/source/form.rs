@@ -40,6 +40,13 @@ pub fn may_be_in(form: SourceForm, bytes: &[u8]) -> (bool, bool) {
     (against == 0 || in_favour > 2 * against, in_favour > 0)
 }
 
+/// Returns whether a line looks like a statement that begins in column 6. Fixed form reads it as a continuation line.
+pub fn has_statement_in_column_six(bytes: &[u8]) -> bool {
+    let line_end = line_end(bytes);
+    let mut texts = bytes.split(|&byte| byte == line_end).filter_map(|line| line.strip_prefix(b"     "));
+    texts.any(|text| text.first().is_some_and(u8::is_ascii_alphabetic) && begins_like_statement(text))
+}
+
 /// The form in which a file should be read first.
 pub fn guess_form(path: &Path, bytes: &[u8]) -> SourceForm {
     let suggested = form_of_extension(path);

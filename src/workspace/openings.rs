@@ -67,6 +67,8 @@ impl Openings {
                 self.module |= holds_word(text, MODULE);
                 self.include(text[1..].trim_ascii_start(), true);
             }
+            // A continuation line, after the type of a function.
+            b'&' | b'$' | b'+' => self.function |= holds_word(text, FUNCTION),
             b'i' if begins_with(text, INCLUDE) => self.include(text, false),
             b'u' if begins_with(text, USE) => self.used.extend(used_module(&text[USE.len()..])),
             _ if prefixes(first).iter().any(|word| begins_with(text, word)) => {

@@ -144,7 +144,7 @@ impl Project {
 
     /// The external subroutines of its files, looked for when they are asked for first.
     pub fn external_subroutines(&self) -> &ExternalSubroutines {
-        self.external_subroutines.get_or_init(|| ExternalSubroutines::new(&self.paths, &self.options.files))
+        self.external_subroutines.get_or_init(|| ExternalSubroutines::new(&self.paths, &self.options))
     }
 
     /// The file of the external subroutine of this lower-case name. Of several files it is the first if all have the

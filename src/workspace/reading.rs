@@ -10,10 +10,10 @@ use std::path::Path;
 use super::expansion::{ExpandedText, not_expanded};
 use super::forms::{FixedLineLength, SpecialFile};
 use super::options::SourceOptions;
-use crate::source::form::{form_of_extension, may_be_in};
+use crate::source::form::{form_of_extension, has_statement_in_column_six, may_be_in};
 use crate::source::prescan::{FormChoice, PrescanOptions, prescan};
 use crate::source::{Prescanned, SourceForm, SourceNote, Span};
-use crate::syntax::{ConstructKind, Tree, nesting};
+use crate::syntax::{ConstructKind, StatementKind, Tree, nesting};
 
 /// The columns of a fixed-form line that count when nothing is said.
 const STANDARD_COLUMNS: u32 = 72;
@@ -178,8 +178,15 @@ fn may_replace(bytes: &[u8], other: &Tree, tree: &Tree) -> bool {
     }
     let loops = |tree: &Tree| tree.constructs.iter().filter(|construct| construct.kind == ConstructKind::Do).count();
     let (allowed, demanded) = may_be_in(form, bytes);
+    // A complete parse is evidence for free form. It is none for fixed form, which ignores blanks and so accepts slips.
+    let is_complete = form == SourceForm::Free && failures(other) == 0;
+    let demanded = demanded || is_complete && has_statement_in_column_six(bytes);
+    // Without its blanks almost anything passes for the use of an undefined macro, so that is no evidence.
+    let macros =
+        |tree: &Tree| tree.statements.iter().filter(|one| matches!(one.kind, StatementKind::MacroStatement(_))).count();
+    let guessed = macros(other).saturating_sub(macros(tree));
     allowed
-        && (demanded || failures(tree) >= FAILURES_WITHOUT_EVIDENCE)
+        && (demanded || is_complete || failures(tree) >= FAILURES_WITHOUT_EVIDENCE + guessed)
         && (demanded || form == SourceForm::Fixed || !has_long_lines(bytes))
         && loops(other) >= loops(tree)
         && other.unbalanced.len() <= tree.unbalanced.len()
@@ -230,7 +237,6 @@ fn failures(tree: &Tree) -> usize {
 mod tests {
     use super::*;
     use crate::names::summarise;
-    use crate::syntax::StatementKind;
 
     #[test]
     fn what_others_know_of_a_file_does_not_depend_on_its_executable_statements() {

@@ -59,3 +59,33 @@ fn what_leaves_its_bounds_is_shown_with_its_region() {
     let ran = folder.run(&["shapes", "a.f90"]);
     assert!(ran.output.contains("inferred: stencil readOnce, backward(depth=1, dim=1) :: a"), "{}", ran.output);
 }
+
+#[test]
+fn a_subroutine_of_another_file_is_found_however_its_statement_is_laid_out() {
+    for (name, opening) in [
+        ("b.f90", "subroutine fill(x, n)"),
+        ("b.f90", "subroutine &\n  fill(x, n)"),
+        ("b.f90", "subroutine & ! Comment\n  & fill(x, n)"),
+        ("b.f90", "subroutine fi&\n  &ll(x, n)"),
+        ("b.f90", "recursive &\n  & subroutine fill(x, n)"),
+        ("b.f90", "subro&\n  &utine fill(x, n)"),
+        ("b.f90", "subroutine other; end; subroutine fill(x, n)"),
+        ("b.f", "      SUBROUTINE\n     $ FILL(X, N)"),
+        ("b.f", "      SUBROUTINE FI\n     $LL(X, N)"),
+        ("b.f", "      SUBROUTINEFILL(X, N)"),
+    ] {
+        let callee = format!("{opening}\n      real x(n)\n      x(n) = 0\n      end\n");
+        let folder = Folder::with(&[("a.f90", "program p\nreal a(3)\ncall fill(a, 4)\nend\n"), (name, &callee)]);
+        let ran = folder.run(&["shapes", "."]);
+        assert_eq!(ran.status, 1, "{opening}: {}{}", ran.output, ran.notes);
+    }
+}
+
+#[test]
+fn debug_obligations_knows_the_modules_of_the_project() {
+    let grid = "module grid\n  integer, parameter :: nx = 3\n  real :: a(nx)\nend\n";
+    let user = "subroutine s\n  use grid\n  a(4) = 0\nend\n";
+    let folder = Folder::with(&[("camfort.toml", ""), ("lib/grid.f90", grid), ("src/a.f90", user)]);
+    let ran = folder.run(&["debug", "obligations", "src/a.f90"]);
+    assert!(ran.output.contains("fails"), "{}{}", ran.output, ran.notes);
+}

@@ -4,6 +4,9 @@ use std::path::Path;
 
 use memchr::memmem;
 
+use crate::source::SourceForm;
+use crate::source::form::form_of_extension;
+
 /// A statement that a directive makes, of which nothing is known.
 pub const HIDDEN_STATEMENT: &[u8] = b"__hidden__";
 
@@ -12,9 +15,13 @@ pub fn is_fypp(path: &Path, bytes: &[u8]) -> bool {
     has_extension(path, "fypp") || memmem::find_iter(bytes, b"#:").any(|at| begins_line(bytes, at))
 }
 
-/// Whether a file is one for pFUnit.
-pub fn is_pfunit(path: &Path) -> bool {
+/// Whether a file is one for pFUnit: its name says so, or it is in free form and a line begins with `@test`.
+pub fn is_pfunit(path: &Path, bytes: &[u8]) -> bool {
+    let begins_test = |at: usize| {
+        bytes.get(at..at + 5).is_some_and(|word| word.eq_ignore_ascii_case(b"@test")) && begins_line(bytes, at)
+    };
     has_extension(path, "pf")
+        || form_of_extension(path) == Some(SourceForm::Free) && memchr::memchr_iter(b'@', bytes).any(begins_test)
 }
 
 fn has_extension(path: &Path, expected: &str) -> bool {

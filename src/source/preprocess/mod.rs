@@ -64,7 +64,7 @@ impl Preprocessor {
     /// Sets up what is known before the first line.
     pub fn prepare(&mut self, path: &Path, bytes: &[u8], options: &PrescanOptions) {
         self.is_fypp = is_fypp(path, bytes);
-        self.is_pfunit = is_pfunit(path);
+        self.is_pfunit = is_pfunit(path, bytes);
         self.is_used = self.is_fypp || is_preprocessed(path, bytes);
         for definition in &options.defines {
             let (name, value) = definition.split_once('=').unwrap_or((definition, "1"));

@@ -362,7 +362,7 @@ fn a_macro_may_stand_for_a_type() {
     assert_eq!(kind("a.f", "      REAL_T X(9)\n").as_deref(), Some("TypeDeclaration: real_t :: x(9)"));
     assert_eq!(kind("a.f", "      PRINT_T X\n").as_deref(), Some("TypeDeclaration: print_t :: x"));
     assert_eq!(kind("a.f", "      KPP_REAL*8 Q\n").as_deref(), Some("TypeDeclaration: kpp_real :: q*8"));
-    assert_eq!(kind("a.f90", "kpp_real t, u(3)\n"), None);
+    assert_eq!(kind("a.f90", "myreal t, u(3)\n"), None);
     assert_eq!(kind("a.F90", "helper foo(x)\n"), None);
     assert_eq!(kind("a.F90", "Cal foo(x), bar\n"), None);
     assert_eq!(kind("a.F90", "Subroutin foo(x)\n"), None);

@@ -19,7 +19,20 @@ pub fn entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity>
     let (rest, initial) = initializer(cx, rest)?;
     entity.initial = initial;
     entity.span = cx.span(input, rest);
-    Ok((rest, entity))
+    let after_macro = entity.initial.is_none().then(|| skip_initializer_macro(cx, rest)).flatten();
+    Ok((after_macro.unwrap_or(rest), entity))
+}
+
+/// Skips an undefined macro in the place of an initial value: `a(:,:) _NULL`. The name must be in capitals and contain
+/// an underscore, so that a forgotten comma between two entities is still reported.
+fn skip_initializer_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Input<'i>> {
+    if !cx.preprocessed() || !input.first().is_some_and(|&byte| is_name_byte(byte)) {
+        return None;
+    }
+    let (rest, word) = identifier(cx, input).ok()?;
+    let spelling = cx.source.texts.bytes(word.span);
+    let is_macro = spelling.contains(&b'_') && !spelling.iter().any(u8::is_ascii_lowercase);
+    (is_macro && matches!(rest.first(), None | Some(b','))).then_some(rest)
 }
 
 /// An entity without an initial value: R803 up to its char-length, R874 common-block-object. DEC and others also have

@@ -4,8 +4,8 @@
 //!
 //! Fortran has no other statement in which a name follows a name that is no keyword, so nothing else is misread as one
 //! of these, but a slip may be: `cal foo(x)`. What is almost a keyword is therefore none. In lower case such a word is
-//! taken for a type only where the preprocessor runs. The block builder takes such a declaration back where none can
-//! stand.
+//! taken for a type only if it has an underscore or the preprocessor runs. The block builder takes such a declaration
+//! back where none can stand.
 
 use super::entity::{attributes_and_colons, entity, has_double_colon};
 use super::lexical::{Input, ParseContext, Parsed, blank, comma_list, digits, end_of_statement, keyword, word_length};
@@ -91,7 +91,8 @@ fn may_be_type(cx: &ParseContext<'_>, word: Identifier, behind: Input<'_>) -> bo
     let entities = behind_length(behind);
     let names_follow = entities.first().is_some_and(u8::is_ascii_alphabetic);
     // `integer4` is no slip: a digit is typed on purpose.
-    let is_slip = || is_almost_keyword(written) && !written.iter().any(u8::is_ascii_digit);
+    let is_deliberate = written.iter().any(u8::is_ascii_digit) || cx.preprocessed() && is_prefixed_type(written);
+    let is_slip = || !is_deliberate && is_almost_keyword(written);
     if !names_follow || written.len() < 2 || is_slip() {
         return false;
     }
@@ -99,7 +100,12 @@ fn may_be_type(cx: &ParseContext<'_>, word: Identifier, behind: Input<'_>) -> bo
     let is_call = || entities.get(word_length(entities)) == Some(&b'(') && !entities.contains(&b',');
     let names = cx.names.borrow();
     let marked = names.text(word.name).bytes().any(|byte| byte.is_ascii_digit() || byte == b'_');
-    has_capitals(cx, word) || cx.preprocessed() && (marked || !is_call())
+    has_capitals(cx, word) || written.contains(&b'_') || cx.preprocessed() && (marked || !is_call())
+}
+
+/// Returns whether a word is a type with a letter before it, in capitals, such as `WREAL` or `ZCOMPLEX`.
+fn is_prefixed_type(written: &[u8]) -> bool {
+    matches!(written.get(1..), Some(b"REAL" | b"INTEGER" | b"COMPLEX" | b"LOGICAL"))
 }
 
 /// `PetscChar(80) name = ''`: only a macro has a list of arguments in front of a name.
