@@ -66,3 +66,12 @@ fn rounds_that_get_no_further_are_given_up() {
         assert!(printed.contains("'run.nml' is not checked"), "{printed}");
     }
 }
+
+#[test]
+fn a_sum_of_reals_is_checked_if_it_is_the_same_in_any_order() {
+    let program = "real :: w(3)\nread (*, *) w\nif (sum(w) > 100.0) error stop 'weights'\nend\n";
+    for (data, status) in [("50 50 0.5\n", 1), ("50 49.5 0.5\n", 0), ("1e10 -1e10 101\n", 0)] {
+        let folder = crate::common::Folder::with(&[("a.f90", program), ("w.txt", data)]);
+        assert_eq!(folder.run(&["inputs", "--check", "*=w.txt", "a.f90"]).status, status, "{data}");
+    }
+}

@@ -16,6 +16,7 @@ mod expansion;
 mod experiments;
 mod formats;
 mod grammar;
+mod growth;
 mod guard_command;
 mod guard_docs;
 mod guard_fix;
@@ -42,8 +43,10 @@ mod robust;
 mod server;
 mod shapes_command;
 mod shapes_slips;
+mod since;
 mod survey_command;
 mod survey_fixtures;
 #[cfg(feature = "parquet")]
 mod survey_parquet;
 mod twins;
+mod untrusted;

@@ -50,12 +50,28 @@ fn count(mask: &Data) -> Option<Value> {
     Some(Value::Integer(count))
 }
 
-/// Sums and products of integers only: those of reals depend on their order.
+/// Returns whether real numbers have the same sum in any order: all are multiples of a power of two that is so large
+/// that no partial sum is rounded.
+fn is_sum_exact(elements: &[Option<Value>]) -> bool {
+    let real = |element: &Option<Value>| match element {
+        Some(Value::Real(value, kind)) => Some((value.abs(), *kind)),
+        _ => None,
+    };
+    let Some(reals) = elements.iter().map(real).collect::<Option<Vec<_>>>() else { return false };
+    let digits = if reals.iter().any(|&(_, kind)| kind == 4) { f32::MANTISSA_DIGITS } else { f64::MANTISSA_DIGITS };
+    let total: f64 = reals.iter().map(|&(size, _)| size).sum();
+    // One digit is kept in reserve, because the total and its logarithm are rounded too.
+    let unit = (total.log2().ceil() + 1.0 - f64::from(digits)).exp2();
+    total == 0.0 || total.is_finite() && reals.iter().all(|&(size, _)| size % unit == 0.0)
+}
+
+/// Reduces an array. Sums and products of reals are unknown if they may depend on the order of the operations.
 fn reduced(name: &str, of: &Data) -> Option<Value> {
     let Data::Array(elements) = of else { return None };
+    let is_exact = name == "sum" && is_sum_exact(elements);
     let mut elements = elements.iter();
     let mut result = elements.next()?.clone()?;
-    if matches!(name, "sum" | "product") && !matches!(result, Value::Integer(_)) {
+    if matches!(name, "sum" | "product") && !matches!(result, Value::Integer(_)) && !is_exact {
         return None;
     }
     for element in elements {

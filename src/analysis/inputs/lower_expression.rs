@@ -18,6 +18,9 @@ use crate::syntax::{
 /// How many components deep structures are taken apart.
 const DEEPEST: usize = 6;
 
+/// The maximum number of nodes in a declared value. Each constant in a chain can double the size of the previous one.
+const MAX_DECLARED_VALUE: usize = 20_000;
+
 /// Lowers the expressions of one unit, and collects its variables.
 pub struct Lowering<'t> {
     /// The tree.
@@ -37,8 +40,8 @@ pub struct Lowering<'t> {
     by_name: FxHashMap<(SymbolId, String), DataVariableId>,
     /// The symbols that variables belong to.
     pub roots: Vec<SymbolId>,
-    /// The named constants and variables whose declared values are being lowered: one may ask for its own shape.
-    under_way: Vec<SymbolId>,
+    /// The declared values that were lowered. An entry is `None` meanwhile, because a value may ask for its own shape.
+    declared_values: FxHashMap<SymbolId, Option<DataExpression>>,
     /// The last upper bounds of dummy arguments of explicit shape: what they are given may be longer.
     ends: FxHashMap<SymbolId, (StatementId, &'t Syntax)>,
 }
@@ -52,7 +55,7 @@ impl<'t> Lowering<'t> {
         dummies: FxHashMap<SymbolId, usize>,
         (initial, blocks): (&'t InitialValues<'t>, &'t [CommonBlock]),
     ) -> Self {
-        let (variables, by_name, roots, under_way) = (Vec::new(), FxHashMap::default(), Vec::new(), Vec::new());
+        let (variables, by_name, roots) = (Vec::new(), FxHashMap::default(), Vec::new());
         Lowering {
             tree,
             resolved,
@@ -63,7 +66,7 @@ impl<'t> Lowering<'t> {
             variables,
             by_name,
             roots,
-            under_way,
+            declared_values: FxHashMap::default(),
             ends: FxHashMap::default(),
         }
     }
@@ -168,16 +171,17 @@ impl<'t> Lowering<'t> {
         })
     }
 
-    /// The declared value as an expression, unless it is made of itself.
+    /// The declared value as an expression, unless it is made of itself or is too large.
     fn value_of_declaration(&mut self, symbol: SymbolId) -> Option<DataExpression> {
-        if self.under_way.contains(&symbol) {
-            return None;
+        if let Some(known) = self.declared_values.get(&symbol) {
+            return known.clone();
         }
         let (at, value) = self.declared_value(symbol)?;
-        self.under_way.push(symbol);
-        let value = self.expression(at, value);
-        self.under_way.pop();
-        Some(value)
+        self.declared_values.insert(symbol, None);
+        let value =
+            Some(self.expression(at, value)).filter(|value| !limits::exceeds!(value.size(), MAX_DECLARED_VALUE));
+        self.declared_values.insert(symbol, value.clone());
+        value
     }
 
     /// The value that a variable has when the program begins, if its declaration says so.

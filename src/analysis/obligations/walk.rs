@@ -38,6 +38,10 @@ pub trait PointVisitor {
 /// Conditions with more parts get a name.
 const MOST_PARTS: usize = 60;
 
+/// The size beyond which the path condition gets a name within a block. Every call or check that may stop the program
+/// adds to it, and every statement takes time in proportion to its size.
+const MAX_PARTS_IN_BLOCK: usize = 100;
+
 impl<'t> SymbolicUnit<'t> {
     /// Walks through the unit.
     pub fn walk(&mut self, visitor: &mut dyn PointVisitor) {
@@ -93,6 +97,9 @@ impl<'t> SymbolicUnit<'t> {
                     self.step(&mut state, &place);
                     reached = self.after_calls(&before, position, reached, outer);
                     reached = self.after_end(&before, id, reached, outer);
+                    if limits::exceeds!(reached.size(), MAX_PARTS_IN_BLOCK) {
+                        reached = self.named_if_long(reached, outer.last().copied().unwrap_or_default());
+                    }
                 }
                 if position == of.last {
                     if !is_counting {

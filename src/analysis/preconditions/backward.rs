@@ -39,13 +39,15 @@ pub struct Goal {
     pub at_return: Formula,
     /// Whether a failure at another place is no failure here: then each way counts.
     pub counts_all_ways: bool,
+    /// Whether to give up as soon as a part of the condition would be dropped for its size.
+    pub is_all_or_nothing: bool,
 }
 
 impl Goal {
     /// Under what a condition holds wherever a statement is executed.
     pub fn condition(position: FlowPosition, is_in_action: bool, condition: Formula) -> Self {
         let at = Some((position, is_in_action, condition));
-        Goal { at, at_return: build::logical(true), counts_all_ways: false }
+        Goal { at, at_return: build::logical(true), counts_all_ways: false, is_all_or_nothing: false }
     }
 
     /// Under what a failure does not happen.
@@ -55,7 +57,7 @@ impl Goal {
 
     /// What a value is where the unit returns.
     pub fn value(value: Formula) -> Self {
-        Goal { at: None, at_return: value, counts_all_ways: false }
+        Goal { at: None, at_return: value, counts_all_ways: false, is_all_or_nothing: false }
     }
 
     /// The same with all ways counted.
@@ -82,7 +84,7 @@ const DEEPEST: usize = 3_000;
 /// What of a unit does not depend on the question.
 pub struct BackwardAnalysis<'u, 't> {
     pub(super) unit: &'u PreconditionContext<'t>,
-    failures: &'u Failures,
+    pub(super) failures: &'u Failures,
     pub(super) loops: Loops,
     /// Blocks from which all ways fail.
     pub(super) fails: FixedBitSet,
@@ -96,6 +98,8 @@ pub struct BackwardAnalysis<'u, 't> {
     leading_to: RefCell<FxHashMap<BlockId, Rc<FixedBitSet>>>,
     /// What branches say where each block is entered, if that was asked for.
     pub(super) facts: OnceCell<IndexVec<BlockId, Vec<Formula>>>,
+    /// For each position, the last statement up to it that can change a condition.
+    pub(super) last_active: OnceCell<IndexVec<FlowPosition, FlowPosition>>,
 }
 
 /// What a loop changes.
@@ -143,6 +147,7 @@ impl<'u, 't> BackwardAnalysis<'u, 't> {
             changed: RefCell::default(),
             leading_to: RefCell::default(),
             facts: OnceCell::new(),
+            last_active: OnceCell::new(),
         };
         made.fails = made.always_failing();
         made
@@ -358,7 +363,9 @@ impl Propagation<'_, '_, '_> {
         let unit = self.of.unit;
         let of = unit.flow.control.blocks[block];
         let mut need = self.behind(block);
-        for position in (of.first.index()..=of.last.index()).rev().map(FlowPosition::new) {
+        let mut next = Some(of.last);
+        while let Some(position) = next {
+            next = self.previous_statement(position, of.first);
             let size = need.as_ref().map_or(0, Formula::size);
             need = self.statement(position, need);
             if self.question.at.as_ref().is_some_and(|(at, ..)| *at != position) {
@@ -368,6 +375,10 @@ impl Propagation<'_, '_, '_> {
             need = need.map(|need| if may_shrink(&need) { self.reduced(position, need) } else { need });
             let largest = if limits::exceeds!(self.work, MOST_WORK) { LARGEST_LATE } else { LARGEST };
             if let Some(large) = need.take_if(|need| limits::exceeds!(need.size(), largest)) {
+                if self.question.is_all_or_nothing {
+                    self.is_given_up = true;
+                    break;
+                }
                 need = self.without_large_parts(&large, largest / 2, position);
             }
         }

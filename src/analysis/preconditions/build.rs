@@ -258,6 +258,11 @@ pub fn order(left: &Formula, right: &Formula) -> Option<std::cmp::Ordering> {
     match (left.kind(), right.kind()) {
         (Kind::Integer(one), Kind::Integer(other)) => Some(one.cmp(other)),
         (Kind::Text(one), Kind::Text(other)) => Some(order_of_texts(one, other)),
+        // The integer is converted to the kind of the real (Fortran 2023, 10.1.5.5.1).
+        (Kind::Real(one), Kind::Integer(other)) => {
+            one.value().partial_cmp(&if one.kind == 4 { f64::from(*other as f32) } else { *other as f64 })
+        }
+        (Kind::Integer(_), Kind::Real(_)) => order(right, left).map(std::cmp::Ordering::reverse),
         _ => number(left)?.partial_cmp(&number(right)?),
     }
 }
@@ -348,7 +353,7 @@ fn within_kind(relation: RelationalOperator, atom: &Formula, bound: i64) -> Opti
 /// not change (a difference is 0 only of equal numbers); a sign moves to the other side.
 fn compare_reals(of: SignedRelation, left: Formula, right: Formula) -> Formula {
     let reversed = |of: SignedRelation| SignedRelation { relation: of.relation.reversed(), ..of };
-    if is_constant(&left) {
+    if is_constant(&left) && !is_constant(&right) {
         return compare_reals(reversed(of), right, left);
     }
     if left == right && matches!(left.type_(), Type::Integer(_)) {

@@ -58,6 +58,8 @@ pub struct Failures {
     pub all: Vec<Failure>,
     /// At each statement that certainly fails, whether its action only does.
     pub certain: FxHashMap<FlowPosition, bool>,
+    /// The calls whose requirements are incomplete, because some failing statements are too many calls away.
+    pub too_deep: Vec<SourceLocation>,
     /// Where the program may end without a failure, in the order of the statements.
     pub ends: Vec<NormalEnd>,
 }

@@ -24,6 +24,7 @@ mod failure;
 mod file;
 mod formula;
 mod given_back;
+mod inert;
 mod initial;
 mod inquiries;
 mod intrinsic;

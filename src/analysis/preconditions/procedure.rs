@@ -145,6 +145,8 @@ pub enum GivenUp {
     NothingKnown,
     /// It is what the procedure needs where it calls itself.
     CallsItself,
+    /// The failing statement is too many calls away.
+    TooDeep,
 }
 
 impl GivenUp {
@@ -155,6 +157,7 @@ impl GivenUp {
             GivenUp::JumpIntoLoop => "control jumps into a loop",
             GivenUp::NothingKnown => "nothing is known of the condition",
             GivenUp::CallsItself => "the procedure calls itself",
+            GivenUp::TooDeep => "too many nested calls",
         }
     }
 }

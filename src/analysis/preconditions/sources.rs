@@ -8,14 +8,19 @@ use super::ends::normal_ends;
 use super::failure::{Failure, Failures};
 use super::formula::{Formula, Kind, SourceLocation, Type};
 use super::options::{FailureOptions, FatalProcedure};
-use super::procedure::Requirement;
+use super::procedure::{GivenUp, Requirement};
 use super::relation::RelationalOperator;
 use super::unit::PreconditionContext;
 use crate::flow::FlowPosition;
+use crate::limits;
 use crate::names::SymbolKind;
 use crate::syntax::{
     BinaryOperator, Expression, ExpressionKind, Reference, Statement, StatementId, StatementKind, UnitKind,
 };
+
+/// The maximum number of calls through which a requirement is passed on. Without a limit, a chain of n procedures has
+/// n² requirements with up to n calls each.
+const MAX_CALL_DEPTH: usize = 32;
 
 /// The failures of a unit.
 pub fn failures(unit: &PreconditionContext<'_>, options: &FailureOptions) -> Failures {
@@ -207,14 +212,27 @@ impl FailingStatement<'_, '_> {
 
     /// What the procedure of a reference needs.
     fn requirements(&self, reference: &Reference, place: SourceLocation, found: &mut Failures) {
-        for failure in self.needed(reference, &place) {
+        for failure in self.needed(reference, &place, &mut found.too_deep) {
             found.add(failure);
         }
     }
 
-    fn needed(&self, reference: &Reference, place: &SourceLocation) -> Vec<Failure> {
+    /// Returns the failures that a call inherits from its callee. Adds the call to `too_deep` if some are omitted.
+    fn needed(
+        &self,
+        reference: &Reference,
+        place: &SourceLocation,
+        too_deep: &mut Vec<SourceLocation>,
+    ) -> Vec<Failure> {
         let Some(callee) = self.unit.callees.callee(self.id, reference) else { return Vec::new() };
         let Some(procedure) = &callee.procedure else { return Vec::new() };
+        let is_near = |requirement: &&Requirement| requirement.via.len() < MAX_CALL_DEPTH;
+        if procedure.undecided.iter().any(|undecided| undecided.reason == GivenUp::TooDeep)
+            || procedure.requirements.iter().any(|requirement| !is_near(&requirement))
+        {
+            limits::report!(MAX_CALL_DEPTH);
+            too_deep.push(place.clone());
+        }
         if procedure.requirements.is_empty() {
             return Vec::new();
         }
@@ -222,7 +240,7 @@ impl FailingStatement<'_, '_> {
         // What is known in part only is passed on one call further, and not to all those who call the caller.
         let is_passed_on =
             |requirement: &&Requirement| requirement.via.is_empty() || !requirement.condition.has_unknown();
-        let passed_on = procedure.requirements.iter().filter(is_passed_on);
+        let passed_on = procedure.requirements.iter().filter(is_near).filter(is_passed_on);
         // A STOP without a text says what the last call on the way to it is given.
         let texts = || self.texts(reference);
         let bound = passed_on.map(|requirement| Failure {
@@ -269,7 +287,7 @@ impl FailingStatement<'_, '_> {
             let mut needed = if always {
                 vec![site.failure(build::logical(false), place, None)]
             } else {
-                site.needed(reference, &place)
+                site.needed(reference, &place, &mut found.too_deep)
             };
             for failure in &mut needed {
                 if !is_sure {

@@ -1,10 +1,15 @@
 //! What is needed before a statement, if it is known what is needed behind it.
 
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::Arc;
+
 use super::bind::ArgumentAssociation;
 use super::effects::base;
-use super::formula::{Formula, Kind, VariableRoot, root_bit};
-use super::unit::{Callee, PreconditionContext};
+use super::formula::{Formula, Kind, NamelistInput, VariableRoot, root_bit};
+use super::unit::{Callee, NamelistRead, PreconditionContext};
 use crate::flow::{FlowPosition, is_statement_function};
+use crate::names::SymbolId;
 use crate::procedures::{namelist_read, namelist_symbols};
 use crate::syntax::visit::walk_references;
 use crate::syntax::{InputOutput, Name, Reference, StatementId, StatementKind};
@@ -25,6 +30,11 @@ impl Touched {
     /// Whether a formula may be another one before the statement.
     pub fn concerns(self, formula: &Formula) -> bool {
         formula.may_mention_any(self.roots) || self.shared && formula.has_shared()
+    }
+
+    /// Returns whether the statement changes no variable.
+    pub fn is_nothing(self) -> bool {
+        self.roots == 0 && !self.shared
     }
 
     fn add(&mut self, designator: &Formula) {
@@ -237,34 +247,42 @@ impl PreconditionContext<'_> {
     /// nothing is known.
     fn read(&self, after: &Formula, position: FlowPosition, transfer: &InputOutput) -> Formula {
         let id = self.flow.statements[position];
-        let is_known = |group: &Name| !self.namelist_variables(id, *group).is_empty();
-        let Some(group) = namelist_read(self.tree, self.resolved, id, transfer).filter(is_known) else {
+        let read =
+            namelist_read(self.tree, self.resolved, id, transfer).map(|group| self.namelist_read(position, group));
+        let Some(read) = read.filter(|read| !read.inputs.is_empty()) else {
             return self.forget_changed(after, position);
         };
-        let place = self.place_of(id);
-        let group_name: std::sync::Arc<str> = std::sync::Arc::from(self.tree.names.text(group));
-        let mut made = after.clone();
-        let mut roots: Vec<VariableRoot> = Vec::new();
-        for item in self.namelist_variables(id, group) {
-            let Some(root) = base(&item) else { continue };
-            let input = super::formula::NamelistInput {
-                place: place.clone(),
-                variable: item.clone(),
-                group: group_name.clone(),
-                before: item.clone(),
-            };
-            let value = Formula::new(Kind::Input(std::sync::Arc::new(input)));
-            made = self.put(&made, &item, &value, &place);
-            roots.push(root);
-        }
-        // What else it changes: IOSTAT, SIZE.
-        for &symbol in self.changed_at(position) {
-            let is_item = base(&self.variable(symbol)).is_some_and(|root| roots.contains(&root));
-            if !is_item {
-                made = self.forget_unless_in(&made, symbol, &place);
+        // A group can have hundreds of variables, and a formula mentions only a few.
+        let mut mentioned = BTreeMap::new();
+        after.any_node(&mut |node| {
+            if let Kind::Value(variable) = node.kind() {
+                mentioned.extend(read.inputs.get_key_value(&variable.root));
             }
+            false
+        });
+        let place = self.place_of(id);
+        let made = mentioned.values().fold(after.clone(), |made, (item, value)| self.put(&made, item, value, &place));
+        read.others.iter().fold(made, |made, &symbol| self.forget_unless_in(&made, symbol, &place))
+    }
+
+    /// Returns the effect of the statement at a position, which reads a namelist group.
+    fn namelist_read(&self, position: FlowPosition, group: Name) -> Rc<NamelistRead> {
+        if let Some(known) = self.namelist_reads.borrow().get(&position) {
+            return Rc::clone(known);
         }
-        made
+        let id = self.flow.statements[position];
+        let (place, name) = (self.place_of(id), Arc::<str>::from(self.tree.names.text(group)));
+        let input = |item: Formula| {
+            let (place, group) = (place.clone(), name.clone());
+            let input = NamelistInput { place, variable: item.clone(), group, before: item.clone() };
+            Some((base(&item)?, (item, Formula::new(Kind::Input(Arc::new(input))))))
+        };
+        let inputs: BTreeMap<_, _> = self.namelist_variables(id, group).into_iter().filter_map(input).collect();
+        let is_other = |symbol: &SymbolId| base(&self.variable(*symbol)).is_none_or(|root| !inputs.contains_key(&root));
+        let others = self.changed_at(position).iter().copied().filter(is_other).collect();
+        let read = Rc::new(NamelistRead { inputs, others });
+        self.namelist_reads.borrow_mut().insert(position, Rc::clone(&read));
+        read
     }
 
     /// The variables of a namelist group, in order.

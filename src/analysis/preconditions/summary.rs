@@ -90,7 +90,8 @@ pub fn summarise(
         // What can't happen, because of what was checked before, is not reported.
         let is_exact = condition.unknown().is_none() && !limits::exceeds!(failures.all.len(), MOST_FAILURES);
         let is_dead = || {
-            let strict = backward.on_entry(&Goal::avoiding(failure).counting_all_ways()).flatten();
+            let goal = Goal { is_all_or_nothing: true, ..Goal::avoiding(failure).counting_all_ways() };
+            let strict = backward.on_entry(&goal).flatten();
             strict.is_some_and(|strict| decider.is_impossible(&not(&unit.on_entry(&strict))))
         };
         if condition.is_logical(true) || is_exact && is_dead() {
@@ -124,6 +125,8 @@ pub fn summarise(
         let undecided = |at| Undecided { at, message: None, via: Vec::new(), reason: GivenUp::CallsItself };
         procedure.undecided.extend(calls.map(undecided));
     }
+    let too_deep = |at| Undecided { at, message: None, via: Vec::new(), reason: GivenUp::TooDeep };
+    procedure.undecided.extend(failures.too_deep.iter().cloned().map(too_deep));
     give_back(unit, &backward, &mut procedure);
     procedure.ends = ends_of(unit, &backward, failures);
     let failing_calls = failing_calls(unit, &backward, failures, &on_entry, decider);

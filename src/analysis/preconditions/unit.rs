@@ -1,7 +1,8 @@
 //! A unit under analysis: its variables, and where its statements stand.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 use std::sync::Arc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -42,6 +43,8 @@ pub struct PreconditionContext<'t> {
     places: RefCell<FxHashMap<StatementId, SourceLocation>>,
     /// Expressions by their statement and their place in memory.
     lowered: RefCell<FxHashMap<(StatementId, usize), Formula>>,
+    /// The effects of the READ statements of namelist groups.
+    pub(super) namelist_reads: RefCell<FxHashMap<FlowPosition, Rc<NamelistRead>>>,
     next_unknown: Cell<u32>,
     changed_at: FxHashMap<FlowPosition, Vec<SymbolId>>,
     /// The variables that change, if at all, only by what external procedures do that need the unit in turn, each with
@@ -54,6 +57,14 @@ pub struct PreconditionContext<'t> {
     /// Those, and others of the unit that are in COMMON or that internal procedures may change: a call may change them
     /// without being given them.
     pub exposed: Vec<VariableRoot>,
+}
+
+/// The effect of a READ of a namelist group.
+pub(super) struct NamelistRead {
+    /// Each variable of the group, with the value that is read into it.
+    pub inputs: BTreeMap<VariableRoot, (Formula, Formula)>,
+    /// The other variables that the statement changes, such as that of IOSTAT.
+    pub others: Vec<SymbolId>,
 }
 
 /// The procedures that a unit calls.
@@ -104,6 +115,7 @@ impl<'t> PreconditionContext<'t> {
             constants: RefCell::default(),
             places: RefCell::default(),
             lowered: RefCell::default(),
+            namelist_reads: RefCell::default(),
             next_unknown: Cell::new(0),
             changed_at: FxHashMap::default(),
             passed_to: FxHashMap::default(),

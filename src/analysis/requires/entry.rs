@@ -189,8 +189,8 @@ struct GivenUpRecord<'p> {
     message: Option<&'p str>,
     /// The calls that lead there, the outermost first.
     via: Vec<PlaceRecord>,
-    /// Why: `too large`, `control jumps into a loop`, `nothing is known of the condition`, or
-    /// `the procedure calls itself`.
+    /// Why: `too large`, `control jumps into a loop`, `nothing is known of the condition`,
+    /// `the procedure calls itself`, or `too many nested calls`.
     reason: &'static str,
 }
 
