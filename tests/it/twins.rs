@@ -61,3 +61,41 @@ fn one_slip_is_found_among_thousands_of_siblings() {
     let ran = Folder::with(&[("a.f90", &text)]).run(&["lint", "--select", "T", "--format", "concise"]);
     assert!(ran.output.lines().count() == 1 && ran.output.contains("a.f90:9002:"), "{}", ran.output);
 }
+
+/// Returns the report on four running sums, and the third sum after `--fix-code`. `NUMBER` in `line` stands for the
+/// slot that is written, and `SLOT` for the one that is read, which is wrong in the third sum.
+fn fixed_sum(line: &str) -> (String, String) {
+    let lines = [("1", "1"), ("2", "2"), ("3", "2"), ("4", "4")];
+    let lines = lines.map(|(number, slot)| line.replace("NUMBER", number).replace("SLOT", slot) + "\n").concat();
+    let text = format!("subroutine add(t, a, r, k)\nreal :: t(4), a(4,9), r\n{lines}end\n");
+    let folder = Folder::with(&[("a.f90", &text)]);
+    let report = folder.run(&["lint", "--select", "T"]).output;
+    folder.run(&["lint", "--select", "T", "--fix", "--fix-code"]);
+    (report, folder.text("a.f90").lines().find(|line| line.starts_with("t(3)")).unwrap().to_owned())
+}
+
+#[test]
+fn a_fix_keeps_the_other_subscripts_as_they_are_written() {
+    let (_, fixed) = fixed_sum("t(NUMBER) = t(NUMBER) + r*a(SLOT,id('sea ice & snow'))");
+    assert_eq!(fixed, "t(3) = t(3) + r*a(3,id('sea ice & snow'))");
+}
+
+#[test]
+fn a_continued_subscript_is_neither_quoted_nor_fixed() {
+    let (report, fixed) = fixed_sum("t(NUMBER) = t(NUMBER) + r*a(SLOT,k + & ! the level above\n1)");
+    assert!(report.contains("'a' breaks the pattern") && !report.contains("help"), "{report}");
+    assert!(fixed.contains("a(2,k"));
+}
+
+#[test]
+fn arguments_with_different_keywords_are_not_twins() {
+    let calls = |keyword: &str| {
+        let text = format!(
+            "subroutine s(tau_u, tau_v, u_air, v_air, u_sea, v_sea)\ncall f(tau_u, u_air, own=u_sea)\n\
+             call f(tau_v, v_air, {keyword}=u_sea)\nend\n"
+        );
+        Folder::with(&[("a.f90", &text)]).run(&["lint", "--select", "T"]).output
+    };
+    assert!(calls("own").contains("T002"));
+    assert_eq!(calls("cross"), "");
+}

@@ -21,8 +21,8 @@ use crate::syntax::{
     StatementKind, Tree, UnitId,
 };
 
-/// The maximum number of variables in a fragment. Aligning two fragments takes time quadratic in this number.
-const MAX_LEAVES: usize = 160;
+/// The maximum number of nodes in a fragment. Aligning two fragments takes time quadratic in this number.
+const MAX_NODES: usize = 400;
 
 define_index_type! {
     /// The index of a leaf in [`FileFragments::leaves`].
@@ -55,10 +55,14 @@ impl TwinLeaf<'_> {
         Span::new(name.span.start, lists.last().map_or(name.span.end, |list| list.span.end))
     }
 
-    /// Returns the offset from a variable in the first subscript that is based on that variable.
+    /// Returns the first subscript that is based on a variable.
+    pub fn subscript(&self, variable: Name) -> Option<&LeafSubscript> {
+        self.subscripts.iter().find(|subscript| subscript.index.base == IndexBase::Variable(variable))
+    }
+
+    /// Returns the offset of that subscript.
     pub fn offset(&self, variable: Name) -> Option<i64> {
-        let mut indices = self.subscripts.iter().map(|subscript| subscript.index);
-        indices.find(|index| index.base == IndexBase::Variable(variable)).map(|index| index.offset)
+        self.subscript(variable).map(|subscript| subscript.index.offset)
     }
 }
 
@@ -66,6 +70,8 @@ impl TwinLeaf<'_> {
 #[derive(Debug)]
 pub struct SkeletonNode {
     pub skeleton: u64,
+    /// The number of nodes in its subtree, including itself.
+    size: usize,
     pub operands: Operands,
 }
 
@@ -167,7 +173,7 @@ impl<'t> Reducer<'_, 't> {
     /// Records a fragment whose leaves are those from `first` to the latest.
     fn add(&mut self, root: &Rc<SkeletonNode>, first: usize, sum: Option<u32>) {
         let leaves = first..self.file.leaves.len();
-        if leaves.len() >= 2 && !limits::exceeds!(leaves.len(), MAX_LEAVES) {
+        if leaves.len() >= 2 && !limits::exceeds!(root.size, MAX_NODES) {
             let (statement, unit) = (self.statement, self.unit);
             self.file.fragments.push(Fragment { root: Rc::clone(root), leaves, statement, unit, sum });
         }
@@ -181,7 +187,10 @@ impl<'t> Reducer<'_, 't> {
             }
             StatementKind::Call { procedure } => {
                 let callee = procedure.parts.last()?.name.name;
-                Some(ordered((SkeletonLabel::Call, callee), self.arguments(procedure.arguments())))
+                Some(ordered(
+                    (SkeletonLabel::Call, callee, keywords(procedure.arguments())),
+                    self.arguments(procedure.arguments()),
+                ))
             }
             StatementKind::Deallocate { objects, .. } => {
                 let objects = objects.iter().map(|object| self.reference(object, false)).collect();
@@ -254,10 +263,12 @@ impl<'t> Reducer<'_, 't> {
                     | PartClass::StructureConstructor
             );
             if is_call && !is_target {
-                let arguments = self.arguments(items);
-                let is_commutative = matches!(self.tree.names.text(part.name.name), "min" | "max");
-                let combine = if is_commutative { unordered } else { ordered };
-                parts.push(combine(SkeletonLabel::Call, arguments));
+                parts.push(if matches!(self.tree.names.text(part.name.name), "min" | "max") {
+                    let operands = items.filter_map(|argument| self.expression(argument.expression()?));
+                    unordered(SkeletonLabel::Call, operands.collect())
+                } else {
+                    ordered((SkeletonLabel::Call, keywords(items.clone())), self.arguments(items))
+                });
                 continue;
             }
             let subscripts: SmallVec<_> =
@@ -266,10 +277,15 @@ impl<'t> Reducer<'_, 't> {
             let (name, statement, sum) = (part.name.name, self.statement, self.sum);
             let leaf =
                 self.file.leaves.push(TwinLeaf { name, subscripts, statement, reference, position, is_target, sum });
-            parts.push(Rc::new(SkeletonNode { skeleton, operands: Operands::Leaf(leaf) }));
+            parts.push(Rc::new(SkeletonNode { skeleton, size: 1, operands: Operands::Leaf(leaf) }));
         }
         if parts.len() == 1 { parts.swap_remove(0) } else { ordered(SkeletonLabel::Components, parts) }
     }
+}
+
+/// Returns the keywords of some arguments. Arguments with different keywords do not correspond.
+fn keywords<'t>(arguments: impl Iterator<Item = &'t Argument>) -> Vec<Name> {
+    arguments.filter_map(|argument| Some(argument.keyword?.name)).collect()
 }
 
 fn skeleton(label: impl Hash, operands: &[Rc<SkeletonNode>]) -> u64 {
@@ -277,11 +293,23 @@ fn skeleton(label: impl Hash, operands: &[Rc<SkeletonNode>]) -> u64 {
     FxBuildHasher.hash_one((label, operands))
 }
 
+fn size(operands: &[Rc<SkeletonNode>]) -> usize {
+    1 + operands.iter().map(|operand| operand.size).sum::<usize>()
+}
+
 fn ordered(label: impl Hash, operands: Vec<Rc<SkeletonNode>>) -> Rc<SkeletonNode> {
-    Rc::new(SkeletonNode { skeleton: skeleton(label, &operands), operands: Operands::Ordered(operands) })
+    Rc::new(SkeletonNode {
+        skeleton: skeleton(label, &operands),
+        size: size(&operands),
+        operands: Operands::Ordered(operands),
+    })
 }
 
 fn unordered(label: SkeletonLabel, mut operands: Vec<Rc<SkeletonNode>>) -> Rc<SkeletonNode> {
     operands.sort_by_key(|operand| operand.skeleton);
-    Rc::new(SkeletonNode { skeleton: skeleton(label, &operands), operands: Operands::Unordered(operands) })
+    Rc::new(SkeletonNode {
+        skeleton: skeleton(label, &operands),
+        size: size(&operands),
+        operands: Operands::Unordered(operands),
+    })
 }

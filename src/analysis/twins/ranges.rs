@@ -167,7 +167,7 @@ fn declared_ranges(tree: &Tree, shape: &ArraySpec) -> Option<Vec<WrittenRange>> 
     shape.dimensions.iter().map(range).collect()
 }
 
-/// Returns the pairs of loop nests that hold transposed twins, each pair once in both directions.
+/// Returns the pairs of loop nests that hold transposed twins. Each nest is a copy at most once, of its first twin.
 fn twin_loops<'t>(
     context: TwinContext<'_, 't>,
     pairs: &[TwinPair<'_>],

@@ -11,7 +11,7 @@ use super::weight::Accusation;
 use crate::diagnostics::counts::counted;
 use crate::diagnostics::{Finding, Location, Rule, Severity};
 use crate::source::Span;
-use crate::syntax::{Name, StatementId, Tree};
+use crate::syntax::{Name, Part, StatementId, Tree};
 
 /// Returns the finding for a token that does not follow its twin.
 pub fn accusation(context: TwinContext<'_, '_>, evidence: &FileEvidence, accusation: &Accusation<'_, '_>) -> Finding {
@@ -24,7 +24,7 @@ pub fn accusation(context: TwinContext<'_, '_>, evidence: &FileEvidence, accusat
     };
     finding.severity = accusation.severity;
     if accusation.is_undecided {
-        finding.remark("The code does not show which of the two statements is wrong");
+        finding.remark("The code does not show which of the two twins is wrong");
         (finding.help, finding.suggestions) = (None, Vec::new());
     }
     finding
@@ -37,11 +37,9 @@ pub fn kept_range(tree: &Tree, kept: &KeptRange) -> Finding {
     let (message, twins) = match kept.copy.array.zip(kept.model.array) {
         Some((array, twin)) => {
             let (array, twin) = (tree.spelling(kept.copy.statement, array), tree.spelling(kept.model.statement, twin));
-            (format!("'{array}' keeps the bounds '{}' of its twin '{twin}'", text(tree, copy)), "arrays")
+            (format!("'{array}' keeps bounds of its twin '{twin}'"), "arrays")
         }
-        None => {
-            (format!("The loop keeps the range '{}' of its twin for the other direction", text(tree, copy)), "loops")
-        }
+        None => ("The loop keeps the range of its twin for the other direction".to_owned(), "loops"),
     };
     let mut finding = Finding::new(&TWIN_RANGE_DIFFERS, location(tree, copy), message);
     for &position in &kept.positions {
@@ -50,12 +48,16 @@ pub fn kept_range(tree: &Tree, kept: &KeptRange) -> Finding {
     finding.cite(location(tree, model), "the twin");
     finding.cite(location(tree, precedent), "the bounds that the other pairs use");
     finding.remark(format!("In {} other pairs of {twins} in this file, these bounds change", kept.precedents));
-    let expected: Vec<String> = kept.positions.iter().map(|&at| text(tree, kept.precedent.ranges[at].span)).collect();
-    match &expected[..] {
-        [only] if is_editable(tree, kept.copy.statement) && is_editable(tree, kept.precedent.statement) => {
-            finding.replace(location(tree, copy), only);
+    let expected =
+        kept.positions.iter().map(|&at| verbatim(tree, kept.precedent.statement, kept.precedent.ranges[at].span));
+    // Bounds in a DIMENSION attribute belong to all arrays of the declaration.
+    let is_own = kept.copy.array.is_none_or(|array| array.span.end <= copy.start);
+    match expected.collect::<Option<Vec<String>>>().as_deref() {
+        Some([only]) if is_own && !tree.is_from_macro(kept.copy.statement) => {
+            finding.replace(location(tree, copy), only)
         }
-        _ => finding.help(format!("use '{}'", expected.join("' and '"))),
+        Some(ranges) => finding.help(format!("use '{}'", ranges.join("' and '"))),
+        None => {}
     }
     if kept.precedents == MIN_PRECEDENTS {
         finding.severity = Severity::Note;
@@ -88,7 +90,7 @@ impl<'t> DepartureWriter<'_, 't> {
 
     /// Adds the correction as a fix, or only as advice where the source text cannot be edited in one place.
     fn correct(&self, finding: &mut Finding, span: Span, replacement: String) {
-        if self.departure.copies.len() == 1 && is_editable(self.context.tree, self.suspect().statement) {
+        if self.departure.copies.len() == 1 && !self.context.tree.is_from_macro(self.suspect().statement) {
             finding.replace(location(self.context.tree, span), replacement);
         } else {
             finding.help(format!("use '{replacement}'"));
@@ -107,14 +109,14 @@ impl<'t> DepartureWriter<'_, 't> {
         let renaming =
             |&(old, new): &(Name, Name)| format!("'{}' becomes '{}'", self.spelling(old), self.spelling(new));
         let listed: Vec<String> = renamings.iter().take(3).map(renaming).collect();
-        finding.remark(format!("Elsewhere in these two, {}", listed.join(", ")));
+        finding.remark(format!("Between the two marked twins, {}", listed.join(", ")));
         self.correct(&mut finding, self.suspect().part().name.span, new);
         finding
     }
 
     fn offsets(&self, exchange: AxisExchange) -> Finding {
         let (tree, suspect) = (self.context.tree, self.suspect());
-        let message = format!("'{}' does not mirror its twin", text(tree, suspect.span()));
+        let message = format!("'{}' does not mirror its twin", self.quoted_suspect());
         let mut finding =
             self.begin(&TWIN_OFFSET_DIFFERS, message, "not transposed", "the twin for the other direction");
         let mut variables = [exchange.0, exchange.1].map(|variable| tree.names.text(variable));
@@ -126,37 +128,45 @@ impl<'t> DepartureWriter<'_, 't> {
             counted(self.departure.support, "other reference")
         ));
         let subscripts = suspect.subscripts.iter().map(|subscript| self.transposed(subscript, exchange));
-        if let Some(subscripts) = subscripts.collect::<Option<Vec<String>>>() {
-            self.correct(&mut finding, suspect.span(), self.with_subscripts(&subscripts));
-        }
+        self.correct_subscripts(&mut finding, subscripts);
         finding
     }
 
-    /// Returns the text of a subscript with the offset that the transposed model has. Returns `None` if the
-    /// subscript is written through another scalar, such as `ip1`, which may be clamped.
+    /// Returns the text of a subscript with the offset that the transposed model has. Returns `None` if either twin
+    /// writes the subscript through another scalar, such as `ip1`, which may be clamped.
     fn transposed(&self, subscript: &LeafSubscript, exchange: AxisExchange) -> Option<String> {
-        let written = text(self.context.tree, subscript.span);
+        let written = verbatim(self.context.tree, self.suspect().statement, subscript.span)?;
         let IndexBase::Variable(variable) = subscript.index.base else { return Some(written) };
-        let model = self.context.leaf(self.departure.model);
-        let offset = model.offset(exchange.partner(variable).unwrap_or(variable));
-        let Some(offset) = offset.filter(|&offset| offset != subscript.index.offset) else { return Some(written) };
+        let source = self.context.leaf(self.departure.model).subscript(exchange.partner(variable).unwrap_or(variable));
+        let Some(source) = source.filter(|source| source.index.offset != subscript.index.offset) else {
+            return Some(written);
+        };
+        if source.is_indirect || subscript.is_indirect {
+            return None;
+        }
         let mut words = written.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
         let base = words.find(|word| word.eq_ignore_ascii_case(self.context.tree.names.text(variable)))?;
-        Some(if offset == 0 { base.to_owned() } else { format!("{base}{offset:+}") })
+        Some(if source.index.offset == 0 { base.to_owned() } else { format!("{base}{:+}", source.index.offset) })
     }
 
     fn subscript(&self) -> Finding {
         let (tree, suspect) = (self.context.tree, self.suspect());
-        let message =
-            format!("'{}' breaks the pattern of {} like it", text(tree, suspect.span()), self.sibling_count());
+        let message = format!("'{}' breaks the pattern of {} like it", self.quoted_suspect(), self.sibling_count());
         let mut finding = self.begin(&ODD_ONE_OUT, message, "has an unexpected subscript", "follows the pattern");
         let source = if let Prediction::Like(peer) = self.departure.prediction { peer } else { self.departure.model };
-        if let LeafSlot::Subscript(dimension) = self.departure.slot {
-            let mut subscripts: Vec<String> = suspect.subscripts.iter().map(|one| text(tree, one.span)).collect();
-            subscripts[dimension] = text(tree, self.context.leaf(source).subscripts[dimension].span);
-            self.correct(&mut finding, suspect.span(), self.with_subscripts(&subscripts));
-        }
+        let subscripts = (0..suspect.subscripts.len()).map(|dimension| {
+            let is_wrong = self.departure.slot == LeafSlot::Subscript(dimension);
+            let leaf = if is_wrong { self.context.leaf(source) } else { suspect };
+            verbatim(tree, leaf.statement, leaf.subscripts[dimension].span)
+        });
+        self.correct_subscripts(&mut finding, subscripts);
         finding
+    }
+
+    /// Returns the suspect reference as it is written, or else only its name.
+    fn quoted_suspect(&self) -> String {
+        let suspect = self.suspect();
+        verbatim(self.context.tree, suspect.statement, suspect.span()).unwrap_or_else(|| self.spelling(suspect.name))
     }
 
     fn sibling_count(&self) -> String {
@@ -164,35 +174,34 @@ impl<'t> DepartureWriter<'_, 't> {
         counted(self.siblings, if is_term { "term" } else { "statement" })
     }
 
-    /// Returns the suspect reference with other subscripts.
-    fn with_subscripts(&self, subscripts: &[String]) -> String {
+    /// Proposes other subscripts for the suspect reference, if the text of all of them is known.
+    fn correct_subscripts(&self, finding: &mut Finding, subscripts: impl Iterator<Item = Option<String>>) {
         let (tree, suspect) = (self.context.tree, self.suspect());
-        let substring: String = suspect.part().lists.iter().skip(1).map(|list| text(tree, list.span)).collect();
-        format!("{}({}){substring}", tree.spelling(suspect.statement, suspect.part().name), subscripts.join(","))
+        let Part { name, lists, .. } = suspect.part();
+        if let (Some(list), Some(subscripts)) = (lists.first(), subscripts.collect::<Option<Vec<String>>>()) {
+            let replacement = format!("{}({})", tree.spelling(suspect.statement, *name), subscripts.join(","));
+            self.correct(finding, Span::new(name.span.start, list.span.end), replacement);
+        }
     }
 
-    /// Returns a name in the letter case of its occurrence nearest to the suspect.
+    /// Returns a name in the letter case of its last occurrence before the suspect, or else of its next one.
     fn spelling(&self, name: Name) -> String {
-        let (tree, leaves) = (self.context.tree, &self.context.file.leaves);
-        let occurrences = leaves.iter_enumerated().filter(|(_, leaf)| leaf.name == name);
-        match occurrences.min_by_key(|(id, _)| id.index().abs_diff(self.departure.suspect().index())) {
-            Some((_, leaf)) => tree.spelling(leaf.statement, leaf.part().name).into_owned(),
+        let tree = self.context.tree;
+        let (before, after) = self.context.file.leaves.raw.split_at(self.departure.suspect().index());
+        match before.iter().rev().chain(after).find(|leaf| leaf.name == name) {
+            Some(leaf) => tree.spelling(leaf.statement, leaf.part().name).into_owned(),
             None => tree.names.text(name).to_owned(),
         }
     }
-}
-
-/// Whether the tokens of a statement are written in the source, and do not come from a macro.
-fn is_editable(tree: &Tree, statement: StatementId) -> bool {
-    !tree.is_from_macro(statement)
 }
 
 fn location(tree: &Tree, span: Span) -> Location {
     Location::from_span(&tree.source.texts, span)
 }
 
-/// Returns the source text of a span without blanks and continuation marks.
-fn text(tree: &Tree, span: Span) -> String {
-    String::from_utf8_lossy(tree.source.texts.bytes(span))
-        .replace(|letter: char| letter.is_whitespace() || letter == '&', "")
+/// Returns the source text of a part of a statement, if it can be quoted and copied: it lies on one line, and no macro
+/// is used in the statement.
+fn verbatim(tree: &Tree, statement: StatementId, span: Span) -> Option<String> {
+    let text = std::str::from_utf8(tree.source.texts.bytes(span)).ok()?;
+    (!tree.is_from_macro(statement) && !text.contains(['\n', '\r'])).then(|| text.to_owned())
 }

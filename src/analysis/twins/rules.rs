@@ -13,8 +13,8 @@ pub static TWIN_OFFSET_DIFFERS: Rule = Rule {
     name: "twin-offset-differs",
     explanation: "\
 **What it does.** Compares a statement with its twin for another direction. It reports the one array reference whose
-offsets are not transposed when all the others are. The reference must have kept the twin's offsets, or read an element
-that the statement already reads.
+offsets are not transposed when all the others are. The reference must have kept the twin's offsets, read an element
+that the statement already reads, or differ from two twins that agree.
 
 **Why it matters.** The statement for y is usually copied from the one for x. An offset that is not changed reads a
 valid neighbour, so the program runs, but the scheme is no longer symmetric or consistent.",

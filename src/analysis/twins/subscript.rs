@@ -34,6 +34,8 @@ pub struct OffsetIndex {
 pub struct LeafSubscript {
     pub index: OffsetIndex,
     pub span: Span,
+    /// Whether it is written through one of the [`NeighbourNames`].
+    pub is_indirect: bool,
 }
 
 /// The scalars that name a neighbour of a loop variable, such as `ip` after `ip = i + 1` or `ip = min(i + 1, n)`.
@@ -64,12 +66,13 @@ impl NeighbourNames {
             .expression()
             .and_then(offset_index)
             .unwrap_or_else(|| OffsetIndex { base: IndexBase::Other(argument_hash(tree, argument)), offset: 0 });
+        let written = index;
         if let IndexBase::Variable(name) = index.base
             && let Some(Some(neighbour)) = self.0.get(&(unit, name))
         {
             index = OffsetIndex { base: neighbour.base, offset: neighbour.offset.saturating_add(index.offset) };
         }
-        LeafSubscript { index, span: argument.span }
+        LeafSubscript { index, span: argument.span, is_indirect: index != written }
     }
 }
 
