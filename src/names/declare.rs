@@ -8,7 +8,7 @@ use super::external::external_include;
 use super::interface::attach_interfaces;
 use super::scopes::{HostAssociation, ScopeKind, Scopes, Unseen};
 use super::symbol::{BaseType, ScopeId};
-use crate::source::{IncludeObstacle, SourceNote, Span};
+use crate::source::Span;
 use crate::syntax::*;
 
 /// The scopes of a tree with their declarations.
@@ -446,10 +446,7 @@ impl DeclarationCollector<'_> {
 
     /// An include file that was not found may declare anything in the unit around it.
     fn mark_missing_includes(&mut self) {
-        let missing = self.tree.source.notes.iter().filter_map(|(span, note)| {
-            let SourceNote::NotIncluded { file, obstacle } = note else { return None };
-            (*obstacle != IncludeObstacle::IncludesItself).then_some((*span, file.as_str()))
-        });
+        let missing = self.tree.source.missing_includes.iter().map(|(span, file)| (*span, file.as_str()));
         let missing: Vec<(Span, &str)> = missing.collect();
         if missing.is_empty() {
             return;

@@ -408,6 +408,7 @@ impl<'o> Prescanner<'o> {
             comments: cooker.comments,
             directives: cooker.directives,
             inactive: preprocessor.inactive,
+            missing_includes: preprocessor.missing_includes,
             notes: notes.finish(),
         }
     }

@@ -181,6 +181,8 @@ pub struct Prescanned {
     pub directives: Vec<Directive>,
     /// Source lines that lie in inactive branches of conditionals, as spans.
     pub inactive: Vec<Span>,
+    /// Every include line whose file could not be read, with the name of the file. The notes have each file only once.
+    pub missing_includes: Vec<(Span, String)>,
     /// Findings, each with its place.
     pub notes: Vec<(Span, SourceNote)>,
 }

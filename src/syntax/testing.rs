@@ -32,6 +32,7 @@ pub fn cooked(form: SourceForm, text: &str) -> Prescanned {
         comments: Vec::new(),
         directives: Vec::new(),
         inactive: Vec::new(),
+        missing_includes: Vec::new(),
         notes: Vec::new(),
     }
 }

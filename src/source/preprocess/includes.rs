@@ -89,6 +89,9 @@ impl Prescanner<'_> {
 
     /// Makes one note for each file.
     fn not_included(&mut self, file: String, span: Span, obstacle: IncludeObstacle) {
+        if obstacle != IncludeObstacle::IncludesItself {
+            self.preprocessor.missing_includes.push((span, file.clone()));
+        }
         if self.preprocessor.missing.insert(file.clone()) {
             self.notes.add(span, SourceNote::NotIncluded { file, obstacle });
         }

@@ -52,6 +52,8 @@ pub(super) struct Preprocessor {
     pub conditionals: Vec<Conditional>,
     /// The lines of inactive branches so far.
     pub inactive: Vec<Span>,
+    /// Every include line whose file could not be read, with the name of the file.
+    pub missing_includes: Vec<(Span, String)>,
     /// Where the inactive lines at hand begin.
     inactive_from: Option<u32>,
     /// Text of a macro call whose arguments go on in the next line.
