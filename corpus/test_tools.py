@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests of corpus/diff and corpus/history/run, with a real camfort-rs.
+"""Tests of corpus/diff, corpus/history/run and corpus/inject, with a real camfort-rs.
 
     corpus/test_tools.py target/debug/camfort-rs
 """
@@ -136,6 +136,34 @@ class History(ToolTest):
     def test_a_missing_clone_or_command_is_reported(self):
         self.expect(self.history("0" * 40, 4), 1, "found 0 of 0; 1 skipped")
         self.expect(self.history("0" * 40, 4, "--command", "unheard-of"), 2, "has no command 'unheard-of'")
+
+
+class Inject(ToolTest):
+    CORRECT = """\
+subroutine slopes(nx, ny, h, sx, sy)
+  real :: h(nx,ny), sx(nx), sy(ny)
+  do i = 1, nx - 1
+    sx(i) = (h(i+1,1) - h(i,1))/dx
+  end do
+  do j = ny - 1, 1, -1
+    sy(j) = (h(1,j+1) - h(1,j))/dy
+  end do
+end subroutine
+"""
+
+    def inject(self, kind, *options):
+        self.source = self.write("code/slopes.f90", self.CORRECT)
+        return [HERE / "inject", self.binary, self.folder / "code", "--kinds", kind, *options]
+
+    def test_a_slip_counts_as_found_only_if_it_is_reported(self):
+        for kind in ("stale-index", "whole-array", "missing-step", "duplicate-operand"):
+            self.expect(self.inject(kind, "--command", "lint --select L", "--show", "found"), 0, f"found {kind} ")
+            self.expect(self.inject(kind, "--command", "lint --select L007", "--show", "missed"), 0, f"missed {kind} ")
+        self.assertEqual(self.source.read_text(), self.CORRECT)
+
+    def test_a_twin_slip_takes_one_token_from_the_sibling(self):
+        command = self.inject("twin-name", "--rounds", "8", "--command", "lint --select L007", "--show", "missed")
+        self.expect(command, 0, "sibling  sx(i) =", "edited   sy(j) = (h(1,j+1) - h(1,j))/dx")
 
 
 if __name__ == "__main__":

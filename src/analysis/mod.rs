@@ -14,6 +14,7 @@ use crate::diagnostics::{Registry, rules};
 pub mod guard;
 pub mod inputs;
 pub mod lint;
+pub mod loops;
 pub mod obligations;
 pub mod preconditions;
 pub mod requires;
@@ -36,6 +37,7 @@ pub const RULES: Registry = Registry::new(&[
     requires::Requires::RULES,
     inputs::Inputs::RULES,
     twins::RULES,
+    loops::RULES,
 ]);
 
 #[cfg(test)]

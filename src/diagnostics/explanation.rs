@@ -13,7 +13,7 @@ pub fn text(rule: &Rule) -> String {
         rule.code,
         rule.name,
         rule.level.name(),
-        wrapped(rule.explanation),
+        rule.explanation.split("\n\n").map(wrapped).collect::<Vec<_>>().join("\n"),
         fix(rule),
         example(rule.breaks),
         example(rule.keeps),
@@ -23,7 +23,13 @@ pub fn text(rule: &Rule) -> String {
 /// What the fix does, and which option makes it.
 fn fix(rule: &Rule) -> String {
     let Some(description) = rule.fix else { return String::new() };
-    let option = if rule.is_fix_safe || !rule.is_reported_by("check") { "--fix" } else { "--fix --unsafe-fixes" };
+    let option = if rule.commands == ["lint"] {
+        "--fix --fix-code"
+    } else if rule.is_fix_safe || !rule.is_reported_by("check") {
+        "--fix"
+    } else {
+        "--fix --unsafe-fixes"
+    };
     format!("\nFix (`{option}`): {description}.\n")
 }
 

@@ -1,6 +1,6 @@
 //! The rule families that need only one file and the declarations that it uses.
 
-use crate::analysis::twins;
+use crate::analysis::{loops, twins};
 use crate::diagnostics::{Allowances, Finding, Levels, Location, Registry, Rule};
 use crate::source::Span;
 use crate::workspace::FileView;
@@ -13,7 +13,10 @@ struct LocalFamily {
 }
 
 /// The file-local families. If two of them object to one token with the same certainty, the earlier one is reported.
-const FAMILIES: &[LocalFamily] = &[LocalFamily { rules: twins::RULES, findings: twins::findings }];
+const FAMILIES: &[LocalFamily] = &[
+    LocalFamily { rules: loops::RULES, findings: loops::findings },
+    LocalFamily { rules: twins::RULES, findings: twins::findings },
+];
 
 /// Returns the findings of the file-local rules that are neither turned off nor allowed by a comment, in source order.
 /// Comments that allow one of these rules needlessly are reported too.

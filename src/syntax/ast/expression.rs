@@ -108,7 +108,7 @@ pub enum LiteralKind {
 }
 
 /// Unary operators.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum UnaryOperator {
     /// `+`
     Plus,
@@ -121,7 +121,7 @@ pub enum UnaryOperator {
 }
 
 /// Binary operators.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[allow(missing_docs, reason = "each is named after its operator")]
 pub enum BinaryOperator {
     Power,

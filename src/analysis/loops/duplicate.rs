@@ -1,0 +1,327 @@
+//! L005: an operation has the same operand twice, or an IF construct tests the same condition twice.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::file::{LoopFile, SlipSite, tier};
+use super::forms::{Shifted, as_reference, designator_form, form, last_subscripts, terms, unparenthesised};
+use super::rules::DUPLICATE_OPERAND;
+use super::unit::LoopUnit;
+use crate::diagnostics::Finding;
+use crate::flow::FlowPosition;
+use crate::intrinsics::{self, IntrinsicClass};
+use crate::names::{BaseType, PartClass, SymbolKind};
+use crate::syntax::visit::{walk_expressions, walk_subexpressions};
+use crate::syntax::{
+    BinaryOperator, ConstructKind, Expression, ExpressionKind, Name, Operations, Reference, StatementId, StatementKind,
+};
+use crate::values::ExpressionContext;
+
+/// The distance, in statements, within which several doubled terms count as a deliberate pattern.
+const PATTERN_DISTANCE: usize = 12;
+
+/// Two equal operands.
+struct Duplicate<'t> {
+    statement: StatementId,
+    first: &'t Expression,
+    second: &'t Expression,
+    kind: DuplicateKind,
+    is_strong: bool,
+}
+
+/// The operation that has two equal operands.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum DuplicateKind {
+    Sum,
+    Difference,
+    Quotient,
+    Comparison,
+    Logical,
+    Extremum,
+    Branch,
+}
+
+/// Returns the L005 findings of a unit.
+pub fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
+    let file = unit.file;
+    let mut duplicates = Vec::new();
+    for (position, &statement) in unit.flow.statements.iter_enumerated() {
+        let search = DuplicateSearch { unit, file, position, statement };
+        walk_expressions(&file.tree.names, &file.tree.statements[statement].kind, &mut |expression| {
+            duplicates.extend(search.in_operation(expression));
+        });
+        duplicates.extend(search.in_branches());
+    }
+    // The diagonal of a symmetric tensor and a one-sided boundary formula double a term in several adjacent statements.
+    let mut sums: Vec<&mut Duplicate<'_>> =
+        duplicates.iter_mut().filter(|one| one.kind == DuplicateKind::Sum).collect();
+    for index in 1..sums.len() {
+        if sums[index].statement <= sums[index - 1].statement + PATTERN_DISTANCE {
+            sums[index].is_strong = false;
+            sums[index - 1].is_strong = false;
+        }
+    }
+    duplicates.iter().map(|duplicate| finding(file, duplicate)).collect()
+}
+
+fn finding(file: &LoopFile<'_>, duplicate: &Duplicate<'_>) -> Finding {
+    let operand = file.quote(duplicate.statement, duplicate.second.span);
+    let message = match duplicate.kind {
+        DuplicateKind::Sum => format!("'{operand}' is added to itself"),
+        DuplicateKind::Difference => format!("'{operand}' is subtracted from itself"),
+        DuplicateKind::Quotient => format!("'{operand}' is divided by itself"),
+        DuplicateKind::Comparison => format!("'{operand}' is compared with itself"),
+        DuplicateKind::Logical => format!("'{operand}' is tested twice"),
+        DuplicateKind::Extremum => format!("'{operand}' is passed twice to MIN or MAX"),
+        DuplicateKind::Branch => format!("'{operand}' is tested by an earlier branch, so this branch never runs"),
+    };
+    let slip = SlipSite { statement: duplicate.statement, span: duplicate.second.span, label: "repeated here" };
+    let mut finding = file.finding(&DUPLICATE_OPERAND, tier(duplicate.is_strong), slip, message);
+    file.add_evidence(&mut finding, duplicate.first.span, "first used here");
+    finding
+}
+
+/// The search in one statement.
+struct DuplicateSearch<'f, 't> {
+    unit: &'f LoopUnit<'f, 't>,
+    file: &'f LoopFile<'t>,
+    position: FlowPosition,
+    statement: StatementId,
+}
+
+impl<'t> DuplicateSearch<'_, 't> {
+    fn context(&self) -> ExpressionContext<'t> {
+        ExpressionContext {
+            tree: self.file.tree,
+            resolved: self.file.resolved,
+            statement: self.statement,
+            paper: false,
+        }
+    }
+
+    fn duplicate(&self, pair: [&'t Expression; 2], kind: DuplicateKind, is_strong: bool) -> Duplicate<'t> {
+        Duplicate { statement: self.statement, first: pair[0], second: pair[1], kind, is_strong }
+    }
+
+    fn in_operation(&self, expression: &'t Expression) -> Option<Duplicate<'t>> {
+        if let ExpressionKind::Reference(reference) = &expression.kind {
+            return self.in_extremum(reference);
+        }
+        let ExpressionKind::Binary(operations) = &expression.kind else { return None };
+        let (operator, second) = operations.rest.first()?;
+        let is_pair = operations.rest.len() == 1;
+        let pair = || self.repeated(operations.operands()).map(|_| [&operations.first, second]);
+        match operator {
+            BinaryOperator::Add | BinaryOperator::Subtract => self.in_sum(expression),
+            BinaryOperator::And | BinaryOperator::Or => self.in_logical(operations),
+            BinaryOperator::Divide if is_pair => {
+                Some(self.duplicate(pair()?, DuplicateKind::Quotient, !self.is_constant_on_purpose(expression, second)))
+            }
+            BinaryOperator::Less | BinaryOperator::Greater if is_pair => {
+                Some(self.duplicate(pair()?, DuplicateKind::Comparison, true))
+            }
+            // For real values, these comparisons test for NaN. So does `/=`, which generic code applies to all types.
+            BinaryOperator::Equal | BinaryOperator::LessEqual | BinaryOperator::GreaterEqual if is_pair => {
+                let pair = pair()?;
+                let type_ = self.file.resolved.type_of(self.file.tree, self.statement, as_reference(second)?)?;
+                matches!(type_.base, BaseType::Integer | BaseType::Character)
+                    .then(|| self.duplicate(pair, DuplicateKind::Comparison, true))
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the first two operands that are written alike and have the same variable value, with their indices.
+    fn repeated(&self, operands: impl Iterator<Item = &'t Expression>) -> Option<[(usize, &'t Expression); 2]> {
+        let mut seen = FxHashMap::default();
+        operands.enumerate().find_map(|second| {
+            let first = seen.insert(form(second.1), second)?;
+            self.is_written_twice(first.1, second.1).then_some([first, second])
+        })
+    }
+
+    /// Tests whether two expressions of the same form are not constant, have no side effects, and are equal before
+    /// macros are expanded.
+    fn is_written_twice(&self, first: &Expression, second: &Expression) -> bool {
+        let (file, context) = (self.file, self.context());
+        let (mut has_variable, mut is_pure) = (false, true);
+        walk_subexpressions(second, &mut |inner| {
+            let ExpressionKind::Reference(reference) = &inner.kind else { return };
+            let classes = file.resolved.classify(file.tree, self.statement, reference);
+            let symbol = file.resolved.symbol_at(self.statement, reference.parts[0].name.name);
+            has_variable |= symbol.is_some_and(|symbol| {
+                matches!(file.resolved.symbol(symbol).kind, SymbolKind::Variable | SymbolKind::AssociateName { .. })
+            });
+            is_pure &= reference.parts.iter().zip(classes).all(|(part, class)| {
+                part.lists.is_empty() || !matches!(class, PartClass::Function | PartClass::Unknown)
+            });
+            is_pure &=
+                context.intrinsic(reference).is_none_or(|(function, _)| function.class != IntrinsicClass::Impure);
+        });
+        let text = |operand: &Expression| file.tree.source.texts.bytes(unparenthesised(operand).span);
+        let is_alike = !context.is_from_macro() || text(first).eq_ignore_ascii_case(text(second));
+        has_variable && is_pure && first.span.end <= second.span.start && is_alike
+    }
+
+    fn is_element(&self, expression: &Expression) -> bool {
+        as_reference(expression).is_some_and(|reference| {
+            last_subscripts(reference).is_some_and(|(part, _)| {
+                let classes = self.file.resolved.classify(self.file.tree, self.statement, reference);
+                matches!(classes.get(part), Some(PartClass::Array { .. }))
+            })
+        })
+    }
+
+    fn in_extremum(&self, reference: &'t Reference) -> Option<Duplicate<'t>> {
+        reference.arguments().nth(1)?;
+        let (function, list) = self.context().intrinsic(reference)?;
+        [intrinsics::function("min"), intrinsics::function("max")].contains(&Some(function)).then_some(())?;
+        let [(_, first), (_, second)] = self.repeated(list.items.iter().filter_map(|item| item.expression()))?;
+        Some(self.duplicate([first, second], DuplicateKind::Extremum, true))
+    }
+
+    /// In a long list of alternatives, a repeated entry is more often redundant than wrong.
+    fn in_logical(&self, operations: &'t Operations) -> Option<Duplicate<'t>> {
+        let [(before, first), (after, second)] = self.repeated(operations.operands())?;
+        let is_strong = after == before + 1 || operations.rest.len() < 4;
+        Some(self.duplicate([first, second], DuplicateKind::Logical, is_strong))
+    }
+
+    fn in_sum(&self, sum: &'t Expression) -> Option<Duplicate<'t>> {
+        let terms = terms(sum);
+        let [(before, first), (after, second)] = self.repeated(terms.iter().map(|&(_, term)| term))?;
+        let pair = [first, second];
+        if terms[before].0 != terms[after].0 {
+            // With more terms, cancellation often comes from a general formula that is written out for a special case.
+            let is_strong = terms.len() == 2 && !self.is_constant_on_purpose(sum, second);
+            return Some(self.duplicate(pair, DuplicateKind::Difference, is_strong));
+        }
+        if is_square(second) {
+            return Some(self.duplicate(pair, DuplicateKind::Sum, terms.len() <= 3));
+        }
+        if !terms.iter().all(|&(_, term)| self.is_element(term)) || is_diagonal(second) {
+            return None;
+        }
+        // `x + x` alone is an old way to write `2*x`.
+        let is_slip =
+            if terms.len() == 2 { self.is_halved(sum) || self.has_neighbour_sum() } else { is_broken_stencil(&terms) };
+        is_slip.then(|| self.duplicate(pair, DuplicateKind::Sum, !self.is_at_boundary(second)))
+    }
+
+    /// Tests whether an operation is the whole value of an assignment such as `nan = x/x` or `a(i) = a(i) - a(i)`.
+    fn is_constant_on_purpose(&self, operation: &Expression, operand: &Expression) -> bool {
+        let kind = self.file.tree.statements[self.statement].kind.executed();
+        let StatementKind::Assignment { target, value } = kind else { return false };
+        let is_target = as_reference(operand).map(designator_form) == Some(designator_form(target));
+        std::ptr::eq(unparenthesised(value), operation) && (is_target || !self.is_element(operand))
+    }
+
+    /// Tests whether an element inside a loop has a variable subscript that no loop runs over. Such a subscript is
+    /// usually a boundary, where a one-sided formula takes the same point twice.
+    fn is_at_boundary(&self, element: &Expression) -> bool {
+        let (unit, resolved) = (self.unit, self.file.resolved);
+        let Some(innermost) = unit.flow.loops.innermost(self.position) else { return false };
+        let mut names = subscripts_of(element).into_iter().filter_map(|subscript| subscript?.name);
+        names.any(|name| {
+            resolved.symbol_at(self.statement, name).is_some_and(|symbol| {
+                resolved.symbol(symbol).is_scalar_variable()
+                    && !unit.is_active_counter(self.position, name)
+                    && !unit.flow.changes_in(innermost, symbol)
+            })
+        })
+    }
+
+    /// Tests whether the statement also adds two different elements of one array, as a stencil does.
+    fn has_neighbour_sum(&self) -> bool {
+        let (tree, mut is_found) = (self.file.tree, false);
+        walk_expressions(&tree.names, &tree.statements[self.statement].kind, &mut |expression| {
+            if let [(false, left), (false, right)] = terms(expression)[..] {
+                is_found |= self.is_element(left) && array_name(left) == array_name(right) && form(left) != form(right);
+            }
+        });
+        is_found
+    }
+
+    /// Tests whether a sum is a factor of a product that also has the factor one half.
+    fn is_halved(&self, sum: &Expression) -> bool {
+        let (tree, mut is_halved) = (self.file.tree, false);
+        let is_half = |operator: BinaryOperator, factor: &Expression| {
+            let text = self.context().text(terms(factor)[0].1.span);
+            let digits = text.split(['_', 'd', 'e']).next().and_then(|digits| digits.parse::<f64>().ok());
+            if operator == BinaryOperator::Divide {
+                digits == Some(2.0) || text == "two"
+            } else {
+                digits == Some(0.5) || text == "half"
+            }
+        };
+        walk_expressions(&tree.names, &tree.statements[self.statement].kind, &mut |expression| {
+            if let ExpressionKind::Binary(product) = &expression.kind
+                && matches!(product.rest.first(), Some((BinaryOperator::Multiply | BinaryOperator::Divide, _)))
+                && product.operands().any(|factor| std::ptr::eq(unparenthesised(factor), sum))
+            {
+                is_halved = is_half(BinaryOperator::Multiply, &product.first)
+                    || product.rest.iter().any(|(operator, factor)| is_half(*operator, factor));
+            }
+        });
+        is_halved
+    }
+
+    /// Finds an ELSE IF that repeats an earlier condition of the IF construct that this statement opens.
+    fn in_branches(&self) -> Option<Duplicate<'t>> {
+        let tree = self.file.tree;
+        let construct = &tree.constructs[tree.construct_of[self.statement]?];
+        if construct.kind != ConstructKind::If || construct.headers.len() < 2 || construct.headers[0] != self.statement
+        {
+            return None;
+        }
+        let conditions = construct.headers.iter().map_while(|&header| {
+            let (StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _)) =
+                &tree.statements[header].kind
+            else {
+                return None;
+            };
+            Some(condition).filter(|_| !tree.is_from_macro(header))
+        });
+        let [(_, first), (index, second)] = self.repeated(conditions)?;
+        Some(Duplicate {
+            statement: construct.headers[index],
+            first,
+            second,
+            kind: DuplicateKind::Branch,
+            is_strong: true,
+        })
+    }
+}
+
+/// Tests whether a term has the form `x**2` or `x*x`.
+fn is_square(term: &Expression) -> bool {
+    let ExpressionKind::Binary(operations) = &unparenthesised(term).kind else { return false };
+    match &operations.rest[..] {
+        [(BinaryOperator::Power, exponent)] => Shifted::new(exponent) == Shifted::literal(2),
+        [(BinaryOperator::Multiply, factor)] => form(factor) == form(&operations.first),
+        _ => false,
+    }
+}
+
+fn array_name(element: &Expression) -> Option<Name> {
+    Some(as_reference(element)?.parts.last()?.name.name)
+}
+
+fn subscripts_of(element: &Expression) -> Vec<Option<Shifted>> {
+    let items = as_reference(element).and_then(last_subscripts).map_or(&[][..], |(_, items)| items);
+    items.iter().map(|item| item.expression().map(Shifted::new)).collect()
+}
+
+/// Tests whether an element has two equal adjacent subscripts, as on the diagonal of a tensor.
+fn is_diagonal(element: &Expression) -> bool {
+    subscripts_of(element).windows(2).any(|pair| pair[0].is_some() && pair[0] == pair[1])
+}
+
+/// Tests whether a sum of elements of one array repeats exactly one point, and is not a filter with weights 1, 2, 1.
+fn is_broken_stencil(terms: &[(bool, &Expression)]) -> bool {
+    let distinct: FxHashSet<_> = terms.iter().map(|&(_, term)| form(term)).collect();
+    let points: Vec<_> = terms.iter().map(|&(_, term)| subscripts_of(term)).collect();
+    let varies = |dimension: &usize| points.iter().any(|point| point.get(*dimension) != points[0].get(*dimension));
+    terms.iter().all(|&(_, term)| array_name(term) == array_name(terms[0].1))
+        && distinct.len() + 1 == terms.len()
+        && (0..points[0].len()).filter(varies).count() > 1
+}

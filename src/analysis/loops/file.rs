@@ -1,0 +1,191 @@
+//! The facts about a file that all of its units share: declared bounds, and the text that the analysis cannot see.
+
+use std::cell::OnceCell;
+use std::collections::BTreeSet;
+
+use rustc_hash::FxHashMap;
+
+use super::forms::Shifted;
+use crate::diagnostics::{Finding, Location, Rule, Severity};
+use crate::flow::canonical;
+use crate::names::{Resolved, SymbolId};
+use crate::procedures::FileProcedures;
+use crate::source::{SourceNote, Span, is_name_byte};
+use crate::syntax::{Argument, ArgumentValue, ConstructKind, DimensionSpec, Name, StatementId, StatementKind, Tree};
+use crate::values::ArrayKey;
+
+/// The maximum number of characters that a message quotes from the source.
+const MAX_QUOTED: usize = 60;
+
+/// The lower and upper bound of a dimension or a loop, as written.
+pub type WrittenRange = (Shifted, Shifted);
+
+/// A file under analysis.
+pub struct LoopFile<'t> {
+    pub tree: &'t Tree,
+    pub resolved: &'t Resolved,
+    pub procedures: FileProcedures<'t>,
+    /// The variables that an internal procedure may change.
+    pub changed_by_internal: BTreeSet<SymbolId>,
+    /// The bounds of each dimension of the arrays that the file declares or allocates; `None` if they are not unique.
+    bounds: FxHashMap<ArrayKey, Vec<Option<WrittenRange>>>,
+    /// The sorted offsets of the include lines whose files are missing, and of the statements that were not parsed.
+    gaps: Vec<u32>,
+    /// For each name, the sorted offsets at which it occurs in inactive preprocessor branches.
+    inactive_names: OnceCell<FxHashMap<Name, Vec<u32>>>,
+}
+
+impl<'t> LoopFile<'t> {
+    /// Collects the facts about a file.
+    pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
+        let procedures = FileProcedures::new(tree, resolved);
+        let changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
+        let unread = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::NotUnderstood { .. }));
+        let includes = tree.source.missing_includes.iter().map(|(span, _)| span.start);
+        let missing = includes.chain(unread.map(|(span, _)| span.start));
+        let unparsed = tree.statements.iter_enumerated().filter(|(id, statement)| {
+            matches!(statement.kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) || tree.hides(*id)
+        });
+        let mut gaps: Vec<u32> = missing.chain(unparsed.map(|(_, statement)| statement.span.start)).collect();
+        gaps.sort_unstable();
+        let bounds = written_bounds(tree, resolved);
+        LoopFile { tree, resolved, procedures, changed_by_internal, bounds, gaps, inactive_names: OnceCell::new() }
+    }
+
+    /// Returns the declared or allocated bounds of one dimension of an array.
+    pub fn bounds(&self, array: &ArrayKey, dimension: usize) -> Option<WrittenRange> {
+        *self.bounds.get(array)?.get(dimension)?
+    }
+
+    /// Returns the bounds of every dimension that the file declares or allocates, in any order.
+    pub fn all_bounds(&self) -> impl Iterator<Item = WrittenRange> + '_ {
+        self.bounds.values().flatten().flatten().copied()
+    }
+
+    /// Tests whether text that the analysis cannot see may use a name between two statements, both included. Such text
+    /// is a missing include file, an undefined macro, an unparsed statement or an inactive preprocessor branch.
+    pub fn may_hide(&self, name: Name, first: StatementId, last: StatementId) -> bool {
+        let (start, end) = (self.tree.statements[first].span.start, self.tree.statements[last].span.end);
+        let inactive = self.inactive_names.get_or_init(|| inactive_names(self.tree));
+        let inactive = inactive.get(&name).map_or(&[][..], Vec::as_slice);
+        let texts = &self.tree.source.texts;
+        if texts.index_at(start) != texts.index_at(end) {
+            // The offsets of different files are not ordered like their statements.
+            return !self.gaps.is_empty() || !inactive.is_empty();
+        }
+        [&self.gaps[..], inactive].iter().any(|offsets| {
+            offsets.get(offsets.partition_point(|&offset| offset < start)).is_some_and(|&offset| offset < end)
+        })
+    }
+
+    /// Returns source text for a message: on one line, and shortened if it is long.
+    pub fn quote(&self, id: StatementId, span: Span) -> String {
+        let text = self.text(id, span);
+        match text.char_indices().nth(MAX_QUOTED) {
+            Some((cut, _)) => format!("{}...", &text[..cut]),
+            None => text,
+        }
+    }
+
+    /// Returns the source text of a part of a statement on one line.
+    pub fn text(&self, id: StatementId, span: Span) -> String {
+        let source = &self.tree.source;
+        let joined = source.statements.get(id.index()).and_then(|statement| source.part_of(statement, span));
+        let bytes = joined.unwrap_or_else(|| source.texts.bytes(span).to_vec());
+        String::from_utf8_lossy(&bytes).split_whitespace().collect::<Vec<_>>().join(" ")
+    }
+
+    /// Returns the location of a span.
+    pub fn location(&self, span: Span) -> Location {
+        Location::from_span(&self.tree.source.texts, span)
+    }
+
+    /// Returns a finding on a statement, with a label on the suspect token.
+    pub fn finding(&self, rule: &'static Rule, severity: Severity, slip: SlipSite<'_>, message: String) -> Finding {
+        let mut finding = Finding::new(rule, self.location(self.tree.statements[slip.statement].span), message);
+        finding.severity = severity;
+        finding.blame(self.location(slip.span), slip.label);
+        finding
+    }
+
+    /// Adds a label on a piece of evidence.
+    pub fn add_evidence(&self, finding: &mut Finding, span: Span, label: impl Into<String>) {
+        finding.cite(self.location(span), label);
+    }
+
+    /// Adds the only plausible replacement of a part of a statement. Text from a macro cannot be replaced.
+    pub fn suggest(&self, finding: &mut Finding, id: StatementId, span: Span, replacement: String) {
+        if !self.tree.is_from_macro(id) {
+            finding.replace(self.location(span), replacement);
+        }
+    }
+}
+
+/// The suspect token of a finding.
+pub struct SlipSite<'l> {
+    pub statement: StatementId,
+    pub span: Span,
+    pub label: &'l str,
+}
+
+/// Returns the severity of a finding with strong or weak evidence.
+pub fn tier(is_strong: bool) -> Severity {
+    if is_strong { Severity::Warning } else { Severity::Note }
+}
+
+fn written_bounds(tree: &Tree, resolved: &Resolved) -> FxHashMap<ArrayKey, Vec<Option<WrittenRange>>> {
+    let mut all: FxHashMap<ArrayKey, Vec<Option<WrittenRange>>> = FxHashMap::default();
+    let mut record = |array: ArrayKey, bounds: Vec<Option<WrittenRange>>| {
+        if bounds.iter().any(Option::is_some) {
+            let known = all.entry(array).or_insert_with(|| bounds.clone());
+            known.iter_mut().zip(bounds).filter(|(old, new)| **old != *new).for_each(|(old, _)| *old = None);
+        }
+    };
+    for (id, statement) in tree.statements.iter_enumerated() {
+        let construct = tree.construct_of[id].map(|construct| tree.constructs[construct].kind);
+        if matches!(construct, Some(ConstructKind::DerivedType | ConstructKind::Structure | ConstructKind::Map)) {
+            continue;
+        }
+        let symbol = |name: Name| resolved.symbol_at(id, name).map(|symbol| canonical(resolved, symbol));
+        for (entity, shape) in statement.kind.shapes() {
+            let Some(symbol) = symbol(entity.name.name) else { continue };
+            record(ArrayKey { symbol, components: Vec::new() }, shape.dimensions.iter().map(declared_range).collect());
+        }
+        let StatementKind::Allocate { objects, .. } = statement.kind.executed() else { continue };
+        for parts in objects.iter().map(|object| &object.parts) {
+            if let Some(symbol) = parts.first().and_then(|first| symbol(first.name.name))
+                && let Some(list) = parts.last().and_then(|last| last.lists.first())
+            {
+                record(ArrayKey::new(symbol, parts), list.items.iter().map(allocated_range).collect());
+            }
+        }
+    }
+    all
+}
+
+fn declared_range(dimension: &DimensionSpec) -> Option<WrittenRange> {
+    let DimensionSpec::Explicit(lower, upper) = dimension else { return None };
+    let range = (lower.as_ref().map_or(Shifted::literal(1), Shifted::new), Shifted::new(upper));
+    // Old code declares a dummy argument of unknown size as `a(1)`.
+    (range.1 != Shifted::literal(1)).then_some(range)
+}
+
+fn allocated_range(dimension: &Argument) -> Option<WrittenRange> {
+    if let ArgumentValue::Section(section) = &dimension.value {
+        return Some((Shifted::new(section.lower.as_ref()?), Shifted::new(section.upper.as_ref()?)));
+    }
+    Some((Shifted::literal(1), Shifted::new(dimension.expression()?)))
+}
+
+fn inactive_names(tree: &Tree) -> FxHashMap<Name, Vec<u32>> {
+    let mut names: FxHashMap<Name, Vec<u32>> = FxHashMap::default();
+    for &span in &tree.source.inactive {
+        let text = tree.source.texts.bytes(span).to_ascii_lowercase();
+        let words = text.split(|&byte| !is_name_byte(byte)).filter_map(|word| std::str::from_utf8(word).ok());
+        for name in words.filter_map(|word| tree.names.get(word)) {
+            names.entry(name).or_default().push(span.start);
+        }
+    }
+    names.values_mut().for_each(|offsets| offsets.sort_unstable());
+    names
+}

@@ -1,0 +1,155 @@
+//! Comparison of expressions by their form: equality regardless of position, and constant offsets.
+
+use std::hash::{Hash, Hasher};
+use std::mem::discriminant;
+
+use rustc_hash::FxHasher;
+use smallvec::{SmallVec, smallvec};
+
+use crate::syntax::visit::{walk_indices, walk_subexpressions};
+use crate::syntax::{
+    Argument, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Literal, LiteralKind, Name, Reference,
+    UnaryOperator,
+};
+
+/// A hash of an expression. Expressions of one file that are written alike have the same form.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct ExpressionForm(u64);
+
+/// Returns the form of an expression, without the parentheses around it.
+pub fn form(expression: &Expression) -> ExpressionForm {
+    let mut hasher = FxHasher::default();
+    walk_subexpressions(unparenthesised(expression), &mut |inner| hash_node(inner, &mut hasher));
+    ExpressionForm(hasher.finish())
+}
+
+/// Returns the form of a designator. It is comparable only with the forms of other designators.
+pub fn designator_form(reference: &Reference) -> ExpressionForm {
+    let mut hasher = FxHasher::default();
+    hash_parts(reference, &mut hasher);
+    walk_indices(reference, &mut |inner| hash_node(inner, &mut hasher));
+    ExpressionForm(hasher.finish())
+}
+
+/// Hashes one node without its operands. The number of operands is included, so the order of a walk fixes the tree.
+fn hash_node(expression: &Expression, hasher: &mut FxHasher) {
+    discriminant(&expression.kind).hash(hasher);
+    match &expression.kind {
+        ExpressionKind::Literal(literal) => literal.text.hash(hasher),
+        ExpressionKind::Reference(reference) => hash_parts(reference, hasher),
+        ExpressionKind::Unary(operator, _) => operator.hash(hasher),
+        ExpressionKind::Binary(operations) => {
+            operations.rest.len().hash(hasher);
+            operations.rest.iter().for_each(|(operator, _)| operator.hash(hasher));
+        }
+        ExpressionKind::ArrayConstructor { values, .. } => values.len().hash(hasher),
+        ExpressionKind::Complex(_) | ExpressionKind::Parenthesised(_) | ExpressionKind::Nil | ExpressionKind::Star => {}
+        // These are rare, and count as different from every other expression.
+        ExpressionKind::Substring(..)
+        | ExpressionKind::ImpliedDo(_)
+        | ExpressionKind::Conditional(..)
+        | ExpressionKind::PercentFunction(..)
+        | ExpressionKind::Repeat(..) => expression.span.hash(hasher),
+    }
+}
+
+fn hash_parts(reference: &Reference, hasher: &mut FxHasher) {
+    for part in &reference.parts {
+        (part.name.name, part.lists.len(), part.image.is_some()).hash(hasher);
+        for item in part.all_lists().flat_map(|list| &list.items) {
+            (item.keyword.map(|keyword| keyword.name), discriminant(&item.value)).hash(hasher);
+            if let ArgumentValue::Section(section) = &item.value {
+                [&section.lower, &section.upper, &section.stride].map(Option::is_some).hash(hasher);
+            }
+        }
+    }
+}
+
+/// Returns an expression without the parentheses around it.
+pub fn unparenthesised(mut expression: &Expression) -> &Expression {
+    while let ExpressionKind::Parenthesised(inner) = &expression.kind {
+        expression = inner;
+    }
+    expression
+}
+
+/// Returns the designator or function reference that an expression consists of.
+pub fn as_reference(expression: &Expression) -> Option<&Reference> {
+    if let ExpressionKind::Reference(reference) = &unparenthesised(expression).kind { Some(reference) } else { None }
+}
+
+/// Returns the name that an expression consists of.
+pub fn as_name(expression: &Expression) -> Option<Name> {
+    Some(as_reference(expression)?.as_name()?.name)
+}
+
+/// Returns the subscripts of the last part of a designator that has any, with the index of that part.
+pub fn last_subscripts(reference: &Reference) -> Option<(usize, &[Argument])> {
+    reference.parts.iter().enumerate().rev().find_map(|(index, part)| Some((index, &part.lists.first()?.items[..])))
+}
+
+/// Returns the terms of a sum, each with whether it is subtracted. Any other expression is its own only term.
+pub fn terms(expression: &Expression) -> SmallVec<[(bool, &Expression); 4]> {
+    fn signed(term: &Expression) -> (bool, &Expression) {
+        if let ExpressionKind::Unary(sign @ (UnaryOperator::Minus | UnaryOperator::Plus), inner) = &term.kind {
+            (*sign == UnaryOperator::Minus, inner)
+        } else {
+            (false, term)
+        }
+    }
+    let expression = unparenthesised(expression);
+    if let ExpressionKind::Binary(sum) = &expression.kind
+        && matches!(sum.rest.first(), Some((BinaryOperator::Add | BinaryOperator::Subtract, _)))
+    {
+        let rest = sum.rest.iter().map(|(operator, term)| (*operator == BinaryOperator::Subtract, term));
+        return std::iter::once(signed(&sum.first)).chain(rest).collect();
+    }
+    smallvec![signed(expression)]
+}
+
+/// A bound or subscript as written: a base plus an integer literal, as in `nz - 1`.
+///
+/// Named constants are not evaluated, because their values often depend on the configuration.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Shifted {
+    /// The form of the terms that are not literals; `None` if all terms are literals.
+    pub base: Option<ExpressionForm>,
+    /// The base, if it is a plain name.
+    pub name: Option<Name>,
+    /// The sum of the literals.
+    pub offset: i64,
+}
+
+impl Shifted {
+    /// Returns an integer literal.
+    pub const fn literal(offset: i64) -> Self {
+        Shifted { base: None, name: None, offset }
+    }
+
+    /// Splits an expression into its base and its offset.
+    pub fn new(expression: &Expression) -> Self {
+        let mut offset = 0_i64;
+        let mut others = terms(expression);
+        others.retain(|&mut (is_subtracted, term)| {
+            let ExpressionKind::Literal(Literal { kind: LiteralKind::Integer(Some(value)), .. }) = term.kind else {
+                return true;
+            };
+            offset = if is_subtracted { offset.saturating_sub(value) } else { offset.saturating_add(value) };
+            false
+        });
+        match others[..] {
+            [] => Shifted::literal(offset),
+            [(false, term)] => Shifted { base: Some(form(term)), name: as_name(term), offset },
+            _ => {
+                let mut hasher = FxHasher::default();
+                others.iter().for_each(|&(is_subtracted, term)| (is_subtracted, form(term)).hash(&mut hasher));
+                Shifted { base: Some(ExpressionForm(hasher.finish())), name: None, offset }
+            }
+        }
+    }
+
+    /// Returns how much greater this value is than another, if both have the same base.
+    pub fn distance_from(self, other: Shifted) -> Option<i64> {
+        (self.base == other.base).then(|| self.offset.saturating_sub(other.offset))
+    }
+}

@@ -1,0 +1,213 @@
+//! An index of the references in the executable statements of a unit, by statement and by variable.
+
+use std::ops::RangeInclusive;
+
+use rustc_hash::FxHashMap;
+
+use super::forms::as_reference;
+use crate::flow::{FlowPosition, assignment_of, canonical, is_statement_function};
+use crate::intrinsics::{self, IntrinsicClass};
+use crate::names::{PartClass, Resolved, SymbolId};
+use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_argument, walk_expression, walk_statement};
+use crate::syntax::{
+    Argument, Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, Tree, declarative,
+};
+use crate::values::ArrayKey;
+
+/// One reference in an executable statement.
+#[derive(Clone, Copy, Debug)]
+pub struct Mention<'t> {
+    pub position: FlowPosition,
+    pub reference: &'t Reference,
+    /// The symbol of the first name.
+    pub symbol: SymbolId,
+    pub access: Access,
+    pub context: MentionContext<'t>,
+}
+
+/// The role of a reference in the expression around it.
+#[derive(Clone, Copy, Debug)]
+pub enum MentionContext<'t> {
+    /// An operand, or a whole item of the statement.
+    Value,
+    /// A part of a subscript.
+    Subscript(SubscriptSite<'t>),
+    /// A whole actual argument of a procedure that is not intrinsic, or of a name whose declaration is missing.
+    Argument {
+        procedure: &'t Reference,
+        /// The position in the argument list, from 0.
+        index: usize,
+    },
+}
+
+/// One subscript of an array reference.
+#[derive(Clone, Copy, Debug)]
+pub struct SubscriptSite<'t> {
+    pub array: &'t Reference,
+    /// The symbol of the first name of the array reference.
+    pub symbol: SymbolId,
+    /// The index of the subscripted part of the reference.
+    pub part: usize,
+    /// The dimension, from 0.
+    pub dimension: usize,
+    pub subscript: &'t Argument,
+}
+
+impl SubscriptSite<'_> {
+    /// Returns the subscripted array.
+    pub fn key(&self) -> ArrayKey {
+        ArrayKey::new(self.symbol, &self.array.parts[..=self.part])
+    }
+}
+
+/// The references of one unit.
+#[derive(Debug, Default)]
+pub struct Mentions<'t> {
+    /// In source order, outer references first.
+    all: Vec<Mention<'t>>,
+    /// For each variable or component, the references to it or to a part of it, as indices into `all`.
+    inside: FxHashMap<ArrayKey, Vec<usize>>,
+    /// For each variable or component, the references that end with it.
+    exact: FxHashMap<ArrayKey, Vec<usize>>,
+}
+
+impl<'t> Mentions<'t> {
+    /// Indexes the statements of a unit. The variables of implied DO loops and of FORALL headers are omitted.
+    pub fn new(tree: &'t Tree, resolved: &'t Resolved, statements: &[StatementId]) -> Self {
+        let mut mentions = Mentions::default();
+        for (position, &id) in (0..).map(FlowPosition::new).zip(statements) {
+            let kind = &tree.statements[id].kind;
+            let target = assignment_of(kind).map(|(target, ..)| target);
+            if matches!(kind, declarative!())
+                || target.is_some_and(|target| is_statement_function(resolved, id, target))
+            {
+                continue;
+            }
+            let (context, found, indices) = (MentionContext::Value, Vec::new(), Vec::new());
+            let mut collector = MentionCollector { tree, resolved, id, position, context, found, indices };
+            walk_statement(&mut collector, kind);
+            let is_index = |name: Identifier| collector.indices.contains(&name.name);
+            for mention in collector.found.iter().filter(|mention| !mention.reference.as_name().is_some_and(is_index)) {
+                mentions.push(*mention);
+            }
+        }
+        mentions
+    }
+
+    fn push(&mut self, mention: Mention<'t>) {
+        let (parts, index) = (&mention.reference.parts, self.all.len());
+        for length in 1..=parts.len() {
+            self.inside.entry(ArrayKey::new(mention.symbol, &parts[..length])).or_default().push(index);
+        }
+        self.exact.entry(ArrayKey::new(mention.symbol, parts)).or_default().push(index);
+        self.all.push(mention);
+    }
+
+    /// Returns all references in source order.
+    pub fn all(&self) -> &[Mention<'t>] {
+        &self.all
+    }
+
+    /// Returns the references of one statement.
+    pub fn at(&self, position: FlowPosition) -> &[Mention<'t>] {
+        let first = self.all.partition_point(|mention| mention.position < position);
+        &self.all[first..self.all.partition_point(|mention| mention.position <= position)]
+    }
+
+    /// Returns the references to a variable or component, or to a part of it, in a range of statements.
+    pub fn within(&self, key: &ArrayKey, range: RangeInclusive<FlowPosition>) -> impl Iterator<Item = &Mention<'t>> {
+        self.select(self.inside.get(key), range)
+    }
+
+    /// Tests whether a range of statements refers to a whole structure that contains a component.
+    pub fn has_parent_within(&self, key: &ArrayKey, range: RangeInclusive<FlowPosition>) -> bool {
+        (0..key.components.len()).any(|length| {
+            let parent = ArrayKey { symbol: key.symbol, components: key.components[..length].to_vec() };
+            self.select(self.exact.get(&parent), range.clone()).next().is_some()
+        })
+    }
+
+    fn select<'m>(
+        &'m self,
+        indices: Option<&'m Vec<usize>>,
+        range: RangeInclusive<FlowPosition>,
+    ) -> impl Iterator<Item = &'m Mention<'t>> + use<'m, 't> {
+        let indices = indices.map_or(&[][..], Vec::as_slice);
+        let first = indices.partition_point(|&index| self.all[index].position < *range.start());
+        let mentions = indices[first..].iter().map(|&index| &self.all[index]);
+        mentions.take_while(move |mention| mention.position <= *range.end())
+    }
+}
+
+/// The visitor that finds the references of one statement.
+struct MentionCollector<'t> {
+    tree: &'t Tree,
+    resolved: &'t Resolved,
+    id: StatementId,
+    position: FlowPosition,
+    context: MentionContext<'t>,
+    found: Vec<Mention<'t>>,
+    /// The variables that the statement itself iterates over.
+    indices: Vec<Name>,
+}
+
+impl<'t> Visitor<'t> for MentionCollector<'t> {
+    fn name(&mut self, name: Identifier, access: Access) {
+        if matches!(access, Access::Index | Access::DoVariable) {
+            self.indices.push(name.name);
+        }
+    }
+
+    fn reference(&mut self, reference: &'t Reference, access: Access) {
+        let symbol = reference.parts.first().and_then(|first| self.resolved.symbol_at(self.id, first.name.name));
+        let Some(symbol) = symbol.map(|symbol| canonical(self.resolved, symbol)) else { return };
+        let outer = self.context;
+        self.found.push(Mention { position: self.position, reference, symbol, access, context: outer });
+        if reference.parts.iter().all(|part| part.all_lists().next().is_none()) {
+            return;
+        }
+        let classes = self.resolved.classify(self.tree, self.id, reference);
+        // HUGE and KIND do not read their arguments.
+        if classes[..] == [PartClass::Intrinsic]
+            && let Some(function) = intrinsics::function(self.tree.names.text(reference.parts[0].name.name))
+            && function.class == IntrinsicClass::TypeInquiry
+        {
+            return;
+        }
+        for (part, (written, class)) in reference.parts.iter().zip(classes).enumerate() {
+            let is_called = access == Access::Called && part + 1 == reference.parts.len();
+            for (list, items) in written.all_lists().map(|list| &list.items).enumerate() {
+                for (index, item) in items.iter().enumerate() {
+                    let is_procedure = is_called || matches!(class, PartClass::Function | PartClass::Unknown);
+                    self.context = if is_procedure && item.expression().and_then(as_reference).is_some() {
+                        MentionContext::Argument { procedure: reference, index }
+                    } else if list == 0 && matches!(class, PartClass::Array { .. }) {
+                        let site = SubscriptSite { array: reference, symbol, part, dimension: index, subscript: item };
+                        MentionContext::Subscript(site)
+                    } else {
+                        MentionContext::Value
+                    };
+                    walk_argument(self, item, if is_called { Access::Argument } else { Access::Read });
+                }
+            }
+        }
+        self.context = outer;
+    }
+
+    fn expression(&mut self, expression: &'t Expression, access: Access) {
+        walk_expression(self, expression, access);
+    }
+}
+
+impl<'t> StatementVisitor<'t> for MentionCollector<'t> {
+    fn names(&self) -> &'t NameTable {
+        &self.tree.names
+    }
+
+    fn action(&mut self, action: &'t Statement) {
+        walk_statement(self, &action.kind);
+    }
+
+    /// The effects of the unit record that such a statement may change any name in its text.
+    fn not_understood(&mut self) {}
+}

@@ -1,0 +1,329 @@
+//! L002 and L003: the target of an assignment lacks the variable of a loop around it.
+//!
+//! Each iteration then overwrites the result of the previous one. That is harmless for a work array that the loop also
+//! reads, so both rules need evidence that the loop runs over a dimension of the target.
+
+use super::file::{SlipSite, tier};
+use super::forms::{Shifted, as_name, last_subscripts};
+use super::mentions::{Mention, MentionContext};
+use super::rules::{LOOP_REPEATS_ASSIGNMENT, WHOLE_ARRAY_IN_LOOP};
+use super::unit::{CountedLoop, LoopUnit, span_of};
+use crate::diagnostics::Finding;
+use crate::flow::FlowPosition;
+use crate::intrinsics::{self, IntrinsicClass};
+use crate::limits;
+use crate::names::{PartClass, SymbolKind};
+use crate::source::Span;
+use crate::syntax::visit::Access;
+use crate::syntax::{Argument, ArgumentValue, ConstructKind, Expression, Reference, StatementId, StatementKind};
+use crate::values::ArrayKey;
+
+/// The maximum number of references to the target that are examined in one loop.
+const MAX_REFERENCES: usize = 64;
+
+/// An assignment to an array inside a loop.
+struct LoopStore<'u, 't> {
+    unit: &'u LoopUnit<'u, 't>,
+    position: FlowPosition,
+    id: StatementId,
+    target: &'t Reference,
+    value: &'t Expression,
+    /// The index of the last part of the target that is an array.
+    part: usize,
+    array: ArrayKey,
+    /// The subscripts of that part; empty for a whole array.
+    subscripts: &'t [Argument],
+    rank: usize,
+}
+
+/// Returns the L002 and L003 findings of a unit.
+pub fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
+    let assigned = unit.mentions.all().iter().filter(|mention| mention.access == Access::Assigned);
+    let stores = assigned.filter_map(|mention| LoopStore::new(unit, mention));
+    stores.filter_map(|store| store.whole_array().or_else(|| store.repeated_element())).collect()
+}
+
+impl<'u, 't> LoopStore<'u, 't> {
+    fn new(unit: &'u LoopUnit<'u, 't>, mention: &Mention<'t>) -> Option<Self> {
+        let (file, position) = (unit.file, mention.position);
+        unit.flow.loops.innermost(position)?;
+        let (id, kind) = (unit.flow.statements[position], &unit.statement(position).kind);
+        let StatementKind::Assignment { target, value } = kind.executed() else { return None };
+        let variable = file.resolved.symbol(mention.symbol);
+        let is_masked =
+            file.tree.is_masked(id) || matches!(kind, StatementKind::Where { .. } | StatementKind::Forall { .. });
+        let is_aliased = variable.equivalenced || !matches!(variable.kind, SymbolKind::Variable);
+        if is_masked || is_aliased || target.parts.iter().any(|part| part.image.is_some() || part.lists.len() > 1) {
+            return None;
+        }
+        let classes = file.resolved.classify(file.tree, id, target);
+        let (part, rank) = classes.iter().enumerate().rev().find_map(|(index, class)| {
+            if let PartClass::Array { rank } = class { Some((index, *rank as usize)) } else { None }
+        })?;
+        if last_subscripts(target).is_some_and(|(last, _)| last > part) || classes.contains(&PartClass::Unknown) {
+            return None;
+        }
+        let subscripts = target.parts[part].lists.first().map_or(&[][..], |list| &list.items[..]);
+        let array = ArrayKey::new(mention.symbol, &target.parts[..=part]);
+        Some(LoopStore { unit, position, id, target, value, part, array, subscripts, rank })
+    }
+
+    /// Returns the references in the subscripts of the target.
+    fn in_target(&self) -> impl Iterator<Item = &Mention<'t>> {
+        let span = span_of(self.target);
+        let mentions = self.unit.mentions.at(self.position).iter();
+        mentions.filter(move |one| one.access != Access::Assigned && span.encloses(span_of(one.reference)))
+    }
+
+    /// Returns the references in the value.
+    fn in_value(&self) -> impl Iterator<Item = &Mention<'t>> {
+        self.unit.mentions.at(self.position).iter().filter(|one| self.value.span.encloses(span_of(one.reference)))
+    }
+
+    /// Tests whether a reference has the same values in every iteration of a loop. The variable of an inner loop does
+    /// if the bounds of that loop do.
+    fn is_invariant(&self, mention: &Mention<'_>, counted: &CountedLoop<'_>) -> bool {
+        let unit = self.unit;
+        let is_fixed = |one: &Mention<'_>| !unit.flow.changes_in(counted.id, one.symbol);
+        let mut inner = unit.loops_around(self.position).take_while(|inner| inner.id != counted.id);
+        match inner.find(|inner| inner.symbol == mention.symbol) {
+            Some(inner) => {
+                let header = unit.mentions.at(unit.flow.loops.loops[inner.id].first);
+                header.iter().all(|one| one.access == Access::DoVariable || is_fixed(one))
+            }
+            None => is_fixed(mention),
+        }
+    }
+
+    /// Returns the loops around the assignment that run to their end and do not change the target, inner loops first.
+    fn overwriting_loops(&self) -> impl Iterator<Item = &CountedLoop<'t>> {
+        self.unit.loops_around(self.position).filter(|counted| {
+            let last = self.unit.flow.loops.loops[counted.id].last;
+            let names = [counted.variable.name, self.target.parts[self.part].name.name];
+            self.in_target().all(|mention| self.is_invariant(mention, counted))
+                && !self.unit.is_left_early(counted.id)
+                && Shifted::new(counted.start) != Shifted::new(counted.limit)
+                && !names.iter().any(|&name| self.unit.file.may_hide(name, counted.header, last))
+        })
+    }
+
+    /// Returns the other references to the target array in a loop; `None` if there are too many.
+    fn other_references(&self, counted: &CountedLoop<'_>) -> Option<Vec<&Mention<'t>>> {
+        let all = self.unit.mentions.within(&self.array, self.unit.body(counted.id));
+        let others: Vec<_> = all.filter(|one| !std::ptr::eq(one.reference, self.target)).take(MAX_REFERENCES).collect();
+        (!limits::reached!(MAX_REFERENCES, others.len() == MAX_REFERENCES)).then_some(others)
+    }
+
+    /// Tests whether a procedure that a loop calls may read the target.
+    fn may_be_read_by_callee(&self, counted: &CountedLoop<'_>) -> bool {
+        let (unit, body) = (self.unit, self.unit.body(counted.id));
+        let is_visible = !unit.is_private(self.array.symbol) || unit.has_internal;
+        unit.mentions.has_parent_within(&self.array, body.clone()) || unit.has_calls(body) && is_visible
+    }
+
+    /// Returns the positions of the conditions between a loop header and the assignment.
+    fn guards(&self, counted: &CountedLoop<'_>) -> Vec<FlowPosition> {
+        let tree = self.unit.file.tree;
+        let around = std::iter::successors(tree.construct_of[self.id], |&id| tree.constructs[id].parent);
+        let inside =
+            around.map(|id| &tree.constructs[id]).take_while(|one| one.headers.first() != Some(&counted.header));
+        let branches = inside.filter(|construct| !matches!(construct.kind, ConstructKind::Do | ConstructKind::Block));
+        let headers = branches.filter_map(|construct| self.unit.flow.position(*construct.headers.first()?));
+        headers.chain(tree.statements[self.id].kind.action().map(|_| self.position)).collect()
+    }
+
+    /// Tests whether a reference to the target array has the variable of a loop as its subscript in a dimension.
+    fn is_at_counter(&self, mention: &Mention<'_>, counted: &CountedLoop<'_>, dimension: usize) -> bool {
+        let list = mention.reference.parts[self.part].lists.first();
+        let subscript = list.and_then(|list| list.items.get(dimension)?.expression());
+        subscript.is_some_and(|subscript| Shifted::new(subscript).name == Some(counted.variable.name))
+    }
+
+    fn is_subscript_in_value(&self, counted: &CountedLoop<'_>) -> bool {
+        self.in_value().any(|one| one.symbol == counted.symbol && matches!(one.context, MentionContext::Subscript(_)))
+    }
+
+    fn varies(&self, counted: &CountedLoop<'_>) -> bool {
+        !self.in_value().all(|mention| self.is_invariant(mention, counted))
+    }
+
+    /// Tests whether the value is known to be a scalar.
+    fn has_scalar_value(&self) -> bool {
+        let file = self.unit.file;
+        let may_be_array = |mention: &Mention<'_>| {
+            let classes = file.resolved.classify(file.tree, self.id, mention.reference);
+            mention.reference.parts.iter().zip(classes).any(|(part, class)| match class {
+                PartClass::Array { .. } => {
+                    part.lists.first().is_none_or(|list| list.items.iter().any(|item| item.expression().is_none()))
+                }
+                PartClass::Intrinsic => intrinsics::function(file.tree.names.text(part.name.name))
+                    .is_none_or(|function| function.class == IntrinsicClass::Transformational),
+                PartClass::Function | PartClass::Unknown => true,
+                PartClass::Scalar
+                | PartClass::Substring
+                | PartClass::StatementFunction
+                | PartClass::StructureConstructor
+                | PartClass::Constant => false,
+            })
+        };
+        if self.in_value().any(|mention| file.resolved.doubt(file.tree, self.id, mention.reference).is_some()) {
+            return false;
+        }
+        match file.resolved.rank(file.tree, self.id, self.value) {
+            Some(rank) => rank == 0,
+            None => !self.in_value().any(may_be_array),
+        }
+    }
+
+    /// Returns whether the evidence for L003 is strong; `None` if the assignment may have a purpose.
+    fn whole_array_evidence(&self, counted: &CountedLoop<'_>, dimension: usize, has_same_rank: bool) -> Option<bool> {
+        let others = self.other_references(counted)?;
+        let is_element = |one: &&Mention<'_>| self.is_at_counter(one, counted, dimension);
+        let is_same_slip =
+            |one: &&Mention<'_>| one.access == Access::Assigned && one.reference.parts[self.part].lists.is_empty();
+        let guards = self.guards(counted);
+        // A test of the loop variable itself, as in `if (i == 1)`, selects one iteration.
+        let selects = |one: &Mention<'_>| {
+            let is_in_condition =
+                one.position != self.position || span_of(one.reference).end <= span_of(self.target).start;
+            one.symbol == counted.symbol && is_in_condition && matches!(one.context, MentionContext::Value)
+        };
+        if !others.iter().all(|one| is_element(one) || is_same_slip(one))
+            || others.is_empty() && !has_same_rank && self.may_be_read_by_callee(counted)
+            || guards.iter().flat_map(|&guard| self.unit.mentions.at(guard)).any(selects)
+        {
+            return None;
+        }
+        if self.varies(counted) || others.iter().any(|one| guards.contains(&one.position)) {
+            return Some(true);
+        }
+        // A constant erases the elements of earlier iterations. If the loop reads the array, it is only work space.
+        let is_only_written = others.iter().all(|one| one.access == Access::Assigned);
+        (guards.is_empty() && is_only_written && others.iter().any(is_element)).then_some(false)
+    }
+
+    /// L003: one value is assigned to a whole array or section in the loops over its dimensions.
+    fn whole_array(&self) -> Option<Finding> {
+        let (unit, file) = (self.unit, self.unit.file);
+        let is_open = |&index: &usize| {
+            self.subscripts.get(index).is_none_or(|one| matches!(one.value, ArgumentValue::Section(_)))
+        };
+        let open: Vec<usize> = (0..self.rank).filter(is_open).collect();
+        if open.is_empty() || !self.has_scalar_value() {
+            return None;
+        }
+        let loops: Vec<&CountedLoop<'_>> = self.overwriting_loops().collect();
+        let over =
+            |dimension: usize| loops.iter().copied().find(|counted| unit.runs_over(counted, &self.array, dimension));
+        // An element such as `f(i,j)` that fills an array of the same rank is evidence even without known bounds.
+        let indexing = loops.iter().filter(|counted| self.is_subscript_in_value(counted)).count();
+        let has_same_rank = open.len() > 1 && indexing == open.len();
+        let matched = open
+            .iter()
+            .filter_map(|&dimension| Some((dimension, over(dimension)?)))
+            .max_by_key(|(_, counted)| counted.id);
+        let (dimension, counted) = matched.or_else(|| Some((open[0], *loops.first()?)).filter(|_| has_same_rank))?;
+        let is_strong = self.whole_array_evidence(counted, dimension, has_same_rank)?;
+        let span = span_of(self.target);
+        let message = format!(
+            "All of '{}' is assigned in every iteration of the loop over '{}'",
+            file.quote(self.id, span),
+            file.quote(counted.header, counted.variable.span)
+        );
+        let slip = SlipSite { statement: self.id, span, label: "overwrites the elements of the other iterations" };
+        let mut finding = file.finding(&WHOLE_ARRAY_IN_LOOP, tier(is_strong), slip, message);
+        file.add_evidence(&mut finding, file.tree.statements[counted.header].span, "this loop runs over the array");
+        if let Some(element) = self.element(&loops) {
+            file.suggest(&mut finding, self.id, span, element);
+        }
+        Some(finding)
+    }
+
+    /// Returns the target with a loop variable in each open dimension, if exactly one loop fits each of them.
+    fn element(&self, loops: &[&CountedLoop<'_>]) -> Option<String> {
+        let file = self.unit.file;
+        let mut subscripts: Vec<String> = Vec::new();
+        for dimension in 0..self.rank {
+            let mut fitting = loops.iter().filter(|counted| self.unit.runs_over(counted, &self.array, dimension));
+            let text =
+                match (self.subscripts.get(dimension).and_then(Argument::expression), fitting.next(), fitting.next()) {
+                    (Some(subscript), ..) => file.text(self.id, subscript.span),
+                    (None, Some(counted), None) => file.text(counted.header, counted.variable.span),
+                    (None, ..) => return None,
+                };
+            if subscripts.contains(&text) {
+                return None;
+            }
+            subscripts.push(text);
+        }
+        let last = self.target.parts.last().filter(|_| self.part + 1 == self.target.parts.len())?;
+        let name = Span::new(span_of(self.target).start, last.name.span.end);
+        Some(format!("{}({})", file.text(self.id, name), subscripts.join(",")))
+    }
+
+    /// L002: every iteration of a loop assigns the same element.
+    fn repeated_element(&self) -> Option<Finding> {
+        let (unit, file) = (self.unit, self.unit.file);
+        let (counted, subscript, is_strong) = self.overwriting_loops().find_map(|counted| {
+            let (dimension, subscript) = self.displaced_dimension(counted)?;
+            Some((counted, subscript, self.repetition_evidence(counted, dimension)?))
+        })?;
+        let counter = file.text(counted.header, counted.variable.span);
+        let target = file.quote(self.id, span_of(self.target));
+        let message = format!("Every iteration of the loop over '{counter}' assigns the same element '{target}'");
+        let slip =
+            SlipSite { statement: self.id, span: subscript.span, label: &format!("does not depend on '{counter}'") };
+        let mut finding = file.finding(&LOOP_REPEATS_ASSIGNMENT, tier(is_strong), slip, message);
+        let label = if unit.uses_counter(counted) {
+            "this loop runs over that dimension"
+        } else {
+            "this loop never uses its variable"
+        };
+        file.add_evidence(&mut finding, file.tree.statements[counted.header].span, label);
+        if is_strong {
+            file.suggest(&mut finding, self.id, subscript.span, counter);
+        }
+        Some(finding)
+    }
+
+    /// Returns the only dimension of the target in which the variable of a loop would fit, with its subscript.
+    fn displaced_dimension(&self, counted: &CountedLoop<'_>) -> Option<(usize, &'t Expression)> {
+        let names = || self.subscripts.iter().filter_map(|item| Shifted::new(item.expression()?).name);
+        let mut fitting = self.subscripts.iter().enumerate().filter_map(|(dimension, item)| {
+            let subscript = item.expression()?;
+            let written = Shifted::new(subscript);
+            // A dimension that has a loop variable of its own is not displaced, unless that variable occurs twice.
+            let has_own_counter = written.name.is_some_and(|name| {
+                self.unit.is_active_counter(self.position, name) && names().filter(|&other| other == name).count() == 1
+            });
+            let is_bound =
+                as_name(subscript).is_some() && [counted.start, counted.limit].map(Shifted::new).contains(&written);
+            let fits =
+                self.unit.runs_over(counted, &self.array, dimension) || is_bound && !self.unit.uses_counter(counted);
+            (fits && !has_own_counter).then_some((dimension, subscript))
+        });
+        fitting.next().filter(|_| fitting.next().is_none())
+    }
+
+    /// Returns whether the evidence for L002 is strong; `None` if the repetition may have a purpose.
+    fn repetition_evidence(&self, counted: &CountedLoop<'_>, dimension: usize) -> Option<bool> {
+        let unit = self.unit;
+        let others = self.other_references(counted)?;
+        if self.may_be_read_by_callee(counted) {
+            return None;
+        }
+        if !unit.uses_counter(counted) {
+            // If the body lists the elements of the dimension one by one, the loop is only redundant.
+            let slot = |reference: &Reference| {
+                reference.parts[self.part].lists.first()?.items.get(dimension)?.expression().map(Shifted::new)
+            };
+            let is_alike =
+                |one: &&Mention<'_>| one.access == Access::Assigned && slot(one.reference) == slot(self.target);
+            let is_idle = !self.varies(counted) && !unit.has_calls(unit.body(counted.id));
+            return (is_idle && others.iter().all(is_alike)).then_some(true);
+        }
+        // The value belongs to this iteration, and the next iteration overwrites it before anything reads it.
+        let is_lost = self.varies(counted) && others.iter().all(|one| self.is_at_counter(one, counted, dimension));
+        (is_lost && self.guards(counted).is_empty()).then(|| self.is_subscript_in_value(counted) || others.is_empty())
+    }
+}

@@ -1,0 +1,48 @@
+//! The L rules: slips in loops and in single statements, found one file at a time.
+//!
+//! - *counted loop*: a DO loop with a variable and bounds; its variable is also called its *counter*;
+//! - *mention*: one reference in an executable statement, with its role there;
+//! - *form*: a hash by which expressions are compared regardless of their position.
+//!
+//! Entry point: [`findings`]. A finding with strong evidence is a warning, any other is a note. A rule stays silent
+//! where a missing declaration, a missing include file or an inactive preprocessor branch could explain the code.
+//!
+//! `file` and `unit` collect the facts; each of the other files with a `findings` function holds one or two rules.
+
+mod duplicate;
+mod file;
+mod forms;
+mod mentions;
+mod missing_subscript;
+mod overwritten;
+mod range;
+mod rules;
+mod stale;
+mod swapped;
+mod unit;
+
+pub use rules::RULES;
+
+use crate::diagnostics::Finding;
+use crate::workspace::FileView;
+use file::LoopFile;
+use range::RangeCounts;
+use unit::LoopUnit;
+
+/// Returns the findings of rules L001 to L007 in a file, in source order.
+pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
+    let file = LoopFile::new(view.tree(), view.names());
+    let ranges = RangeCounts::new(&file);
+    let mut findings = Vec::new();
+    for id in file.tree.executable_units() {
+        let unit = LoopUnit::new(&file, id);
+        findings.extend(stale::findings(&unit));
+        findings.extend(missing_subscript::findings(&unit));
+        findings.extend(range::findings(&unit, &ranges));
+        findings.extend(duplicate::findings(&unit));
+        findings.extend(overwritten::findings(&unit));
+        findings.extend(swapped::findings(&unit));
+    }
+    findings.sort_by(|left, right| (&left.location, left.rule).cmp(&(&right.location, right.rule)));
+    findings
+}

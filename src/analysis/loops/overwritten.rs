@@ -1,0 +1,149 @@
+//! L006: an array or element is assigned twice in a row, and nothing reads the first value.
+
+use super::file::{SlipSite, tier};
+use super::forms::{Shifted, designator_form, form, last_subscripts, terms, unparenthesised};
+use super::mentions::Mention;
+use super::rules::OVERWRITTEN_VALUE;
+use super::unit::{LoopUnit, span_of};
+use crate::diagnostics::Finding;
+use crate::flow::FlowPosition;
+use crate::names::{PartClass, SymbolKind};
+use crate::syntax::visit::Access;
+use crate::syntax::{Expression, ExpressionKind, StatementKind};
+use crate::values::ArrayKey;
+
+/// The maximum distance, in statements, between the two assignments.
+const MAX_DISTANCE: usize = 4;
+
+/// Returns the L006 findings of a unit.
+pub fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
+    let stores = unit.mentions.all().iter().filter(|mention| mention.access == Access::Assigned);
+    stores.filter_map(|first| finding(unit, first, overwriting_store(unit, first)?)).collect()
+}
+
+/// Returns the value of an unconditional assignment without side effects.
+fn plain_value<'t>(unit: &LoopUnit<'_, 't>, position: FlowPosition) -> Option<&'t Expression> {
+    let id = *unit.flow.statements.get(position)?;
+    let StatementKind::Assignment { value, .. } = &unit.file.tree.statements[id].kind else { return None };
+    (!unit.file.tree.is_masked(id) && !unit.has_calls(position..=position)).then_some(value)
+}
+
+/// Returns the target of a following assignment that overwrites a target before anything can read it.
+fn overwriting_store<'u, 't>(unit: &'u LoopUnit<'_, 't>, first: &Mention<'t>) -> Option<&'u Mention<'t>> {
+    let (file, flow) = (unit.file, &unit.flow);
+    plain_value(unit, first.position)?;
+    let key = ArrayKey::new(first.symbol, &first.reference.parts);
+    let second = unit.mentions.within(&key, first.position + 1..=first.position + MAX_DISTANCE).find(|next| {
+        next.access != Access::Assigned || designator_form(next.reference) == designator_form(first.reference)
+    })?;
+    let (start, end) = (flow.statements[first.position], flow.statements[second.position]);
+    let range = first.position + 1..=second.position;
+    let variable = file.resolved.symbol(first.symbol);
+    let classes = file.resolved.classify(file.tree, start, first.reference);
+    if unit.mentions.within(&key, range.clone()).any(|mention| mention.access != Access::Assigned)
+        || unit.mentions.has_parent_within(&key, range.clone())
+        || !classes.iter().any(|class| matches!(class, PartClass::Array { .. }))
+        || variable.equivalenced
+        || variable.is_volatile
+        || !matches!(variable.kind, SymbolKind::Variable)
+        || flow.control.block_of[first.position] != flow.control.block_of[second.position]
+        || file.may_hide(variable.name, start, end)
+    {
+        return None;
+    }
+    let target = span_of(first.reference);
+    let in_subscripts = |symbol| {
+        let mut mentions = unit.mentions.at(first.position).iter().skip(1);
+        mentions.any(|mention| mention.symbol == symbol && target.encloses(span_of(mention.reference)))
+    };
+    let may_alias = variable.is_pointer || variable.is_target;
+    let interferes = |mention: &Mention<'_>| {
+        let other = file.resolved.symbol(mention.symbol);
+        let is_alias = mention.symbol != first.symbol && (other.is_pointer || variable.is_pointer && other.is_target);
+        matches!(other.kind, SymbolKind::StatementFunction { .. } | SymbolKind::AssociateName { .. })
+            || may_alias && is_alias && mention.reference.parts.len() == 1
+            || mention.access == Access::Assigned
+                && mention.position != second.position
+                && in_subscripts(mention.symbol)
+    };
+    let is_transparent =
+        |at: FlowPosition| plain_value(unit, at).is_some() && !unit.mentions.at(at).iter().any(interferes);
+    (range.start().index()..=range.end().index()).map(FlowPosition::new).all(is_transparent).then_some(second)
+}
+
+fn finding(unit: &LoopUnit<'_, '_>, first: &Mention<'_>, second: &Mention<'_>) -> Option<Finding> {
+    let (file, statement) = (unit.file, unit.flow.statements[second.position]);
+    let (old, new) = (plain_value(unit, first.position)?, plain_value(unit, second.position)?);
+    if is_default(unit, first, old) || file.tree.is_from_macro(statement) {
+        return None;
+    }
+    // Authors often keep an alternative formula above the one in use. A list with a wrong slot, or one formula for two
+    // directions, has two values of the same structure.
+    let is_strong = differences(old, new).is_some_and(|found| {
+        let is_mirrored = found.leaves == 0 && found.subscripts > 1;
+        is_mirrored || found.leaves + found.subscripts > 0 && has_fixed_slot(unit, first)
+    });
+    let span = span_of(second.reference);
+    let message = format!("'{}' is assigned again before its value is used", file.quote(statement, span));
+    let slip = SlipSite { statement, span, label: "overwritten here" };
+    let mut finding = file.finding(&OVERWRITTEN_VALUE, tier(is_strong), slip, message);
+    file.add_evidence(&mut finding, unit.statement(first.position).span, "this value is never used");
+    Some(finding)
+}
+
+/// The numbers of operands in which two expressions of the same structure differ.
+#[derive(Default)]
+struct OperandDifferences {
+    /// Other names or literals.
+    leaves: usize,
+    /// The same name with other subscripts or arguments.
+    subscripts: usize,
+}
+
+/// Compares two expressions; `None` if their operators differ.
+fn differences(old: &Expression, new: &Expression) -> Option<OperandDifferences> {
+    let mut found = OperandDifferences::default();
+    let mut pending = vec![(old, new)];
+    while let Some((old, new)) = pending.pop() {
+        let (old, new) = (unparenthesised(old), unparenthesised(new));
+        match (&old.kind, &new.kind) {
+            _ if form(old) == form(new) => {}
+            (ExpressionKind::Binary(old), ExpressionKind::Binary(new))
+                if old.rest.iter().map(|(operator, _)| operator).eq(new.rest.iter().map(|(operator, _)| operator)) =>
+            {
+                pending.extend(old.operands().zip(new.operands()));
+            }
+            (ExpressionKind::Unary(_, old), ExpressionKind::Unary(_, new)) => pending.push((&**old, &**new)),
+            (ExpressionKind::Reference(old), ExpressionKind::Reference(new))
+                if old.parts.iter().map(|part| part.name.name).eq(new.parts.iter().map(|part| part.name.name)) =>
+            {
+                found.subscripts += 1;
+            }
+            (ExpressionKind::Reference(_), ExpressionKind::Reference(_))
+            | (ExpressionKind::Literal(_), ExpressionKind::Literal(_)) => found.leaves += 1,
+            _ => return None,
+        }
+    }
+    Some(found)
+}
+
+/// Tests whether a value is a constant, which a program may assign as a precaution.
+fn is_default(unit: &LoopUnit<'_, '_>, target: &Mention<'_>, value: &Expression) -> bool {
+    let is_constant = |mention: &Mention<'_>| {
+        !matches!(
+            unit.file.resolved.symbol(mention.symbol).kind,
+            SymbolKind::Variable | SymbolKind::AssociateName { .. }
+        )
+    };
+    let mut in_value =
+        unit.mentions.at(target.position).iter().filter(|one| value.span.encloses(span_of(one.reference)));
+    matches!(terms(value)[..], [(_, Expression { kind: ExpressionKind::Literal(_), .. })]) || in_value.all(is_constant)
+}
+
+/// Tests whether a target has a constant subscript.
+fn has_fixed_slot(unit: &LoopUnit<'_, '_>, target: &Mention<'_>) -> bool {
+    let (file, id) = (unit.file, unit.flow.statements[target.position]);
+    let items = last_subscripts(target.reference).map_or(&[][..], |(_, items)| items);
+    let mut subscripts = items.iter().filter_map(|item| item.expression());
+    subscripts.any(|one| Shifted::new(one).base.is_none() || file.resolved.constant(file.tree, id, one).is_some())
+}

@@ -1,0 +1,154 @@
+//! L004: the range of a DO loop is reversed, has its step in the wrong place, or has one point.
+
+use rustc_hash::FxHashMap;
+
+use super::file::{LoopFile, SlipSite, WrittenRange, tier};
+use super::forms::{ExpressionForm, Shifted, as_name};
+use super::mentions::{MentionContext, SubscriptSite};
+use super::rules::SUSPICIOUS_LOOP_RANGE;
+use super::unit::{CountedLoop, LoopUnit};
+use crate::diagnostics::Finding;
+use crate::diagnostics::counts::counted as counted_noun;
+use crate::source::Span;
+use crate::syntax::visit::Access;
+use crate::syntax::{DoControl, StatementKind};
+use crate::values::ArrayKey;
+
+/// The largest literal that counts as the low end of a range.
+const MAX_LOW_END: i64 = 2;
+/// The maximum number of references that are examined for a loop with one iteration.
+const MAX_REFERENCES: usize = 64;
+
+/// How often each pair of bases is the lower and the upper end of a loop or a dimension in a file.
+pub struct RangeCounts(FxHashMap<(Option<ExpressionForm>, Option<ExpressionForm>), usize>);
+
+impl RangeCounts {
+    /// Counts the ranges of a file.
+    pub fn new(file: &LoopFile<'_>) -> Self {
+        let loops = file.tree.statements.iter().filter_map(|statement| {
+            let StatementKind::Do { control: DoControl::Counted { lower, upper, step, .. }, .. } = &statement.kind
+            else {
+                return None;
+            };
+            let step = step.as_deref().map_or(Shifted::literal(1), Shifted::new);
+            step.base.is_none().then(|| ascending((Shifted::new(lower), Shifted::new(upper)), step.offset))
+        });
+        let mut counts = FxHashMap::default();
+        for (low, high) in loops.chain(file.all_bounds()) {
+            *counts.entry((low.base, high.base)).or_default() += 1;
+        }
+        RangeCounts(counts)
+    }
+
+    fn count(&self, low: Shifted, high: Shifted) -> usize {
+        self.0.get(&(low.base, high.base)).copied().unwrap_or(0)
+    }
+}
+
+/// Returns the bounds of a loop in the order in which the loop is not empty.
+fn ascending((start, limit): WrittenRange, step: i64) -> WrittenRange {
+    if step < 0 { (limit, start) } else { (start, limit) }
+}
+
+/// Returns the L004 findings of a unit.
+pub fn findings(unit: &LoopUnit<'_, '_>, counts: &RangeCounts) -> Vec<Finding> {
+    let written = unit.counted_loops().filter(|counted| !unit.file.tree.is_from_macro(counted.header));
+    let check = |counted| {
+        misplaced_step(unit, counted)
+            .or_else(|| reversed(unit, counted, counts))
+            .or_else(|| single_point(unit, counted))
+    };
+    written.filter_map(check).collect()
+}
+
+fn range_span(counted: &CountedLoop<'_>) -> Span {
+    Span::new(counted.start.span.start, counted.step.unwrap_or(counted.limit).span.end)
+}
+
+/// Finds `do k = n, -1, 1`.
+fn misplaced_step(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>) -> Option<Finding> {
+    let (file, id, step) = (unit.file, counted.header, counted.step?);
+    let start = Shifted::new(counted.start);
+    let is_size = start.name.is_some() || start.base.is_none() && start.offset > 0;
+    if !is_size || Shifted::new(counted.limit) != Shifted::literal(-1) || Shifted::new(step) != Shifted::literal(1) {
+        return None;
+    }
+    let slip = SlipSite { statement: id, span: range_span(counted), label: "counts up to -1" };
+    let message = "The step and the last value of the loop seem to be exchanged".to_owned();
+    let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, tier(true), slip, message);
+    file.suggest(&mut finding, id, range_span(counted), format!("{}, 1, -1", file.text(id, counted.start.span)));
+    Some(finding)
+}
+
+/// Finds `do k = n, 1` and `do k = 1, n, -1`.
+fn reversed(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>, counts: &RangeCounts) -> Option<Finding> {
+    let (file, id) = (unit.file, counted.header);
+    let step = counted.step.map_or(Shifted::literal(1), Shifted::new);
+    let (low, high) = ascending((Shifted::new(counted.start), Shifted::new(counted.limit)), step.offset);
+    let position = unit.flow.loops.loops[counted.id].first;
+    let is_counter = |bound: Shifted| bound.name.is_some_and(|name| unit.is_active_counter(position, name));
+    if step.base.is_some() || is_counter(low) || is_counter(high) {
+        return None;
+    }
+    let (opposite, alike) = (counts.count(high, low), counts.count(low, high));
+    let is_strong = match (low.base, high.base) {
+        // An empty literal range, as in `do i = 1, 0`, is also a way to disable a loop.
+        _ if low.base == high.base && low.offset > high.offset => low.base.is_none() && high.offset > 0,
+        _ if low.base == high.base || low.offset > 0 || high.offset < 0 => return None,
+        (Some(_), None) if high.offset <= MAX_LOW_END && opposite >= alike => true,
+        (Some(_), None) if high.offset == 1 && low.name.is_some() && opposite == 0 => false,
+        (Some(_), Some(_)) if opposite >= 3 * alike => true,
+        _ => return None,
+    };
+    let (start, limit) = (file.text(id, counted.start.span), file.text(id, counted.limit.span));
+    let (direction, label) =
+        if step.offset < 0 { ("down", "the step is negative") } else { ("up", "the step is positive") };
+    let message = format!("The loop counts {direction} from '{start}' to '{limit}', so its body is probably skipped");
+    let slip = SlipSite { statement: id, span: range_span(counted), label };
+    let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, tier(is_strong), slip, message);
+    if low.base != high.base && opposite > 0 {
+        finding.remark(format!(
+            "These bounds have the opposite order in {} of this file",
+            counted_noun(opposite, "other range")
+        ));
+    }
+    if counted.step.is_none() {
+        file.suggest(&mut finding, id, range_span(counted), format!("{start}, {limit}, -1"));
+    }
+    Some(finding)
+}
+
+/// Finds `do j = je, je` where the loop is the only place that fills an array with a longer dimension.
+///
+/// A loop over one boundary row is common, but then the unit also treats the other rows, or copies from them.
+fn single_point(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>) -> Option<Finding> {
+    let (file, id, bound) = (unit.file, counted.header, Shifted::new(counted.start));
+    if as_name(counted.start).is_none() || bound != Shifted::new(counted.limit) {
+        return None;
+    }
+    let body = unit.body(counted.id);
+    let counter = ArrayKey { symbol: counted.symbol, components: Vec::new() };
+    let fills_one_row = |site: &SubscriptSite<'_>| {
+        let key = site.key();
+        let mut all = unit.mentions.within(&key, unit.all_positions());
+        file.bounds(&key, site.dimension)
+            .is_some_and(|(lower, upper)| lower != upper && [lower, upper].contains(&bound))
+            && all
+                .by_ref()
+                .take(MAX_REFERENCES)
+                .all(|one| body.contains(&one.position) == (one.access == Access::Assigned))
+            && all.next().is_none()
+    };
+    let is_strong = unit
+        .mentions
+        .within(&counter, body.clone())
+        .take(MAX_REFERENCES)
+        .any(|mention| matches!(&mention.context, MentionContext::Subscript(site) if fills_one_row(site)));
+    let message = format!("The loop starts and ends at '{}'", file.quote(id, counted.start.span));
+    let slip = SlipSite { statement: id, span: range_span(counted), label: "only one iteration" };
+    let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, tier(is_strong), slip, message);
+    if is_strong {
+        finding.remark("No other statement of this unit assigns the rest of the array that the loop fills");
+    }
+    Some(finding)
+}

@@ -1,0 +1,304 @@
+//! L001: a subscript is the variable of a finished loop, or a variable that nothing has set.
+//!
+//! A read is *stale* if every definition that reaches it is the DO statement of a loop that ran to its end. Programs
+//! also use that final value on purpose, so all stale reads of one loop's variable are judged together.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use rustc_hash::FxHashSet;
+
+use super::file::{SlipSite, tier};
+use super::forms::{Shifted, as_name};
+use super::mentions::{Mention, MentionContext, SubscriptSite};
+use super::rules::STALE_LOOP_VARIABLE;
+use super::unit::{CountedLoop, LoopUnit, is_read, span_of};
+use crate::diagnostics::{Finding, Severity};
+use crate::flow::{DefinitionKind, FlowPosition};
+use crate::limits;
+use crate::names::SymbolId;
+use crate::syntax::visit::{Access, walk_references};
+use crate::syntax::{Name, StatementKind};
+use crate::values::ArrayKey;
+
+/// The maximum number of reaching definitions that are examined for one read.
+const MAX_DEFINITIONS: usize = 64;
+/// The maximum number of further statements that a finding points at.
+const MAX_LISTED: usize = 8;
+/// The maximum distance, in statements, between a loop and a statement that completes its work.
+const MAX_EPILOGUE: usize = 20;
+
+/// The source of a value that the program probably did not mean to read.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum StaleSource {
+    /// No definition reaches the read.
+    Unset,
+    /// The position of the DO statement of the last finished loop.
+    Loop(FlowPosition),
+}
+
+/// Returns the L001 findings of a unit.
+pub fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
+    // ENTRY adds paths that the flow graph lacks.
+    if unit.flow.statements.indices().any(|at| matches!(unit.statement(at).kind, StatementKind::Entry { .. })) {
+        return Vec::new();
+    }
+    let counters: FxHashSet<SymbolId> = unit.counted_loops().map(|counted| counted.symbol).collect();
+    let initialised = initialised_by_data(unit);
+    let mut groups: BTreeMap<(SymbolId, StaleSource), Vec<Mention<'_>>> = BTreeMap::new();
+    for (index, used) in unit.flow.effects.uses.iter().enumerate() {
+        let symbol = unit.flow.effects.variables.symbol(used.variable);
+        let is_candidate = counters.contains(&symbol) || unit.flow.values.of_use[index].is_none();
+        if is_candidate && let Some(source) = stale_source(unit, index, symbol, initialised.contains(&symbol)) {
+            let key = ArrayKey { symbol, components: Vec::new() };
+            let reads = unit.mentions.within(&key, used.position..=used.position).filter(|mention| is_read(mention));
+            groups.entry((symbol, source)).or_default().extend(reads);
+        }
+    }
+    // Several undeclared names without a value suggest a fragment of code that gets its declarations from elsewhere.
+    let is_foreign = |&(symbol, source): &(SymbolId, StaleSource)| {
+        source == StaleSource::Unset
+            && unit.file.resolved.symbol(symbol).declared.is_none()
+            && !counters.contains(&symbol)
+    };
+    if groups.keys().filter(|key| is_foreign(key)).count() > 1 {
+        groups.retain(|key, _| !is_foreign(key));
+    }
+    let report = |((_, source), reads): ((SymbolId, StaleSource), Vec<Mention<'_>>)| match source {
+        StaleSource::Unset => unset_finding(unit, &reads),
+        StaleSource::Loop(header) => stale_finding(unit, unit.loop_at(header)?, &reads),
+    };
+    let mut findings: Vec<Finding> = groups.into_iter().filter_map(report).collect();
+    // A statement outside a whole loop nest has several stale subscripts, but one cause.
+    findings
+        .sort_by_cached_key(|finding| (finding.location.clone(), Reverse(finding.severity), finding.suspect().clone()));
+    findings.dedup_by(|next, first| {
+        let is_same_statement = next.location == first.location;
+        if is_same_statement {
+            first.cite(next.suspect().clone(), "this variable has no valid value either");
+            first.suggestions.clear();
+            first.help = None;
+        }
+        is_same_statement
+    });
+    findings
+}
+
+/// Returns the variables that DATA statements initialise.
+fn initialised_by_data(unit: &LoopUnit<'_, '_>) -> FxHashSet<SymbolId> {
+    let (tree, mut symbols) = (unit.file.tree, FxHashSet::default());
+    for &id in unit.flow.statements.iter().filter(|&&id| matches!(tree.statements[id].kind, StatementKind::Data(_))) {
+        walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
+            let first = reference.parts.first().filter(|_| access == Access::Initialized);
+            symbols.extend(first.and_then(|first| unit.file.resolved.symbol_at(id, first.name.name)));
+        });
+    }
+    symbols
+}
+
+/// Returns the source of the value that a use reads, unless the program may have chosen that value.
+fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_data: bool) -> Option<StaleSource> {
+    let (flow, variable) = (&unit.flow, unit.file.resolved.symbol(symbol));
+    let position = flow.effects.uses[index].position;
+    if unit.is_active_counter(position, variable.name) || !unit.is_reachable(position) {
+        return None;
+    }
+    // In `read (*, *) k, a(k)`, the statement sets the subscript before it uses it.
+    if unit.mentions.at(position).iter().any(|mention| mention.symbol == symbol && mention.access == Access::Input) {
+        return None;
+    }
+    let has_entry_value = has_data || variable.is_dummy || variable.is_saved || !unit.is_private(symbol);
+    if has_entry_value && flow.values.of_use[index].is_none() {
+        return None;
+    }
+    let mut headers = Vec::new();
+    let Some(definitions) = flow.reaching_at_most(index, MAX_DEFINITIONS) else {
+        limits::report!(MAX_DEFINITIONS);
+        return None;
+    };
+    for reaching in definitions {
+        let definition = flow.effects.definitions[reaching.definition];
+        // A procedure must not change the variable of an active loop.
+        let is_call = matches!(definition.kind, DefinitionKind::Called | DefinitionKind::Passed);
+        if is_call && unit.is_active_counter(definition.position, variable.name) {
+            continue;
+        }
+        let counted = unit.loop_at(definition.position).filter(|counted| counted.symbol == symbol)?;
+        if unit.is_left_early(counted.id) || !matches!(counted.increment, Some(1 | -1)) {
+            return None;
+        }
+        headers.push(definition.position);
+    }
+    let last = headers.iter().copied().filter(|&header| header < position).max();
+    let first = headers.iter().copied().filter(|&header| header < position).min();
+    if has_entry_value && flow.may_be_entered_with(index)
+        || !unit.is_private(symbol) && unit.has_calls(first?..=position)
+    {
+        return None;
+    }
+    // Inside a loop, a later statement of the previous iteration may have set the variable.
+    let end = flow.loops.chain(flow.loops.innermost(position)).last().map_or(position, |id| flow.loops.loops[id].end);
+    let (from, to) = last.map_or((FlowPosition::new(0), end), |header| (header, position));
+    if unit.file.may_hide(variable.name, flow.statements[from], flow.statements[to]) {
+        return None;
+    }
+    Some(last.map_or(StaleSource::Unset, StaleSource::Loop))
+}
+
+fn subscript_site<'t>(read: &Mention<'t>) -> Option<SubscriptSite<'t>> {
+    if let MentionContext::Subscript(site) = read.context { Some(site) } else { None }
+}
+
+/// Returns the constant that a subscript adds to a variable, if the subscript has the form `k + constant`.
+fn subscript_offset(read: &Mention<'_>) -> Option<i64> {
+    let subscript = Shifted::new(subscript_site(read)?.subscript.expression()?);
+    subscript.name.map(|_| subscript.offset)
+}
+
+fn unset_finding(unit: &LoopUnit<'_, '_>, reads: &[Mention<'_>]) -> Option<Finding> {
+    let suspects: Vec<&Mention<'_>> = reads.iter().filter(|read| subscript_site(read).is_some()).collect();
+    let first = suspects.first()?;
+    let (statement, span) = (unit.flow.statements[first.position], span_of(first.reference));
+    let message = format!("'{}' is used as a subscript before it is set", unit.file.quote(statement, span));
+    let slip = SlipSite { statement, span, label: "no loop or assignment gives it a value" };
+    let is_strong = suspects.iter().any(|read| !is_output(unit, read));
+    let mut finding = unit.file.finding(&STALE_LOOP_VARIABLE, tier(is_strong), slip, message);
+    complete(unit, &mut finding, &suspects);
+    Some(finding)
+}
+
+fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Mention<'_>]) -> Option<Finding> {
+    let step = finished.increment?;
+    // The statement is in a new loop whose variable belongs in this subscript.
+    let is_misplaced =
+        |read: &&Mention<'_>| intended_counter(unit, read).is_some_and(|intended| intended.header > finished.header);
+    // `a(k - 1)` after an ascending loop is the element of the last iteration.
+    let is_suspect = |read: &&Mention<'_>| match subscript_offset(read) {
+        Some(offset) => offset.signum() != -step || is_misplaced(read),
+        None => is_own_limit(unit, read) || replaces_counter(unit, read),
+    };
+    let suspects: Vec<&Mention<'_>> = reads.iter().filter(is_suspect).collect();
+    let outside = suspects.iter().find(|read| is_out_of_bounds(unit, finished, read));
+    let first = *suspects.first()?;
+    let is_strong = outside.is_some()
+        || suspects.iter().any(is_misplaced)
+        || !is_epilogue(unit, finished, reads) && suspects.iter().any(|read| !is_output(unit, read));
+
+    let (file, statement, span) = (unit.file, unit.flow.statements[first.position], span_of(first.reference));
+    let name = file.quote(statement, span);
+    let side = if step > 0 { "above" } else { "below" };
+    let label = format!("'{name}' is one {side} '{}' here", file.quote(finished.header, finished.limit.span));
+    let message = format!("Loop variable '{name}' is used after its loop has ended");
+    let slip = SlipSite { statement, span, label: &label };
+    let mut finding = file.finding(&STALE_LOOP_VARIABLE, tier(is_strong), slip, message);
+    file.add_evidence(&mut finding, file.tree.statements[finished.header].span, "this loop sets it last");
+    if let Some((read, site)) = outside.and_then(|read| Some((read, subscript_site(read)?))) {
+        let element = file.quote(unit.flow.statements[read.position], span_of(site.array));
+        finding.remark(format!("'{element}' is outside the bounds of the array"));
+    }
+    complete(unit, &mut finding, &suspects);
+    Some(finding)
+}
+
+/// Adds the other statements with the same slip, and the replacement if there is exactly one.
+fn complete(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[&Mention<'_>]) {
+    let others: Vec<_> = suspects.chunk_by(|one, next| one.position == next.position).skip(1).collect();
+    for reads in others.iter().take(MAX_LISTED) {
+        unit.file.add_evidence(finding, span_of(reads[0].reference), "also used here");
+    }
+    if others.len() > MAX_LISTED {
+        finding.remark(format!("{} more statements use the same value", others.len() - MAX_LISTED));
+    }
+    if let [read] = suspects
+        && finding.severity > Severity::Note
+        && let Some(counted) = intended_counter(unit, read)
+    {
+        let replacement = unit.file.text(counted.header, counted.variable.span);
+        unit.file.suggest(finding, unit.flow.statements[read.position], span_of(read.reference), replacement);
+    }
+}
+
+/// Returns the only loop around a subscript that runs over its dimension and is missing from the array reference.
+fn intended_counter<'u, 't>(unit: &'u LoopUnit<'_, 't>, read: &Mention<'_>) -> Option<&'u CountedLoop<'t>> {
+    let site = subscript_site(read)?;
+    let mut candidates = unit.loops_around(read.position).filter(|counted| {
+        !has_subscript(&site, counted.variable.name) && unit.runs_over(counted, &site.key(), site.dimension)
+    });
+    candidates.next().filter(|_| candidates.next().is_none())
+}
+
+fn has_subscript(site: &SubscriptSite<'_>, name: Name) -> bool {
+    let items = site.array.parts[site.part].lists.iter().flat_map(|list| &list.items);
+    items.filter_map(|item| item.expression()).any(|subscript| Shifted::new(subscript).name == Some(name))
+}
+
+/// Tests whether the final value of a loop variable lies outside the declared bounds of the array that it subscripts.
+fn is_out_of_bounds(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_>) -> bool {
+    let excess = || {
+        let (site, offset, limit) = (subscript_site(read)?, subscript_offset(read)?, Shifted::new(finished.limit));
+        let (lower, upper) = unit.file.bounds(&site.key(), site.dimension)?;
+        if finished.increment? > 0 {
+            limit.distance_from(upper)?.checked_add(offset)
+        } else {
+            lower.distance_from(limit)?.checked_sub(offset)
+        }
+    };
+    excess().is_some_and(|excess| excess >= 0)
+}
+
+/// Tests whether the statements after a loop plausibly treat the next element on purpose: the loop stops short, a
+/// statement assigns the next element, or the program uses the final value as a number or a size.
+fn is_epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Mention<'_>]) -> bool {
+    let (limit, end) = (Shifted::new(finished.limit), unit.flow.loops.loops[finished.id].end);
+    let stops_short = match finished.increment {
+        Some(1) => limit.base.is_some() && limit.offset < 0,
+        _ => limit.offset > i64::from(limit.base.is_none()),
+    };
+    let next = Shifted { offset: limit.offset.saturating_add(finished.increment.unwrap_or(0)), ..limit };
+    let continues = |read: &Mention<'_>| {
+        let kind = &unit.statement(read.position).kind;
+        let StatementKind::Assignment { target, .. } = kind else {
+            return matches!(kind, StatementKind::Allocate { .. });
+        };
+        let is_filled = |site: SubscriptSite<'_>| {
+            let key = site.key();
+            let mut in_loop = unit.mentions.within(&key, unit.body(finished.id));
+            std::ptr::eq(target, site.array) && in_loop.any(|one| one.access == Access::Assigned)
+        };
+        let mut subscripts = target.arguments().filter_map(|item| item.expression());
+        subscript_site(read).is_some_and(is_filled) || subscripts.any(|subscript| Shifted::new(subscript) == next)
+    };
+    let is_copied = |read: &Mention<'_>| {
+        matches!(read.context, MentionContext::Value)
+            && !is_output(unit, read)
+            && !is_own_limit(unit, read)
+            && !replaces_counter(unit, read)
+    };
+    let mut nearby = reads.iter().take_while(|read| read.position <= end + MAX_EPILOGUE);
+    nearby.any(|read| stops_short || continues(read) || is_copied(read))
+}
+
+/// Tests whether a read is in an input/output statement. A stale value there seldom changes a result.
+fn is_output(unit: &LoopUnit<'_, '_>, read: &Mention<'_>) -> bool {
+    matches!(&unit.statement(read.position).kind, StatementKind::InputOutput(io) if !io.operation.is_input())
+}
+
+/// Tests whether a read is the limit of a new loop over the same variable, as in `do i = is, i`.
+fn is_own_limit(unit: &LoopUnit<'_, '_>, read: &Mention<'_>) -> bool {
+    let is_own = |counted: &CountedLoop<'_>| as_name(counted.limit) == Some(counted.variable.name);
+    unit.loop_at(read.position).is_some_and(|counted| counted.symbol == read.symbol && is_own(counted))
+}
+
+/// Tests whether a read seems to take the place of the innermost loop variable, as in `y(j) = real(i)*dy`: the loop
+/// variable occurs in the target of the assignment but not in its value.
+fn replaces_counter(unit: &LoopUnit<'_, '_>, read: &Mention<'_>) -> bool {
+    let StatementKind::Assignment { value, .. } = &unit.statement(read.position).kind else { return false };
+    let Some(counted) = unit.loops_around(read.position).next() else { return false };
+    let in_value = |mention: &Mention<'_>| value.span.encloses(span_of(mention.reference));
+    let mut counters = unit.mentions.at(read.position).iter().filter(|one| one.symbol == counted.symbol).peekable();
+    matches!(read.context, MentionContext::Value)
+        && in_value(read)
+        && as_name(value).is_none()
+        && counters.peek().is_some()
+        && !counters.any(in_value)
+}

@@ -1,0 +1,176 @@
+//! L007: actual arguments are named like each other's dummy arguments.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::file::{LoopFile, SlipSite, tier};
+use super::forms::{as_name, as_reference};
+use super::mentions::Mention;
+use super::rules::SWAPPED_ARGUMENTS;
+use super::unit::LoopUnit;
+use crate::diagnostics::Finding;
+use crate::names::SymbolId;
+use crate::procedures::ProcedureLocation;
+use crate::source::Span;
+use crate::syntax::visit::{walk_expressions, walk_references};
+use crate::syntax::{Argument, BinaryOperator, Expression, ExpressionKind, StatementId, declarative};
+
+/// Sets of words that mark roles which a caller may exchange on purpose: axes, directions and buffers.
+const EXCHANGEABLE: &[&[&str]] = &[
+    &["x", "y", "z"],
+    &["i", "j", "k"],
+    &["u", "v", "w"],
+    &["a", "b"],
+    &["l", "r"],
+    &["m", "n", "p"],
+    &["row", "col"],
+    &["lon", "lat"],
+    &["old", "new"],
+    &["in", "out"],
+    &["src", "dst", "dest", "source", "target"],
+    &["from", "to"],
+    &["send", "recv"],
+    &["left", "right"],
+    &["start", "begin", "end"],
+];
+
+/// A call of a procedure whose dummy arguments are known.
+struct NamedCall<'t> {
+    statement: StatementId,
+    callee: SymbolId,
+    dummies: Vec<&'t str>,
+    /// The arguments without keywords.
+    arguments: Vec<&'t Argument>,
+    /// For each of these arguments, the position of the dummy argument that has its name.
+    namesakes: Vec<Option<usize>>,
+}
+
+/// Returns the L007 findings of a unit.
+pub fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
+    let calls: Vec<NamedCall<'_>> =
+        unit.mentions.all().iter().filter_map(|mention| named_call(unit, mention)).collect();
+    // A unit that also passes an argument in its own position exchanges it on purpose, as with alternating buffers.
+    let mut in_place = FxHashSet::default();
+    for call in &calls {
+        let matching = (0..call.arguments.len()).filter(|&index| call.namesakes[index] == Some(index));
+        in_place.extend(matching.map(|index| (call.callee, index)));
+    }
+    let report = |call: &NamedCall<'_>| {
+        let pairs = swapped_pairs(unit.file, call);
+        let &(left, right) = pairs.first()?;
+        let is_deliberate = in_place.contains(&(call.callee, left)) || is_symmetric(unit.file, call, left, right);
+        (!is_deliberate).then(|| finding(unit.file, call, &pairs))
+    };
+    calls.iter().filter_map(report).collect()
+}
+
+fn named_call<'t>(unit: &LoopUnit<'_, 't>, mention: &Mention<'t>) -> Option<NamedCall<'t>> {
+    let file = unit.file;
+    let [part] = mention.reference.parts.as_slice() else { return None };
+    let items = &part.lists.first().filter(|list| list.items.len() > 1)?.items;
+    let callee = file.resolved.symbol(mention.symbol);
+    let dummies: Vec<&str> = match callee.kind.interface() {
+        Some(interface) => interface.dummies.iter().map(|dummy| dummy.name.as_str()).collect(),
+        None => file.procedures.dummies_of(mention.symbol)?.into_iter().map(|(name, _)| name).collect(),
+    };
+    let is_recursive = file.tree.unit_name(unit.flow.unit) == Some(callee.name);
+    if is_recursive || items.len() > dummies.len() {
+        return None;
+    }
+    let positions: FxHashMap<&str, usize> = dummies.iter().copied().zip(0..).collect();
+    let arguments: Vec<&Argument> = items.iter().take_while(|item| item.keyword.is_none()).collect();
+    let namesake = |argument: &&Argument| {
+        let name = as_reference(argument.expression()?)?.parts.last()?.name.name;
+        positions.get(file.tree.names.text(name)).copied()
+    };
+    let namesakes = arguments.iter().map(namesake).collect();
+    let statement = unit.flow.statements[mention.position];
+    Some(NamedCall { statement, callee: mention.symbol, dummies, arguments, namesakes })
+}
+
+/// Returns the pairs of positions whose arguments have one type and each other's names.
+fn swapped_pairs(file: &LoopFile<'_>, call: &NamedCall<'_>) -> Vec<(usize, usize)> {
+    let type_of = |index: usize| {
+        let reference = as_reference(call.arguments[index].expression()?)?;
+        Some(file.resolved.type_of(file.tree, call.statement, reference)?.base)
+    };
+    let partner = |(left, &right): (usize, &Option<usize>)| {
+        let right = right.filter(|&right| right > left && call.namesakes.get(right) == Some(&Some(left)))?;
+        let is_meaningful = call.dummies[left].len() > 1 && call.dummies[right].len() > 1;
+        // A type is unknown if a module is missing, but the compiler has then checked the interface.
+        let is_one_type = type_of(left).zip(type_of(right)).is_none_or(|(left, right)| left == right);
+        (is_meaningful && is_one_type).then_some((left, right))
+    };
+    call.namesakes.iter().enumerate().filter_map(partner).collect()
+}
+
+/// Tests whether two names denote roles that a caller may exchange on purpose, such as `nx` and `ny`, `p1` and `p2`, or
+/// `field` and `field_in`. Very short names say too little about their roles.
+fn are_exchangeable(left: &str, right: &str) -> bool {
+    let without_digits = |name: &str| name.replace(|letter: char| letter.is_ascii_digit(), "");
+    let renames = |from: &str, to: &str| {
+        left.match_indices(from).any(|(at, _)| right == format!("{}{to}{}", &left[..at], &left[at + from.len()..]))
+    };
+    left.len().max(right.len()) <= 2
+        || without_digits(left) == without_digits(right)
+        || left.contains(right)
+        || right.contains(left)
+        || EXCHANGEABLE.iter().any(|words| words.iter().any(|from| words.iter().any(|to| renames(from, to))))
+}
+
+/// Tests whether a procedure of this file uses two dummy arguments only together, in commutative operations.
+fn is_symmetric(file: &LoopFile<'_>, call: &NamedCall<'_>, left: usize, right: usize) -> bool {
+    let Some(ProcedureLocation::Here(callee)) = file.procedures.location(call.callee) else { return false };
+    let names = &file.tree.names;
+    let pair = [call.dummies[left], call.dummies[right]].map(|dummy| names.get(dummy));
+    let (mut uses, mut commuting) = (0, 0);
+    for kind in file.procedures.statements(callee).iter().map(|&id| &file.tree.statements[id].kind) {
+        if matches!(kind, declarative!()) {
+            continue;
+        }
+        walk_references(names, kind, &mut |reference, _| {
+            uses += usize::from(pair.contains(&reference.parts.first().map(|part| part.name.name)));
+        });
+        walk_expressions(names, kind, &mut |expression| {
+            let operands: Vec<_> = commutative_operands(file, expression).into_iter().map(as_name).collect();
+            commuting += if pair.iter().all(|name| operands.contains(name)) { 2 } else { 0 };
+        });
+    }
+    uses == commuting
+}
+
+/// Returns the operands that may be reordered in a sum, a product, MIN or MAX.
+fn commutative_operands<'e>(file: &LoopFile<'_>, expression: &'e Expression) -> Vec<&'e Expression> {
+    if let ExpressionKind::Binary(operations) = &expression.kind {
+        let commutes = |operator: &BinaryOperator| matches!(operator, BinaryOperator::Add | BinaryOperator::Multiply);
+        let rest = operations.rest.iter().filter(|(operator, _)| commutes(operator)).map(|(_, operand)| operand);
+        return std::iter::once(&operations.first).chain(rest).collect();
+    }
+    let ExpressionKind::Reference(reference) = &expression.kind else { return Vec::new() };
+    let is_extremum = reference.parts.iter().all(|part| matches!(file.tree.names.text(part.name.name), "min" | "max"));
+    reference.arguments().filter(|_| is_extremum).filter_map(Argument::expression).collect()
+}
+
+fn finding(file: &LoopFile<'_>, call: &NamedCall<'_>, pairs: &[(usize, usize)]) -> Finding {
+    let (id, (left, right)) = (call.statement, pairs[0]);
+    let (first, second) = (call.arguments[left].span, call.arguments[right].span);
+    // Several exchanged pairs are a transposition or a reversal.
+    let is_strong = pairs.len() == 1 && !are_exchangeable(call.dummies[left], call.dummies[right]);
+    let callee = file.tree.names.text(file.resolved.symbol(call.callee).name);
+    let message = format!(
+        "Arguments '{}' and '{}' of '{callee}' seem to be swapped",
+        file.quote(id, first),
+        file.quote(id, second)
+    );
+    let slip = SlipSite { statement: id, span: first, label: &format!("passed as '{}'", call.dummies[left]) };
+    let mut finding = file.finding(&SWAPPED_ARGUMENTS, tier(is_strong), slip, message);
+    file.add_evidence(&mut finding, second, format!("passed as '{}'", call.dummies[right]));
+    let both = Span::new(first.start, second.end);
+    let location = file.location(both);
+    if pairs.len() == 1 && location.start.line == location.end.line {
+        let between = String::from_utf8_lossy(file.tree.source.texts.bytes(Span::new(first.end, second.start)));
+        file.suggest(&mut finding, id, both, format!("{}{between}{}", file.text(id, second), file.text(id, first)));
+    } else {
+        finding.help("Exchange the arguments, or pass them with keywords if the order is intended");
+    }
+    finding
+}

@@ -1,0 +1,243 @@
+//! A program unit with its flow, its references and its counted loops.
+
+use std::cell::OnceCell;
+use std::ops::RangeInclusive;
+
+use fixedbitset::FixedBitSet;
+use oxc_index::IndexVec;
+use rustc_hash::FxHashSet;
+
+use super::file::LoopFile;
+use super::forms::Shifted;
+use super::mentions::{Mention, MentionContext, Mentions};
+use crate::flow::{
+    BlockId, Definition, DefinitionKind, Effects, FlowPosition, LoopId, UnitFlow, Use, canonical, unit_flow,
+};
+use crate::names::{PartClass, SymbolId};
+use crate::source::Span;
+use crate::syntax::visit::Access;
+use crate::syntax::{
+    DoControl, Expression, Identifier, Intent, Name, Part, Reference, Statement, StatementId, StatementKind, UnitId,
+};
+use crate::values::ArrayKey;
+
+/// A DO loop with a variable and bounds.
+#[derive(Clone, Copy, Debug)]
+pub struct CountedLoop<'t> {
+    pub id: LoopId,
+    pub header: StatementId,
+    pub variable: Identifier,
+    pub symbol: SymbolId,
+    /// The first value of the variable.
+    pub start: &'t Expression,
+    /// The bound at which the loop ends.
+    pub limit: &'t Expression,
+    /// The step as written.
+    pub step: Option<&'t Expression>,
+    /// The value of the step, if it is constant.
+    pub increment: Option<i64>,
+}
+
+/// A unit under analysis.
+pub struct LoopUnit<'f, 't> {
+    pub file: &'f LoopFile<'t>,
+    /// The flow. Its uses are all reads of integer variables, and nothing else.
+    pub flow: UnitFlow,
+    pub mentions: Mentions<'t>,
+    counted: IndexVec<LoopId, Option<CountedLoop<'t>>>,
+    /// The loops that EXIT, CYCLE or GO TO may leave before their last iteration.
+    left_early: FixedBitSet,
+    reachable: FixedBitSet,
+    /// Whether the unit contains procedures, which can access its variables.
+    pub has_internal: bool,
+    /// Each array and dimension with the names that subscript it.
+    subscripts: OnceCell<FxHashSet<(ArrayKey, usize, Name)>>,
+}
+
+impl<'f, 't> LoopUnit<'f, 't> {
+    /// Analyses an executable unit.
+    pub fn new(file: &'f LoopFile<'t>, unit: UnitId) -> Self {
+        let statements = file.procedures.statements(unit);
+        let mentions = Mentions::new(file.tree, file.resolved, statements);
+        let effects = integer_effects(file, unit, &mentions);
+        let flow = unit_flow(file.tree, file.resolved, unit, statements.to_vec(), effects);
+        let counted = flow.loops.loops.indices().map(|id| counted_loop(file, &flow, id)).collect();
+        let (left_early, reachable) = (loops_left_early(&flow), reachable_blocks(&flow));
+        let has_internal = file.tree.units[unit].contains.is_some();
+        LoopUnit { file, flow, mentions, counted, left_early, reachable, has_internal, subscripts: OnceCell::new() }
+    }
+
+    /// Returns the statement at a position.
+    pub fn statement(&self, position: FlowPosition) -> &'t Statement {
+        &self.file.tree.statements[self.flow.statements[position]]
+    }
+
+    /// Returns the positions of all statements.
+    pub fn all_positions(&self) -> RangeInclusive<FlowPosition> {
+        FlowPosition::new(0)..=FlowPosition::new(self.flow.statements.len().saturating_sub(1))
+    }
+
+    /// Returns the positions of the statements of a loop after its header.
+    pub fn body(&self, id: LoopId) -> RangeInclusive<FlowPosition> {
+        self.flow.loops.loops[id].first + 1..=self.flow.loops.loops[id].end
+    }
+
+    /// Returns all counted loops in source order.
+    pub fn counted_loops(&self) -> impl Iterator<Item = &CountedLoop<'t>> {
+        self.counted.iter().flatten()
+    }
+
+    /// Returns the counted loop whose DO statement is at a position.
+    pub fn loop_at(&self, position: FlowPosition) -> Option<&CountedLoop<'t>> {
+        let index = self.flow.loops.loops.binary_search_by_key(&position, |found| found.first).ok()?;
+        self.counted[index].as_ref()
+    }
+
+    /// Returns the counted loops around a statement, inner loops first.
+    pub fn loops_around(&self, position: FlowPosition) -> impl Iterator<Item = &CountedLoop<'t>> {
+        self.flow.loops.chain(self.flow.loops.innermost(position)).filter_map(|id| self.counted[id].as_ref())
+    }
+
+    /// Tests whether a name is the variable of a loop of any kind around a statement.
+    pub fn is_active_counter(&self, position: FlowPosition, name: Name) -> bool {
+        let mut variables = self.flow.induction_variables(self.flow.loops.innermost(position));
+        variables.any(|(_, variable)| self.file.resolved.symbol(variable.symbol).name == name)
+    }
+
+    /// Tests whether a loop may be left before its last iteration, as a search loop is.
+    pub fn is_left_early(&self, id: LoopId) -> bool {
+        self.left_early.contains(id.index())
+    }
+
+    /// Tests whether a path leads from the start of the unit to a statement.
+    pub fn is_reachable(&self, position: FlowPosition) -> bool {
+        self.reachable.contains(self.flow.control.block_of[position].index())
+    }
+
+    /// Tests whether the body of a loop refers to the loop variable.
+    pub fn uses_counter(&self, counted: &CountedLoop<'_>) -> bool {
+        let key = ArrayKey { symbol: counted.symbol, components: Vec::new() };
+        self.mentions.within(&key, self.body(counted.id)).next().is_some()
+    }
+
+    /// Tests whether a statement in a range calls a procedure that may have side effects.
+    pub fn has_calls(&self, range: RangeInclusive<FlowPosition>) -> bool {
+        let calls = &self.flow.effects.calls;
+        calls.get(calls.partition_point(|call| call < range.start())).is_some_and(|call| range.contains(call))
+    }
+
+    /// Tests whether only the statements of this unit can access a variable, and only by this name.
+    pub fn is_private(&self, symbol: SymbolId) -> bool {
+        let variable = self.file.resolved.symbol(symbol);
+        let is_shared = variable.in_common || variable.equivalenced || variable.is_volatile;
+        self.file.procedures.is_local(self.flow.unit, variable)
+            && !(is_shared || variable.is_target || variable.is_pointer)
+            && !self.file.changed_by_internal.contains(&symbol)
+    }
+
+    /// Tests whether a loop runs over one dimension of an array: either both end at the same size, apart from an
+    /// offset, or the unit subscripts the dimension with the name of the loop variable.
+    pub fn runs_over(&self, counted: &CountedLoop<'_>, array: &ArrayKey, dimension: usize) -> bool {
+        let top = if counted.increment.is_some_and(i64::is_negative) { counted.start } else { counted.limit };
+        let is_near = |upper: Shifted, top: Shifted| upper == top || upper.base.is_some() && upper.base == top.base;
+        let subscripts = self.subscripts.get_or_init(|| {
+            let entry = |mention: &Mention<'_>| {
+                let MentionContext::Subscript(site) = mention.context else { return None };
+                Some((site.key(), site.dimension, Shifted::new(site.subscript.expression()?).name?))
+            };
+            self.mentions.all().iter().filter_map(entry).collect()
+        });
+        self.file.bounds(array, dimension).is_some_and(|(_, upper)| is_near(upper, Shifted::new(top)))
+            || subscripts.contains(&(array.clone(), dimension, counted.variable.name))
+    }
+}
+
+/// Returns the span of a reference.
+pub fn span_of(reference: &Reference) -> Span {
+    let start = reference.parts.first().map_or(0, |first| first.name.span.start);
+    let end = |last: &Part| last.all_lists().last().map_or(last.name.span, |list| list.span).end;
+    Span::new(start, reference.parts.last().map_or(start, end).max(start))
+}
+
+/// Tests whether a reference reads the value of a variable.
+pub fn is_read(mention: &Mention<'_>) -> bool {
+    matches!(mention.access, Access::Read | Access::Output | Access::Argument | Access::Selector)
+}
+
+/// Returns the effects of a unit with a use for every read of an integer variable, in statements of any kind.
+fn integer_effects(file: &LoopFile<'_>, unit: UnitId, mentions: &Mentions<'_>) -> Effects {
+    let statements = file.procedures.statements(unit);
+    let mut effects = file.procedures.effects(unit);
+    effects.uses.clear();
+    // The references decide which function arguments may be defined; they also cover names without a declaration.
+    effects.definitions.retain(|definition| definition.kind != DefinitionKind::Passed);
+    for mention in mentions.all().iter().filter(|mention| is_read(mention) && mention.reference.as_name().is_some()) {
+        let symbol = file.resolved.symbol(mention.symbol);
+        if !symbol.is_scalar_variable() || !symbol.type_.is_some_and(|type_| type_.is_integer()) {
+            continue;
+        }
+        let (position, variable) = (mention.position, effects.variables.intern(mention.symbol, Vec::new()));
+        effects.uses.push(Use { position, variable, flows: false });
+        if mention.access != Access::Argument && may_define_argument(file, statements[position.index()], mention) {
+            effects.definitions.push(Definition { position, variable, kind: DefinitionKind::Passed, kills: false });
+        }
+    }
+    effects.sort();
+    effects
+}
+
+/// Tests whether a reference is an actual argument that a function may define.
+fn may_define_argument(file: &LoopFile<'_>, id: StatementId, mention: &Mention<'_>) -> bool {
+    let MentionContext::Argument { procedure, index } = mention.context else { return false };
+    let [part] = procedure.parts.as_slice() else { return true };
+    let Some(symbol) = file.resolved.symbol_at(id, part.name.name) else { return true };
+    if file.resolved.class_of(symbol, part) == PartClass::Unknown {
+        return true;
+    }
+    let interface = file.resolved.symbol(symbol).kind.interface();
+    let is_input = interface.zip(procedure.arguments().nth(index)).is_some_and(|(interface, argument)| {
+        let dummy = interface.dummy_for(argument, index, &file.tree.names);
+        interface.is_pure || dummy.is_some_and(|dummy| dummy.properties.intent == Some(Intent::In))
+    });
+    !is_input && !file.procedures.is_pure(symbol)
+}
+
+fn counted_loop<'t>(file: &LoopFile<'t>, flow: &UnitFlow, id: LoopId) -> Option<CountedLoop<'t>> {
+    let found = &flow.loops.loops[id];
+    let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, step }, .. } =
+        &file.tree.statements[found.header].kind
+    else {
+        return None;
+    };
+    let induction = found.variables.first()?;
+    Some(CountedLoop {
+        id,
+        header: found.header,
+        variable: variable.as_name()?,
+        symbol: canonical(file.resolved, induction.symbol),
+        start: lower,
+        limit: upper,
+        step: step.as_deref(),
+        increment: induction.step,
+    })
+}
+
+fn loops_left_early(flow: &UnitFlow) -> FixedBitSet {
+    let mut left = FixedBitSet::with_capacity(flow.loops.loops.len());
+    for (id, block) in flow.control.blocks.iter_enumerated() {
+        // A DO statement does not count as inside its own loop, so the normal end of a loop is not recorded.
+        let innermost = flow.loops.innermost(block.last);
+        for target in flow.control.successors(id).map(|next| flow.control.blocks[next].first) {
+            let exited = flow.loops.chain(innermost).take_while(|&id| !flow.positions_of(id).contains(&target));
+            left.extend(exited.map(|id| id.index()));
+        }
+    }
+    left
+}
+
+fn reachable_blocks(flow: &UnitFlow) -> FixedBitSet {
+    let mut reachable = FixedBitSet::with_capacity(flow.control.blocks.len());
+    let from_entry = |&(block, parent): &(BlockId, Option<BlockId>)| block.index() == 0 || parent.is_some();
+    reachable.extend(flow.control.preorder().into_iter().take_while(from_entry).map(|(block, _)| block.index()));
+    reachable
+}
