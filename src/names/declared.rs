@@ -216,6 +216,19 @@ impl<N: Clone + Eq + Hash> DeclaredUse<N> {
     }
 }
 
+impl DeclaredUse<String> {
+    /// Returns a USE of all public names of a module that does not appear in the source.
+    pub fn of_all(module: String) -> Self {
+        DeclaredUse {
+            module,
+            only: false,
+            remote_of: Default::default(),
+            renamed: Default::default(),
+            place: (StatementId::default(), Span::default()),
+        }
+    }
+}
+
 /// Default accessibility and the exceptions from it.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Accessibility<N: Eq + Hash> {
@@ -263,6 +276,8 @@ pub struct ModuleSummary {
     pub types: Vec<DeclaredDerivedType<String>>,
     /// Whether it may declare more than was seen: a statement was not understood or an include file is missing.
     pub is_open: bool,
+    /// A hash of its statements: copies of a module in several files have the same one.
+    pub fingerprint: u64,
     /// External functions of the file, in a summary without a name.
     pub external_functions: Vec<ExternalFunction>,
 }

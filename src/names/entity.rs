@@ -186,7 +186,10 @@ fn resolve_shape<N: Clone + Eq + Hash>(
     let rank = evaluate(&shape.rank, resolver).and_then(|rank| u8::try_from(rank).ok()).unwrap_or(0);
     let leading = shape.dimensions.len().saturating_sub(1);
     let is_explicit = shape.dimensions.iter().take(leading).any(|dimension| dimension.upper.is_some());
-    Shape { rank, bounds: bounds.collect(), is_explicit }
+    let bounds: Vec<Bounds> = bounds.collect();
+    let has_named_bounds = (shape.dimensions.iter().zip(&bounds))
+        .any(|(declared, bounds)| bounds.upper.is_some() && !matches!(declared.upper, Some(Constant::Integer(_))));
+    Shape { rank, bounds, is_explicit, has_named_bounds }
 }
 
 fn resolve_interface<N: Clone + Eq + Hash>(

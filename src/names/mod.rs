@@ -11,8 +11,8 @@
 //! include file or statement that was not found or not understood; with a list behind it, it may be anything.
 //!
 //! Steps, one file each: `scopes` (which statement stands in which scope), `declare` (specification statements to
-//! declarations), `summary` and `index` (modules), `resolve` and `evidence` (symbols), `components` (of types that
-//! were not found), `classify` (references), `doubt` (what rests on something that was not found).
+//! declarations), `summary`, `index` and `namesakes` (modules), `resolve` and `evidence` (symbols), `components` (of
+//! types that were not found), `classify` (references), `doubt` (what rests on something that was not found).
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -33,6 +33,7 @@ pub mod external;
 mod generic;
 pub mod index;
 mod interface;
+mod namesakes;
 mod resolve;
 mod resolved;
 mod scopes;

@@ -43,7 +43,7 @@ pub(super) struct Resolution<'t> {
 pub fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
     let declarations = declare(tree);
     let own = summaries_of(tree, &declarations);
-    let index = if own.is_empty() { index.clone() } else { index.with_modules(own) };
+    let index = index.seen_from(&tree.source.texts.root().path, own);
     let count = declarations.scopes.all.len();
     let mut resolved = Resolved {
         notes: Vec::new(),

@@ -185,9 +185,20 @@ impl Resolved {
         interface.clone()
     }
 
-    /// The file of a module of the project.
+    /// Returns the file of the module that a lower-case name means in this file, if that is known.
     pub fn file_of_module(&self, module: &str) -> Option<&Path> {
         self.index.file_of_module(module)
+    }
+
+    /// Returns the modules of the project that a module names in its own USE statements, in order.
+    pub fn modules_used_by(&self, module: &str) -> Vec<&str> {
+        self.index.used_modules(module)
+    }
+
+    /// Returns the value of an integer named constant that is visible inside a module. Both names are in lower case.
+    pub fn constant_in_module(&self, module: &str, name: &str) -> Option<i64> {
+        let UseTarget::Module(module) = self.index.target(module) else { return None };
+        self.index.find(module, name, true).constant()
     }
 
     /// What a name means behind an object of a type.

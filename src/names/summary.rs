@@ -9,7 +9,6 @@ use super::declare::Declarations;
 use super::declared::*;
 use super::scopes::{Scopes, Unseen};
 use super::symbol::ScopeId;
-use crate::source::Span;
 use crate::syntax::{Name, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind, calls_or_transfers};
 
 /// The summary of what stands in no module, if there is something to export.
@@ -33,7 +32,8 @@ pub fn summaries_of(tree: &Tree, declarations: &Declarations) -> Vec<ModuleSumma
         let Some((name, host)) = summary_name(tree, unit.opening) else { continue };
         let scope = Scopes::of_unit(id);
         let types = types_of.get(&scope).map_or(&[][..], Vec::as_slice);
-        summaries.push(summarise_scope(tree, declarations, scope, types, (name, host)));
+        let summary = summarise_scope(tree, declarations, scope, types, (name, host));
+        summaries.push(ModuleSummary { fingerprint: fingerprint(tree, unit), ..summary });
     }
     summaries.extend(summary_outside_modules(tree));
     summaries
@@ -125,13 +125,7 @@ fn summarise_scope(
     let mut uses: Vec<_> = scope.uses.iter().map(|declared| use_as_text(declared, &text)).collect();
     for unseen in &scope.unseen {
         if let Unseen::Library(external) = unseen {
-            uses.push(DeclaredUse {
-                module: external.module().to_owned(),
-                only: false,
-                remote_of: Default::default(),
-                renamed: Default::default(),
-                place: (StatementId::default(), Span::default()),
-            });
+            uses.push(DeclaredUse::of_all(external.module().to_owned()));
         }
     }
     ModuleSummary {

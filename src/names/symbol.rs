@@ -257,12 +257,19 @@ pub struct Shape {
     pub bounds: Vec<Bounds>,
     /// Whether the declaration gives the extent of a dimension but the last, constant or not, as for an explicit shape.
     pub is_explicit: bool,
+    /// Whether an upper bound is a constant other than a literal, such as a size that the build configures.
+    pub has_named_bounds: bool,
 }
 
 impl Shape {
     /// A shape of which only the rank is known.
     pub fn of_rank(rank: usize) -> Self {
-        Shape { rank: rank.min(usize::from(u8::MAX)) as u8, bounds: Vec::new(), is_explicit: false }
+        Shape {
+            rank: rank.min(usize::from(u8::MAX)) as u8,
+            bounds: Vec::new(),
+            is_explicit: false,
+            has_named_bounds: false,
+        }
     }
 }
 

@@ -114,8 +114,10 @@ impl Driver {
         if lacks_modules(&modules, used) {
             let found = self.map(&other_files(), |path| search.look(path).modules);
             // External functions are those of the files given: among the other files there may be several programs.
+            // A module of the files given hides its namesakes, so that the user can choose among them.
+            let given: HashSet<String> = modules.iter().map(|module| module.name.clone()).collect();
             let named = found.into_iter().flatten().filter(|module| !module.name.is_empty());
-            modules.extend(named);
+            modules.extend(named.filter(|module| !given.contains(&module.name)));
         }
         Project::new(paths, modules, options).with_inclusions(inclusions)
     }

@@ -169,7 +169,7 @@ impl Analysis for Assist {
             findings,
             computations: computations(input, lines),
             specifications: input.specifications.attached.iter().filter_map(|one| written(input, one)).collect(),
-            regions: region_mentions(input.scopes, input.specifications, context),
+            regions: region_mentions(input.scopes, input.specifications),
             blocks: blocks(tree, input.specifications),
             is_fixed_form: tree.source.form == SourceForm::Fixed,
         }
@@ -187,7 +187,7 @@ impl Assist {
         let file = self.stencils.comments(view, context);
         let scopes = file.scopes();
         let input = file.check_input(&scopes);
-        region_mentions(&scopes, input.specifications, context)
+        region_mentions(&scopes, input.specifications)
     }
 }
 
@@ -283,20 +283,16 @@ fn one_line(text: &SpecificationText) -> String {
 }
 
 /// Every mention of a region variable in the named file, in order of place.
-fn region_mentions(
-    scopes: &RegionScopes<'_>,
-    specifications: &Specifications,
-    context: &Context<'_, FileFunctions>,
-) -> Vec<RegionMention> {
+fn region_mentions(scopes: &RegionScopes<'_>, specifications: &Specifications) -> Vec<RegionMention> {
     let texts = &scopes.tree.source.texts;
     let mut found = Vec::new();
     for attached in &specifications.attached {
         let place = (&attached.text, attached.unit, attached.order);
-        uses(scopes, context, &attached.specification.region, place, &mut found);
+        uses(scopes, &attached.specification.region, place, &mut found);
     }
     for (declared, _) in specifications.regions.all() {
         let place = (&declared.text, declared.unit, declared.order);
-        uses(scopes, context, &declared.declaration.region, place, &mut found);
+        uses(scopes, &declared.declaration.region, place, &mut found);
         let location = Location::from_span(texts, declared.name_span());
         let variable = own_variable(scopes.tree, declared);
         found.push(RegionMention { variable, file: location.path.clone(), location, is_declaration: true });
@@ -309,7 +305,6 @@ fn region_mentions(
 /// The uses of region variables in a region, which stands in a text, a unit, and behind so many specifications.
 fn uses(
     scopes: &RegionScopes<'_>,
-    context: &Context<'_, FileFunctions>,
     region: &Region,
     (text, unit, order): (&SpecificationText, Option<UnitId>, usize),
     found: &mut Vec<RegionMention>,
@@ -324,7 +319,7 @@ fn uses(
                 Some((own_variable(scopes.tree, declared), file))
             }
             Some(RegionSource::Module(module)) => {
-                let file = context.project.index().file_of_module(module);
+                let file = scopes.resolved.file_of_module(module);
                 file.map(|file| (RegionVariable { name: key, scope: (*module).to_owned() }, file.to_path_buf()))
             }
             None => None,

@@ -191,8 +191,7 @@ impl<'t> RegionScopes<'t> {
             if let Some(at) = self.own_declaration(&name, unit, order) {
                 found.push((name, RegionSource::Here(&self.regions.declared[at].0)));
             } else if let Some(unit) = unit {
-                let exports = Exports { modules: self.modules, known: BTreeMap::new() };
-                let declaring = exports.declaring(self.modules_used(unit), &name);
+                let declaring = self.exports().declaring(self.modules_used(unit), &name);
                 found.extend(declaring.into_iter().map(|module| (name.clone(), RegionSource::Module(module))));
             }
         }
@@ -211,12 +210,18 @@ impl<'t> RegionScopes<'t> {
             return Some(self.regions.declared[at].1.clone());
         }
         let unit = unit?;
-        Exports { modules: self.modules, known: BTreeMap::new() }.of_modules(self.modules_used(unit), name, 0)
+        self.exports().of_modules(self.modules_used(unit), name, 0)
+    }
+
+    fn exports(&self) -> Exports<'t> {
+        Exports { resolved: self.resolved, modules: self.modules, known: BTreeMap::new() }
     }
 }
 
 /// What modules export, looked up once for each name of each module.
 struct Exports<'t> {
+    /// The names of the file that uses the modules.
+    resolved: &'t Resolved,
     modules: ModuleRegions<'t>,
     /// The meaning of a name that a module itself declares; `None` while it is looked for, and when it has none.
     known: BTreeMap<(String, String), Option<Denotation>>,
@@ -259,11 +264,11 @@ impl<'t> Exports<'t> {
         if !visited.insert(module) {
             return;
         }
-        if self.modules.text(module, name).is_some() {
+        if self.modules.text(self.resolved, module, name).is_some() {
             declaring.insert(module);
             return;
         }
-        for used in self.modules.project.index().used_modules(module) {
+        for used in self.resolved.modules_used_by(module) {
             self.find_declaring(used, name, visited, declaring);
         }
     }
@@ -286,7 +291,7 @@ impl<'t> Exports<'t> {
     }
 
     fn denoted(&mut self, module: &str, name: &str, depth: usize) -> Option<Denotation> {
-        let text = self.modules.text(module, name)?;
+        let text = self.modules.text(self.resolved, module, name)?;
         let SpecificationLine::Declaration(declaration) = parse(&text).ok()?.line else { return None };
         // First the variables that it mentions, each once.
         let mut inner: BTreeMap<String, Option<Denotation>> = BTreeMap::new();
@@ -297,7 +302,8 @@ impl<'t> Exports<'t> {
             *meaning = self.of_modules(std::iter::once(module), name, depth + 1);
         }
         let regions = |name: &str| inner.get(name)?.clone();
-        let meanings = Meanings { regions: &regions, constants: &|_| None, usual: &[] };
+        let constants = |name: &str| self.resolved.constant_in_module(module, name);
+        let meanings = Meanings { regions: &regions, constants: &constants, usual: &[] };
         denote(&declaration.region, HIGHEST_RANK, &meanings).ok()
     }
 }
@@ -335,8 +341,8 @@ impl<'p> ModuleRegions<'p> {
     }
 
     /// The text of the first declaration of a name in a module.
-    fn text(self, module: &str, name: &str) -> Option<Vec<u8>> {
-        let file = self.project.index().file_of_module(module)?;
+    fn text(self, resolved: &Resolved, module: &str, name: &str) -> Option<Vec<u8>> {
+        let file = resolved.file_of_module(module)?;
         let find_out = |file: &Path| Some(module_regions(&self.project.declarations(file).ok()?));
         let regions = self.known.0.get(file, find_out)?;
         let declared = regions.iter().find(|region| region.module == module && region.name == name)?;

@@ -1,0 +1,342 @@
+//! Builds a layer of the module index: links USE statements to modules and resolves the modules in dependency order.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use petgraph::algo::kosaraju_scc;
+use petgraph::graph::{DiGraph, NodeIndex};
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::{ExternalFile, Layer, LookUp, ModuleEntry, ModuleIndex, SharedSymbol, Tables, UseTarget};
+use crate::names::constant::Environment;
+use crate::names::declared::{DeclaredDerivedType, DeclaredKind, DeclaredUse, ModuleSummary};
+use crate::names::entity::{EntityProperties, Resolver, facts, resolve_derived_type};
+use crate::names::namesakes::ModuleNames;
+use crate::names::symbol::{BaseType, Bounds, DerivedTypeTable, SymbolKind, SymbolType, TypeId};
+
+impl ModuleIndex {
+    /// Indexes these modules.
+    pub fn new(summaries: impl IntoIterator<Item = ModuleSummary>) -> Self {
+        let own = build(None, summaries.into_iter().collect());
+        ModuleIndex { base: None, own: Arc::new(own), user: PathBuf::new() }
+    }
+
+    /// Returns this index as the file `user` sees it. The file's own modules go on top and hide those of the same name.
+    pub(in crate::names) fn seen_from(&self, user: &Path, summaries: Vec<ModuleSummary>) -> Self {
+        let user = user.to_path_buf();
+        if summaries.is_empty() {
+            return ModuleIndex { user, ..self.clone() };
+        }
+        let base = Arc::clone(&self.own);
+        let own = build(Some(&base), summaries);
+        ModuleIndex { base: Some(base), own: Arc::new(own), user }
+    }
+}
+
+/// Indexes modules on top of a layer.
+fn build(base: Option<&Layer>, mut summaries: Vec<ModuleSummary>) -> Layer {
+    let mut layer = Layer {
+        first_module: base.map_or(0, |base| base.modules.len() as u32),
+        first_type: base.map_or(0, |base| base.types.len() as u32),
+        ..Layer::default()
+    };
+    summaries.iter_mut().for_each(|summary| enter_external_functions(&mut layer, summary));
+    summaries.retain(|summary| !summary.name.is_empty());
+    let (names, ties) = ModuleNames::new(layer.first_module, &summaries);
+    layer.names = names;
+    for summary in &mut summaries {
+        let entry = enter(&mut layer, summary);
+        layer.modules.push(entry);
+    }
+    for members in ties {
+        let name = summaries[members[0]].name.clone();
+        let entry = enter(&mut layer, &mut ModuleSummary { name, is_open: true, ..ModuleSummary::default() });
+        let tied = members.into_iter().map(|member| layer.first_module + member as u32).collect();
+        layer.modules.push(ModuleEntry { tied, ..entry });
+    }
+    for (at, summary) in summaries.iter().enumerate() {
+        link(base, &mut layer, at, summary);
+    }
+    let mut copies = ModuleCopies::default();
+    for at in dependency_order(&mut layer) {
+        match summaries.get(at) {
+            Some(summary) => {
+                resolve_module(base, &mut layer, at, summary);
+                copies.record(layer.first_module + at as u32, &layer.modules[at], summary.fingerprint);
+            }
+            None => resolve_tie(&mut layer, at, &mut copies),
+        }
+    }
+    layer
+}
+
+/// Moves the external functions of a summary into a layer.
+fn enter_external_functions(layer: &mut Layer, summary: &mut ModuleSummary) {
+    for function in std::mem::take(&mut summary.external_functions) {
+        let known = layer.external_functions.entry(function.name);
+        let of_first = || ExternalFile {
+            fingerprint: function.fingerprint,
+            file: (!function.has_side_effects).then(|| summary.file.clone()),
+            all_files: vec![summary.file.clone()],
+        };
+        // Copies of one function are as good as one.
+        let another = |first: &mut ExternalFile| {
+            if first.fingerprint != function.fingerprint {
+                first.file = None;
+            }
+            first.all_files.push(summary.file.clone());
+        };
+        known.and_modify(another).or_insert_with(of_first);
+    }
+}
+
+/// Finds the modules that a module uses, and the host of a submodule.
+fn link(base: Option<&Layer>, layer: &mut Layer, at: usize, summary: &ModuleSummary) {
+    let (tables, entry) = (Tables { base, own: layer }, &layer.modules[at]);
+    let targets: Vec<UseTarget> =
+        entry.uses.iter().map(|(declared, _)| tables.target(&declared.module, &entry.file)).collect();
+    let host = summary.host.as_deref().map(|host| tables.module_named(host, &entry.file));
+    let entry = &mut layer.modules[at];
+    for (slot, target) in entry.uses.iter_mut().zip(targets) {
+        slot.1 = target;
+    }
+    entry.host = host.flatten();
+    entry.is_open |= host == Some(None);
+}
+
+/// The modules that are copies of each other: they have the same statements, and so have the modules that they use.
+#[derive(Default)]
+struct ModuleCopies {
+    by_content: FxHashMap<(u64, Vec<u32>), u32>,
+    /// For each module that was recorded, the module that stands for all its copies.
+    representatives: FxHashMap<u32, u32>,
+}
+
+impl ModuleCopies {
+    /// Records a module. The modules that it uses must have been recorded before.
+    fn record(&mut self, id: u32, entry: &ModuleEntry, fingerprint: u64) {
+        let used = entry.uses.iter().filter_map(|(_, target)| target.module()).chain(entry.host);
+        let content = (fingerprint, used.map(|used| self.representative(used)).collect());
+        let representative = *self.by_content.entry(content).or_insert(id);
+        self.representatives.insert(id, representative);
+    }
+
+    fn representative(&self, id: u32) -> u32 {
+        self.representatives.get(&id).copied().unwrap_or(id)
+    }
+}
+
+/// Fills in a tie whose members are resolved. A tie of copies exports all of one copy; any other tie exports the data
+/// on which its members agree.
+fn resolve_tie(layer: &mut Layer, at: usize, copies: &mut ModuleCopies) {
+    let tied = layer.modules[at].tied.clone();
+    let members: Vec<&ModuleEntry> = tied.iter().map(|id| &layer.modules[(id - layer.first_module) as usize]).collect();
+    let representative = copies.representative(tied[0]);
+    if tied.iter().all(|&member| copies.representative(member) == representative) {
+        copies.representatives.insert(layer.first_module + at as u32, representative);
+        let file = members[0].file.clone();
+        let tie = &mut layer.modules[at];
+        tie.uses = vec![(DeclaredUse::of_all(tie.name.clone()), UseTarget::Module(tied[0]))];
+        (tie.host, tie.file, tie.is_open) = (Some(tied[0]), file, false);
+        return;
+    }
+    let is_agreed = |symbol: &&SharedSymbol| members.iter().all(|member| exports_same_data(member, symbol));
+    let symbols: Vec<SharedSymbol> = members[0].symbols.iter().filter(is_agreed).cloned().collect();
+    let tie = &mut layer.modules[at];
+    tie.by_name = symbols.iter().zip(0..).map(|(symbol, at)| (symbol.name.clone(), at)).collect();
+    tie.symbols = symbols;
+}
+
+/// Returns whether a module exports a variable or named constant with the name and the declaration of `symbol`.
+fn exports_same_data(module: &ModuleEntry, symbol: &SharedSymbol) -> bool {
+    let own = module.by_name.get(&symbol.name).map(|&at| &module.symbols[at as usize]);
+    let Some(own) = own.filter(|own| module.access.is_public(&own.name)) else { return false };
+    let (left, right) = (&own.facts, &symbol.facts);
+    let is_same_kind = match (&left.kind, &right.kind) {
+        (SymbolKind::Parameter(left), SymbolKind::Parameter(right)) => left == right,
+        kinds => matches!(kinds, (SymbolKind::Variable, SymbolKind::Variable)),
+    };
+    is_same_kind
+        && own.properties == symbol.properties
+        && (left.type_, &left.shape, &left.elements) == (right.type_, &right.shape, &right.elements)
+}
+
+/// The entry of a module before resolution: types have their ids, symbols no facts yet.
+fn enter(layer: &mut Layer, summary: &mut ModuleSummary) -> ModuleEntry {
+    let types_from = layer.first_type + layer.types.len() as u32;
+    layer.types.extend(summary.types.iter().map(|_| DerivedTypeTable::default()));
+    let symbols = summary.symbols.iter().map(|declared| {
+        let mut facts = EntityProperties::unknown();
+        if let DeclaredKind::DerivedType(index) = declared.kind {
+            facts.kind = SymbolKind::DerivedType;
+            facts.type_ = Some(SymbolType::plain(BaseType::Derived(TypeId::from_raw(types_from + index))));
+        }
+        SharedSymbol { name: declared.name.clone(), facts, properties: declared.properties }
+    });
+    let symbols: Vec<SharedSymbol> = symbols.collect();
+    let by_name = symbols.iter().zip(0..).map(|(symbol, at)| (symbol.name.clone(), at)).collect();
+    let uses = std::mem::take(&mut summary.uses).into_iter().map(|declared| (declared, UseTarget::Missing));
+    ModuleEntry {
+        name: summary.name.clone(),
+        file: std::mem::take(&mut summary.file),
+        tied: Vec::new(),
+        host: None,
+        uses: uses.collect(),
+        access: std::mem::take(&mut summary.access),
+        symbols,
+        by_name,
+        is_open: summary.is_open,
+        ring: None,
+        ring_members: Vec::new(),
+        types_from,
+    }
+}
+
+/// The modules of a layer, used ones before their users; rings are noted at their members.
+fn dependency_order(layer: &mut Layer) -> Vec<usize> {
+    let mut graph: DiGraph<(), ()> = DiGraph::with_capacity(layer.modules.len(), 0);
+    for _ in &layer.modules {
+        graph.add_node(());
+    }
+    let own = |id: u32| id.checked_sub(layer.first_module).map(|at| NodeIndex::new(at as usize));
+    for (at, entry) in layer.modules.iter().enumerate() {
+        let used = entry.uses.iter().filter_map(|(_, target)| target.module());
+        for id in used.chain(entry.host).chain(entry.tied.iter().copied()) {
+            if let Some(node) = own(id) {
+                graph.update_edge(NodeIndex::new(at), node, ());
+            }
+        }
+    }
+    let mut order = Vec::with_capacity(layer.modules.len());
+    for component in kosaraju_scc(&graph) {
+        let mut members: Vec<usize> = component.into_iter().map(NodeIndex::index).collect();
+        members.sort_by(|&left, &right| layer.modules[left].name.cmp(&layer.modules[right].name));
+        note_ring(layer, &members);
+        order.extend(members);
+    }
+    order
+}
+
+/// Notes at the first of a strongly connected set of modules a shortest ring that leads back to it.
+fn note_ring(layer: &mut Layer, members: &[usize]) {
+    let Some(&first) = members.first() else { return };
+    let inside: FxHashSet<usize> = members.iter().copied().collect();
+    let mut came_from: FxHashMap<usize, usize> = FxHashMap::default();
+    let mut queue = std::collections::VecDeque::from([first]);
+    let mut closing = None;
+    'search: while let Some(at) = queue.pop_front() {
+        for (_, target) in &layer.modules[at].uses {
+            let UseTarget::Module(id) = target else { continue };
+            let Some(next) = id.checked_sub(layer.first_module).map(|next| next as usize) else { continue };
+            if next == first {
+                closing = Some(at);
+                break 'search;
+            }
+            if inside.contains(&next) && !came_from.contains_key(&next) {
+                came_from.insert(next, at);
+                queue.push_back(next);
+            }
+        }
+    }
+    let Some(mut at) = closing else { return };
+    let mut ring = vec![first];
+    while at != first {
+        ring.push(at);
+        match came_from.get(&at) {
+            Some(&before) => at = before,
+            None => break,
+        }
+    }
+    ring.push(first);
+    ring.reverse();
+    let text: Vec<&str> = ring.iter().map(|&member| layer.modules[member].name.as_str()).collect();
+    let text = text.join(" -> ");
+    let ids = members.iter().map(|&member| layer.first_module + member as u32).collect();
+    let entry = &mut layer.modules[first];
+    entry.ring = Some(text);
+    entry.ring_members = ids;
+}
+
+/// Resolves the symbols and types of a module whose used modules are resolved.
+fn resolve_module(base: Option<&Layer>, layer: &mut Layer, at: usize, summary: &ModuleSummary) {
+    for &index in &summary.order {
+        let Some(declared) = summary.symbols.get(index as usize) else { continue };
+        let current = layer.modules[at].symbols.get(index as usize).map(|symbol| &symbol.facts.kind);
+        // A generic name is touched by each of its specific procedures, but depends on nothing.
+        if matches!(current, Some(SymbolKind::Generic { .. })) {
+            continue;
+        }
+        let view = ModuleView { tables: Tables { base, own: layer }, module: layer.first_module + at as u32 };
+        let facts = facts(declared, &view);
+        if let Some(symbol) = layer.modules[at].symbols.get_mut(index as usize) {
+            symbol.facts = facts;
+        }
+    }
+    let first_type = (layer.modules[at].types_from - layer.first_type) as usize;
+    for (offset, declared) in summary.types.iter().enumerate() {
+        let table = resolve_type_in(base, layer, at, declared);
+        layer.types[first_type + offset] = table;
+    }
+}
+
+fn resolve_type_in(
+    base: Option<&Layer>,
+    layer: &Layer,
+    at: usize,
+    declared: &DeclaredDerivedType<String>,
+) -> DerivedTypeTable {
+    resolve_derived_type(
+        declared,
+        layer.modules.get(at).map(|module| module.name.as_str()),
+        &ModuleView { tables: Tables { base, own: layer }, module: layer.first_module + at as u32 },
+    )
+}
+
+/// The environment inside a module.
+struct ModuleView<'a> {
+    tables: Tables<'a>,
+    module: u32,
+}
+
+impl ModuleView<'_> {
+    fn symbol<'n>(&'n self, name: &'n str) -> Option<&'n SharedSymbol> {
+        if let LookUp::Symbol(_, symbol) = self.tables.find(self.module, name, true) { Some(symbol) } else { None }
+    }
+}
+
+impl Environment<String> for ModuleView<'_> {
+    fn text<'n>(&'n self, name: &'n String) -> &'n str {
+        name
+    }
+
+    fn parameter(&self, name: &String) -> Option<i64> {
+        self.tables.find(self.module, name, true).constant()
+    }
+
+    fn elements(&self, name: &String) -> Option<Arc<[i64]>> {
+        self.symbol(name)?.facts.elements.clone()
+    }
+
+    fn bounds(&self, name: &String) -> Option<Vec<Bounds>> {
+        Some(self.symbol(name)?.facts.shape.as_ref()?.bounds.clone())
+    }
+
+    fn type_of(&self, name: &String) -> Option<SymbolType> {
+        self.symbol(name)?.facts.type_
+    }
+
+    fn is_declared(&self, name: &String) -> bool {
+        matches!(self.tables.find(self.module, name, true), LookUp::Symbol(_, symbol)
+            if !matches!(symbol.facts.kind, SymbolKind::Intrinsic))
+    }
+}
+
+impl Resolver<String> for ModuleView<'_> {
+    fn derived_type(&self, name: &String) -> Option<TypeId> {
+        self.symbol(name)?.facts.type_?.derived()
+    }
+
+    fn own_type(&self, index: u32) -> TypeId {
+        TypeId::from_raw(self.tables.module(self.module).map_or(0, |entry| entry.types_from) + index)
+    }
+}

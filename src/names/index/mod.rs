@@ -1,0 +1,336 @@
+//! The modules of a project: what each exports, through chains of USE, renames, ONLY lists, PUBLIC and PRIVATE.
+//!
+//! A [`ModuleIndex`] is made once of all module summaries and then shared. Names are looked up along the USE
+//! statements when they are asked for, so nothing is copied from module to module. Each file puts its own modules on
+//! top, as a second *layer*, so that it resolves by itself whatever other files of the project call theirs.
+//!
+//! Of several modules of one name, a file sees the nearest (`namesakes`). If several are equally near, it sees a *tie*:
+//! a module that declares only the data on which they all agree, and that may declare anything else.
+
+mod build;
+
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+use smallvec::{SmallVec, smallvec};
+
+use super::declared::{Accessibility, DeclaredUse, Properties};
+use super::entity::EntityProperties;
+use super::external::{External, external_constant, external_module};
+use super::namesakes::ModuleNames;
+use super::symbol::{DerivedTypeTable, SymbolKind, TypeId};
+
+/// The modules of a project.
+#[derive(Clone, Debug, Default)]
+pub struct ModuleIndex {
+    base: Option<Arc<Layer>>,
+    own: Arc<Layer>,
+    /// The file from which modules are looked up by name.
+    user: PathBuf,
+}
+
+/// Modules that were indexed together; ids count on from the layer below.
+#[derive(Debug, Default)]
+struct Layer {
+    first_module: u32,
+    first_type: u32,
+    modules: Vec<ModuleEntry>,
+    names: ModuleNames,
+    types: Vec<DerivedTypeTable>,
+    external_functions: FxHashMap<String, ExternalFile>,
+}
+
+/// Where an external function stands.
+#[derive(Debug)]
+struct ExternalFile {
+    /// Its file; `None` if nobody needs to look at it, or if several files have different ones of the name, as it is
+    /// not known which of them is meant.
+    file: Option<PathBuf>,
+    /// That of the first one.
+    fingerprint: u64,
+    /// All files that have one of the name.
+    all_files: Vec<PathBuf>,
+}
+
+/// A module with its symbols resolved.
+#[derive(Debug)]
+struct ModuleEntry {
+    name: String,
+    /// Its file; empty for a tie of modules that differ.
+    file: PathBuf,
+    /// For a tie, the modules that are equally near; otherwise empty.
+    tied: Vec<u32>,
+    host: Option<u32>,
+    uses: Vec<(DeclaredUse<String>, UseTarget)>,
+    access: Accessibility<String>,
+    symbols: Vec<SharedSymbol>,
+    by_name: FxHashMap<String, u32>,
+    is_open: bool,
+    /// The ring of modules it is in, when it is the ring's first: `a -> b -> a`.
+    ring: Option<String>,
+    /// The modules of its ring; empty when it is in none.
+    ring_members: Vec<u32>,
+    types_from: u32,
+}
+
+/// A symbol of a module.
+#[derive(Clone, Debug)]
+pub struct SharedSymbol {
+    /// Its name in the module.
+    pub name: String,
+    /// What is known of it.
+    pub facts: EntityProperties,
+    /// Its attributes.
+    pub properties: Properties,
+}
+
+/// Where a USE statement leads.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum UseTarget {
+    /// A module of the project.
+    Module(u32),
+    /// A known external module.
+    External(&'static External),
+    /// Nowhere.
+    Missing,
+}
+
+impl UseTarget {
+    /// The module of the project.
+    fn module(self) -> Option<u32> {
+        if let UseTarget::Module(id) = self { Some(id) } else { None }
+    }
+}
+
+/// What a look-up in a module finds.
+#[derive(Clone, Copy, Debug)]
+pub enum LookUp<'a> {
+    /// A symbol of the module with this id.
+    Symbol(u32, &'a SharedSymbol),
+    /// A name of an external module, and its value if it is a known constant.
+    External(Option<i64>),
+    /// Nothing, but a module on the way is missing, so it may exist.
+    Doubtful,
+    /// Nothing.
+    Absent,
+}
+
+impl LookUp<'_> {
+    /// Returns the value of the name if it is an integer named constant whose value is known.
+    pub(super) fn constant(self) -> Option<i64> {
+        match self {
+            LookUp::Symbol(
+                _,
+                SharedSymbol { facts: EntityProperties { kind: SymbolKind::Parameter(value), .. }, .. },
+            ) => *value,
+            LookUp::External(value) => value,
+            LookUp::Symbol(..) | LookUp::Doubtful | LookUp::Absent => None,
+        }
+    }
+}
+
+/// Where a name may come from that is looked up in a module.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum NameSource<'a> {
+    /// A module of the project.
+    Module {
+        /// The module.
+        id: u32,
+        /// What it declares by that name.
+        own: Option<&'a SharedSymbol>,
+        /// Whether it may declare more than was understood.
+        is_open: bool,
+    },
+    /// A module of a library, by its kind, the name there, and the module's name.
+    External(&'static External, &'a str, &'a str),
+    /// A module that is in none of the files.
+    Missing(&'a str),
+}
+
+/// A view of an index, finished or in the making.
+#[derive(Clone, Copy)]
+pub(super) struct Tables<'a> {
+    base: Option<&'a Layer>,
+    own: &'a Layer,
+}
+
+impl<'a> Tables<'a> {
+    fn module(self, id: u32) -> Option<&'a ModuleEntry> {
+        match id.checked_sub(self.own.first_module) {
+            Some(at) => self.own.modules.get(at as usize),
+            None => self.base?.modules.get(id as usize),
+        }
+    }
+
+    fn module_named(self, name: &str, user: &Path) -> Option<u32> {
+        self.own.names.find(name, user).or_else(|| self.base?.names.find(name, user))
+    }
+
+    fn target(self, name: &str, user: &Path) -> UseTarget {
+        if let Some(id) = self.module_named(name, user) {
+            return UseTarget::Module(id);
+        }
+        external_module(name).map_or(UseTarget::Missing, UseTarget::External)
+    }
+
+    /// Visits where a name may come from that users of a module see, nearest first, until `visit` breaks; `host_view`
+    /// sees private names too, as a submodule does.
+    pub(super) fn visit_sources<B>(
+        self,
+        module: u32,
+        name: &'a str,
+        host_view: bool,
+        mut visit: impl FnMut(NameSource<'a>) -> ControlFlow<B>,
+    ) -> ControlFlow<B> {
+        let mut seen: FxHashSet<(u32, &str)> = FxHashSet::default();
+        let mut pending: SmallVec<[_; 8]> = smallvec![(module, name, host_view)];
+        // Most questions end at the first module, which is therefore kept out of the set: that needs no memory then.
+        let mut first = None;
+        while let Some((id, name, host_view)) = pending.pop() {
+            let Some(entry) = self.module(id) else { continue };
+            let is_new = first.is_none_or(|first| first != (id, name) && seen.insert((id, name)));
+            first.get_or_insert((id, name));
+            if !is_new || !(host_view || entry.access.is_public(name)) {
+                continue;
+            }
+            let own = entry.by_name.get(name).and_then(|&at| entry.symbols.get(at as usize));
+            visit(NameSource::Module { id, own, is_open: entry.is_open })?;
+            // The last pushed is visited first: a module's USE statements in order, then the host.
+            pending.extend(entry.host.filter(|_| host_view).map(|host| (host, name, true)));
+            for (declared, target) in entry.uses.iter().rev() {
+                let Some(remote) = declared.remote(name) else { continue };
+                match target {
+                    UseTarget::Module(used) => pending.push((*used, remote, false)),
+                    UseTarget::External(external) => visit(NameSource::External(external, remote, &declared.module))?,
+                    UseTarget::Missing => visit(NameSource::Missing(&declared.module))?,
+                }
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
+    /// Looks a name up in a module and in what it uses; `host_view` sees private names too, as a submodule does.
+    fn find(self, module: u32, name: &'a str, host_view: bool) -> LookUp<'a> {
+        let mut doubtful = false;
+        let mut external = None;
+        let found = self.visit_sources(module, name, host_view, |source| {
+            match source {
+                NameSource::Module { id, own: Some(own), .. } => return ControlFlow::Break(LookUp::Symbol(id, own)),
+                NameSource::Module { own: None, is_open, .. } => doubtful |= is_open,
+                NameSource::External(known, ..) if known.declares_anything() => doubtful = true,
+                NameSource::External(known, remote, _) if known.may_declare(remote) => external = Some(remote),
+                NameSource::External(..) => {}
+                NameSource::Missing(_) => doubtful = true,
+            }
+            ControlFlow::Continue(())
+        });
+        match (found, external) {
+            (ControlFlow::Break(found), _) => found,
+            (_, Some(name)) => LookUp::External(external_constant(name)),
+            _ if doubtful => LookUp::Doubtful,
+            _ => LookUp::Absent,
+        }
+    }
+}
+
+impl ModuleIndex {
+    pub(super) fn tables(&self) -> Tables<'_> {
+        Tables { base: self.base.as_deref(), own: &self.own }
+    }
+
+    /// Where `use name` leads.
+    pub fn target(&self, name: &str) -> UseTarget {
+        self.tables().target(name, &self.user)
+    }
+
+    /// Looks a name up as a user of the module sees it (`host_view`: as its submodules do).
+    pub(super) fn find<'a>(&'a self, module: u32, name: &'a str, host_view: bool) -> LookUp<'a> {
+        self.tables().find(module, name, host_view)
+    }
+
+    /// A module in none of the files from which a module may have a name.
+    pub(super) fn missing_behind<'a>(&'a self, module: u32, name: &'a str) -> Option<&'a str> {
+        let found = self.tables().visit_sources(module, name, false, |source| match source {
+            NameSource::Missing(module) => ControlFlow::Break(module),
+            NameSource::External(known, _, module) if known.declares_anything() => ControlFlow::Break(module),
+            NameSource::External(..) | NameSource::Module { .. } => ControlFlow::Continue(()),
+        });
+        found.break_value()
+    }
+
+    /// A derived type of a module.
+    pub(super) fn derived_type(&self, id: TypeId) -> Option<&DerivedTypeTable> {
+        match id.raw().checked_sub(self.own.first_type) {
+            Some(at) => self.own.types.get(at as usize),
+            None => self.base.as_ref()?.types.get(id.index()),
+        }
+    }
+
+    /// The number of derived types: the first id that is free.
+    pub(super) fn type_count(&self) -> u32 {
+        self.own.first_type + self.own.types.len() as u32
+    }
+
+    /// Whether some file has an external function of this name.
+    pub fn has_external_function(&self, name: &str) -> bool {
+        self.external_function(name).is_some()
+    }
+
+    /// The file with the external function of this name, if its body is worth a look; of several files the first if
+    /// all have the same statements, else none.
+    pub fn file_of_external_function(&self, name: &str) -> Option<&Path> {
+        self.external_function(name)?.file.as_deref()
+    }
+
+    /// All files with an external function of this name.
+    pub fn files_of_external_function(&self, name: &str) -> &[PathBuf] {
+        // The layer below has those of all files.
+        let layer = self.base.as_ref().unwrap_or(&self.own);
+        layer.external_functions.get(name).map_or(&[], |function| &function.all_files)
+    }
+
+    fn external_function(&self, name: &str) -> Option<&ExternalFile> {
+        let layers = [Some(&self.own), self.base.as_ref()];
+        layers.into_iter().flatten().find_map(|layer| layer.external_functions.get(name))
+    }
+
+    /// The name of a module and its file.
+    pub(super) fn module(&self, id: u32) -> Option<(&str, &Path)> {
+        self.tables().module(id).map(|entry| (entry.name.as_str(), entry.file.as_path()))
+    }
+
+    /// The name of a module.
+    pub fn module_name(&self, id: u32) -> Option<&str> {
+        self.tables().module(id).map(|entry| entry.name.as_str())
+    }
+
+    /// If modules use each other in a ring whose alphabetically first is `user`, and `used` is in it: the ring. A ring
+    /// may close in the layer below, through modules of other files.
+    pub(super) fn ring(&self, user: &str, used: &str) -> Option<&str> {
+        [Some(&self.own), self.base.as_ref()].into_iter().flatten().find_map(|layer| {
+            let at = |name: &str| layer.names.find(name, &self.user);
+            let entry = layer.modules.get((at(user)? - layer.first_module) as usize)?;
+            entry.ring.as_deref().filter(|_| at(used).is_some_and(|used| entry.ring_members.contains(&used)))
+        })
+    }
+
+    /// Returns the file of a module of the project; `None` also if several different modules are equally near.
+    pub(super) fn file_of_module(&self, module: &str) -> Option<&Path> {
+        let tables = self.tables();
+        let file = &tables.module(tables.module_named(module, &self.user)?)?.file;
+        (!file.as_os_str().is_empty()).then_some(file)
+    }
+
+    /// The modules of the project that a module uses itself, in order.
+    pub(super) fn used_modules(&self, module: &str) -> Vec<&str> {
+        let tables = self.tables();
+        let Some(entry) = tables.module_named(module, &self.user).and_then(|id| tables.module(id)) else {
+            return Vec::new();
+        };
+        let used = entry.uses.iter().filter_map(|(_, target)| target.module());
+        let used = used.filter_map(|id| tables.module(id)).map(|entry| entry.name.as_str());
+        used.collect()
+    }
+}

@@ -1,0 +1,95 @@
+//! Which module a name means when a project has several modules of that name.
+//!
+//! Large projects hold one such module for each dynamical core or chemistry mechanism. A USE means the nearest one in
+//! the directory tree: of the modules under the innermost directory that holds both the user and a candidate, the one
+//! that lies least deep. Modules that are equally near form a *tie*, which has a module id of its own.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use rustc_hash::FxHashMap;
+
+use super::declared::ModuleSummary;
+
+/// The ids of modules by their names.
+#[derive(Debug, Default)]
+pub(super) struct ModuleNames {
+    meanings: FxHashMap<String, ModuleMeaning>,
+}
+
+/// The module that one name means.
+#[derive(Debug)]
+enum ModuleMeaning {
+    /// No other module has the name.
+    Unique(u32),
+    /// The module or tie that is nearest to each file or directory that holds a candidate.
+    Nearest(FxHashMap<PathBuf, u32>),
+}
+
+impl ModuleNames {
+    /// Numbers the modules from `first_id` on, and the ties after them.
+    ///
+    /// Also returns the members of each tie, as indices into `modules`, in the order of the ties' ids.
+    pub(super) fn new(first_id: u32, modules: &[ModuleSummary]) -> (Self, Vec<Vec<usize>>) {
+        let mut by_name: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
+        for (index, module) in modules.iter().enumerate() {
+            by_name.entry(&module.name).or_default().push(index);
+        }
+        let mut ties: Vec<Vec<usize>> = Vec::new();
+        let mut tie_indices: FxHashMap<Vec<usize>, usize> = FxHashMap::default();
+        let mut id_of = |members: Vec<usize>| {
+            let index = match members.as_slice() {
+                [only] => *only,
+                _ => *tie_indices.entry(members).or_insert_with_key(|members| {
+                    ties.push(members.clone());
+                    modules.len() + ties.len() - 1
+                }),
+            };
+            first_id + index as u32
+        };
+        let mut meanings = FxHashMap::default();
+        for (name, candidates) in by_name {
+            let meaning = if candidates.len() == 1 {
+                ModuleMeaning::Unique(id_of(candidates))
+            } else {
+                let nearest = nearest_candidates(modules, &candidates).into_iter();
+                ModuleMeaning::Nearest(nearest.map(|(path, members)| (path, id_of(members))).collect())
+            };
+            meanings.insert(name.to_owned(), meaning);
+        }
+        (ModuleNames { meanings }, ties)
+    }
+
+    /// Returns the id of the module or tie that a lower-case name means in the file `user`.
+    pub(super) fn find(&self, name: &str, user: &Path) -> Option<u32> {
+        match self.meanings.get(name)? {
+            ModuleMeaning::Unique(id) => Some(*id),
+            ModuleMeaning::Nearest(by_path) => enclosing_paths(user).iter().find_map(|path| by_path.get(path)).copied(),
+        }
+    }
+}
+
+/// Returns, for each file and directory that holds a candidate, the candidates that lie least deep in it.
+fn nearest_candidates(modules: &[ModuleSummary], candidates: &[usize]) -> BTreeMap<PathBuf, Vec<usize>> {
+    let mut nearest: BTreeMap<PathBuf, (usize, Vec<usize>)> = BTreeMap::new();
+    for &candidate in candidates {
+        for (depth, path) in enclosing_paths(&modules[candidate].file).into_iter().enumerate() {
+            let (least_depth, members) = nearest.entry(path).or_insert((depth, Vec::new()));
+            if depth < *least_depth {
+                *least_depth = depth;
+                members.clear();
+            }
+            if depth == *least_depth {
+                members.push(candidate);
+            }
+        }
+    }
+    nearest.into_iter().map(|(path, (_, members))| (path, members)).collect()
+}
+
+/// Returns a file and the directories around it, innermost first. The last is the empty path, which holds all files.
+fn enclosing_paths(file: &Path) -> Vec<PathBuf> {
+    let file = std::path::absolute(file).unwrap_or_default();
+    let named = file.ancestors().filter(|path| !path.as_os_str().is_empty());
+    named.map(Path::to_path_buf).chain([PathBuf::new()]).collect()
+}
