@@ -36,6 +36,7 @@ mod options;
 mod passed;
 mod procedure;
 mod relation;
+mod reporting;
 mod sections;
 mod sources;
 mod step;

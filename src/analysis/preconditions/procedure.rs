@@ -30,8 +30,8 @@ pub struct ProcedureContract {
     pub values: BTreeMap<Formula, Formula>,
     /// The result of a function.
     pub result: Option<Formula>,
-    /// Whether it only checks and reports: it gives nothing back.
-    pub gives_nothing_back: bool,
+    /// Whether it only checks and reports, as an assertion or an abort routine does.
+    pub only_reports: bool,
     /// Whether it stands for several of which one is called: then it is known only what each of them leaves as it is.
     pub is_one_of_several: bool,
 }

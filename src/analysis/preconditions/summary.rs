@@ -17,6 +17,7 @@ use super::formula::{Formula, Kind, SourceLocation, Type, VariableRoot};
 use super::given_back::{is_known_in_part, known_choices};
 use super::inquiries::substitute_values;
 use super::procedure::{CalleeDummy, Ends, GivenUp, ProcedureContract, Requirement, Undecided};
+use super::reporting::only_reports;
 use super::unit::PreconditionContext;
 use crate::flow::FlowPosition;
 use crate::limits;
@@ -41,7 +42,7 @@ pub struct FailingCall {
     pub statement: crate::syntax::StatementId,
     /// Whether it is reached under a condition.
     pub is_conditional: bool,
-    /// Whether the procedure only checks and reports: it gives nothing back.
+    /// Whether the procedure only checks and reports.
     pub is_report: bool,
     /// The requirements of the call, over the values there.
     pub requirements: Vec<Requirement>,
@@ -74,6 +75,7 @@ pub fn summarise(
     let backward = BackwardAnalysis::new(unit, failures);
     let recursed = backward.at_or_behind(recursive);
     procedure.always_fails = backward.always_fails();
+    procedure.only_reports = only_reports(unit, &procedure);
     let mut met: BTreeSet<(String, SourceLocation)> = BTreeSet::new();
     let mut on_entry: Vec<Option<Formula>> = Vec::with_capacity(failures.all.len());
     for (failure, need) in failures.all.iter().zip(needs(&backward, failures)) {
@@ -250,11 +252,11 @@ pub fn ends_of(unit: &PreconditionContext<'_>, backward: &BackwardAnalysis<'_, '
     }
 }
 
-/// Whether a statement calls a procedure that gives nothing back.
+/// Whether a statement calls a procedure that only checks and reports.
 fn calls_report(unit: &PreconditionContext<'_>, statement: crate::syntax::StatementId) -> bool {
     let StatementKind::Call { procedure } = unit.tree.statements[statement].kind.executed() else { return false };
     let callee = unit.callees.callee(statement, procedure).and_then(|callee| callee.procedure);
-    callee.is_some_and(|callee| callee.gives_nothing_back)
+    callee.is_some_and(|callee| callee.only_reports)
 }
 
 /// What a declaration says of a procedure, and what it may change.
@@ -322,9 +324,6 @@ fn described(unit: &PreconditionContext<'_>) -> ProcedureContract {
         procedure.changes.extend(changes);
         procedure.changes_anything |= anything;
     }
-    procedure.gives_nothing_back = unit.tree.units[unit.unit()].kind == UnitKind::Subroutine
-        && procedure.changes.is_empty()
-        && procedure.dummies.iter().all(|dummy| !dummy.is_changed);
     procedure
 }
 

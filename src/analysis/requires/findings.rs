@@ -23,7 +23,7 @@ pub fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Fin
     }
     let Some(opening) = tree.units[unit].opening else { return findings };
     let location = Location::from_span(texts, tree.statements[opening].span);
-    if outcome.never_returns && !outcome.procedure.gives_nothing_back && outcome.failing_calls.is_empty() {
+    if outcome.never_returns && !outcome.procedure.only_reports && outcome.failing_calls.is_empty() {
         let name = &outcome.procedure.name;
         let message = if name.is_empty() {
             "The program fails whatever it is given".to_owned()

@@ -15,8 +15,9 @@ pub static CALL_ALWAYS_FAILS: Rule = Rule {
     commands: &["requires", "lint"],
     explanation: "Whenever this call is reached, the procedure that is called stops the program: what it needs of its \
         arguments and of variables of modules and COMMON blocks can't be true together, by what is assigned and asked \
-        before. A call under a condition of a procedure that only checks and reports (it has no result, and changes \
-        nothing that outlives it) is meant to fail, and is no finding.",
+        before. A call under a condition of a procedure that only checks and reports is meant to fail, and is not \
+        reported. Such a procedure has no result. Either it changes nothing that outlives it, or it is an abort routine: \
+        it takes a message, and changes other variables only through the procedures that it calls.",
     breaks: Example::File(
         "subroutine start(n)\n  integer, intent(out) :: n\n  n = 0\n  call reserve(n)\nend subroutine\n\
          subroutine reserve(count)\n  integer, intent(in) :: count\n  if (count < 1) error stop 'count'\nend subroutine\n",
@@ -35,7 +36,7 @@ pub static NEVER_RETURNS: Rule = Rule {
     level: Level::Warning,
     explanation: "The procedure stops the program whatever it is given, though it has a result, or changes an argument \
         or a variable that outlives it: its checks contradict each other, or it is not written yet. A subroutine that \
-        gives nothing back and always stops does so by purpose. Where a call in it is reported as R001, that is the \
+        changes no argument and stops on every path is an abort routine, and is not reported. Where a call in it is reported as R001, that is the \
         cause, and this is not reported.",
     breaks: Example::File(
         "subroutine half(n, m)\n  integer, intent(in) :: n\n  integer, intent(out) :: m\n  \
