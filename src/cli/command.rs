@@ -71,8 +71,10 @@ pub enum Command {
     Survey(SurveyArguments),
     /// Find arrays that don't fit: shapes that differ, subscripts out of bounds, arguments that are too small
     ///
-    /// What is reported is certain: whatever the values of the variables, the statement fails when it is reached, or it
-    /// is right only if two extents of an array are equal. Only subscripts that "may be swapped" are a suspicion.
+    /// An error is a statement that fails whenever it is reached. A warning is one that is right only if extents are
+    /// equal or 1. Findings that are probably harmless are notes. Of 50 errors and warnings on seven weather and ocean
+    /// models, 34 were defects, 14 were wrong declarations that do no harm, and 2 were false. The rules were tuned on
+    /// these models, so expect more false findings on other code.
     #[command(after_help = SHAPES_EXAMPLES)]
     Shapes(ShapesArguments),
     /// Tell what must be true of arguments and settings, or the program stops

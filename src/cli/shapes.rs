@@ -18,7 +18,7 @@ use crate::workspace::FileView;
 /// Closes the help of `shapes`.
 pub const SHAPES_EXAMPLES: &str = "\
 Examples:
-  camfort-rs shapes src/               what certainly goes wrong, and what is right only on a square grid
+  camfort-rs shapes src/               arrays that do not fit, and code that is right only on a square grid
   camfort-rs shapes --assumptions src/ also what each procedure takes for granted
   camfort-rs shapes --possible src/    also what goes wrong for some values, each with an example
   camfort-rs shapes --undecided src/   also what may be certain to go wrong, and why that is not known

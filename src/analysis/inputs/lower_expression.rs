@@ -7,7 +7,7 @@ use super::code::{CodeVariable, Owner};
 use super::expression::{DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId};
 use super::types::converted;
 use super::value::{DataType, Value};
-use crate::analysis::preconditions::InitialValues;
+use crate::analysis::obligations::InitialValues;
 use crate::limits;
 use crate::names::{BaseType, Bounds, PartClass, Resolved, Shape, Symbol, SymbolId, SymbolKind, SymbolType, TypeId};
 use crate::syntax::{

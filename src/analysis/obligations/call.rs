@@ -10,6 +10,7 @@ use crate::syntax::{Expression, ExpressionKind, Reference};
 use crate::values::ArrayKey;
 
 use super::demand::{Demand, Subject};
+use super::footprint::{Footprint, LastAccess};
 use super::place::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin};
 use super::point::Point;
 use super::state::DimensionBounds;
@@ -58,6 +59,16 @@ impl<'c> CallSubstitution<'c> {
         condition.places(&mut places);
         self.bind(point, places)?;
         condition.substitute(&|place| self.terms.get(&place).cloned())
+    }
+
+    /// Returns the accesses of a footprint of the procedure in the caller's terms, without those that the arguments of
+    /// this call rule out.
+    fn accesses(&mut self, point: &mut Point<'_, '_>, footprint: &Footprint) -> Vec<LastAccess> {
+        let bound = footprint.ends.iter().filter_map(|access| {
+            let guard = self.condition(point, &access.guard).filter(|guard| *guard != Condition::False)?;
+            Some(LastAccess { position: self.term(point, &access.position)?, guard })
+        });
+        bound.collect()
     }
 
     fn bind(&mut self, point: &mut Point<'_, '_>, places: Vec<Place>) -> Option<()> {
@@ -114,6 +125,7 @@ impl<'c> CallSubstitution<'c> {
             EntryVariable::Global(name) => point.unit.global(point.state, name, &entry.components, entry.aspect),
             EntryVariable::Dummy(at) => match entry.aspect {
                 Aspect::Present => self.present(point, *at),
+                Aspect::Storage => point.unit.source.storage(point, self.actual(*at)?),
                 Aspect::Value if entry.components.is_empty() => value(point, self.actual(*at)?),
                 Aspect::Value | Aspect::Extent(_) | Aspect::Lower(_) if !entry.components.is_empty() => {
                     self.component(point, *at, entry)
@@ -166,7 +178,7 @@ impl<'c> CallSubstitution<'c> {
             Aspect::Lower(dimension) => {
                 Some(point.unit.known_dimensions(point.state, &key)?.get(dimension)?.lower.clone())
             }
-            Aspect::Present => None,
+            Aspect::Present | Aspect::Storage => None,
         }
     }
 }
@@ -189,8 +201,8 @@ fn value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
 
 /// What a procedure that is called takes for granted, as demands under a rule.
 ///
-/// Its loops are taken to run, as those of the caller are. What it does under a flag or for one value of an option is
-/// demanded only where that is so: who does not use an option may pass anything for it.
+/// Its loops are assumed to run, as the caller's are. Its branches are not assumed to be taken: a statement in a branch
+/// demands something only of calls that take the branch.
 pub fn callee_demands(point: &mut Point<'_, '_>, reference: &Reference, rule: &'static Rule) -> Vec<Demand> {
     let mut found = Vec::new();
     let symbol = point.symbol(reference).filter(|_| reference.parts.len() == 1);
@@ -200,36 +212,41 @@ pub fn callee_demands(point: &mut Point<'_, '_>, reference: &Reference, rule: &'
     let here = &point.unit.tree.source.texts.root().path;
     let mut binding = CallSubstitution::new(point, &callee, reference);
     for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact) {
-        let Some(guard) = binding.condition(point, &assumption.guard) else { continue };
+        let is_counter = |place: Place| callee.places[place.0 as usize].origin == PlaceOrigin::Counted;
+        let (loops, branches): (Vec<_>, Vec<_>) =
+            assumption.guard.conjuncts().iter().cloned().partition(|part| part.any_place(&mut |it| is_counter(it)));
+        let Some(branches) = binding.condition(point, &Condition::all(branches)) else { continue };
+        let Some(loops) = binding.condition(point, &Condition::all(loops)) else { continue };
         let Some(condition) = binding.condition(point, &assumption.condition) else { continue };
-        let is_option =
-            |part: &Condition| matches!(part, Condition::Logical(..) | Condition::Compare(Relation::Zero, _));
-        let (options, others): (Vec<_>, Vec<_>) = guard.conjuncts().iter().cloned().partition(is_option);
-        let (guard, condition) = (Condition::all(others), Condition::implies(&Condition::all(options), condition));
+        // A test of a counter for one value is a branch, too.
+        let is_equality = |part: &Condition| matches!(part, Condition::Compare(Relation::Zero, _));
+        let (equalities, loops): (Vec<_>, Vec<_>) = loops.conjuncts().iter().cloned().partition(is_equality);
+        let guard = Condition::implies(&branches, Condition::all(loops));
+        let condition = Condition::implies(&Condition::all(equalities.into_iter().chain([branches])), condition);
         let span = reference.parts[0].name.span;
         let file = (assumption.file != *here).then(|| assumption.file.clone());
         let procedure = callee.name.clone();
         let subject = Subject::Callee { procedure, file, line: assumption.line, text: assumption.all_texts() };
-        found.push(Demand { rule, span, guard, condition, regions: Vec::new(), subject });
+        found.push(Demand { rule, span, guard, condition, regions: Vec::new(), subject, tolerance: None });
     }
     found
 }
 
-/// Finds out which of the equalities that called procedures need hold where they are called.
-pub fn note_equalities(point: &mut Point<'_, '_>) {
+/// Records which provisos of the called procedures hold at the calls of a statement.
+pub fn note_provisos(point: &mut Point<'_, '_>) {
     let statement = point.statement;
     for call in &point.unit.calls(statement).all {
         let (reference, Some(symbol), Some(callee)) = (call.reference, call.symbol, call.callee()) else { continue };
-        if callee.equalities.is_empty() {
+        if callee.provisos.is_empty() {
             continue;
         }
         let mut binding = CallSubstitution::new(point, callee, reference);
         let mut holding = Vec::new();
-        for equality in &callee.equalities {
-            let condition = binding.condition(point, equality);
+        for proviso in &callee.provisos {
+            let condition = binding.condition(point, proviso);
             holding.push(condition.is_some_and(|condition| {
-                let unequal = point.unit.with_known([point.reached.clone(), condition.not()], true);
-                point.unit.solver.is_impossible(&unequal)
+                let broken = point.unit.with_known([point.reached.clone(), condition.not()], true);
+                point.unit.solver.is_impossible(&broken)
             }));
         }
         point.unit.callees.note_call(symbol, &holding);
@@ -265,12 +282,35 @@ fn is_overlaid(point: &Point<'_, '_>, actual: &Expression) -> bool {
     point.symbol(reference).is_some_and(|symbol| point.unit.resolved.symbol(symbol).equivalenced)
 }
 
-/// The dummy arguments of explicit shape that a call has, each with its name, its actual argument and its extents,
-/// which are negative where the bounds are that far apart.
-pub fn explicit_arguments<'a>(
-    point: &mut Point<'_, '_>,
-    reference: &'a Reference,
-) -> Vec<(String, &'a Expression, Vec<Term>)> {
+/// An actual argument whose dummy argument has an explicit shape. The terms are the caller's.
+pub struct ExplicitArgument<'a> {
+    /// The name of the dummy argument.
+    pub dummy: String,
+    /// The actual argument.
+    pub actual: &'a Expression,
+    /// The extents of the dummy argument; negative where an upper bound is that far below the lower bound.
+    pub extents: Vec<Term>,
+    /// The positions of the last elements of the dummy argument that the procedure may access in this call.
+    pub accessed: Vec<Term>,
+}
+
+/// Returns the ends of the [`Footprint`] of the argument at a position of a call, in the caller's
+/// terms. There are none if the procedure is unknown. Returns `None` if the argument is not passed by sequence
+/// association, so that the procedure sees all of it and no more.
+pub fn passed_footprint(point: &mut Point<'_, '_>, reference: &Reference, position: usize) -> Option<Vec<LastAccess>> {
+    let symbol = point.symbol(reference).filter(|_| reference.parts.len() == 1);
+    let Some(callee) = symbol.and_then(|symbol| point.unit.callees.callee(point.statement, symbol, reference)) else {
+        return Some(Vec::new());
+    };
+    let names = callee.dummies.iter().map(|dummy| dummy.name.as_str());
+    let at = reference.arguments().nth(position)?.dummy(position, names, &point.unit.tree.names)?;
+    let dummy = callee.dummies.get(at).filter(|dummy| dummy.is_explicit)?;
+    let mut binding = CallSubstitution::new(point, &callee, reference);
+    Some(binding.accesses(point, &dummy.footprint))
+}
+
+/// Returns the arguments of a call whose dummy arguments have an explicit shape.
+pub fn explicit_arguments<'a>(point: &mut Point<'_, '_>, reference: &'a Reference) -> Vec<ExplicitArgument<'a>> {
     let mut found = Vec::new();
     let Some(symbol) = (match reference.parts.as_slice() {
         [_] => point.symbol(reference),
@@ -293,7 +333,8 @@ pub fn explicit_arguments<'a>(
         }
         let mut binding = CallSubstitution::new(point, &callee, reference);
         let extents: Option<Vec<Term>> = distances.iter().map(|distance| binding.term(point, distance)).collect();
-        found.extend(extents.map(|extents| (dummy.name.clone(), actual, extents)));
+        let accessed = binding.accesses(point, &dummy.footprint).into_iter().map(|access| access.position).collect();
+        found.extend(extents.map(|extents| ExplicitArgument { dummy: dummy.name.clone(), actual, extents, accessed }));
     }
     found
 }

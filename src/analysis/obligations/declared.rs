@@ -7,7 +7,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::flow::{FlowPosition, UnitFlow, canonical};
 use crate::names::{Resolved, ScopeKind, SymbolId};
 use crate::syntax::visit::walk_references;
-use crate::syntax::{ArraySpec, NamedGroup, Reference, StatementId, StatementKind, Tree, UnitId};
+use crate::syntax::{ArraySpec, DimensionSpec, NamedGroup, Reference, StatementId, StatementKind, Tree, UnitId};
 use crate::values::ArrayKey;
 
 /// The arrays that a file declares, and the members of its COMMON blocks.
@@ -62,6 +62,12 @@ impl<'t> DeclaredArrays<'t> {
     /// The shape that an array is declared with, and the statement.
     pub fn spec(&self, symbol: SymbolId) -> Option<(StatementId, &'t ArraySpec)> {
         self.specs.get(&symbol).copied()
+    }
+
+    /// Returns whether an array is declared with an explicit shape or an assumed size.
+    pub fn has_explicit_shape(&self, symbol: SymbolId) -> bool {
+        let is_colon = |dimension: &DimensionSpec| matches!(dimension, DimensionSpec::Colon(_));
+        self.spec(symbol).is_some_and(|(_, spec)| !spec.dimensions.iter().any(is_colon))
     }
 
     /// The arrays that are declared.

@@ -4,6 +4,7 @@ use crate::diagnostics::Rule;
 use crate::source::Span;
 use crate::symbolic::{Condition, Term};
 
+use super::footprint::DummyAccess;
 use super::point::Point;
 use super::region::LoopRegionId;
 
@@ -22,6 +23,18 @@ pub struct Demand {
     pub regions: Vec<LoopRegionId>,
     /// Why.
     pub subject: Subject,
+    /// Why it may be broken without harm. Such a demand is neither a fact for later statements nor a precondition.
+    pub tolerance: Option<Tolerance>,
+}
+
+/// A reason for which a demand may be broken without harm.
+#[derive(Clone, Debug)]
+pub enum Tolerance {
+    /// The subscript runs on into the following columns of a contiguous array.
+    Walk,
+    /// The called procedure is not known to access all of its dummy array. The condition says that the actual argument
+    /// has the elements that it is known to access.
+    UnusedSurplus(Condition),
 }
 
 /// What a demand is about, for the text of a finding.
@@ -117,6 +130,8 @@ pub struct NamedArray {
     pub extents: Vec<Option<Term>>,
     /// Whether its shape is none that the unit declares, and what demands something of it does so of every caller's.
     pub is_contract: bool,
+    /// Whether named constants give its bounds, so that another build may have other bounds.
+    pub has_named_bounds: bool,
 }
 
 /// What an analysis says of a statement.
@@ -131,6 +146,8 @@ pub struct StatementObligations {
     /// What is certainly so and is not meant to be, though the program does not fail: the rule, the condition under
     /// which it is, and the words.
     pub oddities: Vec<Oddity>,
+    /// Its references to dummy arrays of explicit shape or assumed size.
+    pub accesses: Vec<DummyAccess>,
 }
 
 /// Something that a statement does if a condition holds certainly, and that is hardly meant.
@@ -155,4 +172,7 @@ pub trait DemandSource {
 
     /// The extents of an expression: none of a scalar; `None` if they are not known.
     fn shape(&self, point: &mut Point<'_, '_>, expression: &crate::syntax::Expression) -> Option<Vec<Term>>;
+
+    /// Returns the number of elements that an actual argument passes by sequence association, if that is known.
+    fn storage(&self, point: &mut Point<'_, '_>, actual: &crate::syntax::Expression) -> Option<Term>;
 }

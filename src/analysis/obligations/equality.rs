@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use rustc_hash::FxHashSet;
 
 use crate::solve::conditions::Satisfiable;
-use crate::symbolic::{Atom, Condition, Relation, Term, any_place, constant};
+use crate::symbolic::{Atom, Condition, Place, Relation, Term, any_place, constant, place_term, places_of};
 
 use super::demand::NamedArray;
 use super::place::{Aspect, EntryValue, PlaceOrigin};
@@ -103,9 +103,9 @@ impl SymbolicUnit<'_> {
 
     /// The equalities of extents of the arrays that a statement names, and of the unit's dummy arguments, that what the
     /// statement demands speaks of.
-    fn candidates(&mut self, arrays: &[NamedArray], parts: &[Condition]) -> Vec<Candidate> {
+    fn candidates(&mut self, named: &[NamedArray], parts: &[Condition]) -> Vec<Candidate> {
         let of_unit = self.shaped_dummies();
-        let arrays = || arrays.iter().filter(|array| !array.is_contract);
+        let arrays = || named.iter().filter(|array| !array.is_contract);
         let mut pairs = Vec::new();
         for array in arrays().chain(&of_unit) {
             for (at, left) in known_extents(array).enumerate() {
@@ -114,7 +114,7 @@ impl SymbolicUnit<'_> {
         }
         // That a size must be a number says nothing of an array that the statement does not name.
         pairs.retain(|&(array, left, right)| {
-            arrays().any(|named| named.name == array.name)
+            arrays().any(|one| one.name == array.name)
                 || right.into_iter().chain([left]).all(|(_, extent)| extent.as_constant().is_none())
         });
         pairs.extend(arrays().flat_map(|array| known_extents(array).map(move |extent| (array, extent, None))));
@@ -131,6 +131,8 @@ impl SymbolicUnit<'_> {
                 && met.insert((left.min(other), left.max(other)))
                 && !is_made_so()
                 && !is_given_so()
+                && !self.is_contract(left, other, named)
+                && !self.may_be_equal_by_definition(left, other)
         });
         let owned = |(dimension, extent): (usize, &Term)| (dimension, extent.clone());
         pairs
@@ -166,6 +168,32 @@ impl SymbolicUnit<'_> {
         let Some(more) = Condition::less(number, extent) else { return false };
         let question = self.with_known([reached.clone(), more], false);
         self.solver.is_impossible(&question)
+    }
+
+    /// Returns whether the callers must make two extents equal: both come with their array, and the unit has built a
+    /// square array from one of them, as a routine for square matrices does.
+    fn is_contract(&self, left: &Term, right: &Term, arrays: &[NamedArray]) -> bool {
+        let is_on_entry = |extent: &Term| self.is_given(extent) && !self.is_made_unseen(extent);
+        let is_side = |extent: &Term| any_place(extent, &mut |place| [left, right].contains(&&place_term(place)));
+        let is_square = |array: &NamedArray| {
+            let mut sides = known_extents(array).filter(|(_, extent)| is_side(extent));
+            sides.any(|(at, side)| known_extents(array).any(|(other, extent)| other != at && extent == side))
+        };
+        is_on_entry(left) && is_on_entry(right) && arrays.iter().any(is_square)
+    }
+
+    /// Returns whether two extents may be equal for a reason that the analysis does not see: one depends on a named
+    /// constant of unknown value, or both are readings of the same pointer or function.
+    fn may_be_equal_by_definition(&self, left: &Term, right: &Term) -> bool {
+        let [left, right] = [left, right].map(|extent| {
+            let mut places = Vec::new();
+            places_of(extent, &mut places);
+            places
+        });
+        let is_reread = |&one: &Place| {
+            right.iter().any(|&other| other != one && self.places.info(other).text == self.places.info(one).text)
+        };
+        left.iter().chain(&right).any(|&place| self.may_be_named_constant(place)) || left.iter().any(is_reread)
     }
 
     /// Whether an extent is what whoever made the array has given it.

@@ -24,9 +24,13 @@ mod dump;
 mod edges;
 mod element;
 mod equality;
+mod estimate;
 mod facts;
+mod footprint;
 mod gap;
 mod generic;
+mod harmless;
+mod initial;
 mod inquiry;
 mod instance;
 mod join;
@@ -41,20 +45,28 @@ mod step;
 mod summarise;
 mod summary;
 mod typed;
+mod unchanged;
 mod unit;
 mod verdict;
 mod walk;
 
-pub use call::{CallSubstitution, callee_demands, explicit_arguments, note_equalities, result_shape};
+pub use call::{
+    CallSubstitution, ExplicitArgument, callee_demands, explicit_arguments, note_provisos, passed_footprint,
+    result_shape,
+};
 pub use call_effects::argument_reference;
 pub use counts::VerdictCounts;
 pub use declared::DeclaredArrays;
-pub use demand::{Amount, BoundedSubscript, Demand, DemandSource, NamedArray, Oddity, StatementObligations, Subject};
+pub use demand::{
+    Amount, BoundedSubscript, Demand, DemandSource, NamedArray, Oddity, StatementObligations, Subject, Tolerance,
+};
 pub use dump::dump;
+pub use footprint::{DummyAccess, Footprint, LastAccess, is_at_least};
 pub use gap::{Gap, truths};
 pub use generic::may_mean;
+pub use initial::InitialValues;
 pub use instance::Instance;
-pub use place::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin, Places};
+pub use place::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin, Places, unclamped};
 pub use point::Point;
 pub use region::{Counter, Iteration, LoopRegion, LoopRegionId, LoopRegions, NotAnalysed, regions};
 pub use reshape::allocated_bounds;

@@ -72,6 +72,8 @@ pub enum Aspect {
     Lower(usize),
     /// Whether it is present.
     Present,
+    /// The number of elements of its actual argument, which may exceed its declared size.
+    Storage,
 }
 
 /// All places of a unit.
@@ -147,15 +149,7 @@ impl Places {
 
     /// An extent as it would be written: `n` of what is declared `n`, which has the extent `max(0,n)`.
     pub fn extent_text(&self, extent: &Term) -> String {
-        if let Some((Atom::Applied(of), 1)) = extent.single_term()
-            && of.operation == Operation::Maximum
-            && extent.constant_term() == 0
-            && let [zero, size] = of.operands.as_slice()
-            && zero.as_constant() == Some(0)
-        {
-            return self.text(size);
-        }
-        self.text(extent)
+        self.text(unclamped(extent))
     }
 
     /// A term as a factor, a dividend or a divisor: in brackets where it would mean something else without.
@@ -188,4 +182,17 @@ impl Places {
             Operation::Absolute => call("abs"),
         }
     }
+}
+
+/// Returns `n` for the extent `max(0,n)`, and any other extent as it is.
+pub fn unclamped(extent: &Term) -> &Term {
+    if let Some((Atom::Applied(of), 1)) = extent.single_term()
+        && of.operation == Operation::Maximum
+        && extent.constant_term() == 0
+        && let [zero, size] = of.operands.as_slice()
+        && zero.as_constant() == Some(0)
+    {
+        return size;
+    }
+    extent
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::flow::{associated_element, canonical, scalar_of};
 use crate::intrinsics::{Evaluation, Intrinsic};
-use crate::names::{PartClass, SymbolId, SymbolKind};
+use crate::names::{PartClass, SymbolId};
 use crate::source::Span;
 use crate::symbolic::{
     Atom, Condition, Place, Term, absolute, constant, difference, maximum, minimum, modulo, place_term, places_of,
@@ -152,7 +152,8 @@ impl<'t> Point<'_, 't> {
         if let Some((function, list)) = self.context().intrinsic(reference) {
             return self.intrinsic(function, list);
         }
-        self.scalar(reference).or_else(|| self.element(reference))
+        let named_constant = self.unit.named_constant(self.statement, reference);
+        named_constant.or_else(|| self.scalar(reference)).or_else(|| self.element(reference))
     }
 
     /// The value of a scalar variable, if it is one that only this unit and what it calls change.
@@ -303,7 +304,9 @@ impl<'t> Point<'_, 't> {
                 places_of(term, &mut places);
                 continue;
             }
-            if let Some(key) = self.scalar_key(reference) {
+            if let Some(term) = self.unit.named_constant(self.statement, reference) {
+                places_of(&term, &mut places);
+            } else if let Some(key) = self.scalar_key(reference) {
                 if let Some(term) = self.unit.value(self.state, &key) {
                     places_of(&term, &mut places);
                 }
@@ -458,17 +461,19 @@ impl<'t> Point<'_, 't> {
             }
             return None;
         }
-        let symbol = self.unit.resolved.symbol_at(self.statement, reference.parts.first()?.name.name)?;
         let is_logical = self
             .unit
             .resolved
             .type_of(self.unit.tree, self.statement, reference)
             .is_some_and(|type_| type_.base == crate::names::BaseType::Logical);
-        if !is_logical || matches!(self.unit.resolved.symbol(symbol).kind, SymbolKind::Parameter(_)) {
+        if !is_logical {
             return None;
         }
-        let key = self.scalar_key(reference)?;
-        match self.unit.value(self.state, &key)? {
+        let value = match self.unit.named_constant(self.statement, reference) {
+            Some(value) => value,
+            None => self.unit.value(self.state, &self.scalar_key(reference)?)?,
+        };
+        match value {
             term if term == constant(0) => Some(Condition::False),
             term if term == constant(1) => Some(Condition::True),
             term => match term.single_term() {

@@ -71,6 +71,8 @@ pub struct Counter {
     pub upper: Term,
     /// What follows for the bounds from there being an iteration.
     pub runs: Condition,
+    /// Whether the place decreases from one iteration to the next.
+    pub is_descending: bool,
 }
 
 /// Which iteration of a loop: for each of its counters whether it has its last value and not the first.

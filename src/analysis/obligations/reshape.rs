@@ -113,6 +113,10 @@ impl<'t> SymbolicUnit<'t> {
         at: &Execution<'_>,
     ) -> Option<Dimensions> {
         let old = old.filter(|old| old.len() == extents.len());
+        let has_shape = |old: &Dimensions| old.iter().zip(&extents).all(|(old, new)| old.extent.as_ref() == Some(new));
+        if old.as_ref().is_some_and(has_shape) {
+            return old;
+        }
         let region = at.chain.last().copied().unwrap_or_default();
         let made = extents.into_iter().enumerate().map(|(dimension, extent)| {
             let new_lower = whole.as_ref().and_then(|whole| whole.get(dimension)).map(|of| of.lower.clone());

@@ -263,7 +263,12 @@ impl<'t> SymbolicUnit<'t> {
             for alias in self.associated_with(&key).iter().filter(|_| !kept.contains(&key)) {
                 self.havoc_variable(state, alias, at);
             }
-            if !known.contains(&key) && !kept.contains(&key) && !self.is_constant_in(key.symbol, at) {
+            // An assignment to a component counts as a definition of the structure, but changes no other component.
+            let is_assigned = known.iter().any(|assigned| {
+                *assigned == key
+                    || !calls && assigned.symbol == key.symbol && assigned.components.starts_with(&key.components)
+            });
+            if !is_assigned && !kept.contains(&key) && !self.is_constant_in(key.symbol, at) {
                 self.havoc_variable(state, &key, at);
                 if calls {
                     self.note_what_calls_read(before, state, at, &key);
@@ -300,6 +305,15 @@ impl<'t> SymbolicUnit<'t> {
         id: StatementId,
         kind: &StatementKind,
     ) {
+        for key in self.arguments_of_undeclared(id, kind) {
+            if !self.is_constant_in(key.symbol, at) {
+                self.havoc_variable(state, &key, at);
+            }
+        }
+    }
+
+    /// Returns the variables in the parentheses after names whose declarations are missing.
+    pub(super) fn arguments_of_undeclared(&self, id: StatementId, kind: &StatementKind) -> Vec<ArrayKey> {
         let mut found: Vec<ArrayKey> = Vec::new();
         walk_references(&self.tree.names, kind, &mut |reference, access| {
             let [part] = reference.parts.as_slice() else { return };
@@ -310,11 +324,7 @@ impl<'t> SymbolicUnit<'t> {
                 found.extend(arguments.filter_map(|argument| self.key_of(id, argument)));
             }
         });
-        for key in found {
-            if !self.is_constant_in(key.symbol, at) {
-                self.havoc_variable(state, &key, at);
-            }
-        }
+        found
     }
 
     /// A truth value that a call gives may say something of all numbers that the call has.

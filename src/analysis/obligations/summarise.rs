@@ -8,6 +8,7 @@ use thin_vec::ThinVec;
 use crate::limits;
 use crate::symbolic::{Condition, Place, Term, place_term, substitute};
 
+use super::footprint::{Footprint, LastAccess};
 use super::place::{PlaceInfo, PlaceOrigin};
 use super::region::LoopRegionId;
 use super::state::DimensionBounds;
@@ -114,7 +115,11 @@ pub fn summarise(
                 });
                 numbered.collect::<Option<Vec<_>>>()
             });
-            DummySummary { dimensions, ..dummy }
+            let numbered = |LastAccess { position, guard }: &LastAccess| {
+                Some(LastAccess { position: numbering.term(unit, position)?, guard: numbering.numbered(unit, guard)? })
+            };
+            let ends = dummy.footprint.ends.iter().filter_map(numbered).collect();
+            DummySummary { dimensions, footprint: Footprint { ends }, ..dummy }
         })
         .collect();
     let result =
@@ -139,6 +144,7 @@ pub fn summarise(
             let is_exact = matches!(of.verdict, Verdict::Assumed)
                 && !limits::exceeds!(guard.size() + condition.size(), LARGEST_ASSUMPTION)
                 && unmodelled_end.is_none_or(|first| first >= of.statement)
+                && of.open.iter().all(|&number| of.demands[number].tolerance.is_none())
                 && unit.is_of_entry(&guard);
             if limits::reached!(MOST_ASSUMPTIONS, assumptions.len() >= MOST_ASSUMPTIONS) {
                 continue;
@@ -163,18 +169,10 @@ pub fn summarise(
             });
         }
     }
-    let equalities = judged
-        .iter()
-        .filter_map(|of| match &of.verdict {
-            Verdict::OnlyIf(equality) => {
-                let condition = equality.condition();
-                // What can't be said is not known to hold anywhere.
-                Some(numbering.numbered(unit, &condition).unwrap_or(Condition::False))
-            }
-            _ => None,
-        })
-        .collect();
+    // A proviso that cannot be expressed is not known to hold at any call.
+    let provisos = judged.iter().filter_map(|of| of.proviso.as_ref());
+    let provisos = provisos.map(|proviso| numbering.numbered(unit, proviso).unwrap_or(Condition::False)).collect();
     let places = numbering.places;
     let parts = SummaryParts { dummies, result, ..parts };
-    ProcedureSummary { returns, assumptions, equalities, places, ..ProcedureSummary::expected(parts) }
+    ProcedureSummary { returns, assumptions, provisos, places, ..ProcedureSummary::expected(parts) }
 }

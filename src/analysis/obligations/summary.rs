@@ -9,6 +9,7 @@ use crate::names::{SymbolId, SymbolType};
 use crate::symbolic::{Condition, Term};
 use crate::syntax::{Reference, StatementId};
 
+use super::footprint::Footprint;
 use super::place::{EntryVariable, PlaceInfo};
 use super::state::DimensionBounds;
 
@@ -35,8 +36,8 @@ pub struct ProcedureSummary {
     pub result: Option<Vec<Term>>,
     /// What it takes for granted.
     pub assumptions: Vec<Assumption>,
-    /// The equalities of extents that are reported where they are needed, in the order of the statements.
-    pub equalities: Vec<Condition>,
+    /// The [provisos](super::Judged::proviso) of its findings, in the order of the statements.
+    pub provisos: Vec<Condition>,
     /// The places that the terms here speak of, by their numbers.
     pub places: Vec<PlaceInfo>,
 }
@@ -65,7 +66,7 @@ impl ProcedureSummary {
             returns: Returns { condition: Condition::True, is_exact: false },
             result,
             assumptions: Vec::new(),
-            equalities: Vec::new(),
+            provisos: Vec::new(),
             places: Vec::new(),
         }
     }
@@ -181,6 +182,8 @@ pub struct DummySummary {
     pub is_explicit: bool,
     /// Its dimensions, if it is an array whose shape is known.
     pub dimensions: Option<Vec<DimensionBounds>>,
+    /// The part that the procedure is known to access, if it is an array of explicit shape or assumed size.
+    pub footprint: Footprint,
 }
 
 /// Something that must hold on entry of a procedure, else it fails.
@@ -239,6 +242,6 @@ pub trait Callees {
         }
     }
 
-    /// Notes for a call which of the equalities that the procedure needs hold there.
+    /// Notes for a call which of the procedure's provisos hold there.
     fn note_call(&self, symbol: SymbolId, holding: &[bool]);
 }

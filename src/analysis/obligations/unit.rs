@@ -1,5 +1,6 @@
 //! A unit under analysis: its places, what its variables are on entry, and what is known to hold.
 
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -17,6 +18,7 @@ use super::declared::{DeclaredArrays, Mentioned};
 use super::definition::Deferred;
 use super::demand::{DemandSource, NamedArray};
 use super::facts::Facts;
+use super::initial::InitialValues;
 use super::place::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin, Places};
 use super::point::Point;
 use super::region::{LoopRegion, LoopRegionId, LoopRegions, Replacements};
@@ -33,6 +35,8 @@ pub struct SymbolicUnit<'t> {
     pub flow: &'t UnitFlow,
     /// The arrays that the file declares.
     pub declared: &'t DeclaredArrays<'t>,
+    /// The initial values that the file declares.
+    pub initial: &'t InitialValues<'t>,
     /// What says what statements demand.
     pub source: &'t dyn DemandSource,
     /// What is known of the procedures that it calls.
@@ -67,6 +71,10 @@ pub struct SymbolicUnit<'t> {
     pub facts: Facts,
     calls: FxHashMap<StatementId, Rc<StatementCalls<'t>>>,
     entry_places: FxHashMap<(ArrayKey, Aspect), Place>,
+    /// The variable or named constant of each place that is a value on entry.
+    pub(super) entry_symbols: FxHashMap<Place, SymbolId>,
+    /// The variables that may be arguments of functions whose declarations are missing.
+    pub(super) passed_to_undeclared: OnceCell<FxHashSet<SymbolId>>,
     entry_arrays: FxHashMap<ArrayKey, Option<Dimensions>>,
     inquired_bounds: FxHashMap<(LoopRegionId, Term, Term), Term>,
     /// The integer arrays of which elements are named, by the positions at which they may change.
@@ -88,6 +96,8 @@ pub struct UnitParts<'t> {
     pub flow: &'t UnitFlow,
     /// The arrays that the file declares.
     pub declared: &'t DeclaredArrays<'t>,
+    /// The initial values that the file declares.
+    pub initial: &'t InitialValues<'t>,
     /// What says what statements demand.
     pub source: &'t dyn DemandSource,
     /// What is known of the procedures that it calls.
@@ -101,13 +111,15 @@ pub struct UnitParts<'t> {
 impl<'t> SymbolicUnit<'t> {
     /// A unit of which nothing is known yet.
     pub fn new(parts: UnitParts<'t>, regions: LoopRegions, solver: ConditionSolver) -> Self {
-        let UnitParts { tree, resolved, flow, declared, source, callees, dummies, changed_by_internal } = parts;
+        let UnitParts { tree, resolved, flow, declared, initial, source, callees, dummies, changed_by_internal } =
+            parts;
         let Mentioned { variables: mentioned, changed_arrays } = Mentioned::new(tree, resolved, flow);
         let mut made = SymbolicUnit {
             tree,
             resolved,
             flow,
             declared,
+            initial,
             source,
             callees,
             dummies,
@@ -126,6 +138,8 @@ impl<'t> SymbolicUnit<'t> {
             facts: Facts::default(),
             calls: FxHashMap::default(),
             entry_places: FxHashMap::default(),
+            entry_symbols: FxHashMap::default(),
+            passed_to_undeclared: OnceCell::new(),
             entry_arrays: FxHashMap::default(),
             inquired_bounds: FxHashMap::default(),
             changed_arrays,
@@ -194,6 +208,7 @@ impl<'t> SymbolicUnit<'t> {
             },
             Aspect::Lower(dimension) => format!("lbound({name},{})", dimension + 1),
             Aspect::Present => format!("present({name})"),
+            Aspect::Storage => format!("the storage of {name}"),
         };
         let root = self.root(key.symbol);
         let origin = PlaceOrigin::Entry(EntryValue { root, components, aspect }.into());
@@ -204,6 +219,7 @@ impl<'t> SymbolicUnit<'t> {
         {
             self.places.define(place, definition);
         }
+        self.entry_symbols.insert(place, key.symbol);
         self.entry_places.insert((key.clone(), aspect), place);
         place
     }
@@ -232,7 +248,7 @@ impl<'t> SymbolicUnit<'t> {
         let key = ArrayKey { symbol, components };
         match aspect {
             Aspect::Value => self.value(state, &key),
-            Aspect::Present => None,
+            Aspect::Present | Aspect::Storage => None,
             Aspect::Extent(at) => self.known_dimensions(state, &key)?.get(at)?.extent.clone(),
             Aspect::Lower(at) => Some(self.known_dimensions(state, &key)?.get(at)?.lower.clone()),
         }
@@ -399,7 +415,7 @@ impl<'t> SymbolicUnit<'t> {
             let name = self.tree.names.text(of.name).to_owned();
             if let Some(dimensions) = self.entry_dimensions(&ArrayKey { symbol, components: Vec::new() }) {
                 let extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
-                found.push(NamedArray { name, extents, is_contract: false });
+                found.push(NamedArray { name, extents, is_contract: false, has_named_bounds: false });
             }
         }
         found

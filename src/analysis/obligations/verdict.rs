@@ -86,6 +86,10 @@ pub struct Judged {
     pub verdict: Verdict,
     /// Values for which an open demand fails: its number, and the values.
     pub counterexample: Option<(usize, Model)>,
+    /// The arrays that it names, if the verdict is reported.
+    pub arrays: Vec<NamedArray>,
+    /// A condition on the arguments that makes the finding void or harmless if every call satisfies it.
+    pub proviso: Option<Condition>,
 }
 
 /// A demand with what follows from it for some iterations.
@@ -153,7 +157,7 @@ impl Judged {
 impl<'t> SymbolicUnit<'t> {
     /// Judges a statement; `wants_examples` asks for counterexamples.
     pub fn judge(point: &mut Point<'_, 't>, demands: StatementObligations, wants_examples: bool) -> Option<Judged> {
-        let StatementObligations { demands, operands, mut arrays, oddities } = demands;
+        let StatementObligations { demands, operands, mut arrays, oddities, .. } = demands;
         if demands.is_empty() && oddities.is_empty() {
             return None;
         }
@@ -169,6 +173,8 @@ impl<'t> SymbolicUnit<'t> {
             oddities: Vec::new(),
             verdict: Verdict::Holds,
             counterexample: None,
+            arrays: Vec::new(),
+            proviso: None,
         };
         if unit.solver.is_exhausted() {
             judged.open = (0..judged.demands.len()).collect();
@@ -185,6 +191,10 @@ impl<'t> SymbolicUnit<'t> {
             // An equality is reported for the array that most is demanded of.
             arrays.sort_by_key(|array| std::cmp::Reverse(judged.open_subscripts_of(&array.name)));
             let facts = unit.decide(&mut judged, &operands, &arrays);
+            if is_reported(&judged.verdict) && unit.rests_on_empty_loop(&judged) {
+                judged.verdict = Verdict::Assumed;
+            }
+            unit.blame_harmful(&mut judged);
             // Where control never comes, everything is certain.
             if is_reported(&judged.verdict) {
                 let guard = match &judged.verdict {
@@ -193,7 +203,7 @@ impl<'t> SymbolicUnit<'t> {
                 };
                 let known = unit.with_definitions(Condition::all([judged.reached.clone(), guard]));
                 match unit.solver.can_hold(&[known]) {
-                    Some(true) => {}
+                    Some(true) => judged.arrays = arrays,
                     Some(false) => {
                         judged.verdict = Verdict::Unreachable;
                         judged.open.clear();
@@ -283,7 +293,8 @@ impl<'t> SymbolicUnit<'t> {
         let spoken_of: Vec<Condition> =
             asked.iter().flat_map(|one| [one.guard.clone(), judged.demands[one.number].condition.clone()]).collect();
         let context = self.relevant(&judged.reached, &spoken_of);
-        let facts = asked.iter().flat_map(|one| one.facts(&judged.reached)).collect();
+        let binding = asked.iter().filter(|one| judged.demands[one.number].tolerance.is_none());
+        let facts = binding.flat_map(|one| one.facts(&judged.reached)).collect();
         let guards: Vec<Condition> = asked.iter().map(|one| one.guard.clone()).collect();
         let (parts, has_all) = together(&asked);
         judged.parts = parts.clone();

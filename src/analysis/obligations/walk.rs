@@ -114,9 +114,11 @@ impl<'t> SymbolicUnit<'t> {
     }
 
     /// What variables are on entry, as far as it is not as it was: allocatable arrays of the unit are not allocated,
-    /// and have the lower bounds that an assignment would give them.
+    /// and have the lower bounds that an assignment would give them. Local scalars that never change have their initial
+    /// values.
     fn state_on_entry(&mut self) -> SymbolicState {
         let mut state = SymbolicState::default();
+        self.assign_unchanged_locals(&mut state);
         let saves_all = |id: &StatementId| matches!(&self.tree.statements[*id].kind, StatementKind::AttributeStatement { attribute: Attribute::Save, entities, .. } if entities.is_empty());
         if self.flow.statements.iter().any(saves_all) {
             return state;
@@ -461,6 +463,7 @@ impl<'t> SymbolicUnit<'t> {
             lower: lower.clone(),
             upper: upper.clone(),
             runs: runs.clone().unwrap_or(Condition::True),
+            is_descending: step == Some(-1),
         };
         let in_order = |parts: [Option<Condition>; 2]| Condition::all(parts.into_iter().flatten());
         let (range, counter) = match step {

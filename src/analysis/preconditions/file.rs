@@ -9,14 +9,13 @@ use rustc_hash::FxHashMap;
 
 use super::called::CallableProcedures;
 use super::decide::Decider;
-use super::initial::InitialValues;
 use super::options::FailureOptions;
 use super::passed::ExternalArgument;
 use super::procedure::ProcedureContract;
 use super::sources::failures;
 use super::summary::{UnitRequirements, summarise};
 use super::unit::{Callee, CalleeLookup, PreconditionContext};
-use crate::analysis::obligations::DeclaredArrays;
+use crate::analysis::obligations::{DeclaredArrays, InitialValues};
 use crate::flow::{FlowPosition, canonical, unit_flow};
 use crate::names::{PassedObject, SymbolId};
 use crate::procedures::ProcedureLocation;

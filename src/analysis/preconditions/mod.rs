@@ -25,7 +25,6 @@ mod file;
 mod formula;
 mod given_back;
 mod inert;
-mod initial;
 mod inquiries;
 mod intrinsic;
 mod linear;
@@ -59,7 +58,6 @@ pub use formula::{
     ComponentReference, Formula, FormulaOperator, FormulaSubscript, FormulaVariable, Kind, NamelistInput,
     QuantifiedRange, Real, SourceLocation, Type, Unknown, VariableRoot,
 };
-pub use initial::InitialValues;
 pub use options::{FailureOptions, FatalArgument, FatalProcedure};
 pub use procedure::{CalleeDummy, Ends, GivenUp, ProcedureContract, Requirement, Undecided};
 pub use relation::{RelationalOperator, SignedRelation};

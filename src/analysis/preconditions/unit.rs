@@ -12,7 +12,7 @@ use super::formula::{Formula, FormulaVariable, Kind, SourceLocation, Type, Unkno
 use super::passed::{ExternalArgument, Reasons};
 use super::procedure::ProcedureContract;
 use super::substitute::substitute;
-use crate::analysis::obligations::DeclaredArrays;
+use crate::analysis::obligations::{DeclaredArrays, InitialValues};
 use crate::flow::{FlowPosition, UnitFlow, canonical};
 use crate::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolType};
 use crate::procedures::FileProcedures;
@@ -32,7 +32,7 @@ pub struct PreconditionContext<'t> {
     /// What the file declares.
     pub declared: &'t DeclaredArrays<'t>,
     /// The initial values that declarations of the file give.
-    pub initial: &'t super::initial::InitialValues<'t>,
+    pub initial: &'t InitialValues<'t>,
     /// The dummy arguments in order.
     pub dummies: Vec<Option<SymbolId>>,
     /// What is known of the procedures that it calls.
@@ -93,7 +93,7 @@ impl<'t> PreconditionContext<'t> {
         procedures: &'t FileProcedures<'t>,
         flow: &'t UnitFlow,
         declared: &'t DeclaredArrays<'t>,
-        initial: &'t super::initial::InitialValues<'t>,
+        initial: &'t InitialValues<'t>,
         dummies: Vec<Option<SymbolId>>,
         changed_by_internal: &BTreeSet<SymbolId>,
         callees: &'t dyn CalleeLookup,

@@ -1,7 +1,8 @@
 //! What expressions demand of shapes and bounds, and the shapes that they have.
 
 use crate::analysis::obligations::{
-    Demand, LoopRegionId, Oddity, Point, StatementObligations, Subject, extent_between, result_shape, step_of,
+    Demand, LoopRegionId, Oddity, Point, StatementObligations, Subject, Tolerance, extent_between, result_shape,
+    step_of,
 };
 use crate::diagnostics::Rule;
 use crate::flow::selector_of;
@@ -32,11 +33,23 @@ pub struct DemandCollector {
 impl DemandCollector {
     /// Adds what must hold.
     pub fn demand(&mut self, rule: &'static Rule, span: Span, condition: Option<Condition>, subject: Subject) {
+        self.tolerant_demand(rule, span, condition, subject, None);
+    }
+
+    /// Adds a condition that must hold, with the reason for which it may be broken without harm, if there is one.
+    pub fn tolerant_demand(
+        &mut self,
+        rule: &'static Rule,
+        span: Span,
+        condition: Option<Condition>,
+        subject: Subject,
+        tolerance: Option<Tolerance>,
+    ) {
         let Some(condition) = condition else { return };
         let guard = self.guard();
         if condition != Condition::True {
             let regions = self.regions.clone();
-            self.found.demands.push(Demand { rule, span, guard, condition, regions, subject });
+            self.found.demands.push(Demand { rule, span, guard, condition, regions, subject, tolerance });
         }
     }
 

@@ -6,8 +6,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use crate::analysis::obligations::{
-    Callees, DeclaredArrays, DemandSource, Judged, NotAnalysed, Point, PointVisitor, ProcedureSummary,
-    StatementObligations, SymbolicUnit, UnitParts, Verdict, VerdictCounts, may_mean, note_equalities, regions,
+    Callees, DeclaredArrays, DemandSource, Footprint, InitialValues, Judged, NotAnalysed, Point, PointVisitor,
+    ProcedureSummary, StatementObligations, SymbolicUnit, UnitParts, Verdict, VerdictCounts, may_mean, note_provisos,
+    regions,
 };
 use crate::diagnostics::Finding;
 use crate::diagnostics::counts::Additive;
@@ -19,12 +20,15 @@ use crate::solve::conditions::{ConditionSolver, SharedAnswers};
 use crate::symbolic::Term;
 use crate::syntax::visit::walk_references;
 use crate::syntax::{DummyArgument, Expression, Reference, StatementId, Tree, UnitId};
+use crate::values::ArrayKey;
 use crate::workspace::{FileView, LinkedProcedures, PublicProcedures, SummaryLookup};
 
 use super::collect::DemandCollector;
 use super::crossed::{self, Crossing};
 use super::kept::{Leaving, ShapesOfFile};
 use super::listed::{ListedProcedure, UndecidedStatement};
+use super::mitigation::{Mitigation, mitigation, within_actual};
+use super::storage::element_count;
 use super::{rules, statement, text};
 
 /// What statements demand of shapes.
@@ -38,18 +42,43 @@ impl DemandSource for ShapeSource {
     fn shape(&self, point: &mut Point<'_, '_>, expression: &Expression) -> Option<Vec<Term>> {
         DemandCollector::default().shape(point, expression)
     }
+
+    fn storage(&self, point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
+        statement::storage(point, actual)
+    }
+}
+
+/// A finding that depends on whether every call in the file satisfies its proviso.
+enum Provisional {
+    /// An equality of extents, which is not reported if it holds at every call.
+    Equality(Box<Finding>),
+    /// The index of a finding about a dummy array, which becomes a note if every call passes enough elements.
+    Overrun(usize),
 }
 
 /// What came of one unit.
 #[derive(Default)]
 struct UnitShapes {
     findings: Vec<Finding>,
-    /// Those that report an equality, in the order of the statements.
-    equalities: Vec<Finding>,
+    /// The findings that have provisos, in the order of the statements.
+    provisional: Vec<Provisional>,
     counts: VerdictCounts,
     undecided: Vec<UndecidedStatement>,
     leaving: Vec<Leaving>,
     dump: String,
+}
+
+impl UnitShapes {
+    /// Settles the provisional findings. `holding` says which provisos hold at all calls; it is empty without calls.
+    fn settle(&mut self, holding: &[bool]) {
+        for (number, provisional) in std::mem::take(&mut self.provisional).into_iter().enumerate() {
+            match (provisional, holding.get(number) == Some(&true)) {
+                (Provisional::Equality(finding), false) => self.findings.push(*finding),
+                (Provisional::Overrun(index), true) => Mitigation::LargerActual.apply(&mut self.findings[index]),
+                (Provisional::Equality(_), true) | (Provisional::Overrun(_), false) => {}
+            }
+        }
+    }
 }
 
 /// What is asked of a file.
@@ -77,7 +106,7 @@ pub struct FileShapes<'v> {
 struct FileCallees<'v> {
     file: &'v FileContext<'v>,
     known: &'v RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
-    /// Of each procedure that is called, which of the equalities that it needs hold at all calls.
+    /// Of each procedure that is called, which of its provisos hold at all calls.
     holding: &'v RefCell<BTreeMap<UnitId, Vec<bool>>>,
     /// What names mean that are not generic, as far as that was asked.
     meant: RefCell<BTreeMap<SymbolId, Vec<Option<Arc<ProcedureSummary>>>>>,
@@ -153,6 +182,7 @@ impl<'v> FileShapes<'v> {
         let analysis = UnitAnalysis {
             context: &context,
             declared: &declared,
+            initial: InitialValues::new(tree, resolved),
             changed_by_internal: &changed_by_internal,
             crossings: crossed::crossings(tree, resolved, &declared),
             asked,
@@ -176,10 +206,7 @@ impl<'v> FileShapes<'v> {
         let mut outcomes = outcomes.into_inner();
         let holding = holding.into_inner();
         for (unit, outcome) in &mut outcomes {
-            let holding = holding.get(unit).map_or(&[][..], Vec::as_slice);
-            let needed = std::mem::take(&mut outcome.equalities).into_iter().enumerate();
-            let needed = needed.filter(|(number, _)| holding.get(*number) != Some(&true));
-            outcome.findings.extend(needed.map(|(_, finding)| finding));
+            outcome.settle(holding.get(unit).map_or(&[], Vec::as_slice));
         }
         let procedures = known.into_inner();
         let public = PublicProcedures::new(&linked.own, |unit| procedures.get(&unit).cloned());
@@ -257,6 +284,7 @@ fn calls(linked: &LinkedProcedures<'_>, units: &[UnitId]) -> BTreeMap<UnitId, Ve
 pub(super) struct UnitAnalysis<'v> {
     pub(super) context: &'v FileContext<'v>,
     pub(super) declared: &'v DeclaredArrays<'v>,
+    initial: InitialValues<'v>,
     changed_by_internal: &'v BTreeSet<SymbolId>,
     crossings: BTreeMap<UnitId, Vec<Crossing>>,
     asked: FileRequest,
@@ -266,17 +294,35 @@ pub(super) struct UnitAnalysis<'v> {
 }
 
 /// Judges each statement that is met.
+#[derive(Default)]
 struct Judging {
     possible: bool,
     judged: Vec<Judged>,
+    /// For each judged statement, the reason for which its finding is only a note.
+    mitigations: Vec<Option<Mitigation>>,
+    footprints: BTreeMap<SymbolId, Footprint>,
 }
 
 impl PointVisitor for Judging {
     fn statement(&mut self, point: &mut Point<'_, '_>) {
         let source = point.unit.source;
-        let demands = source.demands(point);
-        self.judged.extend(SymbolicUnit::judge(point, demands, self.possible));
-        note_equalities(point);
+        let mut demands = source.demands(point);
+        let accesses = std::mem::take(&mut demands.accesses);
+        if let Some(mut judged) = SymbolicUnit::judge(point, demands, self.possible) {
+            judged.proviso = match &judged.verdict {
+                Verdict::OnlyIf(equality) => Some(equality.condition()),
+                _ => within_actual(point.unit, &judged, &accesses),
+            };
+            self.mitigations.push(mitigation(point.unit, &judged));
+            self.judged.push(judged);
+        }
+        for access in accesses {
+            let dimensions = point.unit.entry_dimensions(&ArrayKey { symbol: access.dummy, components: Vec::new() });
+            let size = dimensions.and_then(|dimensions| element_count(&dimensions));
+            let footprint = self.footprints.entry(access.dummy).or_default();
+            access.ends.into_iter().for_each(|end| footprint.add(end, size.as_ref()));
+        }
+        note_provisos(point);
     }
 }
 
@@ -331,6 +377,7 @@ impl UnitAnalysis<'_> {
             resolved,
             flow: &flow,
             declared: self.declared,
+            initial: &self.initial,
             source: &ShapeSource,
             callees: &callees,
             dummies,
@@ -341,13 +388,16 @@ impl UnitAnalysis<'_> {
     }
 
     fn outcome(&self, analysed: &mut SymbolicUnit<'_>, unit: UnitId, is_outermost: bool) -> UnitShapes {
-        let mut judging = Judging { possible: self.asked.possible && is_outermost, judged: Vec::new() };
+        let mut judging = Judging { possible: self.asked.possible && is_outermost, ..Judging::default() };
         analysed.walk(&mut judging);
-        let judged = judging.judged;
+        let Judging { judged, mitigations, footprints, .. } = judging;
         let mut outcome = UnitShapes::default();
-        for of in &judged {
+        for (of, mitigation) in judged.iter().zip(mitigations) {
             outcome.counts.note(of);
-            let finding = text::finding(analysed, of, is_outermost);
+            let mut finding = text::finding(analysed, of, is_outermost);
+            if let (Some(finding), Some(mitigation)) = (&mut finding, mitigation) {
+                mitigation.apply(finding);
+            }
             outcome.undecided.extend(text::undecided(analysed, of));
             if let Some(array) = of.leaves_bounds_of().filter(|_| finding.is_some()) {
                 outcome.leaving.push(Leaving {
@@ -357,8 +407,12 @@ impl UnitAnalysis<'_> {
                 });
             }
             match of.verdict {
-                Verdict::OnlyIf(_) => outcome.equalities.extend(finding),
-                _ => outcome.findings.extend(finding),
+                Verdict::OnlyIf(_) => outcome.provisional.extend(finding.map(Box::new).map(Provisional::Equality)),
+                _ => {
+                    let overrun = of.proviso.as_ref().map(|_| Provisional::Overrun(outcome.findings.len()));
+                    outcome.provisional.extend(overrun);
+                    outcome.findings.extend(finding);
+                }
             }
             outcome.findings.extend(text::oddities(analysed, of));
         }
@@ -367,7 +421,7 @@ impl UnitAnalysis<'_> {
         if self.asked.dump {
             outcome.dump = crate::analysis::obligations::dump(analysed, &judged, &text::demand_text);
         }
-        if let Some(procedure) = self.summary(analysed, unit, &judged) {
+        if let Some(procedure) = self.summary(analysed, unit, &judged, footprints) {
             self.known.borrow_mut().insert(unit, Arc::new(procedure));
         }
         outcome

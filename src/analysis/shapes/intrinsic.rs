@@ -143,12 +143,14 @@ impl DemandCollector {
             Some(dim) => self.dimension(point, dim, array.len(), span),
             None => (!array.is_empty()).then_some(0),
         };
-        if let (Some(at), Some(shift)) = (at, arguments.shape_named("shift"))
-            && shift.len() + 1 == array.len()
-        {
-            let rest = (1..).zip(array.iter().cloned()).filter(|(dimension, _)| *dimension != at + 1);
-            for (left, right) in rest.zip((1..).zip(shift)) {
-                self.equal_extents(point, arguments, span, (0, left.0, left.1), (1, right.0, right.1));
+        for keyword in ["shift", "boundary"] {
+            if let (Some(at), Some(position)) = (at, arguments.function.position(keyword))
+                && let Some(shape) = arguments.shape_named(keyword).filter(|shape| shape.len() + 1 == array.len())
+            {
+                let rest = (1..).zip(array.iter().cloned()).filter(|(dimension, _)| *dimension != at + 1);
+                for (left, right) in rest.zip((1..).zip(shape)) {
+                    self.equal_extents(point, arguments, span, (0, left.0, left.1), (position, right.0, right.1));
+                }
             }
         }
         Some(array)

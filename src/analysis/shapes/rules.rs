@@ -68,16 +68,17 @@ pub static ARGUMENT_TOO_SMALL: Rule = Rule {
     explanation: "An actual argument has fewer elements than the dummy argument of explicit shape that it is for, \
         whatever the values of the variables. An array element hands over what follows it in the order of elements. \
         No compiler checks that at run time; the procedure reads and overwrites what lies behind the array. The same \
-        goes for the target of a pointer that gets bounds of its own.",
+        goes for the target of a pointer that gets bounds of its own. The finding is a note if the procedure is not known \
+        to access the missing elements.",
     breaks: Example::File(
         "subroutine solve(x, w, n)\n  integer, intent(in) :: n\n  real, intent(inout) :: x(n), w(2*n)\n  \
-         w(1:n) = x\nend subroutine\n\nsubroutine run(x, n)\n  integer, intent(in) :: n\n  \
+         w(n+1:) = x\nend subroutine\n\nsubroutine run(x, n)\n  integer, intent(in) :: n\n  \
          real, intent(inout) :: x(n)\n  real :: work(2*n - 1)\n  if (n < 1) return\n  call solve(x, work, n)\n\
          end subroutine\n",
     ),
     keeps: Example::File(
         "subroutine solve(x, w, n)\n  integer, intent(in) :: n\n  real, intent(inout) :: x(n), w(2*n)\n  \
-         w(1:n) = x\nend subroutine\n\nsubroutine run(x, n)\n  integer, intent(in) :: n\n  \
+         w(n+1:) = x\nend subroutine\n\nsubroutine run(x, n)\n  integer, intent(in) :: n\n  \
          real, intent(inout) :: x(n)\n  real :: work(2*n)\n  if (n < 1) return\n  call solve(x, work, n)\n\
          end subroutine\n",
     ),
@@ -92,7 +93,9 @@ pub static OUT_OF_BOUNDS: Rule = Rule {
         the values of the variables, whenever the statement is reached. The text names the iteration, the value and \
         the bound. The last dimension of an assumed-size dummy argument has no upper bound, nor has one that is \
         declared `a(1)`, as FORTRAN 66 did, also of an array in EQUIVALENCE or behind a Cray pointer. A subscript \
-        that is beyond its dimension and still within the array is told, too; where that is meant, a comment `! camfort: allow(A004)` above the statement says so.",
+        that leaves its dimension but not the array is reported too; if that is deliberate, put `! camfort: allow(A004)` \
+        above the statement. The finding is a note if the subscript runs through whole columns, if the branch is probably \
+        dead, or if the array is a dummy argument and every call in the file passes enough elements.",
     breaks: Example::File(
         "subroutine upwind(q, f, n)\n  integer, intent(in) :: n\n  real, intent(in) :: q(n)\n  \
          real, intent(out) :: f(n)\n  integer :: i\n  do i = 1, n\n    f(i) = q(i) - q(i-1)\n  end do\n\
@@ -170,7 +173,8 @@ pub static ONLY_WHEN_ONE: Rule = Rule {
     name: "only-when-one",
     level: Level::Warning,
     explanation: "The statement is right only if an extent is 1, and nothing says that it is. Fortran does not stretch an \
-        extent of 1, as other languages do: use SPREAD, or a scalar.",
+        extent of 1, as other languages do: use SPREAD, or a scalar. The finding is a note if the extent may be 1 by \
+        design: it is not given by an argument, or the 1 is a named constant.",
     breaks: Example::File(
         "subroutine shift(y, n)\n  integer, intent(in) :: n\n  real, intent(inout) :: y(n)\n  real :: bias(1)\n  \
          bias = 0.5\n  y = y - bias\nend subroutine\n",
@@ -224,11 +228,11 @@ pub static PERMUTED_EXTENTS: Rule = Rule {
 pub static CROSSED_SUBSCRIPTS: Rule = Rule {
     code: "A014",
     name: "crossed-subscripts",
-    level: Level::Warning,
+    level: Level::Note,
     explanation: "A subscript runs over the bounds that another dimension of the array is declared or allocated with, \
         and the subscript of that dimension belongs in its place. Usually the two are swapped. Unlike A010 this is \
         not certain: a test may keep the subscripts small, or the extents may be equal wherever the statement is \
-        reached.",
+        reached. Nearly all its findings in real models were deliberate, so it is a note.",
     breaks: Example::File(
         "subroutine melt(ice, warm, nx, ny)\n  integer, intent(in) :: nx, ny\n  real, intent(inout) :: ice(nx,ny)\n  \
          logical, intent(in) :: warm(nx,ny)\n  integer :: i, j\n  do j = 1, ny\n    do i = 1, nx\n      \
@@ -250,7 +254,7 @@ pub static UNUSUAL_SUBSCRIPTS: Rule = Rule {
     explanation: "What stands in one dimension of an array here stands in another one in its bounds or elsewhere in the \
         procedure, and nothing says that the array is square; but the evidence is weaker than for A014. Most swapped \
         subscripts look like this, and so does a transpose that is meant: hence a note, reported once for an array in \
-        a procedure. For code on grids it is worth a warning: `rules.A015 = \"warning\"`.",
+        a procedure.",
     breaks: Example::File(
         "real function slope(h, i, j)\n  real, intent(in) :: h(:,:)\n  integer, intent(in) :: i, j\n  \
          slope = hypot(h(i+1,j) - h(i,j), h(j+1,i) - h(i,j))\nend function\n",
@@ -286,8 +290,8 @@ pub static MAY_FAIL: Rule = Rule {
 pub static CALL_BREAKS_ASSUMPTION: Rule = Rule {
     code: "A021",
     name: "call-breaks-assumption",
-    explanation: "The arguments of a call are such that a statement of the procedure certainly fails once it is reached; \
-        the text names that statement. Where it fails unless two extents of an array are equal, or one is 1, this is \
+    explanation: "The arguments of a call are such that a statement of the procedure certainly fails once it is reached, \
+        and the call takes the branches that lead to it. The text names that statement. Where it fails unless two extents of an array are equal, or one is 1, this is \
         a warning.",
     breaks: Example::File(
         "real function knot(t, n, k)\n  integer, intent(in) :: n, k\n  real, intent(in) :: t(n)\n  knot = t(k)\n\

@@ -1,7 +1,8 @@
 //! What a statement demands.
 
 use crate::analysis::obligations::{
-    Amount, Demand, Point, StatementObligations, Subject, callee_demands, concurrent, explicit_arguments,
+    Amount, Demand, ExplicitArgument, Point, StatementObligations, Subject, Tolerance, callee_demands, concurrent,
+    explicit_arguments, is_at_least, unclamped,
 };
 use crate::flow::{is_statement_function, may_be_scalar};
 use crate::names::{BaseType, PartClass};
@@ -23,8 +24,9 @@ pub fn demands(point: &mut Point<'_, '_>) -> StatementObligations {
     if !tree.hides(point.statement) {
         let headers = forall_headers(point);
         collector.within_foralls(point, &headers, kind);
-        // What the statement demands itself is reported first.
-        collector.found.demands.sort_by_key(|demand| matches!(demand.subject, Subject::Callee { .. }));
+        // What the statement demands itself is reported first, and what may be harmless last.
+        let rank = |demand: &Demand| (demand.tolerance.is_some(), matches!(demand.subject, Subject::Callee { .. }));
+        collector.found.demands.sort_by_key(rank);
     }
     collector.found
 }
@@ -241,7 +243,8 @@ impl DemandCollector {
         {
             self.under(guard, |collector| collector.demand(rule, span, Some(condition), subject));
         }
-        for (dummy, actual, extents) in explicit_arguments(point, procedure) {
+        self.record_passed_on(point, procedure);
+        for ExplicitArgument { dummy, actual, extents, accessed } in explicit_arguments(point, procedure) {
             if let Some(message) = permuted(point, &self.guard(), &dummy, actual, &extents) {
                 self.oddity(&rules::PERMUTED_EXTENTS, actual.span, Condition::False, message);
             }
@@ -253,13 +256,14 @@ impl DemandCollector {
             let guard = Condition::all(wants_elements);
             let condition = Condition::at_most(&needed, &available)
                 .map(|enough| Condition::all(has_elements.into_iter().chain([enough])));
+            let tolerance = unused_surplus(&extents, &needed, &accessed, &available);
             let text = point.text(actual.span);
             let subject = Subject::Sizes {
                 there: Amount::of_elements(format!("'{text}' hands over"), available),
                 needed: Amount::new(format!("the dummy argument '{dummy}' has"), needed),
             };
             self.under(guard, |collector| {
-                collector.demand(&rules::ARGUMENT_TOO_SMALL, actual.span, condition, subject);
+                collector.tolerant_demand(&rules::ARGUMENT_TOO_SMALL, actual.span, condition, subject, tolerance);
             });
         }
     }
@@ -409,6 +413,28 @@ fn permuted(
         list(&own),
         list(wanted)
     ))
+}
+
+/// Returns the tolerance for an actual argument with `available` elements, unless the procedure accesses all `size`
+/// elements of its dummy argument.
+fn unused_surplus(extents: &[Term], size: &Term, accessed: &[Term], available: &Term) -> Option<Tolerance> {
+    if accessed.iter().any(|end| is_at_least(end, size)) {
+        return None;
+    }
+    // A leading extent that is too large shifts every column but the first, so an extent of 1 proves nothing.
+    let variable_extents = extents.iter().filter(|extent| extent.as_constant().is_none());
+    let has_columns = variable_extents.filter_map(|extent| Condition::at_most(&constant(2), extent));
+    let fits = accessed.iter().filter_map(|end| Condition::at_most(end, available));
+    Some(Tolerance::UnusedSurplus(Condition::all(fits.chain(has_columns))))
+}
+
+/// Returns the number of elements that an actual argument passes, provided that it is not empty.
+pub fn storage(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
+    let (count, _) = available(point, actual)?;
+    match point.shape(actual).filter(|extents| !extents.is_empty()) {
+        Some(extents) => extents.iter().try_fold(constant(1), |count, extent| product(&count, unclamped(extent))),
+        None => Some(count),
+    }
 }
 
 /// The elements that an actual argument hands over, and under what there are so many.

@@ -3,14 +3,15 @@
 use smallvec::SmallVec;
 
 use crate::analysis::obligations::{
-    BoundedSubscript, DimensionBounds, Dimensions, NamedArray, Point, Subject, step_of,
+    BoundedSubscript, DimensionBounds, Dimensions, NamedArray, Point, Subject, Tolerance, step_of,
 };
 use crate::source::Span;
 use crate::symbolic::{Condition, Term, constant, difference, quotient, sum};
-use crate::syntax::{ArgumentList, ArgumentValue, Expression, ExpressionKind, Reference, Section};
+use crate::syntax::{Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Reference, Section};
 
 use super::collect::{DemandCollector, Extents, section_extent};
 use super::rules;
+use super::storage::is_walk;
 
 impl DemandCollector {
     /// A part of a reference that is an array: its subscripts are checked against its bounds.
@@ -20,6 +21,7 @@ impl DemandCollector {
             .then(|| Reference { parts: reference.parts[..=at].iter().cloned().collect() });
         let prefix = shortened.as_ref().unwrap_or(reference);
         let dimensions = point.dimensions(prefix);
+        self.record_access(point, prefix, span);
         let Some(list) = part.lists.first() else {
             let dimensions = dimensions?;
             self.name_array(point, prefix, &dimensions);
@@ -41,7 +43,8 @@ impl DemandCollector {
         let mut extents = Some(Vec::new());
         for (number, item) in list.items.iter().enumerate() {
             let of = dimensions.as_ref().map(|dimensions| &dimensions[number]);
-            let about = About { array: prefix, reference: span, item: item.span, dimension: (number + 1, rank) };
+            let rest = dimensions.as_ref().map(|dimensions| (&dimensions[number..], &list.items[number + 1..]));
+            let about = About { array: prefix, reference: span, item: item.span, dimension: (number + 1, rank), rest };
             let extent = match &item.value {
                 ArgumentValue::Expression(index) => self.subscript(point, index, of, &about),
                 ArgumentValue::Section(section) => self.section(point, section, of, &about).map(Some),
@@ -61,7 +64,9 @@ impl DemandCollector {
         let name = array_name(point, array);
         if self.found.arrays.iter().all(|known| known.name != name) {
             let extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
-            self.found.arrays.push(NamedArray { name, extents, is_contract: false });
+            let shapes = point.unit.resolved.shapes(point.unit.tree, point.statement, array);
+            let has_named_bounds = shapes.last().copied().flatten().is_some_and(|shape| shape.has_named_bounds);
+            self.found.arrays.push(NamedArray { name, extents, is_contract: false, has_named_bounds });
         }
     }
 
@@ -108,8 +113,9 @@ impl DemandCollector {
         {
             let value = point.integer(index);
             let within = within(&value, lower, upper.as_ref());
+            let walks = about.rest.is_some_and(|(dimensions, following)| is_walk(point, &value, dimensions, following));
             let subject = about.subject(point, value, lower, upper.as_ref());
-            self.demand(&rules::OUT_OF_BOUNDS, about.item, within, subject);
+            self.tolerant_demand(&rules::OUT_OF_BOUNDS, about.item, within, subject, walks.then_some(Tolerance::Walk));
         }
     }
 
@@ -198,6 +204,8 @@ struct About<'r> {
     reference: Span,
     item: Span,
     dimension: (usize, usize),
+    /// The dimensions from this one on, if they are known, and the subscripts after this one.
+    rest: Option<(&'r [DimensionBounds], &'r [Argument])>,
 }
 
 impl About<'_> {

@@ -1,11 +1,11 @@
 //! What callers must know of a procedure: its dummy arguments, what it may change, and whether it may end the program.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::analysis::obligations::{
-    DummySummary, Judged, ProcedureSummary, SharedChanges, SummaryParts, SymbolicUnit, summarise,
+    DummySummary, Footprint, Judged, ProcedureSummary, SharedChanges, SummaryParts, SymbolicUnit, summarise,
 };
-use crate::flow::FlowPosition;
 use crate::names::{Symbol, SymbolId, SymbolKind};
 use crate::symbolic::Term;
 use crate::syntax::{
@@ -23,17 +23,21 @@ impl UnitAnalysis<'_> {
         unit: &mut SymbolicUnit<'_>,
         id: UnitId,
         judged: &[Judged],
+        mut footprints: BTreeMap<SymbolId, Footprint>,
     ) -> Option<ProcedureSummary> {
         let tree = self.context.tree;
         let subprogram = self.context.linked.own.subprogram(id)?;
         let last = *unit.flow.statements.last()?;
-        let parts = SummaryParts {
+        let mut parts = SummaryParts {
             result: result_extents(unit, last, subprogram),
             shared_changes: shared_changes(unit),
             may_stop: may_stop(unit),
             has_stop: !unit.stopping_calls.is_empty() || unit.flow.statements.iter().any(|&id| stops(unit, id)),
             ..self.declared_parts(unit, subprogram, is_changed)
         };
+        for (dummy, symbol) in parts.dummies.iter_mut().zip(&unit.dummies) {
+            dummy.footprint = symbol.and_then(|symbol| footprints.remove(&symbol)).unwrap_or_default();
+        }
         let line = |unit: &SymbolicUnit<'_>, of: &Judged| {
             let line = text::line_of(unit, tree.statements[of.statement].span);
             (self.path.to_path_buf(), line)
@@ -110,18 +114,14 @@ impl UnitAnalysis<'_> {
                     rank: None,
                     is_explicit: false,
                     dimensions: None,
+                    footprint: Footprint::default(),
                 });
                 continue;
             };
             let of = symbol.map(|symbol| resolved.symbol(symbol));
             let key = symbol.map(|symbol| ArrayKey { symbol, components: Vec::new() });
-            let is_explicit = of.is_some_and(|of| {
-                let spec = symbol.and_then(|symbol| self.declared.spec(symbol));
-                let is_colon = |(_, spec): (StatementId, &crate::syntax::ArraySpec)| {
-                    spec.dimensions.iter().any(|one| matches!(one, crate::syntax::DimensionSpec::Colon(_)))
-                };
-                of.shape.is_some() && spec.is_some_and(|spec| !is_colon(spec))
-            });
+            let has_shape = of.is_some_and(|of| of.shape.is_some());
+            let is_explicit = has_shape && symbol.is_some_and(|symbol| self.declared.has_explicit_shape(symbol));
             let dimensions = key.and_then(|key| unit.entry_dimensions(&key)).map(|dimensions| dimensions.to_vec());
             let is_changed = symbol.is_none_or(|symbol| is_changed(unit, symbol));
             let type_ = of.and_then(|of| of.type_);
@@ -141,6 +141,7 @@ impl UnitAnalysis<'_> {
                 rank,
                 is_explicit,
                 dimensions,
+                footprint: Footprint::default(),
             });
         }
         dummies
@@ -174,24 +175,8 @@ fn may_be_changed(unit: &SymbolicUnit<'_>, symbol: SymbolId) -> bool {
 
 /// Whether a procedure may give a dummy argument another value.
 fn is_changed(unit: &SymbolicUnit<'_>, symbol: SymbolId) -> bool {
-    if !may_be_changed(unit, symbol) {
-        return false;
-    }
-    let is_object =
-        |at: &FlowPosition| unit.calls(unit.flow.statements[*at]).objects.iter().any(|key| key.symbol == symbol);
-    let of = unit.resolved.symbol(symbol);
-    if of.is_target
-        || unit.changed_by_internal.contains(&symbol)
-        || of.type_.is_some_and(|type_| type_.derived().is_some()) && unit.flow.effects.calls.iter().any(is_object)
-    {
-        return true;
-    }
-    let changes = &unit.flow.effects.changes;
-    let first = changes.partition_point(|&(other, _)| other < symbol);
-    changes[first..].iter().take_while(|(other, _)| *other == symbol).any(|&(_, position)| {
-        let id = unit.flow.statements[position];
-        !unit.calls(id).kept.contains(&ArrayKey { symbol, components: Vec::new() })
-    })
+    may_be_changed(unit, symbol)
+        && (unit.resolved.symbol(symbol).intent == Some(Intent::Out) || unit.may_change(symbol))
 }
 
 /// What a procedure may change that is not its own, other than by its arguments.

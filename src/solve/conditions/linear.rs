@@ -357,14 +357,14 @@ fn quotient(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>>
     Some(vec![LinearFormula::Any(vec![LinearFormula::All(positive), LinearFormula::All(negative)])])
 }
 
-/// What is said of a product: the sign, and that factors of at least 1 make it no smaller.
+/// Returns the linear facts about a product: it is 0 if a factor is, and `(left - 1) * (right - 1)` is not negative if
+/// both factors are positive.
 fn product(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
-    let grows = |factor: &Row, other: &Row| -> Option<LinearFormula> {
-        Some(LinearFormula::Any(vec![at_most(factor, 0)?, at_most(other, -1)?, not_negative(minus(result, other)?)]))
-    };
+    let grows = not_negative(minus(&minus(result, left)?, right)?.checked_add_constant(1)?);
+    let grows = LinearFormula::Any(vec![at_most(left, 0)?, at_most(right, 0)?, grows]);
     let vanishes = |factor: &Row| -> Option<LinearFormula> {
         let both = LinearFormula::All(vec![LinearFormula::Zero(factor.clone()), LinearFormula::Zero(result.clone())]);
         Some(LinearFormula::Any(vec![at_least(factor, 1)?, at_most(factor, -1)?, both]))
     };
-    Some(vec![grows(left, right)?, grows(right, left)?, vanishes(left)?, vanishes(right)?])
+    Some(vec![grows, vanishes(left)?, vanishes(right)?])
 }

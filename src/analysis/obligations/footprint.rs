@@ -1,0 +1,69 @@
+//! How far a procedure is known to access each of its dummy arrays.
+//!
+//! A dummy array is often declared larger than any statement needs. An actual argument that is smaller than the
+//! declaration then does no harm, so a caller must know which elements the procedure really uses.
+
+use crate::names::SymbolId;
+use crate::source::Span;
+use crate::symbolic::{Condition, Term, difference};
+
+/// The maximum number of accesses in a footprint.
+const MAX_ACCESSES: usize = 8;
+
+/// The last element that a reference accesses, in terms of values on entry.
+#[derive(Clone, Debug)]
+pub struct LastAccess {
+    /// Its position in array element order, from 1.
+    pub position: Term,
+    /// A condition without which the access does not happen, such as a test of a mode argument.
+    pub guard: Condition,
+}
+
+impl LastAccess {
+    /// Returns whether this access is possible in every call in which `other` is.
+    fn accompanies(&self, other: &LastAccess) -> bool {
+        self.guard == Condition::True
+            || self.guard.conjuncts().iter().all(|part| other.guard.conjuncts().contains(part))
+    }
+}
+
+/// A reference to a dummy array.
+#[derive(Clone, Debug)]
+pub struct DummyAccess {
+    /// The array.
+    pub dummy: SymbolId,
+    /// The reference.
+    pub span: Span,
+    /// How far it accesses the array: once, or as often as a procedure does to which it is passed.
+    pub ends: Vec<LastAccess>,
+}
+
+/// A lower estimate of the part of a dummy array that a procedure accesses.
+#[derive(Clone, Debug, Default)]
+pub struct Footprint {
+    /// The accesses that go furthest.
+    pub ends: Vec<LastAccess>,
+}
+
+impl Footprint {
+    /// Adds an access. `size` is the declared size of the array: no access goes further than one that reaches it.
+    pub fn add(&mut self, access: LastAccess, size: Option<&Term>) {
+        let is_whole = |access: &LastAccess| size.is_some_and(|size| is_at_least(&access.position, size));
+        let covers = |left: &LastAccess, right: &LastAccess| {
+            left.accompanies(right) && (is_whole(left) || is_at_least(&left.position, &right.position))
+        };
+        if self.ends.iter().any(|known| covers(known, &access)) {
+            return;
+        }
+        self.ends.retain(|known| !covers(&access, known));
+        self.ends.insert(if is_whole(&access) { 0 } else { self.ends.len() }, access);
+        if crate::limits::exceeds!(self.ends.len(), MAX_ACCESSES) {
+            self.ends.pop();
+        }
+    }
+}
+
+/// Returns whether a term exceeds another by a constant that is not negative.
+pub fn is_at_least(left: &Term, right: &Term) -> bool {
+    difference(left, right).and_then(|excess| excess.as_constant()).is_some_and(|excess| excess >= 0)
+}

@@ -1,0 +1,219 @@
+//! Reasons for which a finding is only a note: it is true of the declarations, but probably does no harm.
+
+use crate::analysis::obligations::{
+    Aspect, BoundedSubscript, Demand, DummyAccess, EntryVariable, Equality, Judged, PlaceOrigin, Subject, SymbolicUnit,
+    Tolerance, Verdict, truths,
+};
+use crate::diagnostics::{Finding, Severity};
+use crate::symbolic::{Condition, Place, Relation, Term, any_place, difference, place_term, places_of, product, sum};
+use crate::values::ArrayKey;
+
+use super::rules;
+use super::storage::element_count;
+
+/// Why a finding is only a note.
+#[derive(Clone, Debug)]
+pub enum Mitigation {
+    /// A subscript deliberately runs over several columns of a contiguous array.
+    Walk,
+    /// A dummy array is declared larger than its actual argument, and the surplus is not known to be accessed.
+    UnusedSurplus,
+    /// A dummy array is declared too small, and every call in the file passes enough elements.
+    LargerActual,
+    /// The statement is reached only if this variable exceeds the size that a named constant gives this array.
+    ConfiguredSize { variable: String, array: String },
+    /// The sizes contradict each other only at the size that a named constant gives this array.
+    Placeholder(String),
+    /// Whether the statement is reached depends on this named constant, whose value is not known.
+    Switch(String),
+    /// The statement fails only because of a test of this value, which is not tracked and may never pass the test.
+    UntrackedTest(String),
+    /// An extent must be 1, and the program may well be built that way.
+    DeliberateOne,
+}
+
+impl Mitigation {
+    /// Makes a finding a note, and adds the reason.
+    pub fn apply(&self, finding: &mut Finding) {
+        finding.severity = Severity::Note;
+        finding.remark(match self {
+            Mitigation::Walk => {
+                "the subscript runs on through whole columns of the array, which looks deliberate".into()
+            }
+            Mitigation::UnusedSurplus => "the called procedure is not known to access the missing elements".into(),
+            Mitigation::LargerActual => {
+                "every call in this file passes enough elements, so only the declaration is too small".into()
+            }
+            Mitigation::ConfiguredSize { variable, array } => format!(
+                "the statement is reached only if '{variable}' exceeds the configured size of '{array}', so it is \
+                 probably dead in this build"
+            ),
+            Mitigation::Placeholder(array) => {
+                format!("the configured size of '{array}' may be a placeholder in a build that does not run this code")
+            }
+            Mitigation::Switch(name) => format!("the named constant '{name}' may switch this statement off"),
+            Mitigation::UntrackedTest(name) => {
+                format!("the statement fails only because of a test of '{name}', which may never be true")
+            }
+            Mitigation::DeliberateOne => "the extent may be 1 by design".to_owned(),
+        });
+    }
+}
+
+/// Returns the reason for which the finding of a statement is only a note, if there is one.
+pub fn mitigation(unit: &mut SymbolicUnit<'_>, judged: &Judged) -> Option<Mitigation> {
+    let blamed: Vec<&Demand> = match &judged.verdict {
+        Verdict::Fails(number, _) => vec![&judged.demands[*number]],
+        Verdict::Contradicts(_) | Verdict::OnlyIf(_) => judged.open.iter().map(|&at| &judged.demands[at]).collect(),
+        Verdict::Holds | Verdict::Assumed | Verdict::Unreachable | Verdict::Undecided(_) => return None,
+    };
+    for demand in blamed {
+        let reached = Condition::all([judged.reached.clone(), demand.guard.clone()]);
+        let found = tolerated(unit, judged, demand)
+            .or_else(|| switch(unit, &reached))
+            .or_else(|| configured_size(unit, judged, demand, &reached));
+        if found.is_some() {
+            return found;
+        }
+    }
+    match &judged.verdict {
+        Verdict::Fails(number, None) => untracked_test(unit, judged, &judged.demands[*number]),
+        Verdict::OnlyIf(equality) if may_be_one_by_design(unit, judged, equality) => Some(Mitigation::DeliberateOne),
+        _ => None,
+    }
+}
+
+fn tolerated(unit: &mut SymbolicUnit<'_>, judged: &Judged, demand: &Demand) -> Option<Mitigation> {
+    match demand.tolerance.as_ref()? {
+        Tolerance::Walk => Some(Mitigation::Walk),
+        Tolerance::UnusedSurplus(_) => (!unit.exceeds_tolerance(judged, demand)).then_some(Mitigation::UnusedSurplus),
+    }
+}
+
+/// Returns whether a part of a path condition is a test, and not the range of a loop or a test of its counter.
+fn is_test(unit: &SymbolicUnit<'_>, part: &Condition) -> bool {
+    !part.any_place(&mut |place| unit.places.info(place).origin == PlaceOrigin::Counted)
+}
+
+fn switch(unit: &SymbolicUnit<'_>, reached: &Condition) -> Option<Mitigation> {
+    let is_simple = |part: &&Condition| matches!(part, Condition::Logical(..) | Condition::Compare(..));
+    let is_constant = |part: &&Condition| !part.any_place(&mut |place| !unit.is_named_constant(place));
+    let mut places = Vec::new();
+    reached.conjuncts().iter().filter(is_simple).find(is_constant)?.places(&mut places);
+    Some(Mitigation::Switch(unit.places.info(*places.first()?).text.to_string()))
+}
+
+/// Recognises code for a case that is larger than the program is built for: `if (p == 5) x = area(p)` for
+/// `area(npanel)` and `npanel = 2`.
+fn configured_size(
+    unit: &mut SymbolicUnit<'_>,
+    judged: &Judged,
+    demand: &Demand,
+    reached: &Condition,
+) -> Option<Mitigation> {
+    let Subject::Subscript(BoundedSubscript { array, value, upper: Some(upper), .. }) = &demand.subject else {
+        return None;
+    };
+    let is_configured = judged.arrays.iter().any(|named| named.name == *array && named.has_named_bounds);
+    if !is_configured || upper.as_constant().is_none() {
+        return None;
+    }
+    if matches!(judged.verdict, Verdict::Contradicts(_)) {
+        return Some(Mitigation::Placeholder(array.clone()));
+    }
+    let in_subscript = unit.closure(&[Condition::at_most(value, upper)?]);
+    for place in tested_numbers(unit, reached) {
+        let fits = Condition::at_most(&place_term(place), upper)?;
+        let fits_here = unit.with_definitions(Condition::all([reached.clone(), fits.clone()]));
+        let fits_elsewhere = unit.with_definitions(fits);
+        if !unit.solver.is_impossible(&[fits_here]) || unit.solver.is_impossible(&[fits_elsewhere]) {
+            continue;
+        }
+        // The variable must be a count of the array's elements: it limits the subscript, or it selects this case.
+        let limits = |part: &Condition| part.mentions(place) && part.any_place(&mut |it| in_subscript.contains(&it));
+        if reached.conjuncts().iter().any(limits) || unit.only_value(reached, &place_term(place)).is_some() {
+            let variable = unit.places.info(place).text.to_string();
+            return Some(Mitigation::ConfiguredSize { variable, array: array.clone() });
+        }
+    }
+    None
+}
+
+/// Returns the integers in a condition other than loop counters.
+fn tested_numbers(unit: &SymbolicUnit<'_>, condition: &Condition) -> Vec<Place> {
+    let (mut places, truths) = (Vec::new(), truths(condition));
+    condition.places(&mut places);
+    places.sort_unstable();
+    places.dedup();
+    places.retain(|place| !truths.contains(place) && unit.places.info(*place).origin != PlaceOrigin::Counted);
+    places
+}
+
+/// Recognises a branch for a result of a search or a call that lies beyond the end of the array, which it may never
+/// yield. Searches do yield 0 and the last index, so a branch for these values does not count.
+fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &Judged, demand: &Demand) -> Option<Mitigation> {
+    let Subject::Subscript(subscript) = &demand.subject else { return None };
+    let mut places = Vec::new();
+    places_of(&subscript.value, &mut places);
+    let untracked = places.into_iter().find(|&place| unit.is_opaque(place))?;
+    let reached = Condition::all([judged.reached.clone(), demand.guard.clone()]);
+    let (tests, others): (Vec<Condition>, Vec<Condition>) =
+        reached.conjuncts().iter().cloned().partition(|part| part.mentions(untracked) && is_test(unit, part));
+    if tests.is_empty() || tests.iter().any(|test| matches!(test, Condition::Compare(Relation::Zero, _))) {
+        return None;
+    }
+    let within_array = Condition::at_most(&place_term(untracked), subscript.upper.as_ref()?)?;
+    let within_array = unit.with_definitions(Condition::all([reached, within_array]));
+    if !unit.solver.is_impossible(&[within_array]) {
+        return None;
+    }
+    let without_tests = unit.with_definitions(Condition::all(others.into_iter().chain([demand.condition.clone()])));
+    let name = unit.places.info(untracked).text.to_string();
+    unit.solver.is_possible(&[without_tests]).then_some(Mitigation::UntrackedTest(name))
+}
+
+/// Returns whether an extent that must be 1 may be meant to be. It is not if the procedure takes the extent as an
+/// argument, and the statement itself relies on a 1 that no named constant configures.
+fn may_be_one_by_design(unit: &SymbolicUnit<'_>, judged: &Judged, equality: &Equality) -> bool {
+    let is_argument = |place: Place| match &unit.places.info(place).origin {
+        PlaceOrigin::Entry(entry) => matches!((&entry.root, entry.aspect), (EntryVariable::Dummy(_), Aspect::Value)),
+        _ => false,
+    };
+    let is_one = |extent: &Option<Term>| extent.as_ref().and_then(Term::as_constant) == Some(1);
+    equality.right.is_none()
+        && (any_place(&equality.left.1, &mut |place| !is_argument(place))
+            || judged.open.iter().any(|&at| judged.demands[at].rule == &rules::ARGUMENT_TOO_SMALL)
+            || judged.arrays.iter().any(|array| array.has_named_bounds && array.extents.iter().any(is_one)))
+}
+
+/// Returns the condition under which a statement that runs over the end of a dummy array stays within the actual
+/// argument. `accesses` are the statement's references to dummy arrays.
+pub fn within_actual(unit: &mut SymbolicUnit<'_>, judged: &Judged, accesses: &[DummyAccess]) -> Option<Condition> {
+    let Verdict::Fails(number, _) = judged.verdict else { return None };
+    let demand = &judged.demands[number];
+    let enclosing = accesses.iter().filter(|access| access.span.encloses(demand.span));
+    let access = enclosing.max_by_key(|access| access.span.start)?;
+    let key = ArrayKey { symbol: access.dummy, components: Vec::new() };
+    let dimensions = unit.entry_dimensions(&key)?;
+    let loops = [judged.chain.as_slice(), &demand.regions].concat();
+    let storage = place_term(unit.entry_place(&key, Aspect::Storage));
+    match &demand.subject {
+        Subject::Subscript(BoundedSubscript { array, dimension: (dimension, rank), value, lower, .. })
+            if dimension == rank && *array == unit.name_of(&key) =>
+        {
+            let offset = difference(value, lower)?;
+            let below_start = unit.largest_value(&loops, &offset.clone().checked_mul(-1)?)?;
+            let slices = unit.largest_value(&loops, &offset)?.checked_add_constant(1)?;
+            let needed = product(&slices, &element_count(dimensions.get(..rank - 1)?)?)?;
+            let is_above_start = Condition::at_most(&below_start, &Term::constant(0))?;
+            let has_elements = dimensions.iter().filter_map(|it| Condition::at_most(&it.lower, it.upper.as_ref()?));
+            let is_within = Condition::all([is_above_start, Condition::at_most(&needed, &storage)?]);
+            Some(Condition::implies(&Condition::all(has_elements), is_within))
+        }
+        Subject::Sizes { there, needed } if demand.rule == &rules::ARGUMENT_TOO_SMALL && access.span == demand.span => {
+            let missing = unit.largest_value(&loops, &difference(&needed.number, &there.number)?)?;
+            Condition::at_most(&sum(&element_count(&dimensions)?, &missing)?, &storage)
+        }
+        Subject::Subscript(_) | Subject::Sizes { .. } | Subject::Shapes { .. } | Subject::Callee { .. } => None,
+    }
+}

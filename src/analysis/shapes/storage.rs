@@ -1,0 +1,156 @@
+//! References to arrays as positions in array element order: the parts of dummy arrays that a statement accesses, and
+//! subscripts that deliberately run on into the next column.
+
+use crate::analysis::obligations::{
+    DimensionBounds, DummyAccess, LastAccess, LoopRegionId, Point, is_at_least, passed_footprint,
+};
+use crate::flow::canonical;
+use crate::names::SymbolId;
+use crate::source::Span;
+use crate::symbolic::{Atom, Condition, Place, Term, any_place, constant, difference, product, sum};
+use crate::syntax::{Argument, ArgumentValue, ExpressionKind, Reference};
+
+use super::collect::DemandCollector;
+
+impl DemandCollector {
+    /// Records the last element that a reference accesses, if it is a reference to a dummy array.
+    pub fn record_access(&mut self, point: &mut Point<'_, '_>, reference: &Reference, span: Span) {
+        let Some(dummy) = dummy_array(point, reference) else { return };
+        let guard = point.unit.tests_of_entry(&Condition::all([point.reached.clone(), self.guard()]));
+        let ends = last_position(point, reference).map(|position| LastAccess { position, guard }).into_iter().collect();
+        self.found.accesses.push(DummyAccess { dummy, span, ends });
+    }
+
+    /// Replaces the accesses of the dummy arrays that a call passes on with those that the called procedure makes.
+    pub fn record_passed_on(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
+        for (position, argument) in procedure.arguments().enumerate() {
+            let Some(actual) = argument.expression() else { continue };
+            let ExpressionKind::Reference(reference) = &actual.kind else { continue };
+            let Some(access) = self.found.accesses.iter_mut().rfind(|access| access.span == actual.span) else {
+                continue;
+            };
+            let subscripts = reference.parts[0].lists.first().map(|list| &list.items);
+            if subscripts.is_some_and(|items| items.iter().any(|item| item.expression().is_none())) {
+                continue;
+            }
+            let Some(ends) = passed_footprint(point, procedure, position) else { continue };
+            let Some(own) = access.ends.pop() else { continue };
+            let first = if subscripts.is_some() { own.position } else { constant(1) };
+            let shifted = ends.iter().filter_map(|end| {
+                let position = sum(&first, &largest_reached(point, &end.position)?)?.checked_add_constant(-1)?;
+                let guard = Condition::all([own.guard.clone(), point.unit.tests_of_entry(&end.guard)]);
+                Some(LastAccess { position, guard })
+            });
+            access.ends = shifted.collect();
+        }
+    }
+}
+
+/// Returns the dummy array of explicit shape or assumed size that a reference begins with.
+fn dummy_array(point: &Point<'_, '_>, reference: &Reference) -> Option<SymbolId> {
+    let symbol = canonical(point.unit.resolved, point.symbol(reference).filter(|_| reference.parts.len() == 1)?);
+    let is_dummy = point.unit.resolved.symbol(symbol).is_dummy && point.unit.dummies.contains(&Some(symbol));
+    (is_dummy && point.unit.declared.has_explicit_shape(symbol)).then_some(symbol)
+}
+
+/// Returns the position of the last element that a reference accesses in the loops around it. A subscript whose largest
+/// value is not known counts as the lower bound.
+fn last_position(point: &mut Point<'_, '_>, reference: &Reference) -> Option<Term> {
+    let dimensions = point.dimensions(reference)?;
+    // An assumed-size array has no last element, and can only be passed on.
+    let Some(list) = reference.parts[0].lists.first() else { return element_count(&dimensions).or(Some(constant(1))) };
+    let mut position = constant(1);
+    for (at, (item, dimension)) in list.items.iter().zip(dimensions.iter()).enumerate() {
+        let last = last_subscript(point, item, dimension);
+        if let Some(largest) = last.and_then(|last| largest_reached(point, &last)) {
+            let offset = difference(&largest, &dimension.lower)?;
+            position = sum(&position, &product(&offset, &element_count(&dimensions[..at])?)?)?;
+        }
+    }
+    Some(position)
+}
+
+/// Returns the largest value that a term is known to reach in the loops around a point. A search loop, which may be
+/// left early, need not reach its last iteration.
+fn largest_reached(point: &Point<'_, '_>, term: &Term) -> Option<Term> {
+    let runs_to_end = |region: &LoopRegionId| point.unit.regions[*region].exits.iter().all(Option::is_none);
+    let loops: Vec<LoopRegionId> = point.chain.iter().copied().filter(runs_to_end).collect();
+    point.unit.largest_value(&loops, term)
+}
+
+/// Returns the value of a scalar subscript, or the upper bound of a section without a stride.
+fn last_subscript(point: &mut Point<'_, '_>, item: &Argument, dimension: &DimensionBounds) -> Option<Term> {
+    match &item.value {
+        ArgumentValue::Expression(subscript) => Some(point.integer(subscript)),
+        ArgumentValue::Section(section) if section.stride.is_none() => match &section.upper {
+            Some(upper) => Some(point.integer(upper)),
+            None => dimension.upper.clone(),
+        },
+        ArgumentValue::Section(_)
+        | ArgumentValue::AlternateReturn(_)
+        | ArgumentValue::Omitted
+        | ArgumentValue::Multiple(_) => None,
+    }
+}
+
+/// Returns the number of elements of an array with these dimensions, none of which is empty.
+pub fn element_count(dimensions: &[DimensionBounds]) -> Option<Term> {
+    dimensions.iter().try_fold(constant(1), |count, dimension| product(&count, &dimension.distance()?))
+}
+
+/// Returns whether a subscript deliberately runs over several columns, as in `g(i,1)` for `i = 1, nx*ny`.
+///
+/// `dimensions` and `following` begin with the dimension of the subscript and with the subscript after it. The loop
+/// must cover at least two columns without leaving the array. An error of one element, or a loop over the wrong
+/// dimension, is not a walk.
+pub fn is_walk(
+    point: &mut Point<'_, '_>,
+    value: &Term,
+    dimensions: &[DimensionBounds],
+    following: &[Argument],
+) -> bool {
+    walk_fits(point, value, dimensions, following).unwrap_or(false)
+}
+
+fn walk_fits(
+    point: &mut Point<'_, '_>,
+    value: &Term,
+    dimensions: &[DimensionBounds],
+    following: &[Argument],
+) -> Option<bool> {
+    let [own, next, ..] = dimensions else { return None };
+    let last = point.unit.largest_in_loops(&point.chain, value).filter(|last| last != value)?;
+    let (length, column) = (difference(&last, &own.lower)?.checked_add_constant(1)?, own.distance()?);
+    let columns = column_count(&length, &column);
+    let whole_rank = (2..=dimensions.len()).find(|&rank| element_count(&dimensions[..rank]).as_ref() == Some(&length));
+    if columns.is_none() && whole_rank.is_none() {
+        return None;
+    }
+    let subscripts =
+        following.iter().map(|item| Some(point.integer(item.expression()?))).collect::<Option<Vec<_>>>()?;
+    let is_at_start = |rank: usize| dimensions[1..rank].iter().zip(&subscripts).all(|(at, value)| at.lower == *value);
+    if whole_rank.is_some_and(is_at_start) {
+        return Some(true);
+    }
+    // The next subscript selects the first column: it is fixed, or it advances by as many columns as the walk covers.
+    let (columns, start) = (columns?, subscripts.first()?);
+    let is_counter = |place: Place| {
+        point.chain.iter().flat_map(|&region| &point.unit.regions[region].counters).any(|it| it.place == place)
+    };
+    let is_strided = |(atom, factor): (&Atom, i64)| matches!(atom, Atom::Place(_)) && factor % columns == 0;
+    if start.as_constant().is_none() {
+        return Some(any_place(start, &mut |place| is_counter(place)) && start.terms().all(is_strided));
+    }
+    let last_column = start.clone().checked_add_constant(columns - 1)?;
+    Some(next.upper.as_ref().is_none_or(|upper| is_at_least(upper, &last_column)))
+}
+
+/// Returns the number of columns that so many elements touch, if that is a constant and they fill at least two.
+fn column_count(length: &Term, column: &Term) -> Option<i64> {
+    if let (Some(length), Some(column)) = (length.as_constant(), column.as_constant()) {
+        return (column > 1 && length / column >= 2).then(|| (length - 1) / column + 1);
+    }
+    let (atom, factor) = column.terms().next()?;
+    let count = length.coefficient(atom).checked_div(factor)?;
+    (count >= 2 && column.clone().checked_mul(count)? == *length).then_some(count)
+}
