@@ -166,7 +166,8 @@ pub fn compiled_with_checks(source: &str, directory: &Path) -> Result<PathBuf, S
 /// the test runner hides what a passing test prints with `eprintln!`.
 pub fn report_skipped(reason: &str) {
     let test = std::thread::current();
-    writeln!(std::io::stderr(), "test {} is skipped: {reason}", test.name().unwrap_or_default()).unwrap();
+    let line = format!("test {} is skipped: {reason}\n", test.name().unwrap_or_default());
+    std::io::stderr().write_all(line.as_bytes()).unwrap();
 }
 
 /// The number that a variable of the environment holds.

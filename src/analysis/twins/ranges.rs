@@ -23,7 +23,7 @@ pub const MIN_PRECEDENTS: usize = 2;
 
 /// The range of one loop or dimension.
 #[derive(Clone, Copy, Debug)]
-pub struct WrittenRange {
+pub struct HashedRange {
     /// A hash of the text of the bounds.
     text: u64,
     pub span: Span,
@@ -35,7 +35,7 @@ pub struct BoundedItem {
     pub statement: StatementId,
     /// The name of the array, or `None` for a loop nest.
     pub array: Option<Identifier>,
-    pub ranges: Vec<WrittenRange>,
+    pub ranges: Vec<HashedRange>,
 }
 
 impl BoundedItem {
@@ -149,20 +149,20 @@ fn bounded_arrays(tree: &Tree) -> Vec<BoundedItem> {
     arrays
 }
 
-fn allocated_ranges(tree: &Tree, object: &Reference) -> Option<(Identifier, Vec<WrittenRange>)> {
+fn allocated_ranges(tree: &Tree, object: &Reference) -> Option<(Identifier, Vec<HashedRange>)> {
     let part = object.parts.last()?;
     let bounds = part.lists.first()?.items.iter();
     Some((
         part.name,
-        bounds.map(|bounds| WrittenRange { text: argument_hash(tree, bounds), span: bounds.span }).collect(),
+        bounds.map(|bounds| HashedRange { text: argument_hash(tree, bounds), span: bounds.span }).collect(),
     ))
 }
 
-fn declared_ranges(tree: &Tree, shape: &ArraySpec) -> Option<Vec<WrittenRange>> {
+fn declared_ranges(tree: &Tree, shape: &ArraySpec) -> Option<Vec<HashedRange>> {
     let range = |dimension: &DimensionSpec| {
         let DimensionSpec::Explicit(lower, upper) = dimension else { return None };
         let span = Span::new(lower.as_ref().unwrap_or(upper).span.start, upper.span.end);
-        Some(WrittenRange { text: text_hash(tree, [lower.as_ref(), Some(upper)]), span })
+        Some(HashedRange { text: text_hash(tree, [lower.as_ref(), Some(upper)]), span })
     };
     shape.dimensions.iter().map(range).collect()
 }
@@ -198,7 +198,7 @@ fn twin_loops<'t>(
 }
 
 /// Returns the range of the DO loop over a variable that encloses a statement.
-fn loop_range(tree: &Tree, statement: StatementId, counter: Name) -> Option<WrittenRange> {
+fn loop_range(tree: &Tree, statement: StatementId, counter: Name) -> Option<HashedRange> {
     let mut constructs = std::iter::successors(tree.construct_of[statement], |&inner| tree.constructs[inner].parent);
     constructs.find_map(|construct| {
         let header = &tree.statements[*tree.constructs[construct].headers.first()?].kind;
@@ -207,6 +207,6 @@ fn loop_range(tree: &Tree, statement: StatementId, counter: Name) -> Option<Writ
         };
         let span = Span::new(lower.span.start, step.as_ref().unwrap_or(upper).span.end);
         let text = || text_hash(tree, [Some(lower), Some(upper), step.as_deref()]);
-        (variable.as_name()?.name == counter).then(|| WrittenRange { text: text(), span })
+        (variable.as_name()?.name == counter).then(|| HashedRange { text: text(), span })
     })
 }
