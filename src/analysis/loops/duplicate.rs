@@ -191,6 +191,9 @@ impl<'t> DuplicateSearch<'_, 't> {
         let [(before, first), (after, second)] = self.repeated(terms.iter().map(|&(_, term)| term))?;
         let pair = [first, second];
         if terms[before].0 != terms[after].0 {
+            if terms.len() == 2 && self.is_test_for_nan(sum) {
+                return None;
+            }
             // With more terms, cancellation often comes from a general formula that is written out for a special case.
             let is_strong = terms.len() == 2 && !self.is_constant_on_purpose(sum, second);
             return Some(self.duplicate(pair, DuplicateKind::Difference, is_strong));
@@ -205,6 +208,19 @@ impl<'t> DuplicateSearch<'_, 't> {
         let is_slip =
             if terms.len() == 2 { self.is_halved(sum) || self.has_neighbour_sum() } else { is_broken_stencil(&terms) };
         is_slip.then(|| self.duplicate(pair, DuplicateKind::Sum, !self.is_at_boundary(second)))
+    }
+
+    /// Tests whether a difference is an operand of `==` or `/=`. The test `x - x /= 0` detects NaN and infinity.
+    fn is_test_for_nan(&self, difference: &Expression) -> bool {
+        let (tree, mut is_compared) = (self.file.tree, false);
+        walk_expressions(&tree.names, &tree.statements[self.statement].kind, &mut |expression| {
+            if let ExpressionKind::Binary(test) = &expression.kind
+                && matches!(test.rest.first(), Some((BinaryOperator::Equal | BinaryOperator::NotEqual, _)))
+            {
+                is_compared |= test.operands().any(|operand| std::ptr::eq(unparenthesised(operand), difference));
+            }
+        });
+        is_compared
     }
 
     /// Tests whether an operation is the whole value of an assignment such as `nan = x/x` or `a(i) = a(i) - a(i)`.
