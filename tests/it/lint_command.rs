@@ -149,3 +149,87 @@ fn a_link_into_a_missing_submodule_does_not_fail_the_run() {
     assert!(folder.run(&["lint", "-v"]).notes.contains("'./b.f90' is skipped: a symbolic link to a missing file"));
     assert_eq!(folder.run(&["lint", "b.f90"]).status, 2);
 }
+
+/// The subscript `k` is stale (L001) and out of bounds (A004).
+const STALE_AND_OUT_OF_BOUNDS: &str = "\
+subroutine surface(wind, drag)
+  real :: wind(10), drag
+  integer :: k
+  do k = 1, 10
+    wind(k) = abs(wind(k))
+  end do
+  drag = 1.3e-3*wind(k)
+end subroutine
+";
+
+#[test]
+fn one_token_gets_the_finding_of_the_most_certain_rule() {
+    let folder = Folder::with(&[("a.f90", STALE_AND_OUT_OF_BOUNDS)]);
+    assert_eq!(findings(&folder, &["--select", "L"]), ["L001:7 warning"]);
+    assert_eq!(findings(&folder, &[]), ["A004:7 error"]);
+    assert_eq!(findings(&folder, &["--config", "rules.A004=\"note\""]), ["L001:7 warning"]);
+}
+
+#[test]
+fn a_note_with_weak_evidence_remains_a_note() {
+    let text = STALE_AND_OUT_OF_BOUNDS.replace("drag = 1.3e-3*wind(k)", "print *, wind(k)");
+    let folder = Folder::with(&[("a.f90", &text)]);
+    assert_eq!(findings(&folder, &["--select", "L001"]), ["L001:7 note"]);
+    assert_eq!(findings(&folder, &["--select", "L", "--config", "rules.L001=\"error\""]), ["L001:7 note"]);
+}
+
+/// The y flux, which is continued on a second line, keeps one offset of the x flux.
+pub const TWIN_SLIP: &str = "\
+subroutine face_fluxes(n, h, wet, fx, fy)
+  integer :: n, i, j
+  real, dimension(0:n, 0:n) :: h, wet, fx, fy
+  do j = 1, n
+    do i = 1, n
+      fx(i,j) = wet(i-1,j)*(h(i,j) + h(i-1,j))
+      fy(i,j) = Wet(i,j-1)* & ! <script>
+        (h(i,j) + h(i-1,j))
+    end do
+  end do
+end subroutine
+";
+
+#[test]
+fn a_replacement_is_shown_exported_and_applied() {
+    let folder = Folder::with(&[("a.f90", TWIN_SLIP)]);
+    assert!(folder.run(&["lint"]).output.contains("= help: use 'h(i,j-1)'"));
+    let json = |format: &str| serde_json::from_str::<Value>(&folder.run(&["lint", "--format", format]).output).unwrap();
+    assert_eq!(json("json")["findings"][0]["help"], "use 'h(i,j-1)'");
+    assert_eq!(json("rdjsonl")["suggestions"][0]["text"], "h(i,j-1)");
+    let change = &json("sarif")["runs"][0]["results"][0]["fixes"][0]["artifactChanges"][0]["replacements"][0];
+    assert_eq!(change["insertedContent"]["text"], "h(i,j-1)");
+    assert_eq!(change["deletedRegion"]["startColumn"], 19);
+    let as_note = ["lint", "--fix", "--fix-code", "--config", "rules.T001=\"note\""];
+    folder.run(&as_note);
+    assert_eq!(folder.text("a.f90"), TWIN_SLIP);
+    folder.run(&[&as_note[..], &["--pedantic"]].concat());
+    assert_eq!(folder.text("a.f90"), TWIN_SLIP.replace("  (h(i,j) + h(i-1,j))", "  (h(i,j) + h(i,j-1))"));
+}
+
+/// Returns the text between the first `start` and the next `end`.
+fn between<'t>(text: &'t str, start: &str, end: &str) -> &'t str {
+    text.split_once(start).and_then(|(_, rest)| rest.split_once(end)).unwrap_or_else(|| panic!("{start}: {text}")).0
+}
+
+#[test]
+fn the_page_aligns_twins_and_draws_both_stencils() {
+    let page = Folder::with(&[("a.f90", TWIN_SLIP)]).run(&["lint", "--format", "html"]).output;
+    assert!(page.contains("<p>1 file, 11 lines; 100 % analysed</p>") && page.contains("<dt id=\"T001\">"), "{page}");
+    let finding = between(&page, "<article", "</article>");
+    assert!(finding.contains("! &lt;script&gt;") && !finding.contains("<script>"), "{finding}");
+    let aligned = between(finding, "class=\"aligned\"", "</div>");
+    let marked = r#"<span> <mark class="evidence">h(i-1,j)</mark></span><span> <mark class="suspect">h(i-1,j)</mark>"#;
+    for pair in ["<span>fx(i,j)</span><span>fy(i,j)</span>", "<span> wet(i-1,j)</span><span> Wet(i,j-1)</span>", marked]
+    {
+        assert!(aligned.contains(pair), "{pair}: {aligned}");
+    }
+    for class in ["evidence", "suspect"] {
+        let figure = between(finding, &format!("<figure class=\"{class}\""), "</figure>");
+        let count = |class: &str| figure.matches(&format!("<rect class=\"{class}\"")).count();
+        assert_eq!(["marked", "read", "unread"].map(count), [1, 1, 7], "{figure}");
+    }
+}

@@ -234,6 +234,23 @@ fn what_does_not_fit_is_told_on_unsaved_text() {
     editor.stop();
 }
 
+#[test]
+fn file_local_rules_run_at_each_edit_and_have_quick_fixes() {
+    let folder = Folder::with(&[("a.f90", "end\n")]);
+    let (path, text) = (folder.path("a.f90"), crate::lint_command::TWIN_SLIP);
+    let mut editor = Editor::start(&folder, Value::Null);
+    editor.open(&path, text);
+    let diagnostics = editor.diagnostics(&path, 1);
+    assert!(diagnostics.len() == 1 && diagnostics[0]["code"] == "T001", "{diagnostics:?}");
+    assert!(diagnostics[0]["message"].as_str().unwrap().ends_with("Use 'h(i,j-1)'"), "{diagnostics:?}");
+    let actions = editor.actions(&path, 7);
+    for (version, title) in (2..).zip(["Change the code to 'h(i,j-1)'", "Allow T001 here"]) {
+        editor.change(&path, version, &edited(text, &titled(&actions, title)["edit"], &path));
+        assert_eq!(editor.diagnostics(&path, version), Vec::<Value>::new(), "{title}");
+    }
+    editor.stop();
+}
+
 /// With the option `guard`, uses of arrays that did not follow a change are told of saved files.
 #[test]
 fn uses_that_did_not_follow_are_told_when_asked() {

@@ -30,13 +30,30 @@ pub fn findings(root: &Path, texts: Option<&SourceTexts>, findings: &[Finding], 
 
 /// Returns the text after the last finding: the explanations of the `rules`, the run's `closing` lines and the script.
 pub fn tail(rules: &BTreeSet<&'static Rule>, closing: &str) -> String {
-    let rule = |rule: &&Rule| context! { code => rule.code, name => rule.name, explanation => rule.explanation };
+    let rule = |rule: &&Rule| {
+        let paragraphs: Vec<Vec<Value>> = rule.explanation.split("\n\n").map(styled_parts).collect();
+        context! { code => rule.code, name => rule.name, paragraphs => paragraphs }
+    };
     let context = context! {
         rules => rules.iter().map(rule).collect::<Vec<_>>(),
         closing => closing.lines().map(str::to_owned).collect::<Vec<_>>(),
         version => env!("CARGO_PKG_VERSION"),
     };
     render(include_str!("tail.html"), std::iter::once(context)).concat()
+}
+
+/// Splits a paragraph of an explanation at the only Markdown that it uses: code spans and bold text.
+fn styled_parts(paragraph: &'static str) -> Vec<Value> {
+    let mut parts = Vec::new();
+    for (part, is_code) in paragraph.split('`').zip([false, true].into_iter().cycle()) {
+        if is_code {
+            parts.push(context! { text => part, tag => "code" });
+        } else {
+            let pieces = part.split("**").zip(["span", "b"].into_iter().cycle());
+            parts.extend(pieces.map(|(text, tag)| context! { text => text, tag => tag }));
+        }
+    }
+    parts
 }
 
 /// Renders a template once for each context.
