@@ -101,6 +101,7 @@ pub fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow::Resul
     let driver = Driver::new(options.jobs)?;
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None, settings.source.roots.clone())?;
     let found = discovery::find(&paths.paths, &exclusions);
+    run::report_skipped(&found, options.verbose, terminal);
     for (path, reason) in &found.unreadable {
         terminal.note(&format!("error: cannot read '{}': {reason}", path.display()));
     }

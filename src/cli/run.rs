@@ -260,7 +260,7 @@ impl RunSources<'_> {
 }
 
 /// Lists the skipped paths if `lists_all` is set. Otherwise only counts the source files that are missing.
-fn report_skipped(found: &DiscoveredFiles, lists_all: bool, terminal: &mut Terminal) {
+pub fn report_skipped(found: &DiscoveredFiles, lists_all: bool, terminal: &mut Terminal) {
     let dangling = found.passed_over.iter().filter(|(_, reason)| *reason == PassedOver::DanglingLink).count();
     if lists_all {
         for (path, reason) in &found.passed_over {
