@@ -28,9 +28,11 @@ pub struct ComparedStatement {
 /// Corresponding tokens of two statements. A text is empty if the other token has no counterpart.
 #[derive(Clone, Debug, Serialize)]
 pub struct AlignedPair {
-    /// The token of the twin, with a leading blank if the source has white space there.
+    /// Whether either statement has white space before its token.
+    pub follows_blank: bool,
+    /// The token of the twin, spelt as in the source.
     pub twin: String,
-    /// The token of the suspect statement, in the same form.
+    /// The token of the suspect statement.
     pub suspect: String,
     /// Whether these are the tokens that the finding marks.
     pub is_marked: bool,

@@ -222,9 +222,8 @@ fn the_page_aligns_twins_and_draws_both_stencils() {
     let finding = between(&page, "<article", "</article>");
     assert!(finding.contains("! &lt;script&gt;") && !finding.contains("<script>"), "{finding}");
     let aligned = between(finding, "class=\"aligned\"", "</div>");
-    let marked = r#"<span> <mark class="evidence">h(i-1,j)</mark></span><span> <mark class="suspect">h(i-1,j)</mark>"#;
-    for pair in ["<span>fx(i,j)</span><span>fy(i,j)</span>", "<span> wet(i-1,j)</span><span> Wet(i,j-1)</span>", marked]
-    {
+    let marked = r#"<mark class="evidence">h(i-1,j)</mark><mark class="suspect">h(i-1,j)</mark>"#;
+    for pair in ["<span>fx(i,j)</span><span>fy(i,j)</span>", "<span>wet(i-1,j)</span><span>Wet(i,j-1)</span>", marked] {
         assert!(aligned.contains(pair), "{pair}: {aligned}");
     }
     for class in ["evidence", "suspect"] {

@@ -42,6 +42,7 @@ pub fn compare_twins(tree: &Tree, findings: &mut [Finding]) {
 
 /// A name, a number, a whole array element, or one other character.
 struct DisplayToken {
+    /// The spelling, with a leading blank if the source has white space before the token.
     text: String,
     span: Span,
     /// Tokens of the same class can be aligned.
@@ -123,7 +124,7 @@ fn tokens(source: &Prescanned, statement: &LogicalStatement, elements: &[ArrayEl
 
 fn compare(twin: &MarkedStatement, suspect: &MarkedStatement) -> StatementComparison {
     let mut pairs = align(&twin.tokens[..twin.marked.start], &suspect.tokens[..suspect.marked.start]);
-    pairs.push(AlignedPair { twin: twin.marked_text(), suspect: suspect.marked_text(), is_marked: true });
+    pairs.push(pair(&twin.marked_text(), &suspect.marked_text(), true));
     pairs.extend(align(&twin.tokens[twin.marked.end..], &suspect.tokens[suspect.marked.end..]));
     let stencils = twin.marked_element().zip(suspect.marked_element()).and_then(|(left, right)| sketches(left, right));
     let (twin_stencil, suspect_stencil) = stencils.unzip();
@@ -131,6 +132,15 @@ fn compare(twin: &MarkedStatement, suspect: &MarkedStatement) -> StatementCompar
         twin: ComparedStatement { line: twin.line, stencil: twin_stencil },
         suspect: ComparedStatement { line: suspect.line, stencil: suspect_stencil },
         pairs,
+    }
+}
+
+fn pair(twin: &str, suspect: &str, is_marked: bool) -> AlignedPair {
+    AlignedPair {
+        follows_blank: twin.starts_with(' ') || suspect.starts_with(' '),
+        twin: twin.trim_start().to_owned(),
+        suspect: suspect.trim_start().to_owned(),
+        is_marked,
     }
 }
 
@@ -142,7 +152,7 @@ fn align(twin: &[DisplayToken], suspect: &[DisplayToken]) -> Vec<AlignedPair> {
     for operation in differences(Algorithm::Myers, &classes(twin), &classes(suspect)) {
         let (twin, suspect) = (&twin[operation.old_range()], &suspect[operation.new_range()]);
         for index in 0..twin.len().max(suspect.len()) {
-            pairs.push(AlignedPair { twin: text(twin, index), suspect: text(suspect, index), is_marked: false });
+            pairs.push(pair(&text(twin, index), &text(suspect, index), false));
         }
     }
     pairs
