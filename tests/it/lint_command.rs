@@ -172,7 +172,7 @@ fn one_token_gets_the_finding_of_the_most_certain_rule() {
 
 #[test]
 fn a_note_with_weak_evidence_remains_a_note() {
-    let text = STALE_AND_OUT_OF_BOUNDS.replace("drag = 1.3e-3*wind(k)", "print *, wind(k)");
+    let text = STALE_AND_OUT_OF_BOUNDS.replace("drag = 1.3e-3*wind(k)", "print *, wind(k)").replace("(10)", "(*)");
     let folder = Folder::with(&[("a.f90", &text)]);
     assert_eq!(findings(&folder, &["--select", "L001"]), ["L001:7 note"]);
     assert_eq!(findings(&folder, &["--select", "L", "--config", "rules.L001=\"error\""]), ["L001:7 note"]);
