@@ -85,7 +85,7 @@ enum FixDestination {
 }
 
 /// The behaviour in which `check` and `lint` differ.
-pub trait Checker: Sync {
+pub trait FindingCommand: Sync {
     /// The analysis that produces the findings.
     type Analysis: Analysis<Options: Clone, Outcome: Send>;
     /// The counts for the closing sentence.
@@ -104,7 +104,7 @@ pub trait Checker: Sync {
     fn sentence(&self, summary: &Summary<Self::Counts>, output: &OutputSettings) -> String;
 }
 
-impl Checker for CheckOptions {
+impl FindingCommand for CheckOptions {
     type Analysis = Check;
     type Counts = CheckCounts;
 
@@ -141,7 +141,7 @@ struct CheckTask<C> {
     output_settings: OutputSettings,
 }
 
-impl<C: Checker> CheckTask<C> {
+impl<C: FindingCommand> CheckTask<C> {
     /// What the arguments mean; an error when they contradict each other.
     fn new(checker: C, arguments: &CheckArguments, settings: &Settings) -> anyhow::Result<Self> {
         let from_stdin = arguments.paths.reads_stdin()?;
@@ -235,7 +235,7 @@ impl<C: Checker> CheckTask<C> {
     }
 }
 
-impl<C: Checker> Task for CheckTask<C> {
+impl<C: FindingCommand> Task for CheckTask<C> {
     type Analysis = C::Analysis;
     type Counts = C::Counts;
 
@@ -301,7 +301,7 @@ pub fn run(arguments: &CheckArguments, terminal: &mut Terminal) -> anyhow::Resul
 }
 
 /// Runs a command that has the options of `check`, with the checker that `checker` builds from the settings.
-pub fn run_checker<C: Checker>(
+pub fn run_checker<C: FindingCommand>(
     arguments: &CheckArguments,
     checker: impl FnOnce(&Settings) -> C,
     terminal: &mut Terminal,

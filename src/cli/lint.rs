@@ -3,7 +3,7 @@
 use clap::Args;
 
 use super::Exit;
-use super::check::{self, CheckArguments, Checker};
+use super::check::{self, CheckArguments, FindingCommand};
 use super::run::OutputSettings;
 use super::settings::Settings;
 use super::summary::Summary;
@@ -84,7 +84,7 @@ impl Linter {
     }
 }
 
-impl Checker for Linter {
+impl FindingCommand for Linter {
     type Analysis = Lint;
     type Counts = LintCounts;
 

@@ -8,16 +8,16 @@ use super::picture::StencilGrid;
 #[derive(Clone, Debug)]
 pub struct StatementComparison {
     /// The statement that serves as evidence.
-    pub twin: ComparedStatement,
+    pub twin: ComparisonSide,
     /// The statement that holds the suspect token.
-    pub suspect: ComparedStatement,
+    pub suspect: ComparisonSide,
     /// The tokens of both statements, from left to right.
     pub pairs: Vec<AlignedPair>,
 }
 
 /// One side of a comparison.
 #[derive(Clone, Debug)]
-pub struct ComparedStatement {
+pub struct ComparisonSide {
     /// The line in which the statement starts.
     pub line: u32,
     /// The name of the marked array and the elements of it that the statement refers to; `None` if the marked token is

@@ -23,7 +23,7 @@ pub fn text(rule: &Rule) -> String {
 /// What the fix does, and which option makes it.
 fn fix(rule: &Rule) -> String {
     let Some(description) = rule.fix else { return String::new() };
-    let option = if rule.commands == ["lint"] {
+    let option = if rule.is_reported_by("lint") && !rule.is_reported_by("check") {
         "--fix --fix-code"
     } else if rule.is_fix_safe || !rule.is_reported_by("check") {
         "--fix"

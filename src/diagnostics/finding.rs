@@ -6,7 +6,6 @@ use serde::Serialize;
 use serde_json::value::RawValue;
 
 use super::comparison::StatementComparison;
-use super::counts::capitalised;
 use super::edit::LineChange;
 use super::rule::{Rule, Severity};
 use crate::source::{LineColumn, SourceTexts, Span};
@@ -182,7 +181,7 @@ impl Finding {
         sentences.extend(primary.map(|mark| format!("{} {}", place(&mark.location), mark.label)));
         sentences.extend(self.remarks().map(str::to_owned));
         sentences.extend(self.inferred().map(|text| format!("Inferred: {text}")));
-        sentences.extend(self.help.as_deref().map(capitalised));
+        sentences.extend(self.help.iter().map(|text| format!("Help: {text}")));
         sentences.retain(|sentence| !sentence.is_empty());
         // What is quoted from the source may hold anything, and a line is a line.
         sentences.join("; ").replace(char::is_control, " ")

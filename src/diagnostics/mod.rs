@@ -25,7 +25,7 @@ mod rule;
 pub mod rules;
 mod suppression;
 
-pub use comparison::{AlignedPair, ComparedStatement, StatementComparison};
+pub use comparison::{AlignedPair, ComparisonSide, StatementComparison};
 pub use counts::FindingCounts;
 pub use entry::{Entry, FileSummary, NoEntry, Report};
 pub use finding::{DataRecord, Finding, Fix, Location, Mark, Note, Suggestion};

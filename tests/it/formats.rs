@@ -432,9 +432,9 @@ fn the_commands_of_the_manual_for_ci_run() {
     let folder = checked_folder();
     let mut formats = Vec::new();
     for line in manual.lines().filter(|line| line.trim_start().starts_with(['-', 'r', 'e'])) {
-        let Some((_, command)) = line.split_once("camfort-rs check ") else { continue };
+        let Some((_, command)) = line.split_once("camfort-rs lint ") else { continue };
         let arguments: Vec<&str> = command.split_whitespace().take_while(|word| !["||", ">"].contains(word)).collect();
-        let ran = folder.run(&[&["check"], arguments.as_slice()].concat());
+        let ran = folder.run(&[&["lint"], arguments.as_slice()].concat());
         assert_eq!(ran.status, 1, "{line}\n{}", ran.notes);
         formats.extend(arguments.iter().skip_while(|word| **word != "--format").nth(1).copied());
     }

@@ -9,9 +9,9 @@ use std::ops::Range;
 
 use similar::Algorithm;
 
-use super::stencil_sketch::{ArrayElement, elements, sketches};
+use super::stencil_sketch::{SubscriptedElement, elements, sketches};
 use crate::diagnostics::edit::differences;
-use crate::diagnostics::{AlignedPair, ComparedStatement, Finding, Location, StatementComparison};
+use crate::diagnostics::{AlignedPair, ComparisonSide, Finding, Location, StatementComparison};
 use crate::source::{LogicalStatement, Prescanned, Span};
 use crate::syntax::{StatementId, Tree};
 
@@ -59,7 +59,7 @@ struct MarkedStatement {
     tokens: Vec<DisplayToken>,
     /// The indices of the marked tokens; not empty.
     marked: Range<usize>,
-    elements: Vec<ArrayElement>,
+    elements: Vec<SubscriptedElement>,
 }
 
 impl MarkedStatement {
@@ -81,7 +81,7 @@ impl MarkedStatement {
     }
 
     /// Returns the array element that is marked, and all elements of the statement.
-    fn marked_element(&self) -> Option<(&ArrayElement, &[ArrayElement])> {
+    fn marked_element(&self) -> Option<(&SubscriptedElement, &[SubscriptedElement])> {
         let [token] = &self.tokens[self.marked.clone()] else { return None };
         let element = self.elements.iter().find(|element| element.span.start == token.span.start)?;
         Some((element, &self.elements))
@@ -89,7 +89,7 @@ impl MarkedStatement {
 }
 
 /// Splits the cooked text of a statement into tokens, which are spelt as in the source.
-fn tokens(source: &Prescanned, statement: &LogicalStatement, elements: &[ArrayElement]) -> Vec<DisplayToken> {
+fn tokens(source: &Prescanned, statement: &LogicalStatement, elements: &[SubscriptedElement]) -> Vec<DisplayToken> {
     let is_in_word = |byte: u8| byte.is_ascii_alphanumeric() || !byte.is_ascii() || b"_$%.".contains(&byte);
     let mut tokens: Vec<DisplayToken> = Vec::new();
     let mut start = statement.start;
@@ -129,8 +129,8 @@ fn compare(twin: &MarkedStatement, suspect: &MarkedStatement) -> StatementCompar
     let stencils = twin.marked_element().zip(suspect.marked_element()).and_then(|(left, right)| sketches(left, right));
     let (twin_stencil, suspect_stencil) = stencils.unzip();
     StatementComparison {
-        twin: ComparedStatement { line: twin.line, stencil: twin_stencil },
-        suspect: ComparedStatement { line: suspect.line, stencil: suspect_stencil },
+        twin: ComparisonSide { line: twin.line, stencil: twin_stencil },
+        suspect: ComparisonSide { line: suspect.line, stencil: suspect_stencil },
         pairs,
     }
 }

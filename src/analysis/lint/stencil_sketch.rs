@@ -14,7 +14,7 @@ use crate::syntax::{Argument, BinaryOperator, Expression, ExpressionKind, Litera
 const MAX_AXES: usize = 3;
 
 /// A reference whose subscripts hold no further parentheses, such as `g%dx(i,j-1)`. It may also be a call.
-pub struct ArrayElement {
+pub struct SubscriptedElement {
     /// The whole reference.
     pub span: Span,
     /// The name of the array in lower case.
@@ -24,8 +24,8 @@ pub struct ArrayElement {
 }
 
 /// Returns the array elements of a statement in source order.
-pub fn elements(tree: &Tree, statement: StatementId) -> Vec<ArrayElement> {
-    let mut elements: Vec<ArrayElement> = Vec::new();
+pub fn elements(tree: &Tree, statement: StatementId) -> Vec<SubscriptedElement> {
+    let mut elements: Vec<SubscriptedElement> = Vec::new();
     walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
         let (Some(first), Some(last)) = (reference.parts.first(), reference.parts.last()) else { return };
         let [list] = last.lists.as_slice() else { return };
@@ -34,7 +34,7 @@ pub fn elements(tree: &Tree, statement: StatementId) -> Vec<ArrayElement> {
         elements.pop_if(|outer| outer.span.encloses(span));
         let names: Vec<&str> = reference.parts.iter().map(|part| tree.names.text(part.name.name)).collect();
         let subscripts = list.items.iter().map(|subscript| variable_and_offset(tree, subscript)).collect();
-        elements.push(ArrayElement { span, array: names.join("%"), subscripts });
+        elements.push(SubscriptedElement { span, array: names.join("%"), subscripts });
     });
     elements
 }
@@ -57,7 +57,7 @@ fn variable_and_offset(tree: &Tree, subscript: &Argument) -> Option<(String, i64
 }
 
 /// A marked element, and all elements of its statement.
-type MarkedElement<'e> = (&'e ArrayElement, &'e [ArrayElement]);
+type MarkedElement<'e> = (&'e SubscriptedElement, &'e [SubscriptedElement]);
 
 /// The name of an array, and its stencil.
 type Sketch = (String, StencilGrid);
@@ -83,19 +83,19 @@ pub fn sketches(left: MarkedElement<'_>, right: MarkedElement<'_>) -> Option<(Sk
     Some((sketch(left, &dimensions)?, sketch(right, &dimensions)?))
 }
 
-fn same_array<'e>((marked, elements): MarkedElement<'e>) -> impl Iterator<Item = &'e ArrayElement> {
+fn same_array<'e>((marked, elements): MarkedElement<'e>) -> impl Iterator<Item = &'e SubscriptedElement> {
     elements.iter().filter(move |element| element.array == marked.array)
 }
 
 /// Returns the variable of a dimension, if all elements of the array use the same one.
 fn axis<'e>(side: MarkedElement<'e>, dimension: usize) -> Option<&'e str> {
-    let variable = |element: &'e ArrayElement| Some(element.subscripts.get(dimension)?.as_ref()?.0.as_str());
+    let variable = |element: &'e SubscriptedElement| Some(element.subscripts.get(dimension)?.as_ref()?.0.as_str());
     variable(side.0).filter(|&name| same_array(side).all(|element| variable(element) == Some(name)))
 }
 
 fn sketch(side: MarkedElement<'_>, dimensions: &BTreeSet<usize>) -> Option<Sketch> {
     let axes = dimensions.iter().map(|&dimension| axis(side, dimension).map(str::to_owned)).collect::<Option<_>>()?;
-    let offsets = |element: &ArrayElement| -> Vec<Option<i64>> {
+    let offsets = |element: &SubscriptedElement| -> Vec<Option<i64>> {
         dimensions.iter().map(|&dimension| element.subscripts[dimension].as_ref().map(|(_, offset)| *offset)).collect()
     };
     let marked = offsets(side.0).into_iter().collect();

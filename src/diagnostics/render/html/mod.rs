@@ -15,7 +15,7 @@ use minijinja::{Environment, Value, context};
 use super::piece::Piece;
 use super::quotation::printable;
 use crate::diagnostics::picture::Picture;
-use crate::diagnostics::{ComparedStatement, Finding, Rule, StatementComparison, paths};
+use crate::diagnostics::{ComparisonSide, Finding, Rule, StatementComparison, paths};
 use crate::source::SourceTexts;
 
 /// The text before the first finding.
@@ -87,7 +87,7 @@ fn finding_context(root: &Path, texts: Option<&SourceTexts>, finding: &Finding) 
 }
 
 fn comparison_context(comparison: &StatementComparison) -> Value {
-    let side = |statement: &ComparedStatement| {
+    let side = |statement: &ComparisonSide| {
         let stencil = statement.stencil.as_ref().map(|(array, grid)| {
             let Picture { width, height, drawing } = grid.picture();
             context! { array => array.as_str(), width => width, height => height, drawing => Value::from_safe_string(drawing) }
