@@ -54,9 +54,6 @@ use crate::values::ArrayKey;
 
 /// Statements visited for all roots of a unit; roots for which more would be needed are given up.
 const VISITS: usize = 2_000_000;
-/// The maximum number of times, for all roots of a unit, that a statement is searched again on another path. In an
-/// iterative solver with many scalars, the number of paths grows exponentially.
-const MAX_REVISITS: usize = 100_000;
 /// Definitions looked at for all roots of a unit, in the same way.
 const HOPS: usize = 16 * VISITS;
 /// Definitions found behind uses for all roots of a unit, in the same way: to find one takes longer than to look at it.
@@ -85,7 +82,6 @@ pub struct FlowSearch<'a, 't> {
     distances: Distances,
     state: SearchState,
     visits: usize,
-    revisits: usize,
     hops: usize,
     /// How many definitions were found behind uses.
     found: usize,
@@ -123,7 +119,6 @@ impl<'a, 't> FlowSearch<'a, 't> {
             distances: Distances::new(),
             state: SearchState::new(count, variables),
             visits: 0,
-            revisits: 0,
             hops: 0,
             found: 0,
         }
@@ -203,9 +198,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
             }
         }
         self.hand_over(&mut root);
-        let is_exhausted =
-            self.visits > VISITS || self.revisits > MAX_REVISITS || self.hops > HOPS || self.found > FOUND;
-        if root.is_incomplete && is_exhausted {
+        if root.is_incomplete && (self.visits > VISITS || self.hops > HOPS || self.found > FOUND) {
             root.contributions.extend_from_slice(self.perhaps_missed());
         }
         root.contributions.sort_by(|left, right| key(left).cmp(&key(right)));
@@ -267,13 +260,6 @@ impl<'a, 't> FlowSearch<'a, 't> {
         if let Some(level) = self.state.history(hop) {
             self.state.leave_out(|left_out| insert(&mut left_out.history, level));
             return None;
-        }
-        if self.state.met[hop.node].iter().any(|met| met.distance == distance) {
-            self.revisits += 1;
-            if limits::exceeds!(self.revisits, MAX_REVISITS) {
-                root.is_incomplete = true;
-                return None;
-            }
         }
         self.state.meet(hop.node, distance);
         self.is_within_limits(root, hop.node).then_some(distance)
