@@ -2,7 +2,7 @@
 //!
 //! Each piece of evidence adds or subtracts a few points. The points follow a logistic regression that separates
 //! injected slips from the suspicions in correct code, rounded and then corrected by reading the findings on public
-//! models. docs/lint.md has the measured precision and recall.
+//! models. corpus/found.md has the measured precision and recall.
 
 use std::cmp::Reverse;
 
