@@ -15,8 +15,6 @@ pub mod guard;
 pub mod inputs;
 pub mod lint;
 pub mod loops;
-pub mod obligations;
-pub mod preconditions;
 pub mod requires;
 mod session;
 pub mod shapes;
@@ -53,7 +51,7 @@ mod tests {
         let codes: Vec<&str> = RULES.rules().map(|rule| rule.code).collect();
         assert!(codes.chunk_by(|one, next| one[..1] == next[..1]).all(|list| list.is_sorted()));
         for rule in RULES.rules() {
-            let texts = [rule.code, rule.name, rule.explanation, &rule.breaks.text(), &rule.keeps.text()];
+            let texts = [rule.code, rule.name, rule.explanation, &rule.bad_example.text(), &rule.good_example.text()];
             assert!(texts.iter().all(|text| !text.is_empty()), "{}", rule.code);
             assert!(!rule.commands.is_empty(), "{}", rule.code);
         }

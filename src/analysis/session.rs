@@ -1,7 +1,7 @@
 //! What the analyses have in common, and how one is run over the files of a project.
 
 use crate::diagnostics::Rule;
-use crate::workspace::{Asks, FileSummaries, FileView, Project, SummaryLookup};
+use crate::workspace::{FileDependencies, FileSummaries, FileView, Project, SummaryLookup};
 
 /// Something that can be said of the files of a project.
 pub trait Analysis: Sync {
@@ -11,7 +11,7 @@ pub trait Analysis: Sync {
     const RULES: &'static [&'static Rule];
     /// Gives the files that a file asks for, if what others must know of a file takes more than to read it once more:
     /// then it is found out once, after what it needs itself.
-    const ASKS: Option<Asks> = None;
+    const DEPENDENCIES: Option<FileDependencies> = None;
     /// What can be asked of it.
     type Options;
     /// What it must know of a file to analyse another.
@@ -63,7 +63,7 @@ impl<A: Analysis> AnalysisState<A> {
     fn ask<R>(&self, project: &Project, ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
         let summarise =
             |view: &FileView<'_>, others: &SummaryLookup<'_, A::Summary>| self.analysis.summarise(view, others);
-        let summaries = SummaryLookup::new(project, &self.summaries, &summarise, A::ASKS);
+        let summaries = SummaryLookup::new(project, &self.summaries, &summarise, A::DEPENDENCIES);
         ask(&self.analysis, &Context { project, summaries })
     }
 }

@@ -38,7 +38,7 @@ Examples:
 Exit status: 0 no error found, 1 an error in the data, 2 the run itself failed.";
 
 /// Lines of a larger file are not quoted.
-const LARGEST_QUOTED: u64 = 8 << 20;
+const MAX_QUOTED: u64 = 8 << 20;
 
 /// Arguments of `inputs`.
 #[derive(Args, Debug)]
@@ -217,7 +217,7 @@ fn checked(plan: &Plan, check: &[String]) -> anyhow::Result<Option<DataFindings>
     let mut texts: Option<SourceTexts> = None;
     for of in &data {
         let is_named = findings.iter().any(|finding| finding.location.path == of.path);
-        let is_small = std::fs::metadata(&of.path).is_ok_and(|it| it.len() <= LARGEST_QUOTED);
+        let is_small = std::fs::metadata(&of.path).is_ok_and(|it| it.len() <= MAX_QUOTED);
         if is_named
             && is_small
             && let Ok(bytes) = files::read(&of.path)

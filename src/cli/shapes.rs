@@ -10,9 +10,9 @@ use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
 use crate::analysis::Session;
-use crate::analysis::obligations::VerdictCounts;
 use crate::analysis::shapes::{ListedProcedure, ShapeOptions, Shapes, ShapesOutcome, Shown};
 use crate::diagnostics::{Contents, Entry, Report};
+use crate::engines::forward::VerdictCounts;
 use crate::workspace::FileView;
 
 /// Closes the help of `shapes`.

@@ -15,8 +15,8 @@ pub fn text(rule: &Rule) -> String {
         rule.level.name(),
         rule.explanation.split("\n\n").map(wrapped).collect::<Vec<_>>().join("\n"),
         fix(rule),
-        example(rule.breaks),
-        example(rule.keeps),
+        example(rule.bad_example),
+        example(rule.good_example),
     )
 }
 

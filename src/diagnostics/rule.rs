@@ -118,9 +118,9 @@ pub struct Rule {
     /// One paragraph: when it fires, why that matters, what to do.
     pub explanation: &'static str,
     /// What breaks it.
-    pub breaks: Example,
+    pub bad_example: Example,
     /// The same made right.
-    pub keeps: Example,
+    pub good_example: Example,
     /// The commands that report it; the examples are tried with the first.
     pub commands: &'static [&'static str],
     /// The options without which they don't.
@@ -142,8 +142,8 @@ impl Rule {
         name: "",
         level: Level::Error,
         explanation: "",
-        breaks: Example::File(""),
-        keeps: Example::File(""),
+        bad_example: Example::File(""),
+        good_example: Example::File(""),
         commands: &["check", "infer", "lint"],
         options: &[],
         fix: None,

@@ -34,7 +34,7 @@ pub static STATEMENT_NOT_UNDERSTOOD: Rule = Rule {
         gets no specification (`unparsed-statement-in-flow`). A file that makes \
         sense only where others include it is best left out with `--exclude`: there it is read all the same. If a compiler \
         accepts the statement, please report it: `camfort-rs debug statements FILE` shows how it was read.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -45,7 +45,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(PLAIN_LOOP),
+    good_example: Example::File(PLAIN_LOOP),
     ..Rule::DEFAULT
 };
 
@@ -56,8 +56,8 @@ pub static UNREADABLE_FILE: Rule = Rule {
     level: Level::Error,
     explanation: "A file or directory is missing, or the system doesn't let this program read it. The other files \
         go on, and the exit status is 2: the run did not do all that was asked.",
-    breaks: Example::CommandLine("$ camfort-rs infer no_such_file.f90\n"),
-    keeps: Example::CommandLine("$ camfort-rs infer laplace.f90\n"),
+    bad_example: Example::CommandLine("$ camfort-rs infer no_such_file.f90\n"),
+    good_example: Example::CommandLine("$ camfort-rs infer laplace.f90\n"),
     is_silenceable: false,
     ..Rule::DEFAULT
 };
@@ -72,14 +72,14 @@ pub static INCLUDE_NOT_FOUND: Rule = Rule {
         given, of the directories of `-I`, and of the project (the nearest directory upward with a `camfort.toml`, an \
         `fpm.toml` or a `.git`): text from elsewhere is in no output. What it would declare stays unknown, so arrays declared there \
         may be taken for functions. A report for people tells of each missing file once, and at its end of how many places ask for it.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step
   include 'no_such_file.inc'
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine step
   real :: a(10), b(10)
@@ -99,14 +99,14 @@ pub static MODULE_NOT_FOUND: Rule = Rule {
         `camfort.toml`, `fpm.toml` or `.git`; `--isolated` does not look there), and is not one that compilers or well-known \
         libraries provide. What it declares stays unknown, and specifications that rest on it are not checked. Name its file, \
         or the directory it lies in, on the command line too.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step
   use no_such_module
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 module fields
   real :: a(10), b(10)
@@ -130,7 +130,7 @@ pub static SOURCE_FORM_GUESSED: Rule = Rule {
         `--form fixed` or `--form free` decides for all files. The same note is made of a fixed-form file whose lines make no \
         statements when they are cut off at column 72, as the standard has it, and do at column 132; \
         `--fixed-line-length` decides that.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 c     this text is in fixed form, its file ends in .f90
       subroutine step(a, b, n)
@@ -141,7 +141,7 @@ c     this text is in fixed form, its file ends in .f90
       end
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 ! this text is in free form, its file ends in .f90
 subroutine step(a, b, n)
@@ -163,7 +163,7 @@ pub static UNBALANCED_CONSTRUCT: Rule = Rule {
     level: Level::Warning,
     explanation: "An END statement is missing, surplus, or ends another construct than the one that is open. The analysis \
         goes on with the most likely reading; loops around the place may be seen longer or shorter than they are meant.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -173,7 +173,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(PLAIN_LOOP),
+    good_example: Example::File(PLAIN_LOOP),
     ..Rule::DEFAULT
 };
 
@@ -184,7 +184,7 @@ pub static UNUSED_ALLOW: Rule = Rule {
     level: Level::Warning,
     explanation: "A comment such as `! camfort: allow(S011)` silences findings of the statement below it and of the \
         specifications above that statement. This one silences nothing: what it allowed is gone, or no such rule exists.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -197,7 +197,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i

@@ -19,7 +19,7 @@ use crate::syntax::{
 const DEPTH_LIMIT: u32 = 64;
 
 /// Functions of more arguments (MAX) are not evaluated.
-const MOST_ARGUMENTS: usize = 64;
+const MAX_ARGUMENTS: usize = 64;
 
 /// A constant expression over names of type `N`.
 #[derive(Clone, Debug, PartialEq)]
@@ -309,7 +309,7 @@ fn intrinsic<N: Clone + Eq + Hash>(
         (reduction, [array]) if reduction.is_reduction() => {
             reduction.of_elements(&evaluate_elements(array, environment)?)
         }
-        (_, arguments) if limits::exceeds!(arguments.len(), MOST_ARGUMENTS) => None,
+        (_, arguments) if limits::exceeds!(arguments.len(), MAX_ARGUMENTS) => None,
         (Evaluation::Integer, [argument, ..]) => evaluate(argument, environment),
         (_, arguments) => {
             let values = arguments.iter().map(|argument| evaluate(argument, environment));

@@ -56,11 +56,11 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
         references: impl Fn(K) -> Dependencies<K, V>,
         summarise: impl Fn(K, &[K]) -> V,
     ) -> V {
-        self.get_or_ring(key, conservative, references, summarise, |_| {})
+        self.get_with_cycle_handler(key, conservative, references, summarise, |_| {})
     }
 
     /// The same; `on_ring` gets the keys of each ring, when all others that they reference are summarised.
-    pub fn get_or_ring(
+    pub fn get_with_cycle_handler(
         &self,
         key: K,
         conservative: &V,

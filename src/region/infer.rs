@@ -48,7 +48,7 @@ pub enum RegionLanguage {
 /// Steps for putting the reads into shape and for finding maximal products; about a second at worst.
 const SHAPE_STEPS: u64 = 10_000_000;
 /// What needs more constants of the extended language is said by bounds.
-const MOST_CONSTANTS: usize = 24;
+const MAX_CONSTANTS: usize = 24;
 
 /// The regions of the union of some reads of equal rank.
 ///
@@ -154,7 +154,7 @@ fn has_known_fixed(read: &Corner) -> bool {
 
 /// Whether a union has more constants than one has patience to read.
 fn is_long(regions: &Unf<Interval>) -> bool {
-    regions.schemes().iter().map(IntervalScheme::constants).sum::<usize>() > MOST_CONSTANTS
+    regions.schemes().iter().map(IntervalScheme::constants).sum::<usize>() > MAX_CONSTANTS
 }
 
 /// The two staircases between which a union of reads lies.

@@ -13,7 +13,7 @@ use crate::diagnostics::Location;
 use crate::source::LineColumn;
 
 /// The most offsets that are listed one by one.
-const MOST_OFFSETS: usize = 12;
+const MAX_OFFSETS: usize = 12;
 
 /// What is to be said at a place of a document.
 pub fn hover(outcome: &AssistOutcome, path: &Path, places: &PositionMap<'_>, at: LineColumn) -> Option<Hover> {
@@ -70,11 +70,11 @@ fn words(array: &AssistedArray) -> String {
     offsets.dedup();
     let name = &array.name;
     let times = if array.read_once { ", each once" } else { "" };
-    let texts: Vec<&str> = offsets.iter().take(MOST_OFFSETS).map(|(_, text)| *text).collect();
+    let texts: Vec<&str> = offsets.iter().take(MAX_OFFSETS).map(|(_, text)| *text).collect();
     match offsets.len() {
         0 => format!("What is read of **{name}** can't be described"),
         1 => format!("**{name}** is read at offset {}{times}", texts.join(", ")),
-        count if count > MOST_OFFSETS => format!("**{name}** is read at {count} offsets{times}"),
+        count if count > MAX_OFFSETS => format!("**{name}** is read at {count} offsets{times}"),
         _ => format!("**{name}** is read at offsets {}{times}", texts.join(", ")),
     }
 }

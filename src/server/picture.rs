@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 /// The most characters in one direction, and the most layers.
 const WIDEST: i64 = 21;
-const MOST_LAYERS: i64 = 5;
+const MAX_LAYERS: i64 = 5;
 
 /// The directions in which reads of an array differ from the element that is written, and what is read there.
 struct Reads {
@@ -25,7 +25,7 @@ pub fn picture<'o>(offsets: impl Iterator<Item = &'o [Option<i64>]> + Clone) -> 
     };
     let ranges = [range(0), range(1), range(2)];
     let fits = |(low, high): (i64, i64), most: i64| high.checked_sub(low).is_some_and(|width| width < most);
-    if !(fits(ranges[0], WIDEST) && fits(ranges[1], WIDEST) && fits(ranges[2], MOST_LAYERS)) {
+    if !(fits(ranges[0], WIDEST) && fits(ranges[1], WIDEST) && fits(ranges[2], MAX_LAYERS)) {
         return None;
     }
     let mut text = reads.legend();

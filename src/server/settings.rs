@@ -4,11 +4,11 @@ use std::path::PathBuf;
 
 use crate::analysis::inputs::InputOptions;
 use crate::analysis::lint::LintOptions;
-use crate::analysis::preconditions::FailureOptions;
 use crate::analysis::requires::RequireOptions;
 use crate::analysis::shapes::ShapeOptions;
 use crate::analysis::stencil::{AssistOptions, CheckOptions, StencilOptions};
 use crate::diagnostics::Levels;
+use crate::engines::backward::FailureOptions;
 use crate::workspace::SourceOptions;
 use crate::workspace::discovery::Exclusions;
 

@@ -26,7 +26,7 @@ use crate::names::ModuleSummary;
 use crate::workspace::{Driver, ModuleSearch, Project, SourceOptions};
 
 /// So many analyses a session lasts at most, as what its solver remembers grows.
-const LONGEST_SESSION: usize = 500;
+const MAX_SESSION_LENGTH: usize = 500;
 
 /// The worker.
 pub struct Worker<'w> {
@@ -152,7 +152,7 @@ impl Worker<'_> {
         let search = ModuleSearch::new(session.project().options());
         // The document that was changed since the session began: what it exports to others is not known any more.
         let mut edited: Option<PathBuf> = None;
-        for _ in 0..LONGEST_SESSION {
+        for _ in 0..MAX_SESSION_LENGTH {
             let Some(job) = self.queue.next() else { return Next::Stop };
             let path = match &job {
                 Job::Configure => return Next::Settings,

@@ -24,8 +24,8 @@ impl Memo {
     }
 
     /// A solver that asks the one given only what is not remembered.
-    pub fn before<S: Solver>(&self, solver: S) -> Remembering<'_, S> {
-        Remembering { memo: self, solver }
+    pub fn before<S: Solver>(&self, solver: S) -> CachingSolver<'_, S> {
+        CachingSolver { memo: self, solver }
     }
 
     /// A thread that panicked left whole entries only: what is there is true.
@@ -36,12 +36,12 @@ impl Memo {
 
 /// A solver with a memory.
 #[derive(Debug)]
-pub struct Remembering<'m, S> {
+pub struct CachingSolver<'m, S> {
     memo: &'m Memo,
     solver: S,
 }
 
-impl<S: Solver> Solver for Remembering<'_, S> {
+impl<S: Solver> Solver for CachingSolver<'_, S> {
     fn difference(&mut self, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Answer {
         let query = (coalesce(left.clone()), coalesce(right.clone()));
         if let Some(answer) = self.memo.lock().get(&query) {

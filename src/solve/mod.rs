@@ -19,7 +19,7 @@ mod z3;
 
 pub use self::z3::Z3;
 pub use both::Both;
-pub use memo::{Memo, Remembering};
+pub use memo::{CachingSolver, Memo};
 pub use native::Native;
 pub use solver::{Answer, Comparison, Solver, compare};
 

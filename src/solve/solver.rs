@@ -58,12 +58,12 @@ pub(super) fn ranks_differ() -> Answer {
 }
 
 /// Membership tests that moving a witness may take: enough for sets that people write, less than a second's work.
-const MOST_TESTS: u64 = 2_000_000;
+const MAX_TESTS: u64 = 2_000_000;
 
 /// The witness, each component moved as near to zero as it stays one and the number of tests allows. (Where components
 /// depend on each other, where it ends depends on where it began.)
 pub(super) fn towards_zero(mut witness: Vec<i64>, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Vec<i64> {
-    let mut tests = Budget::new(MOST_TESTS);
+    let mut tests = Budget::new(MAX_TESTS);
     let cost_of_test = left.schemes().len() + right.schemes().len();
     for dimension in 0..witness.len() {
         // Membership can change at an end of a range only.

@@ -21,7 +21,7 @@ pub struct Z3 {
 }
 
 /// Formulae with more atoms than this are not tried: Z3's resource limit starts to count only when they are built.
-const MOST_ATOMS: usize = 100_000;
+const MAX_ATOMS: usize = 100_000;
 
 /// What Z3 takes for a thread and a formula such as specifications give, and something to spare.
 const ROOM_BYTES: usize = 32 << 20;
@@ -50,7 +50,7 @@ impl Solver for Z3 {
         if left.rank() != right.rank() {
             return ranks_differ();
         }
-        if limits::exceeds!(atoms(left) + atoms(right), MOST_ATOMS) {
+        if limits::exceeds!(atoms(left) + atoms(right), MAX_ATOMS) {
             return Answer::Unknown("the formula is too large".to_owned());
         }
         require_room();

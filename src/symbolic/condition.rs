@@ -6,7 +6,7 @@ use std::ops::ControlFlow;
 use smallvec::SmallVec;
 
 use super::shared::Shared;
-use super::term::{Place, Term, any_place, difference, substitute, value_of};
+use super::term::{SymbolicVariable, Term, any_place, difference, substitute, value_of};
 
 /// A condition in negation normal form.
 ///
@@ -22,7 +22,7 @@ pub enum Condition {
     /// How a term compares with 0.
     Compare(Relation, Shared<Term, Condition>),
     /// Whether a place is (or, with `false`, is not) different from 0, where it stands for a truth value.
-    Logical(Place, bool),
+    Logical(SymbolicVariable, bool),
     /// All of these hold.
     All(Shared<Vec<Condition>, Condition>),
     /// At least one of these holds.
@@ -41,7 +41,7 @@ pub enum Relation {
 }
 
 /// Terms with larger numbers are not compared.
-const LARGEST: u64 = 1 << 60;
+const MAX_MAGNITUDE: u64 = 1 << 60;
 
 impl Condition {
     /// Whether a term compares so with 0. Its numbers are at most 2^60.
@@ -184,7 +184,7 @@ impl Condition {
 
     /// The condition with places replaced by terms, truth values by other places; `None` on overflow or division by 0,
     /// or where a truth value is replaced by what is none.
-    pub fn substitute(&self, replace: &dyn Fn(Place) -> Option<Term>) -> Option<Condition> {
+    pub fn substitute(&self, replace: &dyn Fn(SymbolicVariable) -> Option<Term>) -> Option<Condition> {
         Some(match self {
             Condition::True | Condition::False => self.clone(),
             Condition::Compare(_, term) if !any_place(term, &mut |place| replace(place).is_some()) => self.clone(),
@@ -208,12 +208,12 @@ impl Condition {
     }
 
     /// Adds its places to a list, those of truth values too.
-    pub fn places(&self, found: &mut Vec<Place>) {
+    pub fn places(&self, found: &mut Vec<SymbolicVariable>) {
         self.each_place(|place| found.push(place));
     }
 
     /// Whether a place occurs in it.
-    pub fn mentions(&self, place: Place) -> bool {
+    pub fn mentions(&self, place: SymbolicVariable) -> bool {
         self.place_bits() & bit(place) != 0
             && match self {
                 Condition::All(parts) | Condition::Any(parts) => parts.iter().any(|part| part.mentions(place)),
@@ -231,7 +231,7 @@ impl Condition {
     }
 
     /// Visits its places, each as often as it occurs.
-    pub fn each_place(&self, mut visit: impl FnMut(Place)) {
+    pub fn each_place(&self, mut visit: impl FnMut(SymbolicVariable)) {
         self.any_place(&mut |place| {
             visit(place);
             false
@@ -239,7 +239,7 @@ impl Condition {
     }
 
     /// Whether something is true of one of its places.
-    pub fn any_place(&self, test: &mut impl FnMut(Place) -> bool) -> bool {
+    pub fn any_place(&self, test: &mut impl FnMut(SymbolicVariable) -> bool) -> bool {
         match self {
             Condition::True | Condition::False => false,
             Condition::Compare(_, term) => any_place(term, test),
@@ -262,7 +262,7 @@ impl Condition {
 
     /// Whether it holds where places have these values; `None` on overflow or division by 0 in a part that is looked at
     /// before one that decides.
-    pub fn holds(&self, values: &impl Fn(Place) -> i64) -> Option<bool> {
+    pub fn holds(&self, values: &impl Fn(SymbolicVariable) -> i64) -> Option<bool> {
         match self {
             Condition::True => Some(true),
             Condition::False => Some(false),
@@ -310,7 +310,7 @@ fn flattened(is_all: bool, parts: impl IntoIterator<Item = Condition>) -> Contro
 
 /// A term whose numbers are so small that what is made of its comparisons fits, too.
 fn bounded(term: Term) -> Option<Term> {
-    let is_small = |number: i64| number.unsigned_abs() <= LARGEST;
+    let is_small = |number: i64| number.unsigned_abs() <= MAX_MAGNITUDE;
     (is_small(term.constant_term()) && term.terms().all(|(_, factor)| is_small(factor))).then_some(term)
 }
 
@@ -321,7 +321,9 @@ fn truth(term: &Term, value: bool) -> Option<Condition> {
         return Some(if (number != 0) == value { Condition::True } else { Condition::False });
     }
     match term.single_term() {
-        Some((Atom::Place(place), 1)) if term.constant_term() == 0 => Some(Condition::Logical(*place, value)),
+        Some((Atom::SymbolicVariable(place), 1)) if term.constant_term() == 0 => {
+            Some(Condition::Logical(*place, value))
+        }
         _ => None,
     }
 }
@@ -379,7 +381,7 @@ fn compared(term: Term) -> Shared<Term, Condition> {
 }
 
 /// One of 64 bits for a place.
-fn bit(place: Place) -> u64 {
+fn bit(place: SymbolicVariable) -> u64 {
     1 << (place.0 % 64)
 }
 
@@ -516,14 +518,14 @@ mod tests {
 
     fn term(terms: &[(u32, i64)], number: i64) -> Term {
         terms.iter().fold(constant(number), |sum, &(place, factor)| {
-            sum.checked_add_multiple(&place_term(Place(place)), factor).expect("small")
+            sum.checked_add_multiple(&place_term(SymbolicVariable(place)), factor).expect("small")
         })
     }
 
     fn condition(tree: &Tree) -> Condition {
         match tree {
             Tree::Compare(relation, terms, number) => Condition::compare(*relation, term(terms, *number)),
-            Tree::Logical(place) => Condition::Logical(Place(*place), true),
+            Tree::Logical(place) => Condition::Logical(SymbolicVariable(*place), true),
             Tree::Not(inner) => condition(inner).not(),
             Tree::All(parts) => Condition::all(parts.iter().map(condition)),
             Tree::Any(parts) => Condition::any(parts.iter().map(condition)),
@@ -551,7 +553,7 @@ mod tests {
         #[test]
         fn simplification_keeps_the_meaning(tree in trees(), n in -5..6_i64, m in -5..6_i64, p in 0..2_i64, q in 0..2_i64) {
             let at = [n, m, p, q];
-            let of = |place: Place| at[place.0 as usize];
+            let of = |place: SymbolicVariable| at[place.0 as usize];
             let made = condition(&tree);
             prop_assert_eq!(made.holds(&of), Some(holds(&tree, &at)));
             let replaced = made.substitute(&|place| Some(constant(of(place)))).expect("small");
@@ -561,10 +563,10 @@ mod tests {
 
     #[test]
     fn branches_that_meet_again_leave_nothing_behind() {
-        let n = place_term(Place(0));
+        let n = place_term(SymbolicVariable(0));
         let first = Condition::at_most(&n, &constant(3)).expect("small");
         let second = Condition::equal(&n, &constant(7)).expect("small");
-        let around = Condition::Logical(Place(1), true);
+        let around = Condition::Logical(SymbolicVariable(1), true);
         let ways = [
             Condition::all([around.clone(), first.clone()]),
             Condition::all([around.clone(), first.not(), second.clone()]),

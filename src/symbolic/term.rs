@@ -9,13 +9,13 @@ use crate::limits;
 
 /// An integer of which nothing is known here: the value of a variable at a point, an extent, a truth value.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Place(pub u32);
+pub struct SymbolicVariable(pub u32);
 
 /// What a term adds up.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Atom {
     /// A place.
-    Place(Place),
+    SymbolicVariable(SymbolicVariable),
     /// The result of an operation that is not linear.
     Applied(Arc<Applied>),
 }
@@ -52,7 +52,7 @@ pub enum Operation {
 pub type Term = Affine<Atom>;
 
 /// Terms with more atoms than this are not multiplied.
-const MOST_ATOMS: usize = 8;
+const MAX_ATOMS: usize = 8;
 
 /// The number as a term.
 pub fn constant(value: i64) -> Term {
@@ -60,8 +60,8 @@ pub fn constant(value: i64) -> Term {
 }
 
 /// The value of a place.
-pub fn place_term(place: Place) -> Term {
-    Affine::atom(Atom::Place(place))
+pub fn place_term(place: SymbolicVariable) -> Term {
+    Affine::atom(Atom::SymbolicVariable(place))
 }
 
 /// The sum of two terms.
@@ -86,7 +86,7 @@ pub fn product(left: &Term, right: &Term) -> Option<Term> {
     if let Some(factor) = right.as_constant() {
         return left.clone().checked_mul(factor);
     }
-    if limits::exceeds!(left.atoms().count() * right.atoms().count(), MOST_ATOMS) {
+    if limits::exceeds!(left.atoms().count() * right.atoms().count(), MAX_ATOMS) {
         return None;
     }
     let mut result = constant(left.constant_term().checked_mul(right.constant_term())?);
@@ -109,7 +109,7 @@ pub fn product(left: &Term, right: &Term) -> Option<Term> {
 fn monomial(left: &Atom, right: &Atom) -> Term {
     let factors = |atom: &Atom| match atom {
         Atom::Applied(of) if of.operation == Operation::Product => of.operands.clone(),
-        Atom::Applied(_) | Atom::Place(_) => vec![Affine::atom(atom.clone())],
+        Atom::Applied(_) | Atom::SymbolicVariable(_) => vec![Affine::atom(atom.clone())],
     };
     let mut operands = factors(left);
     operands.extend(factors(right));
@@ -219,12 +219,12 @@ fn apply(operation: Operation, operands: Vec<Term>) -> Option<Term> {
 }
 
 /// The term with places replaced by terms; `None` on overflow or division by 0.
-pub fn substitute(term: &Term, replace: &dyn Fn(Place) -> Option<Term>) -> Option<Term> {
+pub fn substitute(term: &Term, replace: &dyn Fn(SymbolicVariable) -> Option<Term>) -> Option<Term> {
     let is_changed = |operand: &Term| any_place(operand, &mut |place| replace(place).is_some());
     let mut result = constant(term.constant_term());
     for (atom, factor) in term.terms() {
         let replaced = match atom {
-            Atom::Place(place) => replace(*place).unwrap_or_else(|| place_term(*place)),
+            Atom::SymbolicVariable(place) => replace(*place).unwrap_or_else(|| place_term(*place)),
             Atom::Applied(of) if !of.operands.iter().any(is_changed) => Affine::atom(atom.clone()),
             Atom::Applied(of) => {
                 let operands = of.operands.iter().map(|operand| substitute(operand, replace)).collect::<Option<_>>()?;
@@ -237,7 +237,7 @@ pub fn substitute(term: &Term, replace: &dyn Fn(Place) -> Option<Term>) -> Optio
 }
 
 /// Adds the places of a term to a list.
-pub fn places_of(term: &Term, found: &mut Vec<Place>) {
+pub fn places_of(term: &Term, found: &mut Vec<SymbolicVariable>) {
     any_place(term, &mut |place| {
         found.push(place);
         false
@@ -245,19 +245,19 @@ pub fn places_of(term: &Term, found: &mut Vec<Place>) {
 }
 
 /// Whether something is true of a place of a term.
-pub fn any_place(term: &Term, test: &mut impl FnMut(Place) -> bool) -> bool {
+pub fn any_place(term: &Term, test: &mut impl FnMut(SymbolicVariable) -> bool) -> bool {
     term.atoms().any(|atom| match atom {
-        Atom::Place(place) => test(*place),
+        Atom::SymbolicVariable(place) => test(*place),
         Atom::Applied(of) => of.operands.iter().any(|operand| any_place(operand, test)),
     })
 }
 
 /// The value of a term where places have these values; `None` on overflow or division by 0.
-pub fn value_of(term: &Term, values: &impl Fn(Place) -> i64) -> Option<i64> {
+pub fn value_of(term: &Term, values: &impl Fn(SymbolicVariable) -> i64) -> Option<i64> {
     let mut result = term.constant_term();
     for (atom, factor) in term.terms() {
         let value = match atom {
-            Atom::Place(place) => values(*place),
+            Atom::SymbolicVariable(place) => values(*place),
             Atom::Applied(of) => value_of_applied(of, values)?,
         };
         result = result.checked_add(factor.checked_mul(value)?)?;
@@ -265,7 +265,7 @@ pub fn value_of(term: &Term, values: &impl Fn(Place) -> i64) -> Option<i64> {
     Some(result)
 }
 
-fn value_of_applied(of: &Applied, values: &impl Fn(Place) -> i64) -> Option<i64> {
+fn value_of_applied(of: &Applied, values: &impl Fn(SymbolicVariable) -> i64) -> Option<i64> {
     let mut operands: SmallVec<[i64; 4]> = SmallVec::new();
     for operand in &of.operands {
         operands.push(value_of(operand, values)?);
@@ -292,13 +292,13 @@ mod tests {
     #[derive(Clone, Debug)]
     enum Tree {
         Number(i64),
-        Place(u32),
+        SymbolicVariable(u32),
         Apply(Operation, Vec<Tree>),
         Sum(Box<Tree>, Box<Tree>),
     }
 
     fn trees() -> impl Strategy<Value = Tree> {
-        let leaf = prop_oneof![(-4..5_i64).prop_map(Tree::Number), (0..3_u32).prop_map(Tree::Place)];
+        let leaf = prop_oneof![(-4..5_i64).prop_map(Tree::Number), (0..3_u32).prop_map(Tree::SymbolicVariable)];
         leaf.prop_recursive(3, 12, 2, |inner| {
             let pair = prop::collection::vec(inner.clone(), 2);
             let operation = prop_oneof![
@@ -320,7 +320,7 @@ mod tests {
     fn term(tree: &Tree) -> Option<Term> {
         match tree {
             Tree::Number(value) => Some(constant(*value)),
-            Tree::Place(place) => Some(place_term(Place(*place))),
+            Tree::SymbolicVariable(place) => Some(place_term(SymbolicVariable(*place))),
             Tree::Sum(left, right) => sum(&term(left)?, &term(right)?),
             Tree::Apply(operation, operands) => {
                 apply(*operation, operands.iter().map(term).collect::<Option<Vec<_>>>()?)
@@ -331,7 +331,7 @@ mod tests {
     fn value(tree: &Tree, at: &[i64; 3]) -> Option<i64> {
         match tree {
             Tree::Number(value) => Some(*value),
-            Tree::Place(place) => Some(at[*place as usize]),
+            Tree::SymbolicVariable(place) => Some(at[*place as usize]),
             Tree::Sum(left, right) => value(left, at)?.checked_add(value(right, at)?),
             Tree::Apply(operation, operands) => {
                 let operands =
@@ -345,7 +345,7 @@ mod tests {
         #[test]
         fn terms_have_the_values_of_what_they_are_made_of(tree in trees(), at in prop::array::uniform3(-5..9_i64)) {
             if let (Some(term), Some(expected)) = (term(&tree), value(&tree, &at)) {
-                let of = |place: Place| at[place.0 as usize];
+                let of = |place: SymbolicVariable| at[place.0 as usize];
                 prop_assert_eq!(value_of(&term, &of), Some(expected));
                 let replaced = substitute(&term, &|place| Some(constant(of(place))));
                 prop_assert_eq!(replaced.and_then(|term| term.as_constant()), Some(expected));
@@ -355,7 +355,7 @@ mod tests {
 
     #[test]
     fn what_is_equal_is_identical() {
-        let n = place_term(Place(0));
+        let n = place_term(SymbolicVariable(0));
         let next = n.clone().checked_add_constant(1).expect("fits");
         let triangle = quotient(&product(&n, &next).expect("short"), &constant(2));
         assert_eq!(triangle, quotient(&product(&next, &n).expect("short"), &constant(2)));

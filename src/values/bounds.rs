@@ -10,7 +10,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::bound_copies::BoundCopies;
 use super::bounded::{Bounded, BoundedKey, GivenBound};
 use super::expression::ExpressionContext;
-use super::index::{Index, Inside};
+use super::index::{Index, OpaqueDependencies};
 use crate::names::{PartClass, Resolved, ScopeKind, SymbolId};
 use crate::syntax::declarative;
 use crate::syntax::{
@@ -40,7 +40,7 @@ impl LowerBound {
     pub fn index(&self) -> Index {
         match self {
             LowerBound::Known(lower) => Index::constant(*lower),
-            LowerBound::Named { name, .. } => Index::opaque(name.clone(), Inside::default()),
+            LowerBound::Named { name, .. } => Index::opaque(name.clone(), OpaqueDependencies::default()),
         }
     }
 }

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::bounded::Bounded;
 use super::context::ValueContext;
 use super::expression::ExpressionContext;
-use super::index::{Index, IndexSelection, IndexSum, Inside, VALUES, combined};
+use super::index::{Index, IndexSelection, IndexSum, OpaqueDependencies, VALUES, combined};
 use crate::flow::{FlowPosition, canonical};
 use crate::intrinsics::{self, Evaluation};
 use crate::limits;
@@ -19,7 +19,7 @@ use crate::syntax::visit::walk_subexpressions;
 use crate::syntax::{BinaryOperator, Expression, ExpressionKind, Reference, UnaryOperator};
 
 /// Longest text of what a variable in an opaque atom stands for.
-const LONGEST: usize = 512;
+const MAX_LENGTH: usize = 512;
 
 /// What the dummy arguments of a statement function or procedure stand for.
 pub type Bindings = BTreeMap<SymbolId, Vec<Index>>;
@@ -194,7 +194,7 @@ impl<'a, 't> Evaluator<'a, 't> {
     /// An expression as one opaque atom.
     pub(super) fn opaque(&self, expression: &Expression) -> Vec<Index> {
         let mut text = self.context.text(expression.span);
-        let mut inside = Inside::default();
+        let mut inside = OpaqueDependencies::default();
         let mut replaced: BTreeSet<SymbolId> = BTreeSet::new();
         let mut settled: Vec<Span> = Vec::new();
         walk_subexpressions(expression, &mut |inner| {
@@ -218,7 +218,7 @@ impl<'a, 't> Evaluator<'a, 't> {
             let forms: Vec<&IndexSum> = values.iter().map(|value| &value.form).collect();
             let meaning = format!("[{symbol:?}={forms:?}]");
             // What is long is told apart by its place.
-            match !limits::exceeds!(meaning.len(), LONGEST) {
+            match !limits::exceeds!(meaning.len(), MAX_LENGTH) {
                 true => text.push_str(&meaning),
                 false => text.push_str(&format!("[{symbol:?}@{:?}]", self.position)),
             }
@@ -226,7 +226,12 @@ impl<'a, 't> Evaluator<'a, 't> {
         vec![Index::opaque(text, inside)]
     }
 
-    fn note_reference(&self, reference: &Reference, inside: &mut Inside, replaced: &mut BTreeSet<SymbolId>) {
+    fn note_reference(
+        &self,
+        reference: &Reference,
+        inside: &mut OpaqueDependencies,
+        replaced: &mut BTreeSet<SymbolId>,
+    ) {
         let Some(first) = reference.parts.first() else { return };
         let Some(symbol) = self.symbol(first.name.name) else { return };
         for class in self.context.resolved.classify(self.context.tree, self.context.statement, reference) {

@@ -41,14 +41,14 @@ pub struct Index {
     /// The normal form.
     pub form: IndexSum,
     /// What occurs inside its opaque atoms.
-    pub inside: Inside,
+    pub inside: OpaqueDependencies,
     /// How it came about.
     pub derivation: Derivation,
 }
 
 /// What occurs inside the opaque atoms of an index.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Inside {
+pub struct OpaqueDependencies {
     /// The scalar variables.
     pub variables: BTreeSet<SymbolId>,
     /// Whether there is a reference to an array or to a function of the program.
@@ -113,7 +113,7 @@ impl Index {
     }
 
     /// One opaque atom, by its text.
-    pub fn opaque(text: String, inside: Inside) -> Self {
+    pub fn opaque(text: String, inside: OpaqueDependencies) -> Self {
         Index { form: Affine::atom(IndexAtom::Opaque(text)), inside, ..Index::default() }
     }
 
@@ -130,7 +130,8 @@ impl Index {
     /// `self + factor * other`; `None` on overflow.
     pub fn plus(&self, other: &Index, factor: i64) -> Option<Index> {
         let form = self.form.clone().checked_add_multiple(&other.form, factor)?;
-        let mut sum = Index { form, inside: Inside::default(), derivation: self.derivation.and(other.derivation) };
+        let mut sum =
+            Index { form, inside: OpaqueDependencies::default(), derivation: self.derivation.and(other.derivation) };
         // What cancels out does not count.
         if !sum.is_linear() {
             sum.inside = self.inside.clone();
@@ -140,9 +141,9 @@ impl Index {
     }
 }
 
-impl Inside {
+impl OpaqueDependencies {
     /// Adds what occurs in another index.
-    pub fn add(&mut self, other: &Inside) {
+    pub fn add(&mut self, other: &OpaqueDependencies) {
         self.variables.extend(&other.variables);
         self.arrays.extend(&other.arrays);
         self.indirect |= other.indirect;

@@ -38,5 +38,7 @@ pub use context::ValueContext;
 pub use distance::Distance;
 pub use evaluator::{Bindings, Evaluator};
 pub use expression::ExpressionContext;
-pub use index::{Derivation, Index, IndexAtom, IndexSelection, IndexSum, Inside, are_paired, combined, computed};
+pub use index::{
+    Derivation, Index, IndexAtom, IndexSelection, IndexSum, OpaqueDependencies, are_paired, combined, computed,
+};
 pub use memo::ScalarMemo;

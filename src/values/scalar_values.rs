@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
-use super::index::{Index, IndexAtom, IndexSelection, Inside, VALUES, computed};
+use super::index::{Index, IndexAtom, IndexSelection, OpaqueDependencies, VALUES, computed};
 use crate::flow::{DefinitionKind, FlowPosition, LoopId, Reaching, VariableId, canonical, selector_of};
 use crate::limits;
 use crate::names::{Symbol, SymbolId, SymbolKind};
@@ -195,7 +195,7 @@ impl ValueContext<'_> {
             && !self.flow.positions_of(outermost).contains(&defined)
         {
             // Whatever it is, it stays the same in the loops.
-            let fixed = Index::opaque(format!("{symbol:?}@{defined:?}"), Inside::default());
+            let fixed = Index::opaque(format!("{symbol:?}@{defined:?}"), OpaqueDependencies::default());
             return Some(vec![fixed]);
         }
         if definition.kind != DefinitionKind::Assigned {

@@ -15,7 +15,7 @@ use std::process::{Command, Stdio};
 use crate::source::{Prescanned, SourceNote, SourceTexts, Span, line_end};
 
 /// More text is nobody's source.
-const LARGEST: usize = 1 << 30;
+const MAX_BYTES: usize = 1 << 30;
 
 /// A program and its arguments.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -49,7 +49,7 @@ impl ExpansionCommand {
             let last = said.lines().rev().find(|line| !line.trim().is_empty()).unwrap_or("no reason given");
             return Err(failed(format!("{}, {}", output.status, last.trim())));
         }
-        if text.len() + output.stdout.len() > LARGEST {
+        if text.len() + output.stdout.len() > MAX_BYTES {
             return Err(failed("its output is too large".to_owned()));
         }
         ExpandedText::new(text, output.stdout)

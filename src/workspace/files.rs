@@ -11,7 +11,7 @@ use rustc_hash::FxHashSet;
 use crate::source::prescan::ReadFile;
 
 /// Larger files are no sources, nor anything else that people write.
-const LARGEST: u64 = 256 << 20;
+const MAX_BYTES: u64 = 256 << 20;
 
 /// Opens a file of the disk to be read, if it is one: a device or a pipe may have no end, or never a beginning.
 ///
@@ -64,15 +64,15 @@ pub fn read_text(path: &Path) -> io::Result<String> {
 
 /// The bytes of a file, which are expected to be so many.
 fn read_within_limit(file: File, length: u64) -> io::Result<Vec<u8>> {
-    let mut bytes = Vec::with_capacity(length.min(LARGEST) as usize);
-    file.take(LARGEST + 1).read_to_end(&mut bytes)?;
+    let mut bytes = Vec::with_capacity(length.min(MAX_BYTES) as usize);
+    file.take(MAX_BYTES + 1).read_to_end(&mut bytes)?;
     check_length(bytes.len() as u64)?;
     Ok(bytes)
 }
 
 fn check_length(length: u64) -> io::Result<()> {
-    if length > LARGEST {
-        return Err(io::Error::new(io::ErrorKind::FileTooLarge, format!("it is larger than {} MB", LARGEST >> 20)));
+    if length > MAX_BYTES {
+        return Err(io::Error::new(io::ErrorKind::FileTooLarge, format!("it is larger than {} MB", MAX_BYTES >> 20)));
     }
     Ok(())
 }
@@ -173,7 +173,7 @@ mod tests {
     fn as_much_is_written_as_can_be_read_and_no_more() {
         let mut writer = LimitedWriter::new(io::sink());
         let megabyte = vec![0; 1 << 20];
-        (0..LARGEST >> 20).for_each(|_| writer.write_all(&megabyte).expect("within the limit"));
+        (0..MAX_BYTES >> 20).for_each(|_| writer.write_all(&megabyte).expect("within the limit"));
         assert_eq!(writer.write_all(b"x").map_err(|error| error.kind()), Err(io::ErrorKind::FileTooLarge));
     }
 

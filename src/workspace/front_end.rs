@@ -6,7 +6,7 @@ use crate::source::{SourceForm, SourceNote, Span};
 use crate::syntax::Tree;
 
 /// Findings of one rule that one file may give; the rest are counted in one more.
-const MOST_OF_A_RULE: usize = 20;
+const MAX_OF_A_RULE: usize = 20;
 
 /// All findings of source, syntax and names for one file, rule by rule, each in order of place.
 pub fn findings(tree: &Tree, resolved: &Resolved) -> Vec<Finding> {
@@ -82,14 +82,14 @@ fn summarised(tree: &Tree, found: Vec<UnplacedFinding>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for rule in rules::ALL {
         let of_rule: Vec<&UnplacedFinding> = found.iter().filter(|found| found.rule == *rule).collect();
-        for UnplacedFinding { rule, span, message, cause } in of_rule.iter().take(MOST_OF_A_RULE) {
+        for UnplacedFinding { rule, span, message, cause } in of_rule.iter().take(MAX_OF_A_RULE) {
             let location = Location::from_span(&tree.source.texts, *span);
             findings.push(Finding { cause: cause.clone(), ..Finding::new(rule, location, message.clone()) });
         }
-        if of_rule.len() > MOST_OF_A_RULE
+        if of_rule.len() > MAX_OF_A_RULE
             && let Some(last) = findings.last_mut()
         {
-            last.remark(format!("{} more of this kind follow in this file", of_rule.len() - MOST_OF_A_RULE));
+            last.remark(format!("{} more of this kind follow in this file", of_rule.len() - MAX_OF_A_RULE));
         }
     }
     findings

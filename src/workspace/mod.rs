@@ -41,7 +41,7 @@ pub use forms::{FileForms, FixedLineLength, SpecialFiles};
 pub use linked::{LinkedProcedures, PublicProcedures};
 pub use module_search::ModuleSearch;
 pub use options::SourceOptions;
-pub use order::Asks;
+pub use order::FileDependencies;
 pub use project::Project;
 pub use reading::parse;
 pub use roots::SourceRoots;

@@ -10,15 +10,15 @@ use std::sync::{Mutex, PoisonError};
 use super::{FileView, Project};
 
 /// Gives the files that a file may ask for.
-pub type Asks = fn(&FileView<'_>) -> Vec<PathBuf>;
+pub type FileDependencies = fn(&FileView<'_>) -> Vec<PathBuf>;
 
 /// A ring, by a number that says nothing. Most are a file alone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Ring(usize);
+pub struct SccId(usize);
 
 /// The rings that are known.
 #[derive(Debug, Default)]
-pub struct Order(Mutex<HashMap<PathBuf, Ring>>);
+pub struct Order(Mutex<HashMap<PathBuf, SccId>>);
 
 /// The way from the file that was asked for to the one that is looked at.
 #[derive(Default)]
@@ -32,14 +32,14 @@ struct SearchPath {
 /// What is looked at, and how.
 struct Exploration<'e> {
     project: &'e Project,
-    asks: Asks,
+    asks: FileDependencies,
     /// Is given each file that is a ring alone, after all that it needs.
-    alone: &'e dyn Fn(&FileView<'_>, Ring),
+    alone: &'e dyn Fn(&FileView<'_>, SccId),
 }
 
 impl Order {
     /// The ring of a file that was come to.
-    pub fn ring_of(&self, file: &Path) -> Option<Ring> {
+    pub fn ring_of(&self, file: &Path) -> Option<SccId> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).get(file).copied()
     }
 
@@ -48,10 +48,10 @@ impl Order {
     pub fn explore(
         &self,
         project: &Project,
-        asks: Asks,
+        asks: FileDependencies,
         file: &Path,
         view: Option<&FileView<'_>>,
-        alone: &dyn Fn(&FileView<'_>, Ring),
+        alone: &dyn Fn(&FileView<'_>, SccId),
     ) {
         self.visit(&Exploration { project, asks, alone }, file, view, &mut SearchPath::default());
     }
@@ -93,9 +93,9 @@ impl Order {
     }
 
     /// Closes a ring, if no other thread has done so.
-    fn close(&self, files: Vec<PathBuf>) -> Option<Ring> {
+    fn close(&self, files: Vec<PathBuf>) -> Option<SccId> {
         let mut rings = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let ring = Ring(rings.len());
+        let ring = SccId(rings.len());
         for file in files {
             rings.entry(file).or_insert(ring);
         }

@@ -8,7 +8,7 @@ use anyhow::bail;
 use walkdir::WalkDir;
 
 use super::discovery::{self, Exclusions};
-use super::revision::{self, DifferentFiles, LARGEST_INCLUDE, Revision};
+use super::revision::{self, DifferentFiles, MAX_INCLUDE, Revision};
 use super::{SourceOptions, files};
 use crate::diagnostics::paths;
 
@@ -77,7 +77,7 @@ impl Program {
             let mut found: HashMap<PathBuf, PathBuf> = HashMap::new();
             for root in &program.roots {
                 for entry in WalkDir::new(root).into_iter().filter_map(Result::ok) {
-                    let is_small = entry.metadata().is_ok_and(|of| of.is_file() && of.len() <= LARGEST_INCLUDE);
+                    let is_small = entry.metadata().is_ok_and(|of| of.is_file() && of.len() <= MAX_INCLUDE);
                     if is_small && is_other(entry.path()) {
                         let below = entry.path().strip_prefix(root).unwrap_or(entry.path()).to_path_buf();
                         found.insert(below, entry.into_path());

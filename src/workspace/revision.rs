@@ -17,9 +17,9 @@ use super::{Files, SourceOptions, files};
 use crate::diagnostics::paths;
 
 /// Larger files are no sources.
-const LARGEST: u64 = 64 << 20;
+const MAX_BYTES: u64 = 64 << 20;
 /// Larger files are not included anywhere.
-pub(super) const LARGEST_INCLUDE: u64 = 4 << 20;
+pub(super) const MAX_INCLUDE: u64 = 4 << 20;
 
 /// For each file that differs in the work tree, its bytes in the revision, or `None` if it was added since.
 pub(super) type DifferentFiles = HashMap<PathBuf, Option<Vec<u8>>>;
@@ -92,7 +92,7 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
     let tracked = tracked.split(|&byte| byte == 0).filter(|path| !path.is_empty()).map(path_from_bytes);
     let mut different: DifferentFiles =
         tracked.filter(|path| !all.contains(path)).map(|path| (root.join(path), None)).collect();
-    let largest = |path: &Path| if discovery::is_fortran(path) { LARGEST } else { LARGEST_INCLUDE };
+    let largest = |path: &Path| if discovery::is_fortran(path) { MAX_BYTES } else { MAX_INCLUDE };
     let comparable = entries.iter().filter(|(path, blob)| blob.size <= largest(path));
     let mut wanted: Vec<(PathBuf, String)> = comparable.map(|(path, blob)| (path.clone(), blob.id.clone())).collect();
     wanted.sort();

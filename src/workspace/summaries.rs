@@ -9,12 +9,12 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use rustc_hash::FxHasher;
 
-use super::order::{Asks, Order, Ring};
+use super::order::{FileDependencies, Order, SccId};
 use super::{FileView, Project};
 use crate::limits;
 
 /// Through so many files summaries are followed that are made of summaries of other files.
-const FILES: u8 = 3;
+const MAX_SUMMARY_DEPTH: u8 = 3;
 
 /// A table that several threads fill. Two of them may make the same entry at a time; the entries are equal then.
 #[derive(Debug)]
@@ -91,16 +91,16 @@ pub type Summarise<'f, S> = dyn Fn(&FileView<'_>, &SummaryLookup<'_, S>) -> S + 
 
 /// The summaries of a project's files, as one of them sees them.
 ///
-/// Where it is known which files a file may ask for ([`Asks`]), each is looked at once, after those: chains need no
+/// Where it is known which files a file may ask for ([`FileDependencies`]), each is looked at once, after those: chains need no
 /// limit. Files that need each other in a ring see each other's summaries through a few files, as all files do where
 /// it is not known whom they ask.
 pub struct SummaryLookup<'s, S> {
     project: &'s Project,
     known: &'s FileSummaries<S>,
     summarise: &'s Summarise<'s, S>,
-    asks: Option<Asks>,
+    asks: Option<FileDependencies>,
     /// The ring of the file that asks, once it is looked at.
-    ring: Option<Ring>,
+    ring: Option<SccId>,
     /// Further files that may be asked, of those in a ring with the one that asks.
     files: u8,
     /// Through how many files that were asked they lead; `None` if there are more than may be asked.
@@ -113,12 +113,20 @@ impl<'s, S> SummaryLookup<'s, S> {
         project: &'s Project,
         known: &'s FileSummaries<S>,
         summarise: &'s Summarise<'s, S>,
-        asks: Option<Asks>,
+        asks: Option<FileDependencies>,
     ) -> Self {
-        SummaryLookup { project, known, summarise, asks, ring: None, files: FILES, depth: Cell::new(Some(0)) }
+        SummaryLookup {
+            project,
+            known,
+            summarise,
+            asks,
+            ring: None,
+            files: MAX_SUMMARY_DEPTH,
+            depth: Cell::new(Some(0)),
+        }
     }
 
-    fn inner(&self, ring: Option<Ring>, files: u8) -> Self {
+    fn inner(&self, ring: Option<SccId>, files: u8) -> Self {
         SummaryLookup { ring, files, depth: Cell::new(Some(0)), ..*self }
     }
 
@@ -148,24 +156,24 @@ impl<'s, S> SummaryLookup<'s, S> {
             // Another text than others know it by.
             asks(view).iter().for_each(|file| self.explore(asks, file, None));
         }
-        Arc::new((self.summarise)(view, &self.inner(ring, FILES)))
+        Arc::new((self.summarise)(view, &self.inner(ring, MAX_SUMMARY_DEPTH)))
     }
 
     /// Looks at all that a file needs that is in no ring with others, and at itself.
-    fn explore(&self, asks: Asks, file: &Path, view: Option<&FileView<'_>>) {
+    fn explore(&self, asks: FileDependencies, file: &Path, view: Option<&FileView<'_>>) {
         self.known.order.explore(self.project, asks, file, view, &|view, ring| {
             self.whole(view.path(), ring, Some(view));
         });
     }
 
     /// The summary that is made of all that there is to know of others.
-    fn whole(&self, file: &Path, ring: Ring, view: Option<&FileView<'_>>) -> StampedSummary<S> {
+    fn whole(&self, file: &Path, ring: SccId, view: Option<&FileView<'_>>) -> StampedSummary<S> {
         let cell = {
             let mut whole = self.known.whole.lock().unwrap_or_else(PoisonError::into_inner);
             Arc::clone(whole.entry(file.to_path_buf()).or_default())
         };
         let make = |view: &FileView<'_>| {
-            let made = (self.summarise)(view, &self.inner(Some(ring), FILES));
+            let made = (self.summarise)(view, &self.inner(Some(ring), MAX_SUMMARY_DEPTH));
             (fingerprint(view.bytes()), Arc::new(made))
         };
         let found = cell.get_or_init(|| match view {
@@ -178,7 +186,7 @@ impl<'s, S> SummaryLookup<'s, S> {
     /// The summary that is made of those of others through a few files.
     fn limited(&self, file: &Path) -> Option<Arc<S>> {
         let Some(files) = self.files.checked_sub(1) else {
-            limits::report!(FILES);
+            limits::report!(MAX_SUMMARY_DEPTH);
             self.depth.set(None);
             return None;
         };
@@ -196,7 +204,7 @@ impl<'s, S> SummaryLookup<'s, S> {
         let depth = inner.depth.get();
         let found = Arc::new(Limited { summary, depth });
         // It is the same wherever as many may be asked as were needed.
-        let alike = depth.map_or(files..files + 1, |depth| depth..FILES);
+        let alike = depth.map_or(files..files + 1, |depth| depth..MAX_SUMMARY_DEPTH);
         self.known.limited.extend(alike.map(|files| ((file.to_path_buf(), files), Some(found.clone()))));
         found
     }

@@ -14,7 +14,7 @@ use petgraph::graphmap::DiGraphMap;
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
 /// What each folder uses directly at most; what these use it may use too.
-const LAYERS: [(&str, &[&str]); 16] = [
+const LAYERS: [(&str, &[&str]); 17] = [
     ("limits", &[]),
     ("source", &["limits"]),
     ("syntax", &["source"]),
@@ -28,7 +28,8 @@ const LAYERS: [(&str, &[&str]); 16] = [
     ("values", &["procedures", "symbolic"]),
     ("diagnostics", &["source"]),
     ("workspace", &["values", "diagnostics"]),
-    ("analysis", &["workspace", "solve", "region"]),
+    ("engines", &["workspace", "solve"]),
+    ("analysis", &["engines"]),
     ("server", &["analysis"]),
     ("cli", &["server"]),
 ];
@@ -39,8 +40,8 @@ const UPWARD: [(&str, &str, &str); 0] = [];
 /// Folders with files that use each other in circles: in how many files, and why. The numbers shrink; nothing is added.
 const CIRCLES: [(&str, usize, &str); 11] = [
     ("analysis/guard", 2, "the collector of uses asks the recorder which array a symbol is"),
-    ("analysis/obligations", 3, "a point is of a unit, which asks its source of demands, which looks at points"),
-    ("analysis/preconditions", 12, "making an expression simplifies its parts, which makes expressions"),
+    ("engines/forward", 3, "a point is of a unit, which asks its source of demands, which looks at points"),
+    ("engines/backward", 12, "making an expression simplifies its parts, which makes expressions"),
     ("names", 3, "`symbol`, `declared` and `constant` share the types of declarations"),
     ("source", 1, "`prescan` and `preprocess` read files for each other"),
     ("source/preprocess", 3, "the prescanner holds their state, and they go on with its lines"),

@@ -11,10 +11,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use camfort_rs::analysis::obligations::DeclaredArrays;
 use camfort_rs::analysis::shapes::{ShapeOptions, Shapes};
 use camfort_rs::analysis::{RULES, Session};
 use camfort_rs::diagnostics::Levels;
+use camfort_rs::engines::forward::DeclaredArrays;
 use camfort_rs::names::{PartClass, Resolved};
 use camfort_rs::solve::DecisionProcedure;
 use camfort_rs::source::Span;

@@ -207,8 +207,8 @@ fn extend(
     found: &mut Vec<Vec<Option<usize>>>,
 ) {
     // A search among so many dimensions would not end.
-    const MOST: usize = 4096;
-    if limits::reached!(MOST, found.len() >= MOST) || from.len() - at < left {
+    const MAX_COUNT: usize = 4096;
+    if limits::reached!(MAX_COUNT, found.len() >= MAX_COUNT) || from.len() - at < left {
         return;
     }
     if at == from.len() {

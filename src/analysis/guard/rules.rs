@@ -78,8 +78,8 @@ pub static LAYOUT_CHANGED: Rule = Rule {
     explanation: "The layout of an array is another than before: its rank, the order of its dimensions, a bound, or the \
         kind of its declaration. The findings below it are about its uses. Which dimension is which is told by \
         the extents, and where those are equal by what most uses say.",
-    breaks: FOLLOWED,
-    keeps: Example::Versions { before: BEFORE, now: BEFORE },
+    bad_example: FOLLOWED,
+    good_example: Example::Versions { before: BEFORE, now: BEFORE },
     commands: &["guard"],
     ..Rule::DEFAULT
 };
@@ -92,8 +92,8 @@ pub static USE_STILL_OLD: Rule = Rule {
     explanation: "The array has another layout now, and this use is as it was: a subscript is missing or stands in the \
         place where its dimension was, or a dimension is named by its old number. Compilers find wrong ranks \
         where interfaces are explicit; they don't find swapped dimensions.",
-    breaks: Example::Versions { before: BEFORE, now: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j)") },
-    keeps: FOLLOWED,
+    bad_example: Example::Versions { before: BEFORE, now: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j)") },
+    good_example: FOLLOWED,
     commands: &["guard"],
     ..Rule::DEFAULT
 };
@@ -106,8 +106,8 @@ pub static USE_DIFFERS_OTHERWISE: Rule = Rule {
     explanation: "The use changed, but not, or not only, in the way in which the layout of its array did: another element \
         is read or written than before. In a refactoring that is a slip; where it is meant, make it a change of \
         its own.",
-    breaks: Example::Versions { before: BEFORE, now: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i+1,j,1)") },
-    keeps: FOLLOWED,
+    bad_example: Example::Versions { before: BEFORE, now: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i+1,j,1)") },
+    good_example: FOLLOWED,
     commands: &["guard"],
     ..Rule::DEFAULT
 };
@@ -120,11 +120,11 @@ pub static USE_NOT_COMPARED: Rule = Rule {
     explanation: "The array has another layout now, and whether this use follows can't be said: there was none like it \
         before, or the array is used as a whole where the order or the number of its elements matters. A person \
         should look.",
-    breaks: Example::Versions {
+    bad_example: Example::Versions {
         before: step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)", "", "  write (*,*) temp\n"),
         now: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j,1)", "", "  write (*,*) temp\n"),
     },
-    keeps: FOLLOWED,
+    good_example: FOLLOWED,
     commands: &["guard"],
     ..Rule::DEFAULT
 };
@@ -135,8 +135,8 @@ pub static USE_FOLLOWS: Rule = Rule {
     name: "use-follows",
     level: Level::Note,
     explanation: "The use is what the old one becomes by the change of its array. Such uses are listed by `--verbose` only.",
-    breaks: FOLLOWED,
-    keeps: Example::Versions { before: BEFORE, now: BEFORE },
+    bad_example: FOLLOWED,
+    good_example: Example::Versions { before: BEFORE, now: BEFORE },
     commands: &["guard"],
     ..Rule::DEFAULT
 };
@@ -148,11 +148,11 @@ pub static ARGUMENT_SHAPE_DIFFERS: Rule = Rule {
     level: Level::Error,
     explanation: "An argument had the shape of its dummy argument, and has it no more: the layout of one of the two changed \
         and that of the other did not, or not in the same way. Without an explicit interface no compiler tells.",
-    breaks: Example::Versions {
+    bad_example: Example::Versions {
         before: call!("(nx,ny)", "(nx,ny)", "(1,1)"),
         now: call!("(nx,ny,nz)", "(nx,ny)", "(1,1)"),
     },
-    keeps: Example::Versions {
+    good_example: Example::Versions {
         before: call!("(nx,ny)", "(nx,ny)", "(1,1)"),
         now: call!("(nx,ny,nz)", "(nx,ny,nz)", "(1,1,1)"),
     },
@@ -169,7 +169,7 @@ pub static SPECIFICATION_OUT_OF_DATE: Rule = Rule {
         that it mentions, is still the old one. `--fix` writes the new one. A region variable is renumbered if everything \
         that names it, in whatever file, follows the same change and holds then; else the specifications of what \
         changed are written out. What stands in an included file, or above code that a macro makes, is told and not edited.",
-    breaks: Example::Versions {
+    bad_example: Example::Versions {
         before: step!(
             "temp(nx,ny)",
             "temp(i,j) - temp(i-1,j)",
@@ -183,7 +183,7 @@ pub static SPECIFICATION_OUT_OF_DATE: Rule = Rule {
             ""
         ),
     },
-    keeps: Example::Versions {
+    good_example: Example::Versions {
         before: step!(
             "temp(nx,ny)",
             "temp(i,j) - temp(i-1,j)",

@@ -12,9 +12,9 @@ use super::lower::lower_file;
 use super::plan::Plan;
 use super::program::{Sources, assemble};
 use super::{rules, statuses, structure};
-use crate::analysis::preconditions::FailureOptions;
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::Rule;
+use crate::engines::backward::FailureOptions;
 use crate::workspace::{FileView, SummaryLookup};
 
 /// What `inputs` can be asked.

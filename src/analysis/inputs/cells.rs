@@ -6,7 +6,7 @@ use super::value::Value;
 use crate::limits;
 
 /// The most elements of an array that are kept.
-const MOST_ELEMENTS: usize = 1 << 24;
+const MAX_ELEMENTS: usize = 1 << 24;
 
 /// Where a value was read.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -93,7 +93,7 @@ impl Store {
         match self.storage.get_mut(variable.index())? {
             Storage::Scalar(cell) => Some(cell),
             Storage::Array(cells) => {
-                if limits::reached!(MOST_ELEMENTS, number >= MOST_ELEMENTS) {
+                if limits::reached!(MAX_ELEMENTS, number >= MAX_ELEMENTS) {
                     return None;
                 }
                 if number >= cells.len() {

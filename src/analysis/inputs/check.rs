@@ -77,7 +77,7 @@ impl OpenDataFile<'_> {
         let is_possible = std::mem::take(&mut self.is_behind_record) && !self.is_ended && self.cursor.back();
         let line = self.cursor.place().line;
         self.backspaces = if self.backspaces.1 == line { (self.backspaces.0 + 1, line) } else { (0, line) };
-        self.is_lost |= !is_possible || limits::exceeds!(self.backspaces.0, MOST_BACKSPACES);
+        self.is_lost |= !is_possible || limits::exceeds!(self.backspaces.0, MAX_BACKSPACES);
     }
 }
 
@@ -95,11 +95,11 @@ pub struct CheckedData {
 /// The bits of the order of values that count the elements of a variable of a namelist group.
 pub(super) const GROUP_BITS: u32 = 24;
 /// The most times that a file goes back to one record.
-const MOST_BACKSPACES: usize = 1000;
+const MAX_BACKSPACES: usize = 1000;
 /// The most rounds in a row of a repetition without a count that get no further in the files than an earlier one.
-const MOST_IDLE_ROUNDS: usize = 1000;
+const MAX_IDLE_ROUNDS: usize = 1000;
 /// The most facts that are reported.
-pub(super) const MOST_FACTS: usize = 1000;
+pub(super) const MAX_FACTS: usize = 1000;
 
 /// Checks data files against a plan.
 pub fn check(plan: &Plan, data: &[DataPath]) -> CheckedData {
@@ -399,7 +399,7 @@ impl<'p> Checker<'p, '_> {
             if rounds.is_none() {
                 let lines: u64 = self.files.iter().flatten().map(|(_, file)| u64::from(file.cursor.place().line)).sum();
                 (most_lines, idle_rounds) = if lines > most_lines { (lines, 0) } else { (most_lines, idle_rounds + 1) };
-                if self.order == before || limits::exceeds!(idle_rounds, MOST_IDLE_ROUNDS) {
+                if self.order == before || limits::exceeds!(idle_rounds, MAX_IDLE_ROUNDS) {
                     return Go::Abort;
                 }
             }
@@ -529,7 +529,7 @@ impl<'p> Checker<'p, '_> {
     }
 
     pub(super) fn add(&mut self, fact: DataFault) {
-        if !limits::reached!(MOST_FACTS, self.facts.len() >= MOST_FACTS) {
+        if !limits::reached!(MAX_FACTS, self.facts.len() >= MAX_FACTS) {
             self.facts.push(DataFault { is_approximate: fact.is_approximate || self.is_guessing, ..fact });
         }
     }

@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use super::cells::{Cell, ReadOrigin};
-use super::check::{Checker, GROUP_BITS, Go, MOST_FACTS};
+use super::check::{Checker, GROUP_BITS, Go, MAX_FACTS};
 use super::data::{
     DataPosition, Fails, Fault, FaultKind, Field, FormatSpecification, FormatSteps, GroupEnd, GroupRead,
     NamelistElement, NamelistEvent, NamelistVariable, Scanned, read_group,
@@ -407,7 +407,7 @@ impl<'p> Checker<'p, '_> {
     fn needs(&mut self, read: &'p ReadStep) {
         for need in &read.needs {
             // Several elements of an array may break a condition: each is reported.
-            for _ in 0..if need.is_approximate { 1 } else { MOST_FACTS } {
+            for _ in 0..if need.is_approximate { 1 } else { MAX_FACTS } {
                 let evaluator = self.evaluator(false);
                 if evaluator.truth(&need.condition) != Some(false) {
                     break;

@@ -27,7 +27,7 @@ use crate::limits;
 /// How often conditions go around loops.
 const PASSES: usize = 3;
 /// A condition with more nodes is left out.
-const LARGEST: usize = 200;
+const MAX_SIZE: usize = 200;
 
 /// A condition behind a READ, and what fails when it does not hold.
 #[derive(Clone, PartialEq, Debug)]
@@ -285,7 +285,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
     fn update(&mut self, node: CodeNodeId, approximate: bool) -> bool {
         let mut condition = self.before(node);
         let is_new = Rc::strong_count(&condition) == 1;
-        if is_new && (limits::exceeds!(condition.size(), LARGEST) || !approximate && !can_be(&condition, false)) {
+        if is_new && (limits::exceeds!(condition.size(), MAX_SIZE) || !approximate && !can_be(&condition, false)) {
             condition = Rc::clone(&self.nothing);
         }
         let has_changed = condition != self.condition_before(node);

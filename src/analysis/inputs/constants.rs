@@ -24,7 +24,7 @@ use super::value::Value;
 pub type ConstantValues = FxHashMap<DataVariableId, Value>;
 
 /// How often a node is looked at.
-const MOST_VISITS: usize = 60;
+const MAX_VISITS: usize = 60;
 
 /// What is known in front of a node.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -188,7 +188,7 @@ pub fn states(graph: &Flow<'_>, names: &FileNames) -> Vec<Option<ConstantState>>
     let mut behind = before.clone();
     let mut pending = BTreeSet::from([place[program.entry]]);
     // Pass by pass: going back at once would look at all that follows a loop for each of its rounds.
-    for _ in 0..MOST_VISITS {
+    for _ in 0..MAX_VISITS {
         let mut next_pass = BTreeSet::new();
         while let Some(index) = pending.pop_first() {
             let node = order[index];

@@ -15,7 +15,7 @@ use super::value::{DataType, Value};
 use crate::limits;
 
 /// The most elements that a condition is evaluated for.
-const MOST_ELEMENTS: i128 = 1 << 22;
+const MAX_ELEMENTS: i128 = 1 << 22;
 
 /// Evaluates expressions.
 #[derive(Clone, Copy, Debug)]
@@ -99,7 +99,7 @@ impl<'c> DataEvaluator<'c> {
         let (lower, upper) = (self.integer(lower)?, self.integer(upper)?);
         let count = trip_count(lower, upper, step.into())?;
         let (lower, step) = (i64::try_from(lower).ok()?, step);
-        let count = i64::try_from(count).ok().filter(|&count| !limits::exceeds!(i128::from(count), MOST_ELEMENTS))?;
+        let count = i64::try_from(count).ok().filter(|&count| !limits::exceeds!(i128::from(count), MAX_ELEMENTS))?;
         Some((0..count).map(move |round| lower + round * step))
     }
 
@@ -156,7 +156,7 @@ impl<'c> DataEvaluator<'c> {
                 let count = bounds.iter().try_fold(1usize, |count, bounds| {
                     count.checked_mul(usize::try_from((bounds[1]? - bounds[0]? + 1).max(0)).ok()?)
                 });
-                Some((0..count.filter(|&count| !limits::exceeds!(count as i128, MOST_ELEMENTS))?).collect())
+                Some((0..count.filter(|&count| !limits::exceeds!(count as i128, MAX_ELEMENTS))?).collect())
             }
             DataExpression::Element(variable, subscripts) => Some(vec![self.element_of(*variable, subscripts)?]),
             DataExpression::Section(variable, subscripts) => self.section(self.cells.bounds(*variable), subscripts),
@@ -181,14 +181,14 @@ impl<'c> DataEvaluator<'c> {
                     let (lower, upper) = (bound(lower, bounds[0])?, bound(upper, bounds[1])?);
                     let step = step.as_ref().map_or(Some(1), |step| self.integer(step))?;
                     let count =
-                        trip_count(lower, upper, step).filter(|&count| !limits::exceeds!(count, MOST_ELEMENTS))?;
+                        trip_count(lower, upper, step).filter(|&count| !limits::exceeds!(count, MAX_ELEMENTS))?;
                     (0..count).map(|round| lower + round * step).collect()
                 }
             });
         }
         // The first subscript varies fastest.
         for range in ranges.iter().rev() {
-            if limits::exceeds!((indices.len() as i128).checked_mul(range.len() as i128)?, MOST_ELEMENTS) {
+            if limits::exceeds!((indices.len() as i128).checked_mul(range.len() as i128)?, MAX_ELEMENTS) {
                 return None;
             }
             let mut longer = Vec::with_capacity(indices.len() * range.len());

@@ -1,7 +1,7 @@
 //! Expressions as Fortran text.
 
 use super::expression::{DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId};
-use crate::analysis::preconditions::BindingStrength;
+use crate::engines::backward::BindingStrength;
 
 /// The text of an expression. A comparison that is negated because a NaN decides it otherwise is written as its
 /// opposite if `is_loose`.

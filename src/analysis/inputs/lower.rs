@@ -14,8 +14,8 @@ use super::code::{
 use super::expression::{DataExpression, DataOperator};
 use super::lower_expression::{Lowering, character};
 use super::value::Value;
-use crate::analysis::obligations::InitialValues;
-use crate::analysis::preconditions::FailureOptions;
+use crate::engines::backward::FailureOptions;
+use crate::engines::forward::InitialValues;
 use crate::flow::{Effects, FlowPosition, is_statement_function};
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::{FileProcedures, KnownProcedures};

@@ -7,7 +7,7 @@ use super::code::{CodeVariable, Owner};
 use super::expression::{DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId};
 use super::types::converted;
 use super::value::{DataType, Value};
-use crate::analysis::obligations::InitialValues;
+use crate::engines::forward::InitialValues;
 use crate::limits;
 use crate::names::{BaseType, Bounds, PartClass, Resolved, Shape, Symbol, SymbolId, SymbolKind, SymbolType, TypeId};
 use crate::syntax::{
@@ -16,7 +16,7 @@ use crate::syntax::{
 };
 
 /// How many components deep structures are taken apart.
-const DEEPEST: usize = 6;
+const MAX_DEPTH: usize = 6;
 
 /// The maximum number of nodes in a declared value. Each constant in a chain can double the size of the previous one.
 const MAX_DECLARED_VALUE: usize = 20_000;
@@ -501,7 +501,7 @@ impl<'t> Lowering<'t> {
             return Some(());
         };
         let table = self.resolved.derived_type(id)?;
-        if limits::reached!(DEEPEST, depth >= DEEPEST) || table.parent.is_some() || table.is_open {
+        if limits::reached!(MAX_DEPTH, depth >= MAX_DEPTH) || table.parent.is_some() || table.is_open {
             return None;
         }
         for component in &table.components {

@@ -8,7 +8,7 @@ use crate::limits;
 use crate::syntax::{CaseRange, Construct, ConstructKind, DoControl, Name, StatementId, StatementKind};
 
 /// How deep constructs are followed.
-const DEEPEST: usize = 100;
+const MAX_DEPTH: usize = 100;
 
 impl<'t> Lower<'t> {
     /// A construct, from one index of the own statements up to another.
@@ -19,7 +19,7 @@ impl<'t> Lower<'t> {
         end: usize,
         next: CodeNodeId,
     ) -> CodeNodeId {
-        if limits::reached!(DEEPEST, self.depth >= DEEPEST) {
+        if limits::reached!(MAX_DEPTH, self.depth >= MAX_DEPTH) {
             return self.add(CodeLine::default(), NodeKind::Lost);
         }
         self.depth += 1;

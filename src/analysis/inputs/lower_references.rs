@@ -3,7 +3,7 @@
 
 use super::code::{CallKind, CodeNodeId, Invocation, NodeKind, Presence};
 use super::lower::Lower;
-use crate::analysis::obligations::argument_reference;
+use crate::engines::forward::argument_reference;
 use crate::intrinsics::library_procedure;
 use crate::names::{PartClass, SymbolId, SymbolKind};
 use crate::procedures::ProcedureLocation;

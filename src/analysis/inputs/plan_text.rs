@@ -46,7 +46,7 @@ pub fn plan_text(plan: &Plan) -> String {
 }
 
 /// The most procedures that are named.
-const MOST_NAMED: usize = 8;
+const MAX_NAMED: usize = 8;
 
 /// Names the procedures that are called and are not among the files.
 fn not_given(plan: &Plan, out: &mut String) {
@@ -54,8 +54,8 @@ fn not_given(plan: &Plan, out: &mut String) {
     if count == 0 {
         return;
     }
-    let more = if count > MOST_NAMED { format!(" and {} more", count - MOST_NAMED) } else { String::new() };
-    let _ = writeln!(out, "  not among the files: {}{more}", names[..count.min(MOST_NAMED)].join(", "));
+    let more = if count > MAX_NAMED { format!(" and {} more", count - MAX_NAMED) } else { String::new() };
+    let _ = writeln!(out, "  not among the files: {}{more}", names[..count.min(MAX_NAMED)].join(", "));
 }
 
 /// Whether one of steps, or of their parts, is so.
@@ -64,7 +64,7 @@ fn any(steps: &[Step], is_so: &dyn Fn(&Step) -> bool) -> bool {
 }
 
 /// More conditions in a row under which the program ends, none of which is on what the file holds, are only counted.
-const MOST_ENDS: usize = 2;
+const MAX_ENDS: usize = 2;
 
 /// Adds the variables that are read from a file.
 fn add_variables(steps: &[Step], file: usize, found: &mut FxHashSet<DataVariableId>) {
@@ -184,7 +184,7 @@ impl PlanWriter<'_> {
                 let counts: Vec<usize> = steps[index..].iter().map_while(|step| self.jumps_otherwise(step)).collect();
                 let count: usize = counts.iter().sum();
                 looked_at = index + counts.len();
-                if count > MOST_ENDS {
+                if count > MAX_ENDS {
                     let goes_on = |step: &Step| matches!(step, Step::Exit(_, 1..) | Step::Cycle(..));
                     let word = if any(&steps[index..looked_at], &goes_on) { "jump" } else { "end" };
                     self.line(&format!("may {word} ({count} conditions on other things)"));

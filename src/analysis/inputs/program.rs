@@ -16,15 +16,15 @@ use super::code::{CodeLine, GroupVariable, Presence, ReadForm, UNKNOWN_GROUP, Us
 use super::expression::{DataExpression, DataVariable, DataVariableId};
 use super::reads::variable_of;
 use super::renaming::{is_alike, renamed, renamed_item};
-use super::targets::{CallTarget, Deeds, TargetKey};
+use super::targets::{CallTarget, SideEffects, TargetKey};
 use crate::limits;
 
 /// The most nodes of a program; what would be more is not followed.
-const MOST_NODES: usize = 20_000;
+const MAX_NODES: usize = 20_000;
 /// So many nodes behind a READ, and at the beginning, procedures are followed that have nothing to do with files.
 const NEAR: usize = 3_000;
 /// Through how many calls procedures are followed.
-const DEEPEST: usize = 24;
+const MAX_DEPTH: usize = 24;
 
 /// A main program with all that it calls.
 #[derive(Clone, Debug, Default)]
@@ -166,9 +166,9 @@ pub(super) struct Assembly<'f> {
     shared: Vec<DataVariableId>,
     under_way: Vec<TargetKey>,
     /// What procedures may do, with all that they call.
-    pub(super) deeds: FxHashMap<TargetKey, Rc<Deeds>>,
+    pub(super) deeds: FxHashMap<TargetKey, Rc<SideEffects>>,
     /// What they do themselves, and those that they call.
-    pub(super) own_deeds: FxHashMap<TargetKey, Rc<(Deeds, Vec<CallTarget>)>>,
+    pub(super) own_deeds: FxHashMap<TargetKey, Rc<(SideEffects, Vec<CallTarget>)>>,
     /// The procedures that are named, so that others may call them.
     pub(super) passed: Vec<CallTarget>,
     /// The calls of one of these.
@@ -428,9 +428,9 @@ impl Assembly<'_> {
         let callee = target.procedure();
         let reads = self.deeds(&target).reads;
         let is_far = self.program.nodes.len() > self.last_read + NEAR;
-        let is_too_much = limits::reached!(DEEPEST, self.under_way.len() >= DEEPEST)
+        let is_too_much = limits::reached!(MAX_DEPTH, self.under_way.len() >= MAX_DEPTH)
             || self.under_way.contains(&target.key())
-            || limits::exceeds!(self.program.nodes.len() + callee.nodes.len(), MOST_NODES)
+            || limits::exceeds!(self.program.nodes.len() + callee.nodes.len(), MAX_NODES)
             || is_far && !reads;
         if is_too_much {
             return self.unfollowed(&targets, call.kind, unfollowed);

@@ -14,7 +14,7 @@ pub fn simplified(condition: &DataExpression, variables: &[DataVariable]) -> Dat
 type Ranges = Vec<(i128, i128)>;
 
 const LEAST: i128 = i128::MIN / 4;
-const MOST: i128 = i128::MAX / 4;
+const MAX_MAGNITUDE: i128 = i128::MAX / 4;
 
 struct Simplifier<'v> {
     variables: &'v [DataVariable],
@@ -113,11 +113,11 @@ impl Simplifier<'_> {
         let value = value - added;
         let ranges = match operator {
             DataOperator::Equal => vec![(value, value)],
-            DataOperator::NotEqual => vec![(LEAST, value - 1), (value + 1, MOST)],
+            DataOperator::NotEqual => vec![(LEAST, value - 1), (value + 1, MAX_MAGNITUDE)],
             DataOperator::Less => vec![(LEAST, value - 1)],
             DataOperator::LessEqual => vec![(LEAST, value)],
-            DataOperator::Greater => vec![(value + 1, MOST)],
-            DataOperator::GreaterEqual => vec![(value, MOST)],
+            DataOperator::Greater => vec![(value + 1, MAX_MAGNITUDE)],
+            DataOperator::GreaterEqual => vec![(value, MAX_MAGNITUDE)],
             _ => return None,
         };
         Some((term, ranges))
@@ -133,7 +133,7 @@ impl Simplifier<'_> {
                 .filter(|&other| ranges[other].as_ref().is_some_and(|(another, _)| another == term))
                 .collect();
             let all = union(same.iter().filter_map(|&other| ranges[other].as_ref()).flat_map(|it| it.1.clone()));
-            if all == [(LEAST, MOST)] {
+            if all == [(LEAST, MAX_MAGNITUDE)] {
                 return DataExpression::logical(true);
             }
             if same.first() == Some(&index) && same.len() > 1 {
@@ -197,8 +197,8 @@ fn union(ranges: impl Iterator<Item = (i128, i128)>) -> Ranges {
 fn comparison(term: &DataExpression, ranges: &[(i128, i128)]) -> Option<DataExpression> {
     let (operator, value) = match ranges {
         [(LEAST, to)] => (DataOperator::LessEqual, *to),
-        [(from, MOST)] => (DataOperator::GreaterEqual, *from),
-        [(LEAST, to), (from, MOST)] if to + 2 == *from => (DataOperator::NotEqual, to + 1),
+        [(from, MAX_MAGNITUDE)] => (DataOperator::GreaterEqual, *from),
+        [(LEAST, to), (from, MAX_MAGNITUDE)] if to + 2 == *from => (DataOperator::NotEqual, to + 1),
         _ => return None,
     };
     let value = DataExpression::integer(i64::try_from(value).ok()?);

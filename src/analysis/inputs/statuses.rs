@@ -11,9 +11,9 @@ use super::value::{DataType, Value};
 use crate::limits;
 
 /// How many nodes are copied behind a READ to see what its IOSTAT decides.
-const MOST_COPIED: usize = 12;
+const MAX_COPIED: usize = 12;
 /// How many are looked at to see whether it leads to a failure on all ways.
-const MOST_LOOKED_AT: usize = 2_000;
+const MAX_LOOKED_AT: usize = 2_000;
 
 /// Leads the ways behind READs, on which IOSTAT is known, past the branches that it decides.
 pub fn thread_statuses(program: &mut InlinedProgram) {
@@ -51,7 +51,7 @@ fn threaded(
     let mut between = Vec::new();
     let mut node = from;
     let mut target = None;
-    for _ in 0..2 * MOST_COPIED {
+    for _ in 0..2 * MAX_COPIED {
         match &program.nodes[node].kind {
             NodeKind::Pass(next) => node = *next,
             NodeKind::Branch(condition, then, otherwise) => {
@@ -68,7 +68,7 @@ fn threaded(
             }
             _ => break,
         }
-        if known.is_empty() || limits::exceeds!(between.len(), MOST_COPIED) {
+        if known.is_empty() || limits::exceeds!(between.len(), MAX_COPIED) {
             break;
         }
     }
@@ -115,7 +115,7 @@ fn certain_failure(program: &InlinedProgram, from: CodeNodeId) -> Option<CodeNod
     // With whether the last branch on the way was decided.
     let mut pending = vec![(from, ConstantValues::default(), false)];
     let mut found = None;
-    for _ in 0..MOST_LOOKED_AT {
+    for _ in 0..MAX_LOOKED_AT {
         let Some((node, mut known, is_decided)) = pending.pop() else { return found };
         if let Some(before) = met.get(&node) {
             known.retain(|variable, value| before.get(variable) == Some(value));

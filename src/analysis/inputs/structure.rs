@@ -21,7 +21,7 @@ use super::program::InlinedProgram;
 use crate::limits;
 
 /// The most steps of a plan.
-const MOST_STEPS: usize = 50_000;
+const MAX_STEPS: usize = 50_000;
 
 /// A loop that is being followed, or nodes of which some lead past what follows the others.
 #[derive(Clone, Debug)]
@@ -255,7 +255,7 @@ impl Structure<'_, '_> {
             if Some(node) == until {
                 return steps;
             }
-            if limits::exceeds!(self.count, MOST_STEPS) || self.is_dead(node) {
+            if limits::exceeds!(self.count, MAX_STEPS) || self.is_dead(node) {
                 steps.push(self.lost(node));
                 return steps;
             }

@@ -32,7 +32,7 @@ impl CallTarget {
 
 /// What procedures may do.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Deeds {
+pub(super) struct SideEffects {
     /// Whether they read, or do something else that is not followed.
     pub(super) reads: bool,
     /// Whether they end the program without a failure.
@@ -46,8 +46,8 @@ pub(super) struct Deeds {
     pub(super) changed: FxHashSet<DataVariableId>,
 }
 
-impl Deeds {
-    pub(super) fn add(&mut self, other: &Deeds) {
+impl SideEffects {
+    pub(super) fn add(&mut self, other: &SideEffects) {
         self.reads |= other.reads;
         self.stops |= other.stops;
         self.is_unknown |= other.is_unknown;

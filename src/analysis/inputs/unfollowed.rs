@@ -12,7 +12,7 @@ use super::code::{CallKind, CodeNodeId, FileCode, Invocation, NodeKind, Owner, P
 use super::expression::{DataExpression, DataVariableId};
 use super::program::{Assembly, Unfollowed};
 use super::reads;
-use super::targets::{CallTarget, Deeds, is_known_outside, reached, targets_in};
+use super::targets::{CallTarget, SideEffects, is_known_outside, reached, targets_in};
 
 impl Assembly<'_> {
     /// The procedures that a call may mean.
@@ -64,7 +64,7 @@ impl Assembly<'_> {
                 }
             }
         }
-        let mut deeds = Deeds::default();
+        let mut deeds = SideEffects::default();
         for target in targets {
             deeds.add(&self.deeds(target));
         }
@@ -105,7 +105,7 @@ impl Assembly<'_> {
 
     /// Lets calls of dummy procedures and pointers do what any procedure does that is named somewhere.
     pub(super) fn call_passed(&mut self) {
-        let mut deeds = Deeds::default();
+        let mut deeds = SideEffects::default();
         let mut index = 0;
         while let Some(target) = self.passed.get(index).cloned() {
             deeds.add(&self.deeds(&target));
@@ -125,12 +125,12 @@ impl Assembly<'_> {
     }
 
     /// What a procedure may do, with all that it calls.
-    pub(super) fn deeds(&mut self, target: &CallTarget) -> Rc<Deeds> {
+    pub(super) fn deeds(&mut self, target: &CallTarget) -> Rc<SideEffects> {
         let key = target.key();
         if let Some(known) = self.deeds.get(&key) {
             return Rc::clone(known);
         }
-        let mut deeds = Deeds::default();
+        let mut deeds = SideEffects::default();
         let mut met = FxHashSet::from_iter([key]);
         let mut pending = vec![target.clone()];
         // Of one that reads nothing else matters.
@@ -152,11 +152,11 @@ impl Assembly<'_> {
     }
 
     /// What a procedure does itself, and those that it calls.
-    fn own_deeds(&mut self, target: &CallTarget) -> Rc<(Deeds, Vec<CallTarget>)> {
+    fn own_deeds(&mut self, target: &CallTarget) -> Rc<(SideEffects, Vec<CallTarget>)> {
         if let Some(known) = self.own_deeds.get(&target.key()) {
             return Rc::clone(known);
         }
-        let mut deeds = Deeds::default();
+        let mut deeds = SideEffects::default();
         let of = target.procedure();
         for (block, layout) in &of.blocks {
             self.layouts.entry(block.clone()).or_default().insert(layout.clone());

@@ -12,7 +12,7 @@ use super::structure::{Common, MergePoint, Structure};
 const NEAR: usize = 200;
 
 /// So many nodes that both ways behind a branch have in common, and that read nothing, are said for each of them.
-const MOST_REPEATED: usize = 48;
+const MAX_REPEATED: usize = 48;
 
 impl Structure<'_, '_> {
     /// What the ways behind a node have in common, if they are not to be said each by itself.
@@ -24,7 +24,7 @@ impl Structure<'_, '_> {
         let common: FxHashSet<CodeNodeId> = first.intersection(&second).copied().collect();
         if !self.flow.has_reads(&common) {
             let is_tangle =
-                common.len() > MOST_REPEATED && !self.flow.has_reads(&first) && !self.flow.has_reads(&second);
+                common.len() > MAX_REPEATED && !self.flow.has_reads(&first) && !self.flow.has_reads(&second);
             return is_tangle.then(|| Common::Tangle(&first | &second));
         }
         let before: FxHashSet<CodeNodeId> = first.union(&second).filter(|it| !common.contains(it)).copied().collect();

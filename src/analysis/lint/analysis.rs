@@ -8,7 +8,7 @@ use crate::analysis::shapes::{ShapeOptions, Shapes};
 use crate::analysis::stencil::{Check, CheckOptions};
 use crate::analysis::{Analysis, AnalysisState, Context};
 use crate::diagnostics::{Finding, Levels, Registry, Rule};
-use crate::workspace::{Asks, FileView, SummaryLookup};
+use crate::workspace::{FileDependencies, FileView, SummaryLookup};
 
 /// The options of the analyses that `lint` combines.
 #[derive(Clone, Debug)]
@@ -43,7 +43,7 @@ impl Analysis for Lint {
     const NAME: &'static str = "lint";
     /// Each family registers its own rules.
     const RULES: &'static [&'static Rule] = &[];
-    const ASKS: Option<Asks> = Shapes::ASKS;
+    const DEPENDENCIES: Option<FileDependencies> = Shapes::DEPENDENCIES;
     type Options = LintOptions;
     /// The combined analyses store their own summaries.
     type Summary = ();

@@ -26,7 +26,7 @@ other than 1 or -1. The finding is a note where the final value is plausibly mea
 
 **Why it matters.** After `do k = 1, nz`, the variable `k` is `nz + 1`. The program reads or writes the wrong
 element, often outside the array. This typically happens when a statement is copied out of a loop.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine surface_drag(nz, wind, drag)
   integer, intent(in) :: nz
@@ -40,7 +40,7 @@ subroutine surface_drag(nz, wind, drag)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine surface_drag(nz, wind, drag)
   integer, intent(in) :: nz
@@ -68,7 +68,7 @@ because the loop variable is missing from the subscript. It does not report sums
 reads.
 
 **Why it matters.** The other elements keep their old values, or stay undefined.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine bare_ground(nband, soil, albedo)
   integer, intent(in) :: nband
@@ -81,7 +81,7 @@ subroutine bare_ground(nband, soil, albedo)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine bare_ground(nband, soil, albedo)
   integer, intent(in) :: nband
@@ -108,7 +108,7 @@ array's own elements. It does not report work arrays that the loop reads as a wh
 
 **Why it matters.** Every element ends up with the value of the last iteration, and the loop takes quadratic time.
 The compiler accepts the statement, because a scalar can be assigned to any array.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine freezing_point(n, salinity, freezing)
   integer, intent(in) :: n
@@ -121,7 +121,7 @@ subroutine freezing_point(n, salinity, freezing)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine freezing_point(n, salinity, freezing)
   integer, intent(in) :: n
@@ -149,7 +149,7 @@ loops and declarations of the file show which bound is the lower one. Equal boun
 the only place that fills a longer array.
 
 **Why it matters.** The loop silently runs once or not at all.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine back_substitute(nz, factor, x)
   integer, intent(in) :: nz
@@ -162,7 +162,7 @@ subroutine back_substitute(nz, factor, x)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine back_substitute(nz, factor, x)
   integer, intent(in) :: nz
@@ -190,7 +190,7 @@ construct. It does not report tests for NaN, plain doubling, or the diagonal of 
 
 **Why it matters.** One operand was probably copied and not edited, so a neighbour, a component or a condition is
 missing from the result.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine half_levels(nz, theta, half)
   integer, intent(in) :: nz
@@ -203,7 +203,7 @@ subroutine half_levels(nz, theta, half)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine half_levels(nz, theta, half)
   integer, intent(in) :: nz
@@ -230,7 +230,7 @@ alternative formula that the author has kept.
 
 **Why it matters.** The first value is lost. Usually one of the two assignments was meant for another element, which
 now stays undefined.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine end_loads(pressure, span, load)
   real, intent(in) :: pressure, span
@@ -240,7 +240,7 @@ subroutine end_loads(pressure, span, load)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine end_loads(pressure, span, load)
   real, intent(in) :: pressure, span
@@ -264,7 +264,7 @@ The finding is a note where the names suggest a deliberate transposition, such a
 be in a module, have an interface, or be in the same file.
 
 **Why it matters.** The compiler cannot notice the exchange, because the types agree.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 module beam
 contains
@@ -279,7 +279,7 @@ contains
 end module
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 module beam
 contains

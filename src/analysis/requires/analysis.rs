@@ -6,15 +6,15 @@ use std::sync::Arc;
 use super::data_type::SchemaType;
 use super::entry::{ArgumentRecord, ProcedureRequirements};
 use super::{findings, rules};
-use crate::analysis::preconditions::{
-    CalleeDummy, FailureOptions, FileConditions, Options, PreconditionSummary, UnitRequirements, asks,
-};
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::{Allowances, Finding, Levels, Registry, Rule};
+use crate::engines::backward::{
+    CalleeDummy, FailureOptions, FileConditions, Options, PreconditionSummary, UnitRequirements, asks,
+};
 use crate::procedures::{namelist_read, namelist_symbols};
 use crate::solve::DecisionProcedure;
 use crate::syntax::{Intent, StatementKind, UnitId};
-use crate::workspace::{Asks, FileView, SummaryLookup};
+use crate::workspace::{FileDependencies, FileView, SummaryLookup};
 
 /// What `requires` can be asked.
 #[derive(Clone, Debug)]
@@ -51,7 +51,7 @@ pub struct Requires {
 impl Analysis for Requires {
     const NAME: &'static str = "requires";
     const RULES: &'static [&'static Rule] = rules::ALL;
-    const ASKS: Option<Asks> = Some(asks);
+    const DEPENDENCIES: Option<FileDependencies> = Some(asks);
     type Options = RequireOptions;
     type Summary = PreconditionSummary;
     type Outcome = RequiresOutcome;

@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
-use crate::analysis::preconditions::text::text;
-use crate::analysis::preconditions::{Formula, FormulaOperator, FormulaSubscript, Kind};
+use crate::engines::backward::text::text;
+use crate::engines::backward::{Formula, FormulaOperator, FormulaSubscript, Kind};
 
 /// A condition, or an expression in it. Each has `kind`; what it says as text stands beside it.
 #[derive(Serialize, Debug)]

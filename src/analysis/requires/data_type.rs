@@ -1,6 +1,6 @@
 //! Types of what is given to a procedure, down to components of intrinsic types.
 
-use crate::analysis::preconditions::{Type, type_of};
+use crate::engines::backward::{Type, type_of};
 use crate::names::{Resolved, Shape, SymbolId, SymbolType};
 
 /// A type with what a schema says of it.
@@ -22,7 +22,7 @@ pub enum ElementType {
 }
 
 /// Components of components of … are followed no deeper: a type may hold itself.
-const DEEPEST: u8 = 6;
+const MAX_DEPTH: u8 = 6;
 
 impl SchemaType {
     /// The type of a variable.
@@ -37,7 +37,7 @@ impl SchemaType {
             let bounds = shape?.bounds.get(at)?;
             Some((bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1)?).max(0))
         };
-        let derived = type_.and_then(|type_| type_.derived()).filter(|_| depth < DEEPEST);
+        let derived = type_.and_then(|type_| type_.derived()).filter(|_| depth < MAX_DEPTH);
         let base = match derived.and_then(|id| resolved.derived_type(id)) {
             Some(table) => {
                 let component = |component: &crate::names::TypeComponent| {

@@ -5,10 +5,10 @@ use serde::Serialize;
 use super::condition::ConditionRecord;
 use super::data_type::SchemaType;
 use super::requirement_line::{RequirementLine, source_of_undecided};
-use crate::analysis::preconditions::text::text;
-use crate::analysis::preconditions::{Requirement, SourceLocation, Undecided};
 use crate::diagnostics::render::json::{SpanRecord, path_text};
 use crate::diagnostics::{Entry, Palette};
+use crate::engines::backward::text::text;
+use crate::engines::backward::{Requirement, SourceLocation, Undecided};
 use crate::source::{SourceTexts, Span};
 
 /// What a procedure needs where it is entered.

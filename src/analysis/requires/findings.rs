@@ -1,8 +1,8 @@
 //! What is reported of a unit.
 
 use super::rules;
-use crate::analysis::preconditions::{self, Kind, Requirement, SourceLocation, UnitRequirements, VariableRoot};
 use crate::diagnostics::{Finding, Location, Mark, Note, Severity};
+use crate::engines::backward::{self, Kind, Requirement, SourceLocation, UnitRequirements, VariableRoot};
 use crate::source::Span;
 use crate::syntax::{Tree, UnitId};
 
@@ -41,7 +41,7 @@ pub fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Fin
 
 /// A requirement in a sentence.
 fn needed(requirement: &Requirement) -> String {
-    let text = preconditions::text::text(&requirement.shown());
+    let text = backward::text::text(&requirement.shown());
     let message = requirement.message.as_ref().map(|message| format!(" \"{message}\"")).unwrap_or_default();
     let need = match requirement.condition.kind() {
         Kind::Logical(false) => "stops".to_owned(),

@@ -1,6 +1,6 @@
 //! What must be true where a procedure is entered, so that it does not stop the program.
 //!
-//! The engine of [preconditions](super::preconditions) finds the requirements of each procedure; here they become
+//! The engine of [preconditions](crate::engines::backward) finds the requirements of each procedure; here they become
 //! findings (`findings`), entries that are listed (`entry`, `requirement_line`, `condition`), and a JSON Schema
 //! (`schema`).
 

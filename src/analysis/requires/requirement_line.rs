@@ -5,15 +5,15 @@ use std::collections::HashMap;
 use std::ops::RangeInclusive;
 
 use super::findings::place;
-use crate::analysis::preconditions::text::text;
-use crate::analysis::preconditions::{Formula, Kind, Requirement, SourceLocation, Undecided};
+use crate::engines::backward::text::text;
+use crate::engines::backward::{Formula, Kind, Requirement, SourceLocation, Undecided};
 
 /// Approximate conditions are printed in so many characters; of several longer ones at one failing place only how many
 /// there are.
-const LONGEST: usize = 80;
+const MAX_LENGTH: usize = 80;
 
 /// One alone at its failing place is printed in so many.
-const LONGEST_ALONE: usize = 400;
+const MAX_ALONE_LENGTH: usize = 400;
 
 /// What requirements of one line have in common: whether they are exact, the condition if it is printed, failing place
 /// and message.
@@ -40,7 +40,7 @@ impl<'p> RequirementLine<'p> {
             let condition = format!("{}{}", text(&formula), left_out(&requirement.condition, &formula));
             let is_exact = !requirement.condition.has_unknown();
             let length = condition.chars().count();
-            let is_printed = is_exact || length <= LONGEST;
+            let is_printed = is_exact || length <= MAX_LENGTH;
             let parts = parts(&formula);
             let key =
                 (is_exact, is_printed.then(|| condition.clone()), &requirement.at, requirement.message.as_deref());
@@ -54,7 +54,7 @@ impl<'p> RequirementLine<'p> {
                 }
                 None => lines.push(RequirementLine {
                     requirements: vec![requirement],
-                    condition: Some(condition).filter(|_| is_printed || length <= LONGEST_ALONE),
+                    condition: Some(condition).filter(|_| is_printed || length <= MAX_ALONE_LENGTH),
                     parts: parts..=parts,
                 }),
             }

@@ -18,11 +18,11 @@ pub static CALL_ALWAYS_FAILS: Rule = Rule {
         before. A call under a condition of a procedure that only checks and reports is meant to fail, and is not \
         reported. Such a procedure has no result. Either it changes nothing that outlives it, or it is an abort routine: \
         it takes a message, and changes other variables only through the procedures that it calls.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "subroutine start(n)\n  integer, intent(out) :: n\n  n = 0\n  call reserve(n)\nend subroutine\n\
          subroutine reserve(count)\n  integer, intent(in) :: count\n  if (count < 1) error stop 'count'\nend subroutine\n",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "subroutine start(n)\n  integer, intent(out) :: n\n  n = 1\n  call reserve(n)\nend subroutine\n\
          subroutine reserve(count)\n  integer, intent(in) :: count\n  if (count < 1) error stop 'count'\nend subroutine\n",
     ),
@@ -38,11 +38,11 @@ pub static NEVER_RETURNS: Rule = Rule {
         or a variable that outlives it: its checks contradict each other, or it is not written yet. A subroutine that \
         changes no argument and stops on every path is an abort routine, and is not reported. Where a call in it is reported as R001, that is the \
         cause, and this is not reported.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "subroutine half(n, m)\n  integer, intent(in) :: n\n  integer, intent(out) :: m\n  \
          if (n < 5) error stop 'too small'\n  if (n > 3) error stop 'too large'\n  m = n/2\nend subroutine\n",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "subroutine half(n, m)\n  integer, intent(in) :: n\n  integer, intent(out) :: m\n  \
          if (n < 3) error stop 'too small'\n  if (n > 5) error stop 'too large'\n  m = n/2\nend subroutine\n",
     ),
@@ -57,10 +57,10 @@ pub static REQUIREMENT_UNDOCUMENTED: Rule = Rule {
     options: &["--undocumented"],
     explanation: "With `--undocumented`, or a severity in the configuration: the procedure stops the program unless a dummy argument has certain values, and no comment in it, or \
         directly above it, mentions the argument by name. It says where the program stops, and what is needed.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "subroutine reserve(count)\n  integer, intent(in) :: count\n  if (count < 1) error stop 'count'\nend subroutine\n",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "! Reserves memory; count is positive.\nsubroutine reserve(count)\n  integer, intent(in) :: count\n  \
          if (count < 1) error stop 'count'\nend subroutine\n",
     ),

@@ -6,12 +6,12 @@ use super::file::{FileRequest, FileShapes, asks};
 use super::kept::ShapesOfFile;
 use super::listed::ListedProcedure;
 use super::rules;
-use crate::analysis::obligations::VerdictCounts;
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::{Allowances, Finding, Levels, Registry, Rule};
+use crate::engines::forward::VerdictCounts;
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::SharedAnswers;
-use crate::workspace::{Asks, FileView, SummaryLookup};
+use crate::workspace::{FileDependencies, FileView, SummaryLookup};
 
 /// What `shapes` can be asked.
 #[derive(Clone, Debug)]
@@ -47,7 +47,7 @@ pub struct Shapes {
 impl Analysis for Shapes {
     const NAME: &'static str = "shapes";
     const RULES: &'static [&'static Rule] = rules::ALL;
-    const ASKS: Option<Asks> = Some(asks);
+    const DEPENDENCIES: Option<FileDependencies> = Some(asks);
     type Options = ShapeOptions;
     type Summary = ShapesOfFile;
     type Outcome = ShapesOutcome;

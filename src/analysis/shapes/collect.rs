@@ -1,10 +1,10 @@
 //! What expressions demand of shapes and bounds, and the shapes that they have.
 
-use crate::analysis::obligations::{
-    Demand, LoopRegionId, Oddity, Point, StatementObligations, Subject, Tolerance, extent_between, result_shape,
+use crate::diagnostics::Rule;
+use crate::engines::forward::{
+    Anomaly, LoopRegionId, Obligation, Point, StatementObligations, Subject, Tolerance, extent_between, result_shape,
     step_of,
 };
-use crate::diagnostics::Rule;
 use crate::flow::selector_of;
 use crate::names::PartClass;
 use crate::source::Span;
@@ -49,7 +49,7 @@ impl DemandCollector {
         let guard = self.guard();
         if condition != Condition::True {
             let regions = self.regions.clone();
-            self.found.demands.push(Demand { rule, span, guard, condition, regions, subject, tolerance });
+            self.found.demands.push(Obligation { rule, span, guard, condition, regions, subject, tolerance });
         }
     }
 
@@ -87,7 +87,7 @@ impl DemandCollector {
     pub fn oddity(&mut self, rule: &'static Rule, span: Span, meant: Condition, message: String) {
         if self.regions.is_empty() {
             let guard = self.guard();
-            self.found.oddities.push(Oddity { rule, span, guard, meant, message });
+            self.found.oddities.push(Anomaly { rule, span, guard, meant, message });
         }
     }
 
@@ -351,7 +351,7 @@ impl DemandCollector {
         let each = each?;
         let mut inside = Vec::new();
         crate::symbolic::places_of(&each, &mut inside);
-        let own_region = |place: &crate::symbolic::Place| place_is_new(&place_regions(point, place), point);
+        let own_region = |place: &crate::symbolic::SymbolicVariable| place_is_new(&place_regions(point, place), point);
         if inside.iter().any(|found| place.contains(found) || own_region(found)) {
             return None;
         }
@@ -374,7 +374,7 @@ fn has_unknown_rank(point: &Point<'_, '_>, reference: &Reference) -> bool {
 }
 
 /// The region that a place belongs to.
-fn place_regions(point: &Point<'_, '_>, place: &crate::symbolic::Place) -> LoopRegionId {
+fn place_regions(point: &Point<'_, '_>, place: &crate::symbolic::SymbolicVariable) -> LoopRegionId {
     point.unit.places.info(*place).region
 }
 

@@ -12,8 +12,8 @@ use rustc_hash::FxHashMap;
 
 use super::ranges::{IndexRange, Tuple, tuples};
 use super::rules;
-use crate::analysis::obligations::{DeclaredArrays, Judged, Subject, Verdict};
 use crate::diagnostics::{Finding, Location, Mark};
+use crate::engines::forward::{CheckedStatement, DeclaredArrays, Subject, Verdict};
 use crate::names::Resolved;
 use crate::source::Span;
 use crate::syntax::{StatementId, Tree, UnitId};
@@ -129,12 +129,12 @@ pub fn crossings(tree: &Tree, resolved: &Resolved, declared: &DeclaredArrays<'_>
 }
 
 /// The findings on the crossings of a unit: none where verdicts say more, and one note for each pair of dimensions.
-pub fn findings(tree: &Tree, crossings: &[Crossing], judged: &[Judged]) -> Vec<Finding> {
+pub fn findings(tree: &Tree, crossings: &[Crossing], judged: &[CheckedStatement]) -> Vec<Finding> {
     if crossings.is_empty() {
         return Vec::new();
     }
-    let verdicts: FxHashMap<StatementId, &Judged> = judged.iter().map(|one| (one.statement, one)).collect();
-    let square = |one: &Judged| match &one.verdict {
+    let verdicts: FxHashMap<StatementId, &CheckedStatement> = judged.iter().map(|one| (one.statement, one)).collect();
+    let square = |one: &CheckedStatement| match &one.verdict {
         Verdict::OnlyIf(equality) => Some(equality.array.to_ascii_lowercase()),
         _ => None,
     };
@@ -155,7 +155,7 @@ pub fn findings(tree: &Tree, crossings: &[Crossing], judged: &[Judged]) -> Vec<F
 }
 
 /// Whether a statement demands something of the subscripts of an array, and all of that holds.
-fn is_within_bounds(judged: &Judged, array: &str) -> bool {
+fn is_within_bounds(judged: &CheckedStatement, array: &str) -> bool {
     let is_of_array = |at: usize| matches!(&judged.demands[at].subject, Subject::Subscript(of) if of.array == array);
     (0..judged.demands.len()).any(is_of_array) && judged.open_subscripts_of(array) == 0
 }

@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::analysis::obligations::{
-    Callees, DeclaredArrays, DemandSource, Footprint, InitialValues, Judged, NotAnalysed, Point, PointVisitor,
-    ProcedureSummary, StatementObligations, SymbolicUnit, UnitParts, Verdict, VerdictCounts, may_mean, note_provisos,
-    regions,
-};
 use crate::diagnostics::Finding;
 use crate::diagnostics::counts::Additive;
+use crate::engines::forward::{
+    Callees, CheckedStatement, DeclaredArrays, DemandSource, Footprint, InitialValues, NotAnalysed, Point,
+    PointVisitor, ProcedureSummary, StatementObligations, SymbolicUnit, UnitParts, Verdict, VerdictCounts, may_mean,
+    note_provisos, regions,
+};
 use crate::flow::{canonical, unit_flow};
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::{Dependencies, ProcedureLocation, Summaries};
@@ -25,7 +25,7 @@ use crate::workspace::{FileView, LinkedProcedures, PublicProcedures, SummaryLook
 
 use super::collect::DemandCollector;
 use super::crossed::{self, Crossing};
-use super::kept::{Leaving, ShapesOfFile};
+use super::kept::{OutOfBoundsFinding, ShapesOfFile};
 use super::listed::{ListedProcedure, UndecidedStatement};
 use super::mitigation::{Mitigation, mitigation, within_actual};
 use super::storage::element_count;
@@ -64,7 +64,7 @@ struct UnitShapes {
     provisional: Vec<Provisional>,
     counts: VerdictCounts,
     undecided: Vec<UndecidedStatement>,
-    leaving: Vec<Leaving>,
+    leaving: Vec<OutOfBoundsFinding>,
     dump: String,
 }
 
@@ -197,11 +197,11 @@ impl<'v> FileShapes<'v> {
         };
         let references = |unit: UnitId| Dependencies::To(called.get(&unit).cloned().unwrap_or_default());
         let ring = |ring: &[UnitId]| {
-            analysis.expect_ring(ring);
+            analysis.seed_cycle(ring);
             ring.iter().copied().for_each(analyse);
         };
         for &unit in &units {
-            order.get_or_ring(unit, &(), references, |unit, _| analyse(unit), ring);
+            order.get_with_cycle_handler(unit, &(), references, |unit, _| analyse(unit), ring);
         }
         let mut outcomes = outcomes.into_inner();
         let holding = holding.into_inner();
@@ -297,7 +297,7 @@ pub(super) struct UnitAnalysis<'v> {
 #[derive(Default)]
 struct Judging {
     possible: bool,
-    judged: Vec<Judged>,
+    judged: Vec<CheckedStatement>,
     /// For each judged statement, the reason for which its finding is only a note.
     mitigations: Vec<Option<Mitigation>>,
     footprints: BTreeMap<SymbolId, Footprint>,
@@ -400,7 +400,7 @@ impl UnitAnalysis<'_> {
             }
             outcome.undecided.extend(text::undecided(analysed, of));
             if let Some(array) = of.leaves_bounds_of().filter(|_| finding.is_some()) {
-                outcome.leaving.push(Leaving {
+                outcome.leaving.push(OutOfBoundsFinding {
                     finding: outcome.findings.len(),
                     statement: of.statement,
                     array: array.to_owned(),
@@ -419,7 +419,7 @@ impl UnitAnalysis<'_> {
         let crossings = self.crossings.get(&unit).map_or(&[][..], Vec::as_slice);
         outcome.findings.extend(crossed::findings(self.context.tree, crossings, &judged));
         if self.asked.dump {
-            outcome.dump = crate::analysis::obligations::dump(analysed, &judged, &text::demand_text);
+            outcome.dump = crate::engines::forward::dump(analysed, &judged, &text::demand_text);
         }
         if let Some(procedure) = self.summary(analysed, unit, &judged, footprints) {
             self.known.borrow_mut().insert(unit, Arc::new(procedure));

@@ -1,7 +1,7 @@
 //! What intrinsic functions demand of their arguments, and the shapes of their results (Fortran 2023, 16.9). How the
 //! shape follows stands in the row of the table of intrinsics; here is what that means for extents.
 
-use crate::analysis::obligations::{Amount, Point, Subject};
+use crate::engines::forward::{Amount, Point, Subject};
 use crate::intrinsics::{Intrinsic, ResultShape};
 use crate::source::Span;
 use crate::symbolic::{Condition, Term, constant, maximum, product};

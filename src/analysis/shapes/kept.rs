@@ -5,10 +5,10 @@ use std::cell::LazyCell;
 use std::sync::Arc;
 
 use crate::analysis::analyse;
-use crate::analysis::obligations::{ProcedureSummary, VerdictCounts};
 use crate::analysis::stencil::infer::Inference;
 use crate::analysis::stencil::{Infer, InferOptions};
 use crate::diagnostics::{Finding, Note};
+use crate::engines::forward::{ProcedureSummary, VerdictCounts};
 use crate::syntax::StatementId;
 use crate::workspace::{FileView, PublicProcedures};
 
@@ -20,7 +20,7 @@ pub struct ShapesOfFile {
     /// Its procedures.
     pub procedures: PublicProcedures<Arc<ProcedureSummary>>,
     /// What is found in each unit, and which of it are subscripts that leave bounds.
-    pub findings: Vec<(Vec<Finding>, Vec<Leaving>)>,
+    pub findings: Vec<(Vec<Finding>, Vec<OutOfBoundsFinding>)>,
     /// What became of the demands.
     pub counts: VerdictCounts,
     /// Its procedures in their order: those that take something for granted, or of which something is not decided.
@@ -29,7 +29,7 @@ pub struct ShapesOfFile {
 
 /// A subscript that leaves the bounds of an array.
 #[derive(Debug)]
-pub struct Leaving {
+pub struct OutOfBoundsFinding {
     /// The number of the finding.
     pub finding: usize,
     /// The statement.
@@ -46,7 +46,7 @@ impl ShapesOfFile {
         for (of_unit, leaving) in &self.findings {
             let first = findings.len();
             findings.extend(of_unit.iter().cloned());
-            for Leaving { finding, statement, array } in leaving {
+            for OutOfBoundsFinding { finding, statement, array } in leaving {
                 findings[first + finding].notes.extend(region_of(&inferred, *statement, array));
             }
         }

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use crate::analysis::obligations::{Assumption, ProcedureSummary};
 use crate::diagnostics::render::json::path_text;
 use crate::diagnostics::{Entry, Palette, Rule};
+use crate::engines::forward::{Assumption, ProcedureSummary};
 use crate::source::{SourceTexts, Span};
 use crate::syntax::{Tree, UnitId};
 

@@ -1,11 +1,13 @@
 //! Reasons for which a finding is only a note: it is true of the declarations, but probably does no harm.
 
-use crate::analysis::obligations::{
-    Aspect, BoundedSubscript, Demand, DummyAccess, EntryVariable, Equality, Judged, PlaceOrigin, Subject, SymbolicUnit,
-    Tolerance, Verdict, truths,
-};
 use crate::diagnostics::{Finding, Severity};
-use crate::symbolic::{Condition, Place, Relation, Term, any_place, difference, place_term, places_of, product, sum};
+use crate::engines::forward::{
+    Aspect, BoundedSubscript, CheckedStatement, DummyAccess, EntryVariable, Equality, Obligation, PlaceOrigin, Subject,
+    SymbolicUnit, Tolerance, Verdict, truths,
+};
+use crate::symbolic::{
+    Condition, Relation, SymbolicVariable, Term, any_place, difference, place_term, places_of, product, sum,
+};
 use crate::values::ArrayKey;
 
 use super::rules;
@@ -61,8 +63,8 @@ impl Mitigation {
 }
 
 /// Returns the reason for which the finding of a statement is only a note, if there is one.
-pub fn mitigation(unit: &mut SymbolicUnit<'_>, judged: &Judged) -> Option<Mitigation> {
-    let blamed: Vec<&Demand> = match &judged.verdict {
+pub fn mitigation(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement) -> Option<Mitigation> {
+    let blamed: Vec<&Obligation> = match &judged.verdict {
         Verdict::Fails(number, _) => vec![&judged.demands[*number]],
         Verdict::Contradicts(_) | Verdict::OnlyIf(_) => judged.open.iter().map(|&at| &judged.demands[at]).collect(),
         Verdict::Holds | Verdict::Assumed | Verdict::Unreachable | Verdict::Undecided(_) => return None,
@@ -83,7 +85,7 @@ pub fn mitigation(unit: &mut SymbolicUnit<'_>, judged: &Judged) -> Option<Mitiga
     }
 }
 
-fn tolerated(unit: &mut SymbolicUnit<'_>, judged: &Judged, demand: &Demand) -> Option<Mitigation> {
+fn tolerated(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand: &Obligation) -> Option<Mitigation> {
     match demand.tolerance.as_ref()? {
         Tolerance::Walk => Some(Mitigation::Walk),
         Tolerance::UnusedSurplus(_) => (!unit.exceeds_tolerance(judged, demand)).then_some(Mitigation::UnusedSurplus),
@@ -107,8 +109,8 @@ fn switch(unit: &SymbolicUnit<'_>, reached: &Condition) -> Option<Mitigation> {
 /// `area(npanel)` and `npanel = 2`.
 fn configured_size(
     unit: &mut SymbolicUnit<'_>,
-    judged: &Judged,
-    demand: &Demand,
+    judged: &CheckedStatement,
+    demand: &Obligation,
     reached: &Condition,
 ) -> Option<Mitigation> {
     let Subject::Subscript(BoundedSubscript { array, value, upper: Some(upper), .. }) = &demand.subject else {
@@ -140,7 +142,7 @@ fn configured_size(
 }
 
 /// Returns the integers in a condition other than loop counters.
-fn tested_numbers(unit: &SymbolicUnit<'_>, condition: &Condition) -> Vec<Place> {
+fn tested_numbers(unit: &SymbolicUnit<'_>, condition: &Condition) -> Vec<SymbolicVariable> {
     let (mut places, truths) = (Vec::new(), truths(condition));
     condition.places(&mut places);
     places.sort_unstable();
@@ -151,7 +153,7 @@ fn tested_numbers(unit: &SymbolicUnit<'_>, condition: &Condition) -> Vec<Place> 
 
 /// Recognises a branch for a result of a search or a call that lies beyond the end of the array, which it may never
 /// yield. Searches do yield 0 and the last index, so a branch for these values does not count.
-fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &Judged, demand: &Demand) -> Option<Mitigation> {
+fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand: &Obligation) -> Option<Mitigation> {
     let Subject::Subscript(subscript) = &demand.subject else { return None };
     let mut places = Vec::new();
     places_of(&subscript.value, &mut places);
@@ -174,8 +176,8 @@ fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &Judged, demand: &Demand)
 
 /// Returns whether an extent that must be 1 may be meant to be. It is not if the procedure takes the extent as an
 /// argument, and the statement itself relies on a 1 that no named constant configures.
-fn may_be_one_by_design(unit: &SymbolicUnit<'_>, judged: &Judged, equality: &Equality) -> bool {
-    let is_argument = |place: Place| match &unit.places.info(place).origin {
+fn may_be_one_by_design(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equality) -> bool {
+    let is_argument = |place: SymbolicVariable| match &unit.places.info(place).origin {
         PlaceOrigin::Entry(entry) => matches!((&entry.root, entry.aspect), (EntryVariable::Dummy(_), Aspect::Value)),
         _ => false,
     };
@@ -188,7 +190,11 @@ fn may_be_one_by_design(unit: &SymbolicUnit<'_>, judged: &Judged, equality: &Equ
 
 /// Returns the condition under which a statement that runs over the end of a dummy array stays within the actual
 /// argument. `accesses` are the statement's references to dummy arrays.
-pub fn within_actual(unit: &mut SymbolicUnit<'_>, judged: &Judged, accesses: &[DummyAccess]) -> Option<Condition> {
+pub fn within_actual(
+    unit: &mut SymbolicUnit<'_>,
+    judged: &CheckedStatement,
+    accesses: &[DummyAccess],
+) -> Option<Condition> {
     let Verdict::Fails(number, _) = judged.verdict else { return None };
     let demand = &judged.demands[number];
     let enclosing = accesses.iter().filter(|access| access.span.encloses(demand.span));

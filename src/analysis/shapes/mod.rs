@@ -2,7 +2,7 @@
 //! what is right only on a square grid.
 //!
 //! Each statement says what it demands of shapes and bounds (`statement`, `collect`, `intrinsic`); what becomes of that
-//! the engine of [obligations](super::obligations) finds out; the words are made here (`text`). A
+//! the engine of [obligations](crate::engines::forward) finds out; the words are made here (`text`). A
 //! finding that probably does no harm becomes a note (`mitigation`). Subscripts that seem
 //! to have changed places, though nothing is certain, are found beside it (`ranges`, `crossed`).
 

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::analysis::obligations::DeclaredArrays;
+use crate::engines::forward::DeclaredArrays;
 use crate::limits;
 use crate::names::{PartClass, Resolved};
 use crate::source::Span;
@@ -17,7 +17,7 @@ use crate::syntax::{
 use crate::values::ArrayKey;
 
 /// Loops within each other whose variables are known.
-const MOST_LOOPS: usize = 128;
+const MAX_LOOPS: usize = 128;
 
 /// The variables that a subscript or the bounds of a dimension are made of, as text. The variable of a loop stands for
 /// those of its bounds: in `do i = 2, nx-1` the subscript `i+1` has the range of the bounds `0:nx`.
@@ -53,7 +53,7 @@ impl TupleReader<'_> {
     /// Goes on to the next statement.
     fn advance(&mut self, id: StatementId) {
         while self.loops.pop_if(|(.., last)| *last < id).is_some() {}
-        if limits::reached!(MOST_LOOPS, self.loops.len() >= MOST_LOOPS) {
+        if limits::reached!(MAX_LOOPS, self.loops.len() >= MAX_LOOPS) {
             return;
         }
         let own = self.tree.construct_of[id].map(|of| &self.tree.constructs[of]);

@@ -1,7 +1,7 @@
 //! What a statement demands.
 
-use crate::analysis::obligations::{
-    Amount, Demand, ExplicitArgument, Point, StatementObligations, Subject, Tolerance, callee_demands, concurrent,
+use crate::engines::forward::{
+    Amount, ExplicitArgument, Obligation, Point, StatementObligations, Subject, Tolerance, callee_demands, concurrent,
     explicit_arguments, is_at_least, unclamped,
 };
 use crate::flow::{is_statement_function, may_be_scalar};
@@ -25,7 +25,7 @@ pub fn demands(point: &mut Point<'_, '_>) -> StatementObligations {
         let headers = forall_headers(point);
         collector.within_foralls(point, &headers, kind);
         // What the statement demands itself is reported first, and what may be harmless last.
-        let rank = |demand: &Demand| (demand.tolerance.is_some(), matches!(demand.subject, Subject::Callee { .. }));
+        let rank = |demand: &Obligation| (demand.tolerance.is_some(), matches!(demand.subject, Subject::Callee { .. }));
         collector.found.demands.sort_by_key(rank);
     }
     collector.found
@@ -238,7 +238,7 @@ impl DemandCollector {
     /// What a procedure takes for granted holds, and array arguments have the elements that dummy arguments of explicit
     /// shape want (15.5.2.12).
     pub fn procedure(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
-        for Demand { rule, span, guard, condition, subject, .. } in
+        for Obligation { rule, span, guard, condition, subject, .. } in
             callee_demands(point, procedure, &rules::CALL_BREAKS_ASSUMPTION)
         {
             self.under(guard, |collector| collector.demand(rule, span, Some(condition), subject));
@@ -319,7 +319,7 @@ impl DemandCollector {
             let Some(upper) = &section.upper else { return };
             let lower = section.lower.as_ref().map_or(constant(1), |lower| point.integer(lower));
             let upper = point.integer(upper);
-            let extent = crate::analysis::obligations::extent_between(&lower, &upper);
+            let extent = crate::engines::forward::extent_between(&lower, &upper);
             let Some(count) = extent.and_then(|extent| product(&needed, &extent)) else { return };
             needed = count;
         }

@@ -1,13 +1,13 @@
 //! References to arrays as positions in array element order: the parts of dummy arrays that a statement accesses, and
 //! subscripts that deliberately run on into the next column.
 
-use crate::analysis::obligations::{
+use crate::engines::forward::{
     DimensionBounds, DummyAccess, LastAccess, LoopRegionId, Point, is_at_least, passed_footprint,
 };
 use crate::flow::canonical;
 use crate::names::SymbolId;
 use crate::source::Span;
-use crate::symbolic::{Atom, Condition, Place, Term, any_place, constant, difference, product, sum};
+use crate::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, constant, difference, product, sum};
 use crate::syntax::{Argument, ArgumentValue, ExpressionKind, Reference};
 
 use super::collect::DemandCollector;
@@ -134,10 +134,10 @@ fn walk_fits(
     }
     // The next subscript selects the first column: it is fixed, or it advances by as many columns as the walk covers.
     let (columns, start) = (columns?, subscripts.first()?);
-    let is_counter = |place: Place| {
+    let is_counter = |place: SymbolicVariable| {
         point.chain.iter().flat_map(|&region| &point.unit.regions[region].counters).any(|it| it.place == place)
     };
-    let is_strided = |(atom, factor): (&Atom, i64)| matches!(atom, Atom::Place(_)) && factor % columns == 0;
+    let is_strided = |(atom, factor): (&Atom, i64)| matches!(atom, Atom::SymbolicVariable(_)) && factor % columns == 0;
     if start.as_constant().is_none() {
         return Some(any_place(start, &mut |place| is_counter(place)) && start.terms().all(is_strided));
     }

@@ -2,7 +2,7 @@
 
 use smallvec::SmallVec;
 
-use crate::analysis::obligations::{
+use crate::engines::forward::{
     BoundedSubscript, DimensionBounds, Dimensions, NamedArray, Point, Subject, Tolerance, step_of,
 };
 use crate::source::Span;

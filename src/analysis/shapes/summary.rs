@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::analysis::obligations::{
-    DummySummary, Footprint, Judged, ProcedureSummary, SharedChanges, SummaryParts, SymbolicUnit, summarise,
+use crate::engines::forward::{
+    CheckedStatement, DummySummary, Footprint, ProcedureSummary, SharedChanges, SummaryParts, SymbolicUnit, summarise,
 };
 use crate::names::{Symbol, SymbolId, SymbolKind};
 use crate::symbolic::Term;
@@ -22,7 +22,7 @@ impl UnitAnalysis<'_> {
         &self,
         unit: &mut SymbolicUnit<'_>,
         id: UnitId,
-        judged: &[Judged],
+        judged: &[CheckedStatement],
         mut footprints: BTreeMap<SymbolId, Footprint>,
     ) -> Option<ProcedureSummary> {
         let tree = self.context.tree;
@@ -38,17 +38,19 @@ impl UnitAnalysis<'_> {
         for (dummy, symbol) in parts.dummies.iter_mut().zip(&unit.dummies) {
             dummy.footprint = symbol.and_then(|symbol| footprints.remove(&symbol)).unwrap_or_default();
         }
-        let line = |unit: &SymbolicUnit<'_>, of: &Judged| {
+        let line = |unit: &SymbolicUnit<'_>, of: &CheckedStatement| {
             let line = text::line_of(unit, tree.statements[of.statement].span);
             (self.path.to_path_buf(), line)
         };
-        let text = |unit: &SymbolicUnit<'_>, of: &Judged, number: usize| text::demand_text(unit, &of.demands[number]);
+        let text = |unit: &SymbolicUnit<'_>, of: &CheckedStatement, number: usize| {
+            text::demand_text(unit, &of.demands[number])
+        };
         Some(summarise(unit, parts, judged, &text, &line))
     }
 
     /// Takes what is known beforehand of procedures that call each other in a ring: each may change what any of them
     /// changes, or what else they call, and all that it may change of its arguments.
-    pub(super) fn expect_ring(&self, ring: &[UnitId]) {
+    pub(super) fn seed_cycle(&self, ring: &[UnitId]) {
         let expected = ring.iter().filter_map(|&unit| Some((unit, self.expected(unit)?)));
         let expected: Vec<(UnitId, ProcedureSummary)> = expected.collect();
         let expect = |changes: &SharedChanges| {

@@ -1,19 +1,19 @@
 //! The words of findings.
 
-use crate::analysis::obligations::{
-    BoundedSubscript, Demand, Equality, Instance, Judged, Subject, SymbolicUnit, Verdict, is_of_callee,
-};
 use crate::diagnostics::counts::capitalised;
 use crate::diagnostics::{Finding, Location, Mark, Severity};
+use crate::engines::forward::{
+    BoundedSubscript, CheckedStatement, Equality, Instance, Obligation, Subject, SymbolicUnit, Verdict, is_of_callee,
+};
 use crate::solve::conditions::Model;
 use crate::source::Span;
-use crate::symbolic::{Condition, Place, Term, substitute, value_of};
+use crate::symbolic::{Condition, SymbolicVariable, Term, substitute, value_of};
 
 use super::listed::UndecidedStatement;
 use super::rules;
 
 /// The finding of a statement, if its verdict is one.
-pub fn finding(unit: &mut SymbolicUnit<'_>, judged: &Judged, is_outermost: bool) -> Option<Finding> {
+pub fn finding(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, is_outermost: bool) -> Option<Finding> {
     match &judged.verdict {
         Verdict::Holds | Verdict::Unreachable | Verdict::Undecided(_) => None,
         Verdict::Fails(number, instance) => Some(failing(unit, judged, *number, instance.as_ref())),
@@ -27,7 +27,7 @@ pub fn finding(unit: &mut SymbolicUnit<'_>, judged: &Judged, is_outermost: bool)
 }
 
 /// A statement of which it is not known whether it is certain to fail, if it is one.
-pub fn undecided(unit: &SymbolicUnit<'_>, judged: &Judged) -> Option<UndecidedStatement> {
+pub fn undecided(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Option<UndecidedStatement> {
     let Verdict::Undecided(gap) = judged.verdict else { return None };
     let open = judged.open.iter().map(|&number| &judged.demands[number]);
     Some(UndecidedStatement {
@@ -38,7 +38,7 @@ pub fn undecided(unit: &SymbolicUnit<'_>, judged: &Judged) -> Option<UndecidedSt
 }
 
 /// The findings of what a statement does that is not meant.
-pub fn oddities(unit: &SymbolicUnit<'_>, judged: &Judged) -> Vec<Finding> {
+pub fn oddities(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Vec<Finding> {
     let texts = &unit.tree.source.texts;
     let made = judged.oddities.iter().map(|oddity| {
         let mut finding = Finding::new(oddity.rule, location(unit, judged), oddity.message.clone());
@@ -48,7 +48,7 @@ pub fn oddities(unit: &SymbolicUnit<'_>, judged: &Judged) -> Vec<Finding> {
     made.collect()
 }
 
-fn location(unit: &SymbolicUnit<'_>, judged: &Judged) -> Location {
+fn location(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Location {
     Location::from_span(&unit.tree.source.texts, unit.tree.statements[judged.statement].span)
 }
 
@@ -61,7 +61,12 @@ pub fn line_of(unit: &SymbolicUnit<'_>, span: Span) -> u32 {
     unit.tree.source.texts.locate(span).1.line
 }
 
-fn failing(unit: &mut SymbolicUnit<'_>, judged: &Judged, number: usize, instance: Option<&Instance>) -> Finding {
+fn failing(
+    unit: &mut SymbolicUnit<'_>,
+    judged: &CheckedStatement,
+    number: usize,
+    instance: Option<&Instance>,
+) -> Finding {
     let demand = &judged.demands[number];
     let texts = &unit.tree.source.texts;
     let message = described(unit, demand, instance);
@@ -77,8 +82,8 @@ fn failing(unit: &mut SymbolicUnit<'_>, judged: &Judged, number: usize, instance
 /// The values that what is named can only have where the statement fails.
 fn known_values(
     unit: &mut SymbolicUnit<'_>,
-    judged: &Judged,
-    demand: &Demand,
+    judged: &CheckedStatement,
+    demand: &Obligation,
     instance: Option<&Instance>,
     finding: &mut Finding,
 ) {
@@ -105,7 +110,7 @@ fn known_values(
 }
 
 /// A demand as it fails, in one iteration if that is known.
-fn described(unit: &SymbolicUnit<'_>, demand: &Demand, instance: Option<&Instance>) -> String {
+fn described(unit: &SymbolicUnit<'_>, demand: &Obligation, instance: Option<&Instance>) -> String {
     let places = &unit.places;
     let at = instance.map_or(String::new(), |instance| iteration_text(unit, instance));
     match &demand.subject {
@@ -150,7 +155,7 @@ fn bounds_text(unit: &SymbolicUnit<'_>, of: &BoundedSubscript) -> String {
 /// A term in the iterations of an instance.
 fn in_iteration(unit: &SymbolicUnit<'_>, term: &Term, instance: Option<&Instance>) -> Term {
     let Some(instance) = instance else { return term.clone() };
-    let replace = |place: Place| {
+    let replace = |place: SymbolicVariable| {
         instance.iterations.iter().find_map(|iteration| {
             let at = unit.regions[iteration.region].counters.iter().position(|counter| counter.place == place)?;
             iteration.value(&unit.regions, at)
@@ -172,7 +177,7 @@ fn iteration_text(unit: &SymbolicUnit<'_>, instance: &Instance) -> String {
 }
 
 /// Where the loops begin and end whose iteration fails.
-fn iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, demand: &Demand, finding: &mut Finding) {
+fn iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, demand: &Obligation, finding: &mut Finding) {
     for iteration in &instance.iterations {
         let region = &unit.regions[iteration.region];
         let Some(id) = region.of_loop.filter(|_| iteration.shift == 0) else { continue };
@@ -195,11 +200,11 @@ fn iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, demand: &Demand
 fn hint(
     unit: &SymbolicUnit<'_>,
     of: &BoundedSubscript,
-    counter: &crate::analysis::obligations::Counter,
+    counter: &crate::engines::forward::Counter,
     is_last: bool,
     instance: &Instance,
 ) -> Option<String> {
-    let slope = of.value.coefficient(&crate::symbolic::Atom::Place(counter.place));
+    let slope = of.value.coefficient(&crate::symbolic::Atom::SymbolicVariable(counter.place));
     if slope.abs() != 1 || counter.value != crate::symbolic::place_term(counter.place) {
         return None;
     }
@@ -218,7 +223,7 @@ fn hint(
     Some(format!("{word} {better} it stays within the bounds; with the {side} bound {wider} it would, too"))
 }
 
-fn contradiction(unit: &SymbolicUnit<'_>, judged: &Judged, with_earlier: bool) -> Finding {
+fn contradiction(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, with_earlier: bool) -> Finding {
     let message = match with_earlier {
         true => "What this statement demands of sizes contradicts what statements before it demand",
         false => "What this statement demands of sizes can't all be",
@@ -232,7 +237,7 @@ fn contradiction(unit: &SymbolicUnit<'_>, judged: &Judged, with_earlier: bool) -
 }
 
 /// What is demanded, as a clause.
-pub fn demand_text(unit: &SymbolicUnit<'_>, demand: &Demand) -> String {
+pub fn demand_text(unit: &SymbolicUnit<'_>, demand: &Obligation) -> String {
     let places = &unit.places;
     match &demand.subject {
         Subject::Subscript(of) => {
@@ -249,7 +254,7 @@ pub fn demand_text(unit: &SymbolicUnit<'_>, demand: &Demand) -> String {
     }
 }
 
-fn only_if(unit: &SymbolicUnit<'_>, judged: &Judged, equality: &Equality) -> Finding {
+fn only_if(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equality) -> Finding {
     let places = &unit.places;
     let Equality { array, left, right, slack } = equality;
     let of_callee = is_of_callee(judged, &rules::CALL_BREAKS_ASSUMPTION);
@@ -285,9 +290,9 @@ fn only_if(unit: &SymbolicUnit<'_>, judged: &Judged, equality: &Equality) -> Fin
     finding
 }
 
-fn may_fail(unit: &SymbolicUnit<'_>, judged: &Judged, number: usize, model: &Model) -> Finding {
+fn may_fail(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, number: usize, model: &Model) -> Finding {
     let demand = &judged.demands[number];
-    let value = |place: Place| model.get(&place).copied().unwrap_or(0);
+    let value = |place: SymbolicVariable| model.get(&place).copied().unwrap_or(0);
     let mut values: Vec<String> = Vec::new();
     let mut places = Vec::new();
     judged.reached.places(&mut places);
@@ -295,7 +300,7 @@ fn may_fail(unit: &SymbolicUnit<'_>, judged: &Judged, number: usize, model: &Mod
     demand.condition.places(&mut places);
     places.sort_unstable();
     places.dedup();
-    let truths: Vec<Place> = crate::analysis::obligations::truths(&judged.reached);
+    let truths: Vec<SymbolicVariable> = crate::engines::forward::truths(&judged.reached);
     for place in places.into_iter().filter(|place| !truths.contains(place)) {
         values.push(format!("{} = {}", unit.places.info(place).text, value(place)));
     }

@@ -28,7 +28,7 @@ pub use analysis::{Survey, SurveyOptions};
 pub use class::{Action, Bound, Category, Contiguity, LeftClass, Position, Relation, Reuse, RightClass};
 pub use counts::{Counts, Histogram, Study};
 pub use outcome::{SpecificationClass, SpecificationOutcome};
-pub use pattern::{MOST_POINTS, OffsetVector, points};
+pub use pattern::{MAX_POINTS, OffsetVector, points};
 pub use size::Sizes;
 
 use super::stencil::computations::{FormedComputation, Reason};

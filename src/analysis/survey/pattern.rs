@@ -10,7 +10,7 @@ use super::class::{Contiguity, Position};
 pub type OffsetVector = Vec<Option<i64>>;
 
 /// Patterns of more points than this are described by their number of dimensions only.
-pub const MOST_POINTS: usize = 125;
+pub const MAX_POINTS: usize = 125;
 
 /// Whether the points hang together by steps of one in one dimension. The origin may serve as a stepping stone, whether
 /// it is read or not: `a(i-1) + a(i+1)` is what `centered(…, nonpointed)` denotes.
@@ -57,9 +57,9 @@ pub fn position(points: &BTreeSet<OffsetVector>) -> Position {
 
 /// The canonical text of a pattern: `(-1,0) (0,*) (1,0)`.
 pub fn text(points: &BTreeSet<OffsetVector>) -> String {
-    if points.len() > MOST_POINTS {
+    if points.len() > MAX_POINTS {
         let rank = points.first().map_or(0, Vec::len);
-        return format!("more than {MOST_POINTS} points in {rank}D");
+        return format!("more than {MAX_POINTS} points in {rank}D");
     }
     let component = |component: &Option<i64>| component.map_or("*".to_owned(), |offset| offset.to_string());
     let one = |point: &OffsetVector| format!("({})", point.iter().map(component).collect::<Vec<_>>().join(","));

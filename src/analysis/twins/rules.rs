@@ -18,7 +18,7 @@ that the statement already reads, or differ from two twins that agree.
 
 **Why it matters.** The statement for y is usually copied from the one for x. An offset that is not changed reads a
 valid neighbour, so the program runs, but the scheme is no longer symmetric or consistent.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine face_fluxes(n, h, wet, fx, fy)
   integer :: n, i, j
@@ -32,7 +32,7 @@ subroutine face_fluxes(n, h, wet, fx, fy)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine face_fluxes(n, h, wet, fx, fy)
   integer :: n, i, j
@@ -61,7 +61,7 @@ A name that several twins share is taken to be shared on purpose.
 
 **Why it matters.** The copy computes one field partly from another. The two fields usually have the same units and
 similar values, so the result looks plausible.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine wind_stress(n, drag, u_air, v_air, u_sea, v_sea, tau_u, tau_v)
   integer :: n
@@ -71,7 +71,7 @@ subroutine wind_stress(n, drag, u_air, v_air, u_sea, v_sea, tau_u, tau_v)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine wind_stress(n, drag, u_air, v_air, u_sea, v_sea, tau_u, tau_v)
   integer :: n
@@ -96,7 +96,7 @@ warning if there are at least three such pairs, and a note if there are two.
 
 **Why it matters.** On a staggered grid, the arrays for each direction have one more point along their own axis. With
 the bounds of the other direction, one row of faces is missing and one column is outside the domain.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine create(m, n, u, v, u_old, v_old, u_new, v_new, u_mean, v_mean)
   integer :: m, n
@@ -108,7 +108,7 @@ subroutine create(m, n, u, v, u_old, v_old, u_new, v_new, u_mean, v_mean)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine create(m, n, u, v, u_old, v_old, u_new, v_new, u_mean, v_mean)
   integer :: m, n
@@ -135,7 +135,7 @@ that breaks a pattern which at least three of its siblings follow.
 
 **Why it matters.** Such lists are written by copying a line and editing it. A missed edit adds to the wrong sum or
 reads the wrong slot, and is easy to overlook among the correct lines.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine add_sample(total, sample, rate)
   real :: total(4), sample(4), rate
@@ -146,7 +146,7 @@ subroutine add_sample(total, sample, rate)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine add_sample(total, sample, rate)
   real :: total(4), sample(4), rate

@@ -14,11 +14,11 @@ use crate::diagnostics::{Entry, Finding, Location, Mark, Report, Severity};
 use crate::source::{LineColumn, SourceText, SourceTexts};
 
 /// Lines shown of a statement that goes over many.
-const LONGEST_EXCERPT: u32 = 6;
+const MAX_EXCERPT_LENGTH: u32 = 6;
 /// Lines around a place that the renderer may show with it, where another place is near.
 const CONTEXT: u32 = 3;
 /// Characters shown of a line: no line of a program that people read is longer, and generated ones go over megabytes.
-const LONGEST_LINE: usize = 400;
+const MAX_LINE_LENGTH: usize = 400;
 
 /// The report on one file: its findings with these numbers, then its entries. Codes are links to this address, if there
 /// is one, with `{code}` in place of the code.
@@ -140,7 +140,7 @@ fn excerpts(texts: &SourceTexts, finding: &Finding) -> Vec<Excerpt> {
 fn excerpt(source: &SourceText, places: &[&Mark]) -> Option<Excerpt> {
     let last_of = |place: &Mark| {
         let Location { start, end, .. } = &place.location;
-        end.line.max(start.line).min(start.line + LONGEST_EXCERPT - 1)
+        end.line.max(start.line).min(start.line + MAX_EXCERPT_LENGTH - 1)
     };
     let first_line = places.iter().map(|place| place.location.start.line).min()?;
     let last_line = places.iter().map(|place| last_of(place)).max()?.min(source.line_count().max(first_line));
@@ -177,8 +177,8 @@ fn excerpt(source: &SourceText, places: &[&Mark]) -> Option<Excerpt> {
 
 fn shortened(line: &[u8]) -> Cow<'_, str> {
     match String::from_utf8_lossy(line) {
-        line if line.len() <= LONGEST_LINE => line,
-        line => Cow::Owned(line.chars().take(LONGEST_LINE).collect()),
+        line if line.len() <= MAX_LINE_LENGTH => line,
+        line => Cow::Owned(line.chars().take(MAX_LINE_LENGTH).collect()),
     }
 }
 
@@ -214,7 +214,7 @@ fn render_entry<E: Entry>(texts: &SourceTexts, entry: &E, palette: &Palette) -> 
 fn source_lines(texts: &SourceTexts, location: &Location) -> Vec<(String, String)> {
     let Some(source) = texts.of_path(&location.path) else { return Vec::new() };
     let last = location.end.line.min(source.line_count());
-    let shown_last = last.min(location.start.line + LONGEST_EXCERPT - 1);
+    let shown_last = last.min(location.start.line + MAX_EXCERPT_LENGTH - 1);
     let mut lines: Vec<(String, String)> = (location.start.line..=shown_last)
         .map(|number| (number.to_string(), shortened(source.line(number)).replace('\t', "        ")))
         .collect();

@@ -27,7 +27,7 @@ use crate::diagnostics::fingerprint::{Fingerprints, fnv1a};
 use crate::diagnostics::{Entry, Finding, Levels, Registry, Report, Rule, Severity, paths};
 
 /// Lines at the end of a report about causes that many files have in common.
-const MOST_CAUSES: usize = 10;
+const MAX_CAUSES: usize = 10;
 
 /// The formats of findings.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -119,10 +119,10 @@ impl Causes {
         if !again.is_empty() {
             text.push_str("Told once, but found in more places (--format concise tells each):\n");
         }
-        for (count, message) in again.iter().take(MOST_CAUSES) {
+        for (count, message) in again.iter().take(MAX_CAUSES) {
             let _ = writeln!(text, "{count:8}  {}", printable(message));
         }
-        if let Some(more @ [_, ..]) = again.get(MOST_CAUSES..) {
+        if let Some(more @ [_, ..]) = again.get(MAX_CAUSES..) {
             let places: usize = more.iter().map(|(count, _)| count).sum();
             let _ = writeln!(text, "{places:8}  {} more such messages", more.len());
         }

@@ -6,7 +6,7 @@ use std::path::Path;
 use crate::source::LineColumn;
 
 /// Characters of source quoted within a sentence.
-const LONGEST_QUOTATION: usize = 40;
+const MAX_QUOTATION_LENGTH: usize = 40;
 
 /// `path:line:column`, as everybody writes it.
 pub fn place(path: &Path, at: LineColumn) -> String {
@@ -22,7 +22,7 @@ pub fn path(path: &Path) -> String {
 /// Source in quotes, if it is short enough to be read in passing.
 pub fn quoted(source: &[u8]) -> Option<String> {
     let text = String::from_utf8_lossy(source);
-    let fits = !text.is_empty() && text.chars().count() <= LONGEST_QUOTATION && !text.contains(['\n', '\r']);
+    let fits = !text.is_empty() && text.chars().count() <= MAX_QUOTATION_LENGTH && !text.contains(['\n', '\r']);
     fits.then(|| format!("'{}'", printable(&text)))
 }
 

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use super::linear::Problem;
-use crate::symbolic::{Condition, Place};
+use crate::symbolic::{Condition, SymbolicVariable};
 
 /// Values of places; those that are not there may have any.
-pub type Model = BTreeMap<Place, i64>;
+pub type Model = BTreeMap<SymbolicVariable, i64>;
 
 /// Whether a condition can hold.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -21,7 +21,7 @@ pub enum Satisfiable {
 
 /// The model that values of a problem's variables are, if the condition holds with it.
 pub fn model(problem: &Problem, condition: &Condition, values: &[i64]) -> Option<Model> {
-    let value = |place: Place| problem.variable_of(place).map_or(0, |variable| values[variable as usize]);
+    let value = |place: SymbolicVariable| problem.variable_of(place).map_or(0, |variable| values[variable as usize]);
     let holds = condition.conjuncts().iter().all(|part| part.holds(&value) == Some(true));
     holds.then(|| problem.places().map(|(place, variable)| (place, values[variable as usize])).collect())
 }

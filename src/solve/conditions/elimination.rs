@@ -9,7 +9,7 @@ use crate::limits;
 use crate::symbolic::gcd;
 
 /// Rows of one conjunction.
-const MOST_ROWS: usize = 120;
+const MAX_ROWS: usize = 120;
 
 /// What is known of rows when all variables are eliminated.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -62,7 +62,7 @@ pub fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: 
                 }
             }
         }
-        if limits::exceeds!(sums.len(), MOST_ROWS) {
+        if limits::exceeds!(sums.len(), MAX_ROWS) {
             return Eliminated::Unclear;
         }
         steps.push(EliminationStep::Bounded(variable, with));

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use rustc_hash::FxHashMap;
 
 use crate::limits;
-use crate::symbolic::{Affine, Applied, Atom, Condition, Operation, Place, Relation, Term};
+use crate::symbolic::{Affine, Applied, Atom, Condition, Operation, Relation, SymbolicVariable, Term};
 
 /// A variable of a problem.
 pub type Variable = u32;
@@ -46,7 +46,7 @@ pub struct Problem {
     variables: FxHashMap<Atom, Variable>,
     /// Variables for the truth values that places stand for: 0 or 1. In order, so that the same is made of conditions
     /// that differ in the numbers of places only.
-    truths: BTreeMap<Place, Variable>,
+    truths: BTreeMap<SymbolicVariable, Variable>,
     count: Variable,
     products: usize,
     /// Operations of which less is said than holds.
@@ -62,7 +62,7 @@ struct Inexact {
 }
 
 /// Products of which something is said: each brings choices with it.
-const MOST_PRODUCTS: usize = 3;
+const MAX_PRODUCTS: usize = 3;
 
 impl Problem {
     /// The problem of a condition; `None` on overflow.
@@ -87,17 +87,17 @@ impl Problem {
     }
 
     /// The variable of a place, that of the number if it stands for a truth value, too.
-    pub fn variable_of(&self, place: Place) -> Option<Variable> {
-        self.variables.get(&Atom::Place(place)).or_else(|| self.truths.get(&place)).copied()
+    pub fn variable_of(&self, place: SymbolicVariable) -> Option<Variable> {
+        self.variables.get(&Atom::SymbolicVariable(place)).or_else(|| self.truths.get(&place)).copied()
     }
 
     /// The places with their variables.
-    pub fn places(&self) -> impl Iterator<Item = (Place, Variable)> + '_ {
+    pub fn places(&self) -> impl Iterator<Item = (SymbolicVariable, Variable)> + '_ {
         let numbers = self.variables.iter().filter_map(|(atom, &variable)| match atom {
-            Atom::Place(place) => Some((*place, variable)),
+            Atom::SymbolicVariable(place) => Some((*place, variable)),
             Atom::Applied(_) => None,
         });
-        let is_number = |place: &Place| self.variables.contains_key(&Atom::Place(*place));
+        let is_number = |place: &SymbolicVariable| self.variables.contains_key(&Atom::SymbolicVariable(*place));
         let truths = self.truths.iter().filter(move |(place, _)| !is_number(place));
         numbers.chain(truths.map(|(&place, &variable)| (place, variable)))
     }
@@ -145,7 +145,7 @@ impl Problem {
     /// A place that stands for a number, too, is true where that is not 0.
     fn link_truths(&mut self) -> Option<()> {
         for (&place, &truth) in &self.truths {
-            let Some(&number) = self.variables.get(&Atom::Place(place)) else { continue };
+            let Some(&number) = self.variables.get(&Atom::SymbolicVariable(place)) else { continue };
             let (truth, number) = (Row::atom(truth), Row::atom(number));
             let yes = LinearFormula::All(vec![at_least(&truth, 1)?, not_zero(&number)?]);
             let no = LinearFormula::All(vec![at_most(&truth, 0)?, LinearFormula::Zero(number)]);
@@ -189,7 +189,7 @@ impl Problem {
     }
 
     /// The truth value that a place stands for.
-    fn truth(&mut self, place: Place) -> Option<Row> {
+    fn truth(&mut self, place: SymbolicVariable) -> Option<Row> {
         if let Some(&known) = self.truths.get(&place) {
             return Some(Row::atom(known));
         }
@@ -237,7 +237,7 @@ impl Problem {
             (Operation::Quotient, [left, right]) => quotient(&result, left, right)?,
             (Operation::Remainder, [left, right]) => self.remainder(&result, left, right)?,
             (Operation::Modulo, [left, right]) => self.modulo(&result, left, right)?,
-            (Operation::Product, [left, right]) if !limits::reached!(MOST_PRODUCTS, self.products >= MOST_PRODUCTS) => {
+            (Operation::Product, [left, right]) if !limits::reached!(MAX_PRODUCTS, self.products >= MAX_PRODUCTS) => {
                 self.products += 1;
                 product(&result, left, right)?
             }

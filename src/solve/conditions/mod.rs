@@ -39,7 +39,7 @@ pub use answer::{Model, Satisfiable};
 pub use shared::SharedAnswers;
 
 /// Answers remembered at most by one solver.
-const MOST_REMEMBERED: usize = 1 << 16;
+const MAX_REMEMBERED: usize = 1 << 16;
 
 /// A solver of conditions with a memory.
 #[derive(Debug)]
@@ -58,13 +58,13 @@ pub struct ConditionSolver {
 }
 
 /// The work of one solver: some tenths of a second at most.
-const MOST_WORK: u32 = 4_000;
+const MAX_WORK: u32 = 4_000;
 
 /// What a question to Z3 counts for.
 const WORK_OF_Z3: u32 = 50;
 
 /// Z3 is asked of no more variables than these: it decides what is hard for its numbers, not for its length.
-const MOST_VARIABLES_FOR_Z3: usize = 16;
+const MAX_VARIABLES_FOR_Z3: usize = 16;
 
 impl ConditionSolver {
     /// A solver that nothing was asked yet, and that knows what others have answered.
@@ -76,7 +76,7 @@ impl ConditionSolver {
             answered: FxHashMap::default(),
             counterexample: Valuation::default(),
             example: Valuation::default(),
-            left: MOST_WORK,
+            left: MAX_WORK,
         }
     }
 
@@ -89,7 +89,7 @@ impl ConditionSolver {
             return known.clone();
         }
         let answer = self.decide(condition, Effort::FindSmall);
-        if self.known.len() >= MOST_REMEMBERED {
+        if self.known.len() >= MAX_REMEMBERED {
             self.known.clear();
         }
         self.known.insert(condition.clone(), answer.clone());
@@ -136,7 +136,7 @@ impl ConditionSolver {
             Satisfiable::No => Some(false),
             Satisfiable::Unknown => None,
         };
-        if self.answered.len() >= MOST_REMEMBERED {
+        if self.answered.len() >= MAX_REMEMBERED {
             self.answered.clear();
         }
         self.answered.insert(condition, (can_hold, effort));
@@ -163,7 +163,7 @@ impl ConditionSolver {
         });
         self.left = self.left.saturating_sub(work);
         if self.left == 0 {
-            limits::report!(MOST_WORK);
+            limits::report!(MAX_WORK);
         }
         answer
     }
@@ -173,7 +173,7 @@ impl ConditionSolver {
 fn decided(condition: &Condition, effort: Effort, procedure: DecisionProcedure) -> (Satisfiable, u32) {
     let Some(problem) = Problem::new(condition) else { return (Satisfiable::Unknown, 0) };
     let Decided { answer: native, is_relaxed, work } = native::decide(&problem, condition, effort);
-    let is_open = native == Satisfiable::Unknown && !is_relaxed && problem.variable_count() <= MOST_VARIABLES_FOR_Z3;
+    let is_open = native == Satisfiable::Unknown && !is_relaxed && problem.variable_count() <= MAX_VARIABLES_FOR_Z3;
     match procedure {
         DecisionProcedure::Z3 if is_open => (z3::decide(&problem, condition), work + WORK_OF_Z3),
         DecisionProcedure::Native | DecisionProcedure::Z3 => (native, work),

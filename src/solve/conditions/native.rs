@@ -10,7 +10,7 @@ use crate::limits;
 use crate::symbolic::Condition;
 
 /// Conjunctions looked at for one question.
-const MOST_CASES: u32 = 100;
+const MAX_CASES: u32 = 100;
 
 /// Conjunctions looked at where only a *no* counts: what never holds mostly shows soon.
 const FEWEST_CASES: u32 = 10;
@@ -33,9 +33,9 @@ pub fn decide(problem: &Problem, condition: &Condition, effort: Effort) -> Decid
     let most_cases = match effort {
         Effort::Refute => {
             let variables = problem.variable_count().max(1);
-            u32::try_from(WORK_FOR_NO / (variables * variables)).unwrap_or(MOST_CASES).clamp(FEWEST_CASES, MOST_CASES)
+            u32::try_from(WORK_FOR_NO / (variables * variables)).unwrap_or(MAX_CASES).clamp(FEWEST_CASES, MAX_CASES)
         }
-        Effort::Decide | Effort::FindSmall => MOST_CASES,
+        Effort::Decide | Effort::FindSmall => MAX_CASES,
     };
     let preference = if effort == Effort::FindSmall { Preference::Small } else { Preference::Different };
     let mut search = ModelSearch::new(problem, condition, preference, most_cases);

@@ -3,13 +3,13 @@
 //! breaks fewest others.
 
 use super::answer::{Preference, preferred};
-use crate::symbolic::{Atom, Condition, Place, Relation, Term, places_of, value_of};
+use crate::symbolic::{Atom, Condition, Relation, SymbolicVariable, Term, places_of, value_of};
 
 /// Changes that are tried for one step.
-const MOST_CHANGES: usize = 12;
+const MAX_CHANGES: usize = 12;
 
 /// Steps for one condition, in addition to one for each part that is broken at first.
-const MOST_STEPS: usize = 12;
+const MAX_STEPS: usize = 12;
 
 /// Steps in which a place keeps the value that it was given.
 const KEPT: usize = 2;
@@ -20,12 +20,12 @@ pub struct Valuation(Vec<i64>);
 
 impl Valuation {
     /// The value of a place; those that were given none have some that differ.
-    pub fn value(&self, place: Place) -> i64 {
+    pub fn value(&self, place: SymbolicVariable) -> i64 {
         self.0.get(place.0 as usize).copied().unwrap_or_else(|| preferred(place.0, Preference::Different))
     }
 
     /// Gives a place a value, and gives back the one that it had.
-    pub fn replace(&mut self, place: Place, value: i64) -> i64 {
+    pub fn replace(&mut self, place: SymbolicVariable, value: i64) -> i64 {
         while self.0.len() <= place.0 as usize {
             self.0.push(preferred(self.0.len() as u32, Preference::Different));
         }
@@ -50,10 +50,10 @@ impl Valuation {
     }
 
     /// Mends one part after another; notes each place that is changed, with the value that it had.
-    fn search(&mut self, parts: &[&Condition], before: &mut Vec<(Place, i64)>) -> Option<()> {
+    fn search(&mut self, parts: &[&Condition], before: &mut Vec<(SymbolicVariable, i64)>) -> Option<()> {
         let mut broken: Vec<&Condition> = parts.iter().copied().filter(|part| !self.holds(part)).collect();
         let (mut changes, mut tried, mut fewest) = (Vec::new(), Vec::new(), Vec::new());
-        let most_steps = MOST_STEPS + broken.len();
+        let most_steps = MAX_STEPS + broken.len();
         while !broken.is_empty() {
             if before.len() >= most_steps {
                 return None;
@@ -65,7 +65,7 @@ impl Valuation {
             changes.sort_unstable_by(|one, other| other.cmp(one));
             changes.dedup();
             let mut best = None;
-            for &(place, value) in changes.iter().take(MOST_CHANGES) {
+            for &(place, value) in changes.iter().take(MAX_CHANGES) {
                 let old = self.replace(place, value);
                 let limit = if best.is_some() { fewest.len() } else { usize::MAX };
                 let still = broken.iter().filter(|part| !part.mentions(place));
@@ -89,7 +89,7 @@ impl Valuation {
     }
 
     /// Values of places with which a condition may hold.
-    fn changes(&self, condition: &Condition, found: &mut Vec<(Place, i64)>) {
+    fn changes(&self, condition: &Condition, found: &mut Vec<(SymbolicVariable, i64)>) {
         match condition {
             Condition::True | Condition::False => {}
             Condition::Logical(place, value) => found.push((*place, i64::from(*value))),
@@ -106,10 +106,10 @@ impl Valuation {
     }
 
     /// The same of a term that has this value.
-    fn changes_of_term(&self, relation: Relation, term: &Term, value: i64, found: &mut Vec<(Place, i64)>) {
+    fn changes_of_term(&self, relation: Relation, term: &Term, value: i64, found: &mut Vec<(SymbolicVariable, i64)>) {
         for (atom, factor) in term.terms() {
             match atom {
-                Atom::Place(place) => {
+                Atom::SymbolicVariable(place) => {
                     let by = change_of(relation, value, factor);
                     let new = by.filter(|by| *by != 0).and_then(|by| self.value(*place).checked_add(by));
                     found.extend(new.map(|new| (*place, new)));

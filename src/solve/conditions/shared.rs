@@ -9,10 +9,10 @@ use twox_hash::XxHash3_128;
 
 use super::answer::{Effort, Satisfiable};
 use crate::solve::DecisionProcedure;
-use crate::symbolic::{Atom, Condition, Place, Term};
+use crate::symbolic::{Atom, Condition, SymbolicVariable, Term};
 
 /// Answers kept at most.
-const MOST_KEPT: usize = 1 << 16;
+const MAX_KEPT: usize = 1 << 16;
 
 /// Conditions with fewer comparisons are decided sooner than looked up.
 const SMALLEST: usize = 12;
@@ -44,7 +44,7 @@ pub struct AnswerKey {
     /// probability that is no greater than that of a failure of the machine meanwhile.
     key: u128,
     /// Its places in order.
-    places: Vec<Place>,
+    places: Vec<SymbolicVariable>,
 }
 
 impl AnswerKey {
@@ -92,7 +92,7 @@ impl SharedAnswers {
             Satisfiable::Unknown => KeptAnswer::Unknown,
         };
         let mut kept = self.lock();
-        if kept.len() < MOST_KEPT {
+        if kept.len() < MAX_KEPT {
             kept.insert(question.key, Kept { answer, work });
         }
     }
@@ -107,7 +107,7 @@ impl SharedAnswers {
 const END: u8 = u8::MAX;
 
 /// Writes a condition with each place as its number among its places.
-fn write_condition(condition: &Condition, places: &[Place], bytes: &mut Vec<u8>) {
+fn write_condition(condition: &Condition, places: &[SymbolicVariable], bytes: &mut Vec<u8>) {
     match condition {
         Condition::True => bytes.push(0),
         Condition::False => bytes.push(1),
@@ -127,12 +127,12 @@ fn write_condition(condition: &Condition, places: &[Place], bytes: &mut Vec<u8>)
     }
 }
 
-fn write_term(term: &Term, places: &[Place], bytes: &mut Vec<u8>) {
+fn write_term(term: &Term, places: &[SymbolicVariable], bytes: &mut Vec<u8>) {
     bytes.push(0);
     bytes.extend(term.constant_term().to_le_bytes());
     for (atom, factor) in term.terms() {
         match atom {
-            Atom::Place(place) => write_place(*place, places, bytes),
+            Atom::SymbolicVariable(place) => write_place(*place, places, bytes),
             Atom::Applied(of) => {
                 bytes.extend([1, of.operation as u8]);
                 of.operands.iter().for_each(|operand| write_term(operand, places, bytes));
@@ -144,7 +144,7 @@ fn write_term(term: &Term, places: &[Place], bytes: &mut Vec<u8>) {
     bytes.push(END);
 }
 
-fn write_place(place: Place, places: &[Place], bytes: &mut Vec<u8>) {
+fn write_place(place: SymbolicVariable, places: &[SymbolicVariable], bytes: &mut Vec<u8>) {
     bytes.push(0);
     bytes.extend((places.partition_point(|other| *other < place) as u32).to_le_bytes());
 }

@@ -4,7 +4,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::symbolic::{
-    Place, Relation, Term, constant, maximum, minimum, modulo, place_term, product, quotient, remainder,
+    Relation, SymbolicVariable, Term, constant, maximum, minimum, modulo, place_term, product, quotient, remainder,
 };
 
 /// How many places random conditions have.
@@ -17,7 +17,7 @@ fn linear() -> impl Strategy<Value = Term> {
     let terms = prop::collection::vec((0..PLACES, -3..4_i64), 0..4);
     (terms, -6..7_i64).prop_map(|(terms, number)| {
         terms.iter().fold(constant(number), |sum, &(place, factor)| {
-            sum.checked_add_multiple(&place_term(Place(place)), factor).expect("small")
+            sum.checked_add_multiple(&place_term(SymbolicVariable(place)), factor).expect("small")
         })
     })
 }
@@ -40,7 +40,7 @@ fn conditions() -> impl Strategy<Value = Condition> {
     let relation = prop_oneof![Just(Relation::NotNegative), Just(Relation::Zero), Just(Relation::NotZero)];
     let leaf = prop_oneof![
         4 => (relation, terms()).prop_map(|(relation, term)| Condition::compare(relation, term)),
-        1 => (PLACES..PLACES + 2, any::<bool>()).prop_map(|(place, value)| Condition::Logical(Place(place), value)),
+        1 => (PLACES..PLACES + 2, any::<bool>()).prop_map(|(place, value)| Condition::Logical(SymbolicVariable(place), value)),
     ];
     leaf.prop_recursive(3, 16, 4, |inner| {
         prop_oneof![
@@ -84,7 +84,7 @@ proptest! {
             match answer {
                 Satisfiable::No => prop_assert!(!expected, "it holds somewhere"),
                 Satisfiable::Model(model) => {
-                    let value = |place: Place| model.get(&place).copied().unwrap_or(0);
+                    let value = |place: SymbolicVariable| model.get(&place).copied().unwrap_or(0);
                     prop_assert_eq!(condition.holds(&value), Some(true));
                 }
                 Satisfiable::Unknown => {}
@@ -96,13 +96,13 @@ proptest! {
 
 /// A condition about other places in the same order.
 fn renumbered(condition: &Condition, by: u32) -> Condition {
-    condition.substitute(&|place| Some(place_term(Place(place.0 * 3 + by)))).expect("small")
+    condition.substitute(&|place| Some(place_term(SymbolicVariable(place.0 * 3 + by)))).expect("small")
 }
 
 proptest! {
     #[test]
     fn answers_are_shared_by_what_differs_in_the_numbers_of_places(parts in prop::collection::vec(conditions(), 8)) {
-        let condition = Condition::all(parts.into_iter().map(|part| Condition::any([part, Condition::Logical(Place(9), true)])));
+        let condition = Condition::all(parts.into_iter().map(|part| Condition::any([part, Condition::Logical(SymbolicVariable(9), true)])));
         let shared = Arc::<SharedAnswers>::default();
         let ask = |shared: &Arc<SharedAnswers>, condition: &Condition| {
             ConditionSolver::new(DecisionProcedure::Native, shared.clone()).satisfiable(condition)
@@ -114,7 +114,7 @@ proptest! {
             prop_assert_eq!(&answer, &ask(&Arc::default(), &other), "as if nothing was known");
             match (&first, &answer) {
                 (Satisfiable::Model(_), Satisfiable::Model(model)) => {
-                    let value = |place: Place| model.get(&place).copied().unwrap_or(0);
+                    let value = |place: SymbolicVariable| model.get(&place).copied().unwrap_or(0);
                     prop_assert_eq!(other.holds(&value), Some(true));
                 }
                 (first, answer) => prop_assert_eq!(first, answer),
@@ -125,20 +125,20 @@ proptest! {
     #[test]
     fn what_is_repaired_holds(condition in conditions(), at in prop::array::uniform5(-4..9_i64)) {
         let mut values = Valuation::default();
-        for (place, value) in (0..).map(Place).zip(at) {
+        for (place, value) in (0..).map(SymbolicVariable).zip(at) {
             values.replace(place, value);
         }
         if values.repair(&condition.conjuncts().iter().collect::<Vec<_>>()) {
             prop_assert_eq!(condition.holds(&|place| values.value(place)), Some(true));
         } else {
-            prop_assert_eq!([0, 1, 2, 3, 4].map(|place| values.value(Place(place))), at);
+            prop_assert_eq!([0, 1, 2, 3, 4].map(|place| values.value(SymbolicVariable(place))), at);
         }
     }
 }
 
 #[test]
 fn what_bounds_ask_is_decided_natively() {
-    let place = |number: u32| place_term(Place(number));
+    let place = |number: u32| place_term(SymbolicVariable(number));
     let (n, m, i) = (place(0), place(1), place(2));
     let at_most = |left: &Term, right: &Term| Condition::at_most(left, right).expect("small");
     let mut solver = ConditionSolver::new(DecisionProcedure::Native, Arc::default());

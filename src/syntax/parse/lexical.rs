@@ -15,23 +15,23 @@ use crate::syntax::ast::names::{Identifier, Name, NameTable};
 pub type Input<'a> = &'a [u8];
 
 /// What a statement parser gives back.
-pub type Parsed<'a, T> = IResult<Input<'a>, T, Trouble>;
+pub type Parsed<'a, T> = IResult<Input<'a>, T, ParserError>;
 
 /// Brackets (and other recursive forms) may nest this deep; deeper statements are not understood.
 pub const NESTING_LIMIT: u32 = 200;
 
 /// Why a parser stopped: the furthest point reached and what was expected there.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Trouble {
+pub struct ParserError {
     /// Bytes of the statement that remained.
     pub remaining: usize,
     /// What would have been right, as in "Expected {expected}".
     pub expected: &'static str,
 }
 
-impl<'a> ParseError<Input<'a>> for Trouble {
+impl<'a> ParseError<Input<'a>> for ParserError {
     fn from_error_kind(input: Input<'a>, _: ErrorKind) -> Self {
-        Trouble { remaining: input.len(), expected: "something else" }
+        ParserError { remaining: input.len(), expected: "something else" }
     }
 
     fn append(_: Input<'a>, _: ErrorKind, other: Self) -> Self {
@@ -46,7 +46,7 @@ impl<'a> ParseError<Input<'a>> for Trouble {
 
 /// A recoverable failure: another alternative may fit.
 pub fn fail<'i, T>(input: Input<'i>, expected: &'static str) -> Parsed<'i, T> {
-    Err(Err::Error(Trouble { remaining: input.len(), expected }))
+    Err(Err::Error(ParserError { remaining: input.len(), expected }))
 }
 
 /// Which statements are parsed.
@@ -191,9 +191,9 @@ impl<'a> ParseContext<'a> {
     }
 
     /// Enters one nesting level, or fails when that is too deep. The next enclosing [`ParseContext::nested`] leaves it.
-    pub fn descend(&self, input: Input<'_>) -> Result<(), Err<Trouble>> {
+    pub fn descend(&self, input: Input<'_>) -> Result<(), Err<ParserError>> {
         if self.depth.get() >= NESTING_LIMIT {
-            return Err(Err::Failure(Trouble { remaining: input.len(), expected: "at most 200 nested brackets" }));
+            return Err(Err::Failure(ParserError { remaining: input.len(), expected: "at most 200 nested brackets" }));
         }
         self.depth.set(self.depth.get() + 1);
         Ok(())

@@ -36,7 +36,7 @@ use super::ast::statement::{Statement, StatementKind};
 use super::ast::tree::{StatementId, Tree};
 
 /// Deeper nesting is not indented further.
-const DEEPEST: usize = 40;
+const MAX_DEPTH: usize = 40;
 
 /// How expressions are written.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -54,7 +54,7 @@ pub fn unparse(tree: &Tree) -> Vec<u8> {
     writer.latin1 = std::str::from_utf8(&tree.source.cooked).is_err();
     writer.out.reserve(tree.source.cooked.len() * 2);
     for (statement, depth) in tree.statements.iter().zip(depths(tree)) {
-        writer.line(statement, depth.min(DEEPEST));
+        writer.line(statement, depth.min(MAX_DEPTH));
     }
     writer.out
 }

@@ -6,7 +6,7 @@
 
 use std::fmt::{self, Write};
 
-use super::{DEEPEST, Style, Writer, depths};
+use super::{MAX_DEPTH, Style, Writer, depths};
 use crate::syntax::ast::statement::StatementKind;
 use crate::syntax::ast::tree::Tree;
 
@@ -16,7 +16,7 @@ pub fn tree_text(tree: &Tree) -> String {
     for ((statement, depth), id) in tree.statements.iter().zip(depths(tree)).zip(0..) {
         let (_, start, _) = tree.source.texts.locate(statement.span);
         let place = format!("{}:{}", start.line, start.column);
-        let indentation = "  ".repeat(depth.min(DEEPEST));
+        let indentation = "  ".repeat(depth.min(MAX_DEPTH));
         let form = form_name(&statement.kind);
         let label = statement.label.map_or(String::new(), |label| format!("{label} "));
         let mut writer = Writer::new(&tree.names, Style::Bracketed);

@@ -7,7 +7,7 @@ use crate::data_random::Random;
 /// The procedures of a program; each may call those before it. Every second one is a function.
 const PROCEDURES: usize = 3;
 /// How deep constructs are nested.
-const DEEPEST: usize = 3;
+const MAX_DEPTH: usize = 3;
 /// The lines of a data file.
 const LINES: usize = 32;
 
@@ -54,13 +54,13 @@ impl Generator<'_> {
     }
 
     fn statement(&mut self, depth: usize) -> String {
-        match self.random.below(if depth < DEEPEST { 16 } else { 11 }) {
+        match self.random.below(if depth < MAX_DEPTH { 16 } else { 11 }) {
             0 | 1 => self.read(),
             2..=4 => self.assignment(),
             5 => format!("if ({}) error stop", self.condition()),
             6 if depth == 0 => self.random.pick(&["rewind 10", "backspace 10"]).to_owned(),
             6 => format!("if ({}) {}", self.condition(), self.jump()),
-            7 | 8 => format!("if ({}) then\n{}\n{}\nend if", self.condition(), self.statement(DEEPEST), self.jump()),
+            7 | 8 => format!("if ({}) then\n{}\n{}\nend if", self.condition(), self.statement(MAX_DEPTH), self.jump()),
             9 | 10 => self.call(),
             _ => self.construct(depth + 1),
         }

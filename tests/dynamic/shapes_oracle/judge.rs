@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::run::Run;
-use super::verdicts::{Demand, Verdicts, Word};
+use super::verdicts::{Obligation, Verdicts, Word};
 
 /// What is counted of statements with one verdict.
 #[derive(Clone, Copy, Default, Debug)]
@@ -82,7 +82,7 @@ fn disagreements(verdicts: &Verdicts, joined: &BTreeSet<usize>, run: &Run) -> Ve
     }
     if let Some((line, said)) = &run.aborted {
         let lines = *line..=line + usize::from(joined.contains(line));
-        let demands: Vec<&Demand> =
+        let demands: Vec<&Obligation> =
             lines.filter_map(|line| verdicts.of.get(&line)).flat_map(|verdict| &verdict.demands).collect();
         let word = verdicts.of.get(line).map(|verdict| verdict.word);
         if !demands.iter().any(|demand| demand.is_open) {

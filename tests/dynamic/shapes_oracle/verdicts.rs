@@ -25,7 +25,7 @@ pub enum Word {
 
 /// A demand of a statement.
 #[derive(Debug)]
-pub struct Demand {
+pub struct Obligation {
     /// What it demands.
     pub text: String,
     /// Whether it does not hold for all values.
@@ -38,10 +38,10 @@ pub struct Verdict {
     pub word: Word,
     /// The demand that fails, if it is one.
     failing: Option<usize>,
-    pub demands: Vec<Demand>,
+    pub demands: Vec<Obligation>,
 }
 
-impl Demand {
+impl Obligation {
     /// The line of a called procedure that demands it.
     fn of_procedure(&self) -> Option<usize> {
         let (_, rest) = self.text.split_once("A021: ")?;
@@ -52,7 +52,7 @@ impl Demand {
 
 impl Verdict {
     /// The demands because of which the statement is certain to fail.
-    fn guilty(&self) -> impl Iterator<Item = &Demand> {
+    fn guilty(&self) -> impl Iterator<Item = &Obligation> {
         let is_certain = matches!(self.word, Word::Fails | Word::Contradicts | Word::OnlyIf);
         let numbered = self.demands.iter().enumerate().filter(move |_| is_certain);
         let is_guilty = |number: usize| self.failing.is_none_or(|failing| failing == number);
@@ -122,7 +122,7 @@ fn of_dump(dump: &str) -> BTreeMap<usize, Verdict> {
             found.insert(line, Verdict { word, failing, demands: Vec::new() });
         } else if let (Some(text), Some(of)) = (text.strip_prefix("  "), found.get_mut(&line)) {
             let is_open = text.ends_with("[open]");
-            of.demands.push(Demand { text: text.to_owned(), is_open });
+            of.demands.push(Obligation { text: text.to_owned(), is_open });
         }
     }
     found

@@ -57,7 +57,7 @@ pub struct DataEdit {
 }
 
 /// How deep groups may be nested.
-const DEEPEST: usize = 32;
+const MAX_DEPTH: usize = 32;
 
 impl FormatSpecification {
     /// The format with this text, brackets included; `None` when it is not understood.
@@ -181,7 +181,7 @@ impl FormatParser<'_> {
     }
 
     fn nested(&mut self, repeat: Option<u32>, depth: usize) -> Option<FormatItem> {
-        if depth >= DEEPEST || !self.accept(b'(') {
+        if depth >= MAX_DEPTH || !self.accept(b'(') {
             return None;
         }
         Some(FormatItem { repeat, edit: EditDescriptor::Group(self.group(depth + 1)?) })

@@ -80,7 +80,7 @@ pub struct FormattedReader {
 }
 
 /// The largest exponent that a field may hold.
-const LARGEST_EXPONENT: i64 = 9999;
+const MAX_EXPONENT: i64 = 9999;
 
 /// What the runtime says of a number in a field.
 type Number<T> = Result<T, NumberFault>;
@@ -490,7 +490,7 @@ impl FormattedReader {
                 _ => return Err(NumberFault::Malformed),
             };
             value = 10 * value + digit;
-            if value > LARGEST_EXPONENT {
+            if value > MAX_EXPONENT {
                 return Err(NumberFault::Malformed);
             }
         }

@@ -7,7 +7,7 @@ use super::scanned::{FaultKind, Field, Loss};
 use crate::analysis::inputs::value::Value;
 
 /// The largest repeat count.
-const MOST_REPEATS: u32 = 200_000_000;
+const MAX_REPEATS: u32 = 200_000_000;
 
 impl ListReader {
     /// The digits and the `*` that were taken are a repeat count.
@@ -15,7 +15,7 @@ impl ListReader {
         let digits = self.token.strip_suffix(b"*").unwrap_or(&self.token);
         let count = std::str::from_utf8(digits).ok().and_then(|digits| digits.parse::<u32>().ok());
         match count {
-            Some(count @ 1..=MOST_REPEATS) => {
+            Some(count @ 1..=MAX_REPEATS) => {
                 self.repeat = count;
                 Ok(())
             }
@@ -232,7 +232,7 @@ impl ListReader {
         while let Some(byte @ b'0'..=b'9') = cursor.peek() {
             self.take(cursor);
             count = 10 * count + u32::from(byte - b'0');
-            if count > MOST_REPEATS {
+            if count > MAX_REPEATS {
                 return Err(ReadEnd::Bad(FaultKind::Repeat));
             }
         }

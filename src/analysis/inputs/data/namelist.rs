@@ -63,7 +63,7 @@ pub struct GroupRead {
 }
 
 /// How far a name is looked for behind a value.
-const LONGEST_NAME: usize = 200;
+const MAX_NAME_LENGTH: usize = 200;
 
 /// Reads a group from the next place at which it stands.
 pub fn read_group(
@@ -491,7 +491,7 @@ impl GroupReader<'_, '_> {
         let is_of_word = |byte: &u8| !is_separator(Some(*byte)) && !matches!(byte, b'=' | b'!');
         while let Some(byte) = self.cursor.ahead(first + text.len()).filter(is_of_word) {
             text.push(byte);
-            if text.len() >= LONGEST_NAME {
+            if text.len() >= MAX_NAME_LENGTH {
                 break;
             }
         }
@@ -508,7 +508,7 @@ impl GroupReader<'_, '_> {
         };
         if may_be_value && matches!(of, DataType::Logical(_)) {
             // The runtime looks for `=` behind one word only.
-            let end = (0..LONGEST_NAME)
+            let end = (0..MAX_NAME_LENGTH)
                 .find(|&at| matches!(self.cursor.ahead(at), Some(b'=')) || is_separator(self.cursor.ahead(at)));
             let next = end.map(|end| self.lines_ahead(end));
             return next.is_some_and(|next| self.cursor.ahead(next) == Some(b'='));
@@ -537,7 +537,7 @@ impl GroupReader<'_, '_> {
     fn is_assigned(&mut self, first: usize) -> bool {
         let mut offset = first;
         let mut depth = 0;
-        while offset < first + LONGEST_NAME {
+        while offset < first + MAX_NAME_LENGTH {
             match self.cursor.ahead(offset) {
                 Some(b'(') => depth += 1,
                 Some(b')') => depth -= 1,

@@ -6,11 +6,11 @@ use super::list::is_separator;
 use crate::analysis::inputs::value::DataType;
 
 /// The most elements that a name stands for.
-const MOST_ELEMENTS: usize = 1 << 22;
+const MAX_ELEMENTS: usize = 1 << 22;
 /// How far a name is looked for.
-const LONGEST_NAME: usize = 200;
+const MAX_NAME_LENGTH: usize = 200;
 /// The most digits of a subscript.
-const MOST_DIGITS: usize = 18;
+const MAX_DIGITS: usize = 18;
 
 /// A variable of a group: a scalar or an array of an intrinsic type.
 #[derive(Clone, PartialEq, Debug)]
@@ -92,7 +92,7 @@ pub(super) fn name_ahead(cursor: &mut Cursor<'_>, from: usize) -> Option<NameAhe
     loop {
         let byte = cursor.ahead(ahead.end)?;
         let is_end = matches!(byte, b'=' | b' ' | b'\t' | b'(' | b'%');
-        if (is_end && ahead.end > from) || ahead.end > from + LONGEST_NAME {
+        if (is_end && ahead.end > from) || ahead.end > from + MAX_NAME_LENGTH {
             return Some(ahead);
         }
         if !is_separator(Some(byte)) {
@@ -264,7 +264,7 @@ fn subscript_number(
         let byte = cursor.next_byte().ok_or(NameFault::End)?;
         let number = || text.parse().ok().map(|value| (value, place));
         match byte {
-            b'0'..=b'9' if text.len() <= MOST_DIGITS => text.push(char::from(byte)),
+            b'0'..=b'9' if text.len() <= MAX_DIGITS => text.push(char::from(byte)),
             b' ' | b'\t' | b'\r' | b'\n' => {
                 let number = number();
                 skip_blanks(cursor);
@@ -326,7 +326,7 @@ fn substring(cursor: &mut Cursor<'_>, variable: usize, length: u32) -> Result<(u
 /// Adds the elements of all variables that a path with subscripts means: structures one after the other, each with its
 /// components in order; the first subscript varies fastest.
 fn expand(variables: &[NamelistVariable], path: &str, given: &[Option<Vec<Triplet>>], targets: &mut NameMeaning) {
-    let mut room = MOST_ELEMENTS;
+    let mut room = MAX_ELEMENTS;
     let mut expansion = NameExpansion { variables, path, given, runs: &mut targets.runs, room: &mut room };
     let root = path.split('%').next().unwrap_or(path);
     expansion.node(root, 0, &mut Vec::new());

@@ -20,7 +20,7 @@ use crate::region::{Component, DecodedIndex, Direction, IntegerSet, Unf};
 use crate::source::Span;
 
 /// References that are marked in one finding.
-const MOST_MARKED: usize = 4;
+const MAX_MARKED: usize = 4;
 
 /// An offset in which code and specification differ.
 #[derive(Serialize, Debug)]
@@ -200,7 +200,7 @@ fn explain_direction(
         guilty.extend(all);
     }
     let number = dimension + 1;
-    for (read, direction) in guilty.iter().take(MOST_MARKED) {
+    for (read, direction) in guilty.iter().take(MAX_MARKED) {
         let label = format!("dimension {number} runs over {}", words_for(*direction));
         mark(input, finding, subscript_span(access, read, dimension), &label, true);
     }
@@ -246,12 +246,12 @@ fn mark_not_allowed(input: CheckInput<'_>, finding: &mut Finding, claim: &Denote
     let sets = ComparedSets::new(&access.reads, &claim.meaning.union);
     let guilty: Vec<(&RelativeRead, &Offsets)> =
         sets.outside().into_iter().map(|at| (&access.reads[at], &sets.spoken[at])).collect();
-    for (read, offsets) in guilty.iter().take(MOST_MARKED) {
+    for (read, offsets) in guilty.iter().take(MAX_MARKED) {
         let label = format!("reads offset {}, which the specification does not allow", notation::offsets(offsets));
         mark(input, finding, read.span, &label, true);
     }
-    if guilty.len() > MOST_MARKED {
-        finding.remark(format!("{} more reads are not allowed", guilty.len() - MOST_MARKED));
+    if guilty.len() > MAX_MARKED {
+        finding.remark(format!("{} more reads are not allowed", guilty.len() - MAX_MARKED));
     }
     // A dimension without an induction variable allows every offset, which is more than a constant in it does.
     let constrains = |offsets: &Offsets| {
@@ -267,8 +267,8 @@ fn mark_not_allowed(input: CheckInput<'_>, finding: &mut Finding, claim: &Denote
 
 /// S012: marks the reads that are the same.
 fn mark_repeated(input: CheckInput<'_>, finding: &mut Finding, access: &ArrayAccess) {
-    for spans in sets::repeated(&access.classified).into_iter().take(MOST_MARKED) {
-        for (number, span) in spans.into_iter().enumerate().take(MOST_MARKED) {
+    for spans in sets::repeated(&access.classified).into_iter().take(MAX_MARKED) {
+        for (number, span) in spans.into_iter().enumerate().take(MAX_MARKED) {
             let label = if number == 0 { "read here" } else { "and read again here" };
             mark(input, finding, span, label, number > 0);
         }

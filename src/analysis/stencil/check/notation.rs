@@ -9,11 +9,11 @@ use crate::source::Span;
 use crate::syntax::Tree;
 
 /// Boxes of a set that are written out.
-const MOST_BOXES: usize = 4;
+const MAX_BOXES: usize = 4;
 
 /// A set of indices: `(-1..1, 0) and (0, -1..1)`; `any` where a dimension is unconstrained.
 pub fn set(union: &Unf<IntegerSet>) -> String {
-    let boxes: Vec<String> = union.schemes().iter().take(MOST_BOXES).map(box_text).collect();
+    let boxes: Vec<String> = union.schemes().iter().take(MAX_BOXES).map(box_text).collect();
     let more = union.schemes().len() - boxes.len();
     match (boxes.len(), more) {
         (0, _) => "none".to_owned(),

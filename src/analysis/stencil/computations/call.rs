@@ -15,7 +15,7 @@ use crate::limits;
 use crate::names::{PartClass, PassedObject, ScopeKind, SymbolId, SymbolKind};
 use crate::source::Span;
 use crate::syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, Reference, StatementId, StatementKind};
-use crate::values::{ArrayKey, Bindings, Evaluator, ExpressionContext, Index, Inside, combined, computed};
+use crate::values::{ArrayKey, Bindings, Evaluator, ExpressionContext, Index, OpaqueDependencies, combined, computed};
 
 /// Statement functions that refer to others, nested deeper than this, are not followed.
 const DEPTH: usize = 16;
@@ -148,7 +148,7 @@ impl Reader<'_, '_> {
             let values = |subscript: &FunctionSubscript| {
                 kind_of(subscript, &scalars).unwrap_or_else(|form| {
                     // The same place each time that the function is referenced.
-                    let inside = Inside { runs_over: true, ..Inside::default() };
+                    let inside = OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() };
                     SubscriptKind::Index(vec![Index::opaque(format!("{name}[{form}]"), inside)])
                 })
             };

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use thin_vec::ThinVec;
 
 use super::alignment::Alignments;
-use super::function::{FunctionReads, Given, SubroutineReads, object_argument, with_object};
+use super::function::{FunctionReads, OutputArgument, SubroutineReads, object_argument, with_object};
 use super::reader::Reader;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
@@ -181,12 +181,12 @@ impl<'a, 't> SubroutineCall<'a, 't> {
             is_argument = true;
             let given = summary.given.get(self.dummy(summary, position, item)?)?;
             match given {
-                Given::Nothing => {}
-                Given::Value(reads) => {
+                OutputArgument::Nothing => {}
+                OutputArgument::Value(reads) => {
                     known.reads.extend(self.reads(reads)?);
                     known.taken.extend(self.taken(summary, reads));
                 }
-                Given::Unknown => return None,
+                OutputArgument::Unknown => return None,
             }
         }
         // It may be a part of a structure that is an argument, or the reverse.

@@ -14,7 +14,7 @@ use crate::flow::canonical;
 use crate::intrinsics::ResultShape;
 use crate::names::SymbolId;
 use crate::syntax::{Argument, Expression, ExpressionKind, ImpliedDo, Section};
-use crate::values::{Bindings, Evaluator, Index, Inside};
+use crate::values::{Bindings, Evaluator, Index, OpaqueDependencies};
 
 /// The axis that a constructor is aligned with, shifted by so much.
 #[derive(Clone, Copy)]
@@ -80,7 +80,8 @@ impl Reader<'_, '_> {
             _ => None,
         };
         // What is not known moves with the left side all the same.
-        let unknown = || axis_index(along.axis, symbol).plus(&Index::opaque("[?]".to_owned(), Inside::default()), 1);
+        let unknown =
+            || axis_index(along.axis, symbol).plus(&Index::opaque("[?]".to_owned(), OpaqueDependencies::default()), 1);
         let Some(counted) = counted.or_else(unknown) else { return };
         let mut bindings: Bindings = self.evaluator.bindings.cloned().unwrap_or_default();
         bindings.insert(symbol, vec![counted]);
@@ -235,7 +236,10 @@ impl Reader<'_, '_> {
 
 /// The index on the left along an axis, for which the variable of an implied DO stands.
 fn axis_index(axis: usize, symbol: SymbolId) -> Index {
-    Index::opaque(format!("[{axis}]"), Inside { variables: [symbol].into(), ..Inside::default() })
+    Index::opaque(
+        format!("[{axis}]"),
+        OpaqueDependencies { variables: [symbol].into(), ..OpaqueDependencies::default() },
+    )
 }
 
 fn single(values: &[Index]) -> Option<Index> {

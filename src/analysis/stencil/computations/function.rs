@@ -53,12 +53,12 @@ pub struct SubroutineReads {
     /// Its dummy arguments in order.
     pub dummies: Vec<FunctionDummy>,
     /// For each of them what it gets.
-    pub given: Vec<Given>,
+    pub given: Vec<OutputArgument>,
 }
 
 /// What a subroutine gives to a dummy argument.
 #[derive(Clone, Debug)]
-pub enum Given {
+pub enum OutputArgument {
     /// Nothing: it is a scalar that keeps its value.
     Nothing,
     /// A scalar value for which this is read.

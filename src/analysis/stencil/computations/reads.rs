@@ -23,7 +23,7 @@ use crate::syntax::{
     Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, ImpliedDo, Part, Reference,
     Section, StatementId, UnaryOperator,
 };
-use crate::values::{ArrayKey, Evaluator, ExpressionContext, Index, Inside};
+use crate::values::{ArrayKey, Evaluator, ExpressionContext, Index, OpaqueDependencies};
 
 /// The references to arrays in an assignment. First what it writes: one array, or none if its left side is a scalar; in
 /// paper mode one for each part with a list. Then what it reads, in its right side and in the subscripts of both sides.
@@ -114,7 +114,10 @@ impl Reader<'_, '_> {
         let mut bindings = self.evaluator.bindings.cloned().unwrap_or_default();
         if let Some(symbol) = context.resolved.symbol_at(context.statement, implied.variable.name) {
             let name = context.tree.names.text(implied.variable.name);
-            let counted = Index::opaque(format!("[{name}]"), Inside { runs_over: true, ..Inside::default() });
+            let counted = Index::opaque(
+                format!("[{name}]"),
+                OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() },
+            );
             bindings.insert(canonical(context.resolved, symbol), vec![counted]);
         }
         let evaluator = Evaluator { bindings: Some(&bindings), ..self.evaluator };
@@ -322,7 +325,7 @@ impl Reader<'_, '_> {
                 subscript.kind = match no_loop {
                     true => SubscriptKind::Index(vec![Index::opaque(
                         format!("{indices:?}@{position:?}"),
-                        Inside::default(),
+                        OpaqueDependencies::default(),
                     )]),
                     false => SubscriptKind::Other(Reason::LoopVaryingIndex),
                 };

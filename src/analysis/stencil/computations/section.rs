@@ -13,7 +13,7 @@ use crate::source::Span;
 use crate::syntax::visit::walk_subexpressions;
 use crate::syntax::{ArgumentValue, Expression, ExpressionKind, Reference, Section, StatementId};
 use crate::values::{
-    Bindings, Bounded, BoundedKey, Evaluator, ExpressionContext, Index, IndexAtom, Inside, LowerBound,
+    Bindings, Bounded, BoundedKey, Evaluator, ExpressionContext, Index, IndexAtom, LowerBound, OpaqueDependencies,
 };
 
 /// Widest section that is taken apart into its elements.
@@ -149,7 +149,7 @@ impl Reader<'_, '_> {
             if unit != Some(values.flow.unit) || values.changes_in_unit(symbol) {
                 let term = format!("{symbol:?}@{unit:?}");
                 then.push(IndexAtom::Opaque(term.clone()));
-                bindings.insert(symbol, vec![Index::opaque(term, Inside::default())]);
+                bindings.insert(symbol, vec![Index::opaque(term, OpaqueDependencies::default())]);
             }
         });
         let evaluator = Evaluator { context, bindings: Some(&bindings), ..self.evaluator };
@@ -233,7 +233,7 @@ impl Reader<'_, '_> {
         let context = self.context();
         let lower = start.lower.as_deref().filter(|_| !start.is_whole);
         let upper = written.and_then(|section| section.upper.as_ref()).map(|upper| self.evaluator.evaluate(upper));
-        let mut inside = Inside { runs_over: true, ..Inside::default() };
+        let mut inside = OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() };
         for bound in lower.into_iter().flatten().chain(upper.iter().flatten()) {
             inside.variables.extend(bound.variables());
             inside.add(&bound.inside);

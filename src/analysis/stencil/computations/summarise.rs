@@ -8,7 +8,7 @@ use rustc_hash::FxHashSet;
 use super::contribution::{Contribution, Root};
 use super::function::{
     FileFunctions, FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads, FunctionSubscript,
-    Functions, Given, Library, SubroutineReads, leading_extents,
+    Functions, Library, OutputArgument, SubroutineReads, leading_extents,
 };
 use super::search::FlowSearch;
 use super::subscript::SubscriptKind;
@@ -98,11 +98,11 @@ impl<'t> Functions<'t> {
         let summary = self.subroutine_summary(unit)?;
         let described = summary.dummies.iter().zip(&summary.given).enumerate().map(|(at, (dummy, given))| {
             let effect = match given {
-                Given::Nothing => ArgumentEffect::of_intent(Some(Intent::In)),
-                Given::Value(reads) if dummy.intent.is_none() => {
+                OutputArgument::Nothing => ArgumentEffect::of_intent(Some(Intent::In)),
+                OutputArgument::Value(reads) if dummy.intent.is_none() => {
                     ArgumentEffect { changes: true, kills: !reads.depends_on.contains(&at), reads: true }
                 }
-                Given::Value(_) | Given::Unknown => ArgumentEffect::of_intent(dummy.intent),
+                OutputArgument::Value(_) | OutputArgument::Unknown => ArgumentEffect::of_intent(dummy.intent),
             };
             (dummy.name.clone(), effect)
         });
@@ -134,10 +134,10 @@ impl<'t> Functions<'t> {
         let mut without_flow = |symbol: Option<SymbolId>| {
             self.given_as_declared(symbol).or_else(|| {
                 let effects = effects.get_or_insert_with(|| self.effects_of(unit));
-                (!effects.changes_anywhere(symbol?)).then_some(Given::Nothing)
+                (!effects.changes_anywhere(symbol?)).then_some(OutputArgument::Nothing)
             })
         };
-        let known: Vec<Option<Given>> = dummies.iter().map(|&(_, symbol)| without_flow(symbol)).collect();
+        let known: Vec<Option<OutputArgument>> = dummies.iter().map(|&(_, symbol)| without_flow(symbol)).collect();
         let given = match effects {
             Some(effects) if known.iter().any(Option::is_none) => self.given(unit, effects, &dummies, known),
             _ => known.into_iter().flatten().collect(),
@@ -146,14 +146,14 @@ impl<'t> Functions<'t> {
     }
 
     /// What a subroutine gives to a dummy argument, if its declaration says that.
-    fn given_as_declared(&self, symbol: Option<SymbolId>) -> Option<Given> {
-        let Some(symbol) = symbol else { return Some(Given::Unknown) };
+    fn given_as_declared(&self, symbol: Option<SymbolId>) -> Option<OutputArgument> {
+        let Some(symbol) = symbol else { return Some(OutputArgument::Unknown) };
         let of = self.procedures.resolved.symbol(symbol);
         let has_other_names = of.is_pointer || of.is_target || of.equivalenced || of.is_volatile;
         if of.shape.is_some() || has_other_names || of.type_.is_none_or(|type_| type_.derived().is_some()) {
-            return Some(Given::Unknown);
+            return Some(OutputArgument::Unknown);
         }
-        (of.intent == Some(Intent::In)).then_some(Given::Nothing)
+        (of.intent == Some(Intent::In)).then_some(OutputArgument::Nothing)
     }
 
     /// What a subroutine with these effects gives to each of its dummy arguments, of some of which it is known.
@@ -162,8 +162,8 @@ impl<'t> Functions<'t> {
         unit: UnitId,
         effects: Effects,
         dummies: &[(Name, Option<SymbolId>)],
-        known: Vec<Option<Given>>,
-    ) -> Vec<Given> {
+        known: Vec<Option<OutputArgument>>,
+    ) -> Vec<OutputArgument> {
         // What an internal procedure gives to the variables of its host is not followed.
         let calls_internal = !effects.calls.is_empty() && self.procedures.has_internal(unit);
         self.inside(unit, effects, |context| {
@@ -175,13 +175,13 @@ impl<'t> Functions<'t> {
                     let roots = returns(context).map(|position| search.returned(position, variable));
                     self.reads_for(unit, context, dummies, roots)
                 });
-                reads.map_or(Given::Unknown, Given::Value)
+                reads.map_or(OutputArgument::Unknown, OutputArgument::Value)
             };
             let all = dummies.iter().zip(known);
             all.map(|(&(_, symbol), known)| match (known, symbol) {
                 (Some(known), _) => known,
                 (None, Some(symbol)) => of_scalar(symbol),
-                (None, None) => Given::Unknown,
+                (None, None) => OutputArgument::Unknown,
             })
             .collect()
         })
@@ -325,8 +325,8 @@ pub fn file_functions(tree: &Tree, resolved: &Resolved, library: &dyn Library) -
         } else if let Some(summary) = functions.subroutine_summary(unit) {
             let mut summary = Arc::unwrap_or_clone(summary);
             for given in &mut summary.given {
-                if matches!(given, Given::Value(reads) if !is_closed(reads)) {
-                    *given = Given::Unknown;
+                if matches!(given, OutputArgument::Value(reads) if !is_closed(reads)) {
+                    *given = OutputArgument::Unknown;
                 }
             }
             found.subroutines.insert(name, Arc::new(summary));

@@ -12,7 +12,7 @@ pub static REGION_DIFFERS: Rule = Rule {
     explanation: "The code reads the array at other offsets than the specification says: an exact one must give the very \
         set, `atMost` may say more, `atLeast` less. A wrong sign or two swapped indices look like this. Either the \
         code or the specification is wrong, and only a person can say which.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -24,7 +24,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -48,7 +48,7 @@ pub static MISSING_READ_ONCE: Rule = Rule {
     explanation: "The region is right and every element is read only once, but the specification lacks `readOnce`. Without \
         it a specification says that some element is read twice. The fix is unsafe, because the code may be at fault: \
         a wrong subscript can make two reads differ that were meant to be the same.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -60,7 +60,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(SPECIFIED_LOOP),
+    good_example: Example::File(SPECIFIED_LOOP),
     fix: Some("Replace the specification by the inferred one"),
     ..Rule::DEFAULT
 };
@@ -72,7 +72,7 @@ pub static REPEATED_READ: Rule = Rule {
     level: Level::Error,
     explanation: "The specification says `readOnce`, and the code reads one element twice. Reads are counted as written, \
         over every statement that flows to this one. A term copied and not adapted looks like this.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -84,7 +84,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(SPECIFIED_LOOP),
+    good_example: Example::File(SPECIFIED_LOOP),
     fix: Some("Replace the specification by the inferred one"),
     ..Rule::DEFAULT
 };
@@ -96,7 +96,7 @@ pub static KIND_DIFFERS: Rule = Rule {
     level: Level::Error,
     explanation: "The specification says `stencil` and the left side has no index that moves with the loop, or it says \
         `access` and the left side has one.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine total(a, s, n)
   integer :: n, i
@@ -108,7 +108,7 @@ subroutine total(a, s, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine total(a, s, n)
   integer :: n, i
@@ -131,7 +131,7 @@ pub static ARRAY_NOT_READ: Rule = Rule {
     level: Level::Error,
     explanation: "The specification names a variable that the computation below it does not read, neither in its own right \
         side nor through the scalars that flow into it. The name may be misspelt, or the statement may have changed.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -143,7 +143,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(SPECIFIED_LOOP),
+    good_example: Example::File(SPECIFIED_LOOP),
     ..Rule::DEFAULT
 };
 
@@ -154,7 +154,7 @@ pub static NOT_SPECIFIABLE: Rule = Rule {
     level: Level::Error,
     explanation: "The array is read in a way that specifications can't describe here, such as `a(2*i)` or `a(idx(i))`; the \
         message says which. A specification that can't be checked must not look like one that holds.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -166,7 +166,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -189,8 +189,8 @@ pub static UNDECIDED: Rule = Rule {
         decided does not count as right. A specification that needs more than a few regions can often be put simpler: \
         `camfort-rs infer --report` shows how.",
     // Nothing that fits on a page makes the solver give up.
-    breaks: Example::Sketch("$ camfort-rs check generated.f90   # hundreds of regions in a dozen dimensions\n"),
-    keeps: Example::Sketch("$ camfort-rs check step.f90\n"),
+    bad_example: Example::Sketch("$ camfort-rs check generated.f90   # hundreds of regions in a dozen dimensions\n"),
+    good_example: Example::Sketch("$ camfort-rs check step.f90\n"),
     ..Rule::DEFAULT
 };
 
@@ -201,7 +201,7 @@ pub static OLD_SPELLING: Rule = Rule {
     level: Level::Warning,
     explanation: "`reflexive` and `irreflexive` are words of an earlier version of the language: they are called `pointed` and \
         `nonpointed` now.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -213,7 +213,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -239,7 +239,7 @@ pub static NOT_CHECKED: Rule = Rule {
         declares a name. Nothing is called wrong then, and nothing right. Name the files with the modules too, or run in \
         their project: modules are looked for below the nearest directory upward that holds `camfort.toml`, `fpm.toml` or \
         `.git`.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(g, b, n)
   use elsewhere, only: grid
@@ -253,7 +253,7 @@ subroutine step(g, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 module elsewhere
   type :: grid
@@ -285,8 +285,8 @@ pub static MISSING_SPECIFICATION: Rule = Rule {
     explanation: "An array computation reads arrays that could have a specification and have none. Reported only if that is \
         asked for, and an error then: `--require all` wants one for every such array, `--require nontrivial` only where it would \
         say more than `pointed`. `camfort-rs infer` writes them.",
-    breaks: Example::File(PLAIN_LOOP),
-    keeps: Example::File(SPECIFIED_LOOP),
+    bad_example: Example::File(PLAIN_LOOP),
+    good_example: Example::File(SPECIFIED_LOOP),
     fix: Some("Insert the inferred specification"),
     is_fix_safe: true,
     commands: &["check", "lint"],
@@ -301,7 +301,7 @@ pub static OVERLONG_SPECIFICATION: Rule = Rule {
     level: Level::Warning,
     explanation: "Written out as a sum of products, the specification has more products than the shortest one that means the \
         same. The shorter one is offered as a fix.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -313,7 +313,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -337,7 +337,7 @@ pub static MISSPELT_SPECIFICATION: Rule = Rule {
     level: Level::Warning,
     explanation: "Behind the marker `=` stands a word that is almost `stencil`, `access` or `region`. It makes an ordinary comment, which \
         nothing is held against.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -349,6 +349,6 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(SPECIFIED_LOOP),
+    good_example: Example::File(SPECIFIED_LOOP),
     ..Rule::DEFAULT
 };

@@ -12,7 +12,7 @@ pub static OTHER_LOOP_VARIABLE: Rule = Rule {
         nothing, which means the order of the left side), or it runs over a variable that the left side has not where \
         `free` is not said, or the reverse. `x(i)` for `x(j)` and `a(j,i)` for `a(i,j)` look like this. Not told with \
         `--paper`.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine scale(x, b, n)
   integer :: n, i, j
@@ -26,7 +26,7 @@ subroutine scale(x, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine scale(x, b, n)
   integer :: n, i, j
@@ -51,7 +51,7 @@ pub static FIXED_INDEX_DIFFERS: Rule = Rule {
     level: Level::Error,
     explanation: "The code reads another fixed index than `fixed(at=…)` says, and with all fixed indices taken for equal \
         there is no difference. An old time level that is read for the new one looks like this.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine drop(x, y, n)
   integer :: n, i
@@ -63,7 +63,7 @@ subroutine drop(x, y, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine drop(x, y, n)
   integer :: n, i
@@ -86,7 +86,7 @@ pub static BOUND_NOT_TIGHT: Rule = Rule {
     level: Level::Warning,
     explanation: "An `atMost` or `atLeast` specification holds, but what the code reads can be said exactly, or by a \
         tighter bound. A bound lets pass what an exact specification catches. Not told with `--paper`.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -98,7 +98,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(SPECIFIED_LOOP),
+    good_example: Example::File(SPECIFIED_LOOP),
     fix: Some("Replace the specification by the inferred one"),
     ..Rule::DEFAULT
 };

@@ -11,7 +11,7 @@ pub static MALFORMED_SPECIFICATION: Rule = Rule {
     explanation: "A comment begins like a specification (`!= stencil`, `!= access`, `!= region`) and breaks the grammar. \
         The finding stands at the exact column and says what could have stood there. A specification that can't be read \
         is not checked, which must never look like a pass.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -23,7 +23,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(SPECIFIED_LOOP),
+    good_example: Example::File(SPECIFIED_LOOP),
     ..Rule::DEFAULT
 };
 
@@ -35,7 +35,7 @@ pub static UNKNOWN_REGION_VARIABLE: Rule = Rule {
     explanation: "A specification names a region variable that is not in scope. A region variable is known from its `region` \
         line to the end of the program unit, contained procedures included, and wherever a module that declares it is \
         used, unless modules that are used declare different ones under that name.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -47,7 +47,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -70,7 +70,7 @@ pub static REGION_VARIABLE_REDEFINED: Rule = Rule {
     level: Level::Error,
     explanation: "A region variable is declared a second time in one scope, or in terms of itself. The first declaration \
         stands. An inner scope may declare a name anew.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -84,7 +84,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -107,7 +107,7 @@ pub static UNUSED_REGION_VARIABLE: Rule = Rule {
     level: Level::Warning,
     explanation: "A region variable is declared and no specification uses it. Those that a module declares are exported with \
         it and may be used elsewhere, so they are never reported.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -120,7 +120,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -143,7 +143,7 @@ pub static INVALID_DIMENSION: Rule = Rule {
     level: Level::Error,
     explanation: "A specification speaks of a dimension that the array doesn't have. Dimensions count from 1, in the order \
         of the subscripts.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -155,7 +155,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(SPECIFIED_LOOP),
+    good_example: Example::File(SPECIFIED_LOOP),
     fix: Some("Replace the specification by the inferred one"),
     ..Rule::DEFAULT
 };
@@ -169,7 +169,7 @@ pub static UNATTACHED_SPECIFICATION: Rule = Rule {
         several (a loop with two assignments that read the array); or a name fits several arrays (`y` where `p%y` and \
         `q%y` are read); or the comment follows code on its line. Put it on a line of its own directly above the \
         assignment, with the whole names of arrays.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -180,7 +180,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(SPECIFIED_LOOP),
+    good_example: Example::File(SPECIFIED_LOOP),
     ..Rule::DEFAULT
 };
 
@@ -191,7 +191,7 @@ pub static DUPLICATE_SPECIFICATION: Rule = Rule {
     level: Level::Warning,
     explanation: "Two specifications above one statement say the same of one array, perhaps in other words. One is enough: \
         `--fix` removes the later.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -204,7 +204,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(SPECIFIED_LOOP),
+    good_example: Example::File(SPECIFIED_LOOP),
     fix: Some("Remove the later specification"),
     is_fix_safe: true,
     ..Rule::DEFAULT
@@ -219,7 +219,7 @@ pub static CONTRADICTORY_SPECIFICATIONS: Rule = Rule {
         bound that is not inside the upper one, `stencil` and `access`, or only one of them says `readOnce`. The later one \
         is not held against the code; `--unsafe-fixes` removes that which the code contradicts, and where it contradicts both, what \
         is inferred takes their place.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -232,7 +232,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(SPECIFIED_LOOP),
+    good_example: Example::File(SPECIFIED_LOOP),
     fix: Some("Remove the specification that the code contradicts"),
     ..Rule::DEFAULT
 };
@@ -245,7 +245,7 @@ pub static INACTIVE_SPECIFICATION: Rule = Rule {
     explanation: "A specification stands in a branch of the preprocessor (`#ifdef`) that is not compiled with the macros given, \
         so nothing is known of the code it speaks of. Check the file once more with the macros that choose that branch \
         (`-D NAME`); if every branch is checked by some run, this rule can be turned off in the configuration.",
-    breaks: Example::File(
+    bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -259,7 +259,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    keeps: Example::File(
+    good_example: Example::File(
         "\
 #define WIDE
 subroutine step(a, b, n)

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 pub const HIGHEST_RANK: usize = 60;
 
 /// More products than any specification that a person can read denotes.
-const MOST_PRODUCTS: usize = 2048;
+const MAX_PRODUCTS: usize = 2048;
 
 /// The meaning of a region expression.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -68,7 +68,7 @@ pub enum DenoteError {
         offset: usize,
     },
     /// Written out, the expression has too many products.
-    #[error("The region is too large: written out it has more than {MOST_PRODUCTS} products")]
+    #[error("The region is too large: written out it has more than {MAX_PRODUCTS} products")]
     TooLarge,
 }
 
@@ -173,11 +173,11 @@ fn intersect(left: &Unf<Interval>, right: &Unf<Interval>) -> Result<Vec<Interval
 
 /// The schemes, if need be without repeated and subsumed ones; an error if even so they are too many.
 fn within_bounds(rank: usize, schemes: Vec<IntervalScheme>) -> Result<Vec<IntervalScheme>, DenoteError> {
-    if schemes.len() <= MOST_PRODUCTS {
+    if schemes.len() <= MAX_PRODUCTS {
         return Ok(schemes);
     }
     let reduced = Unf::new(rank, schemes).drop_subsumed();
-    if reduced.schemes().len() > MOST_PRODUCTS / 2 {
+    if reduced.schemes().len() > MAX_PRODUCTS / 2 {
         return Err(DenoteError::TooLarge);
     }
     Ok(reduced.schemes().to_vec())

@@ -20,7 +20,7 @@ pub use comment::{
 };
 pub use denote::{Denotation, DenoteError, HIGHEST_RANK, Meanings, denote, shorter};
 pub use paper::on_paper;
-pub use parse::{DEEPEST_NESTING, OldSpelling, ParsedSpecification, SyntaxError, parse};
+pub use parse::{MAX_NESTING, OldSpelling, ParsedSpecification, SyntaxError, parse};
 pub use print::specification_text;
 pub use tree::{
     Approximation, ComputationKind, IndexNames, Region, RegionConstant, RegionDeclaration, Specification,

@@ -19,7 +19,7 @@ use nom::{IResult, Parser};
 use std::cell::RefCell;
 
 /// More nested brackets than anyone writes, few enough for any thread's stack.
-pub const DEEPEST_NESTING: usize = 64;
+pub const MAX_NESTING: usize = 64;
 
 /// A specification text that is none.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
@@ -243,8 +243,8 @@ impl SpecificationParser {
     fn factor<'a>(&self, input: Remaining<'a>, place: RegionPlace) -> Parse<'a, Region> {
         let (start, ()) = blanks(input)?;
         if start.first() == Some(&b'(') {
-            if place.depth == DEEPEST_NESTING {
-                return stop(start, &format!("a region with at most {DEEPEST_NESTING} nested brackets"));
+            if place.depth == MAX_NESTING {
+                return stop(start, &format!("a region with at most {MAX_NESTING} nested brackets"));
             }
             let inner = RegionPlace { depth: place.depth + 1, ..place };
             let close = |input| expect(sign(")"), "'+', '*' or ')'", input);

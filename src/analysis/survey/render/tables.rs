@@ -22,11 +22,11 @@ pub const REST_OF_SHAPES: &str = "other shapes";
 /// So many of the most frequent shapes have a row of their own.
 pub const FREQUENT_SHAPES: usize = 20;
 /// Histograms end with all that is as many or more.
-const MOST_SUBSCRIPTS: u32 = 20;
-const MOST_ARRAYS: u32 = 10;
-const LONGEST_FLOW: u32 = 15;
-const MOST_DIMENSIONS: u32 = 15;
-const MOST_OPERATORS: u32 = 10;
+const MAX_SUBSCRIPTS: u32 = 20;
+const MAX_ARRAYS: u32 = 10;
+const MAX_FLOW_LENGTH: u32 = 15;
+const MAX_DIMENSIONS: u32 = 15;
+const MAX_OPERATORS: u32 = 10;
 
 /// All that is printed of the counts of some files.
 #[derive(Clone, Debug, Serialize)]
@@ -355,11 +355,11 @@ fn of_numbers(counts: &Counts) -> [Table; 4] {
             Computations,
             "dimensions",
             &counts.dimensionality,
-            MOST_DIMENSIONS,
+            MAX_DIMENSIONS,
         ),
-        one("subscripts", "References to the array", Computations, "references", &counts.subscripts, MOST_SUBSCRIPTS),
-        one("arrays", "Arrays that flow to an assignment", Assignments, "arrays", &counts.arrays, MOST_ARRAYS),
-        one("flow-lengths", flow_title, Assignments, flow_column, &counts.flow_lengths, LONGEST_FLOW),
+        one("subscripts", "References to the array", Computations, "references", &counts.subscripts, MAX_SUBSCRIPTS),
+        one("arrays", "Arrays that flow to an assignment", Assignments, "arrays", &counts.arrays, MAX_ARRAYS),
+        one("flow-lengths", flow_title, Assignments, flow_column, &counts.flow_lengths, MAX_FLOW_LENGTH),
     ]
 }
 
@@ -425,13 +425,13 @@ fn of_specifications(counts: &Counts) -> [Table; 5] {
             "products",
             "Occurrences of * in a specification",
             &["occurrences"],
-            numbers(classes, MOST_OPERATORS, |one| one.products),
+            numbers(classes, MAX_OPERATORS, |one| one.products),
         ),
         specifications(
             "sums",
             "Occurrences of + in a specification",
             &["occurrences"],
-            numbers(classes, MOST_OPERATORS, |one| one.sums),
+            numbers(classes, MAX_OPERATORS, |one| one.sums),
         ),
     ]
 }

@@ -2,7 +2,7 @@
 
 use crate::source::{SourceForm, Span};
 use crate::syntax::parse::expression::*;
-use crate::syntax::parse::lexical::Trouble;
+use crate::syntax::parse::lexical::ParserError;
 use crate::syntax::print::{Style, expression_text};
 use crate::syntax::testing::with_cooked;
 
@@ -14,7 +14,7 @@ fn understood(text: &str) -> String {
             if rest.is_empty() { tree } else { format!("{tree} then {}", String::from_utf8_lossy(rest)) }
         }
         Err(nom::Err::Error(trouble) | nom::Err::Failure(trouble)) => {
-            let Trouble { remaining, expected } = trouble;
+            let ParserError { remaining, expected } = trouble;
             format!("expected {expected} at {}", text.len() - remaining)
         }
         Err(nom::Err::Incomplete(_)) => "incomplete".to_string(),

@@ -9,7 +9,9 @@ use super::assignment::{assignment, elsewhere, forall, where_statement};
 use super::classify::is_assignment;
 use super::declaration::{declaration_by_macro, specification_statement};
 use super::end::{end_ahead, end_statement};
-use super::lexical::{Input, ParseContext, Parsed, Trouble, blank, end_of_statement, fail, identifier, word_length};
+use super::lexical::{
+    Input, ParseContext, Parsed, ParserError, blank, end_of_statement, fail, identifier, word_length,
+};
 use super::lookahead::{Lookahead, any, bracket, end, end_or_bracket, not_double, number, output_list};
 use super::reference::reference;
 use super::{allocation, control, do_loop, format, image, io, select};
@@ -253,9 +255,9 @@ fn macro_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
 }
 
 /// One sentence that says what was expected and where.
-fn sentence(input: Input<'_>, trouble: Trouble) -> String {
+fn sentence(input: Input<'_>, trouble: ParserError) -> String {
     const SHOWN: usize = 20;
-    let Trouble { remaining, expected } = trouble;
+    let ParserError { remaining, expected } = trouble;
     let rest = &input[input.len() - remaining.min(input.len())..];
     let expected = match expected {
         symbol if !symbol.bytes().any(|byte| byte.is_ascii_alphabetic()) => format!("'{symbol}'"),

@@ -34,9 +34,9 @@ pub use convention::Conventions;
 pub use world::{JudgedGroup, JudgedStatement};
 
 /// Equally likely changes that are reported together.
-const MOST_HINTS: usize = 3;
+const MAX_HINTS: usize = 3;
 /// Reads beyond which no change is tried: the time grows with their square.
-const MOST_READS: usize = 200;
+const MAX_READS: usize = 200;
 
 /// The changes after which one statement conforms.
 pub struct Repairs<'j, 's> {
@@ -65,7 +65,7 @@ impl<'j, 's> Repairs<'j, 's> {
         confirmed: &Confirmed,
     ) -> Self {
         let mut candidates: Vec<(Likelihood, Change)> = Vec::new();
-        let possible = if limits::exceeds!(judged.all_reads().count(), MOST_READS) {
+        let possible = if limits::exceeds!(judged.all_reads().count(), MAX_READS) {
             Vec::new()
         } else {
             changes(input, judged, confirmed)
@@ -100,7 +100,7 @@ impl<'j, 's> Repairs<'j, 's> {
             candidates.extend(most_likely(all.filter(|(_, change)| change.site != ChangeSite::LeftSide)));
         }
         candidates.sort_by_key(|(_, change)| (change.growth(), change.site, change.span));
-        if candidates.len() > MOST_HINTS {
+        if candidates.len() > MAX_HINTS {
             return Vec::new();
         }
         candidates.into_iter().map(|(_, change)| change).collect()

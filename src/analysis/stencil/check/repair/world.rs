@@ -18,7 +18,7 @@ use crate::syntax::StatementId;
 use crate::values::ArrayKey;
 
 /// Reads of one array that are all tried where they run over different variables; of more, only those not allowed.
-const MOST_SUSPECTS: usize = 32;
+const MAX_SUSPECTS: usize = 32;
 
 /// Which array of a computation: one that is read, by its number, or one that is specified and not read, by the number
 /// of its group.
@@ -160,7 +160,7 @@ pub fn suspects(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: Arra
     // Which loop variable is the usual one in a dimension follows from all reads: one slip can put the others outside.
     let axes = |read: &ClassifiedRead| read.coordinates.iter().map(Coordinate::axis).collect::<Vec<_>>();
     let have_same_axes = reads.windows(2).all(|pair| axes(&pair[0]) == axes(&pair[1]));
-    if !have_same_axes && !limits::exceeds!(reads.len(), MOST_SUSPECTS) {
+    if !have_same_axes && !limits::exceeds!(reads.len(), MAX_SUSPECTS) {
         return suspects;
     }
     let mut must_be_among = |spans: &BTreeSet<Span>| suspects.retain(|span| spans.contains(span));

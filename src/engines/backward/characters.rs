@@ -1,0 +1,111 @@
+//! Conditions on the code of one character, as conditions on the character.
+
+use super::build;
+use super::connect::{all, any};
+use super::formula::{Formula, FormulaOperator, Kind, Type};
+use super::relation::RelationalOperator;
+use super::substitute::substitute;
+use crate::limits;
+
+/// So many characters are listed.
+const MAX_LISTED: usize = 8;
+
+/// Larger conditions are left as they are.
+const MAX_SIZE: u32 = 200;
+
+/// The condition with those parts that speak of the code of one character alone written with characters: each is true
+/// of some of them, or false of some, which are listed if they are few. (A function that compares letters whatever
+/// their case reads so as it is meant.)
+pub fn with_characters(condition: &Formula) -> Formula {
+    if !condition.has_code() {
+        return condition.clone();
+    }
+    substitute(condition, &mut |node| {
+        if node.type_() != Type::Logical || node.rank() != 0 || limits::exceeds!(node.size(), MAX_SIZE) {
+            return None;
+        }
+        let character = only_character(node)?;
+        listed(node, &character)
+    })
+}
+
+/// The character that a node gives the code of.
+fn code_of(node: &Formula) -> Option<&Formula> {
+    match node.kind() {
+        Kind::Call(name, arguments) if matches!(&**name, "ichar" | "iachar") => arguments.first(),
+        _ => None,
+    }
+}
+
+/// The one character of which a condition asks the code, if it speaks of nothing else.
+fn only_character(condition: &Formula) -> Option<Formula> {
+    let mut character: Option<Formula> = None;
+    let mut is_only = true;
+    condition.any_node(&mut |node| {
+        if let Some(of) = code_of(node) {
+            is_only &= character.as_ref().is_none_or(|known| known == of);
+            character = Some(of.clone());
+        }
+        false
+    });
+    let is_variable = |of: &Formula| matches!(of.kind(), Kind::Value(_) | Kind::Component(..) | Kind::Element(..));
+    let character = character.filter(|character| is_variable(character) && is_only)?;
+    let rest = substitute(condition, &mut |node| (*node == character).then(|| build::text("")));
+    let has_others = rest.any_node(&mut |node| {
+        matches!(node.kind(), Kind::Value(_) | Kind::Input(_) | Kind::Unknown(_) | Kind::Bound(_))
+    });
+    (!has_others).then_some(character)
+}
+
+/// A condition on one character as the list of those for which it holds, or of those for which it does not.
+fn listed(condition: &Formula, character: &Formula) -> Option<Formula> {
+    let mut holding = Vec::new();
+    let mut failing = Vec::new();
+    for code in 0..=255_u8 {
+        if value(condition, character, code)? != 0 { holding.push(code) } else { failing.push(code) }
+    }
+    let list = |codes: &[u8], relation: RelationalOperator| -> Option<Vec<Formula>> {
+        let is_written = |code: &u8| code.is_ascii_graphic() || *code == b' ';
+        if codes.len() > MAX_LISTED || !codes.iter().all(is_written) {
+            return None;
+        }
+        let text = |code: &u8| build::text(&char::from(*code).to_string());
+        Some(codes.iter().map(|code| build::compare(relation, character.clone(), text(code))).collect())
+    };
+    list(&holding, RelationalOperator::Equal).map(any).or_else(|| list(&failing, RelationalOperator::NotEqual).map(all))
+}
+
+/// The value of an integer or logical expression (1 for true) where a character has a code. It is asked 256 times at
+/// each call, so what comparisons of letters are made of is computed here, without formulas being made.
+fn value(formula: &Formula, character: &Formula, code: u8) -> Option<i64> {
+    let of = |part: &Formula| value(part, character, code);
+    let is_integer = |part: &Formula| matches!(part.type_(), Type::Integer(_));
+    match formula.kind() {
+        Kind::Integer(value) => Some(*value),
+        Kind::Logical(value) => Some(i64::from(*value)),
+        Kind::All(parts) => parts.iter().map(of).find(|value| *value != Some(1)).unwrap_or(Some(1)),
+        Kind::Any(parts) => parts.iter().map(of).find(|value| *value != Some(0)).unwrap_or(Some(0)),
+        Kind::Arithmetic(FormulaOperator::Add, left, right) => of(left)?.checked_add(of(right)?),
+        Kind::Arithmetic(FormulaOperator::Subtract, left, right) => of(left)?.checked_sub(of(right)?),
+        Kind::Compare(comparison, left, right) if is_integer(left) && is_integer(right) => {
+            Some(comparison.holds(Some(of(left)?.cmp(&of(right)?))).into())
+        }
+        Kind::Compare(comparison, left, right)
+            if left == character
+                && let Kind::Text(text) = right.kind()
+                && let [other] = text.as_bytes() =>
+        {
+            Some(comparison.holds(Some(code.cmp(other))).into())
+        }
+        _ if code_of(formula) == Some(character) => Some(code.into()),
+        _ => {
+            let made = substitute(formula, &mut |node| {
+                if code_of(node) == Some(character) {
+                    return Some(build::integer(code.into()));
+                }
+                (node == character).then(|| build::text(&char::from(code.min(0x80)).to_string()))
+            });
+            matches!(made.kind(), Kind::Integer(_) | Kind::Logical(_)).then(|| of(&made))?
+        }
+    }
+}

@@ -1,0 +1,49 @@
+//! Statements that a condition passes unchanged, whatever it is.
+//!
+//! Each check of a chain is described as if the earlier ones had passed. Skipping these in one step keeps a chain of n
+//! checks from taking n² steps.
+
+use oxc_index::IndexVec;
+
+use super::propagate::{BackwardAnalysis, Propagation};
+use crate::flow::FlowPosition;
+use crate::syntax::{StatementKind, declarative};
+
+impl BackwardAnalysis<'_, '_> {
+    /// Returns whether a statement is a declaration without effects, or a one-line IF that does nothing but fail.
+    fn is_inert(&self, position: FlowPosition) -> bool {
+        let id = self.unit.flow.statements[position];
+        let may_end = self.failures.ends.binary_search_by_key(&position, |end| end.position).is_ok();
+        let failing = self.failures.certain.get(&position);
+        match &self.unit.tree.statements[id].kind {
+            _ if may_end => false,
+            StatementKind::If { .. } => failing == Some(&true) && !self.unit.has_changing_functions(id, None),
+            kind @ declarative!() => failing.is_none() && self.unit.touched(position, kind).is_nothing(),
+            _ => false,
+        }
+    }
+
+    /// Returns for each position the last one up to it that is not inert, or else the first of the unit.
+    fn last_active_positions(&self) -> IndexVec<FlowPosition, FlowPosition> {
+        let mut last = FlowPosition::new(0);
+        let advance = |position| {
+            if !self.is_inert(position) {
+                last = position;
+            }
+            last
+        };
+        self.unit.flow.statements.indices().map(advance).collect()
+    }
+}
+
+impl Propagation<'_, '_, '_> {
+    /// Returns the statement to visit after `position` on the way back to `first`, the first one of its block.
+    pub(super) fn previous_statement(&self, position: FlowPosition, first: FlowPosition) -> Option<FlowPosition> {
+        let previous = (position > first).then(|| position - 1)?;
+        let Some((goal, ..)) = self.question.at.as_ref().filter(|_| !self.question.counts_all_ways) else {
+            return Some(previous);
+        };
+        let active = self.of.last_active.get_or_init(|| self.of.last_active_positions())[previous].max(first);
+        Some(if *goal < position { active.max(*goal) } else { active })
+    }
+}

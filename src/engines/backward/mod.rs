@@ -1,0 +1,68 @@
+//! The engine under `requires`: what must be true where a procedure is entered, so that a condition holds
+//! wherever control passes a statement.
+//!
+//! A condition is a [`Formula`], a Fortran expression over the values that variables have at one point of a program.
+//! It is taken backward through the flow of a unit, statement by statement, as a weakest precondition: an assignment
+//! puts its right side in the place of the variable, a branch makes an implication, a loop a quantifier, a call what
+//! the procedure is known to give back. What is not followed is a value of which nothing is known, with the place that
+//! made it so.
+
+mod arguments;
+mod bind;
+pub mod build;
+mod called;
+mod characters;
+mod connect;
+mod context;
+mod decide;
+mod edges;
+mod effects;
+mod ends;
+mod facts;
+mod failure;
+mod file;
+mod formula;
+mod given_back;
+mod inert;
+mod inquiries;
+mod intrinsic;
+mod linear;
+mod literal;
+mod loops;
+mod lower;
+mod options;
+mod passed;
+mod procedure;
+mod propagate;
+mod relation;
+mod reporting;
+mod sections;
+mod sources;
+mod step;
+mod substitute;
+mod summary;
+pub mod text;
+mod through_loops;
+mod typing;
+mod unit;
+
+pub use bind::ArgumentAssociation;
+pub use called::asks;
+pub use connect::{all, any, equivalent, for_all, implies, not};
+pub use decide::Decider;
+pub use effects::base;
+pub use failure::{Failure, Failures};
+pub use file::{FileConditions, Options, PreconditionSummary};
+pub use formula::{
+    ComponentReference, Formula, FormulaOperator, FormulaSubscript, FormulaVariable, Kind, NamelistInput,
+    QuantifiedRange, Real, SourceLocation, Type, Unknown, VariableRoot,
+};
+pub use options::{FailureOptions, FatalArgument, FatalProcedure};
+pub use procedure::{CalleeDummy, Ends, GivenUp, ProcedureContract, Requirement, Undecided};
+pub use propagate::{BackwardAnalysis, Goal, Precondition};
+pub use relation::{RelationalOperator, SignedRelation};
+pub use sections::as_section;
+pub use substitute::{replace, substitute};
+pub use summary::{FailingCall, UnitRequirements};
+pub(crate) use text::BindingStrength;
+pub use unit::{Callee, CalleeLookup, PreconditionContext, type_of};

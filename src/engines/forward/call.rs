@@ -1,0 +1,340 @@
+//! What a called procedure takes for granted, as demands of the statement that calls it.
+
+use rustc_hash::FxHashMap;
+use thin_vec::ThinVec;
+
+use crate::diagnostics::Rule;
+use crate::names::{BaseType, SymbolType};
+use crate::symbolic::{Condition, Relation, SymbolicVariable, Term, constant, place_term, substitute};
+use crate::syntax::{Expression, ExpressionKind, Reference};
+use crate::values::ArrayKey;
+
+use super::footprint::{Footprint, LastAccess};
+use super::obligation::{Obligation, Subject};
+use super::place::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin};
+use super::point::Point;
+use super::state::DimensionBounds;
+use super::summary::ProcedureSummary;
+
+/// The terms of a caller that the places of a procedure stand for in one call.
+pub struct CallSubstitution<'c> {
+    callee: &'c ProcedureSummary,
+    /// The actual argument of each dummy argument.
+    actual: Vec<Option<&'c Expression>>,
+    terms: FxHashMap<SymbolicVariable, Term>,
+}
+
+impl<'c> CallSubstitution<'c> {
+    /// The binding of a call's arguments.
+    pub fn new(point: &Point<'_, '_>, callee: &'c ProcedureSummary, reference: &'c Reference) -> Self {
+        let names = &point.unit.tree.names;
+        let mut actual = vec![None; callee.dummies.len()];
+        for (position, argument) in reference.arguments().enumerate() {
+            let dummies = callee.dummies.iter().map(|dummy| dummy.name.as_str());
+            if let Some(at) = argument.dummy(position, dummies, names)
+                && let Some(slot) = actual.get_mut(at)
+            {
+                *slot = argument.expression();
+            }
+        }
+        CallSubstitution { callee, actual, terms: FxHashMap::default() }
+    }
+
+    /// The actual argument of a dummy argument.
+    pub fn actual(&self, dummy: usize) -> Option<&'c Expression> {
+        self.actual.get(dummy).copied().flatten()
+    }
+
+    /// A term of the procedure in the caller's terms.
+    pub fn term(&mut self, point: &mut Point<'_, '_>, term: &Term) -> Option<Term> {
+        let mut places = Vec::new();
+        crate::symbolic::places_of(term, &mut places);
+        self.bind(point, places)?;
+        substitute(term, &|place| self.terms.get(&place).cloned())
+    }
+
+    /// A condition of the procedure in the caller's terms.
+    pub fn condition(&mut self, point: &mut Point<'_, '_>, condition: &Condition) -> Option<Condition> {
+        let mut places = Vec::new();
+        condition.places(&mut places);
+        self.bind(point, places)?;
+        condition.substitute(&|place| self.terms.get(&place).cloned())
+    }
+
+    /// Returns the accesses of a footprint of the procedure in the caller's terms, without those that the arguments of
+    /// this call rule out.
+    fn accesses(&mut self, point: &mut Point<'_, '_>, footprint: &Footprint) -> Vec<LastAccess> {
+        let bound = footprint.ends.iter().filter_map(|access| {
+            let guard = self.condition(point, &access.guard).filter(|guard| *guard != Condition::False)?;
+            Some(LastAccess { position: self.term(point, &access.position)?, guard })
+        });
+        bound.collect()
+    }
+
+    fn bind(&mut self, point: &mut Point<'_, '_>, places: Vec<SymbolicVariable>) -> Option<()> {
+        let mut pending = places;
+        let mut copied: Vec<(SymbolicVariable, SymbolicVariable)> = Vec::new();
+        while let Some(place) = pending.pop() {
+            if self.terms.contains_key(&place) {
+                continue;
+            }
+            let info = self.callee.places.get(place.0 as usize)?;
+            let known = match &info.origin {
+                PlaceOrigin::Entry(entry) => self.entry(point, entry),
+                PlaceOrigin::Element
+                | PlaceOrigin::Counted
+                | PlaceOrigin::Joined
+                | PlaceOrigin::Opaque(_)
+                | PlaceOrigin::Data(_) => None,
+            };
+            let term = match known {
+                Some(term) => term,
+                None => {
+                    let origin = match &info.origin {
+                        PlaceOrigin::Entry(_)
+                        | PlaceOrigin::Element
+                        | PlaceOrigin::Opaque(_)
+                        | PlaceOrigin::Data(_) => PlaceOrigin::Opaque(ThinVec::new()),
+                        origin @ (PlaceOrigin::Counted | PlaceOrigin::Joined) => origin.clone(),
+                    };
+                    let region = point.region();
+                    let copy = PlaceInfo { text: info.text.clone(), region, origin, definition: None };
+                    let copy = point.unit.places.add(copy);
+                    if let Some(definition) = &info.definition {
+                        definition.places(&mut pending);
+                    }
+                    copied.push((place, copy));
+                    place_term(copy)
+                }
+            };
+            self.terms.insert(place, term);
+        }
+        for (place, copy) in copied {
+            if let Some(definition) = &self.callee.places[place.0 as usize].definition {
+                let definition = definition.substitute(&|place| self.terms.get(&place).cloned())?;
+                point.unit.places.define(copy, definition);
+            }
+        }
+        Some(())
+    }
+
+    /// What a value on entry of the procedure is in the caller.
+    fn entry(&self, point: &mut Point<'_, '_>, entry: &EntryValue) -> Option<Term> {
+        match &entry.root {
+            EntryVariable::Local => None,
+            EntryVariable::Global(name) => point.unit.global(point.state, name, &entry.components, entry.aspect),
+            EntryVariable::Dummy(at) => match entry.aspect {
+                Aspect::Present => self.present(point, *at),
+                Aspect::Storage => point.unit.source.storage(point, self.actual(*at)?),
+                Aspect::Value if entry.components.is_empty() => value(point, self.actual(*at)?),
+                Aspect::Value | Aspect::Extent(_) | Aspect::Lower(_) if !entry.components.is_empty() => {
+                    self.component(point, *at, entry)
+                }
+                Aspect::Extent(dimension) => point.shape(self.actual(*at)?)?.get(dimension).cloned(),
+                Aspect::Lower(dimension) => Some(point.whole_array(self.actual(*at)?)?.get(dimension)?.lower.clone()),
+                Aspect::Value => None,
+            },
+        }
+    }
+
+    fn present(&self, point: &mut Point<'_, '_>, at: usize) -> Option<Term> {
+        let Some(actual) = self.actual(at) else { return Some(constant(0)) };
+        if let ExpressionKind::Reference(reference) = &actual.kind
+            && let Some(symbol) = point.symbol(reference)
+            && reference.as_name().is_some()
+        {
+            let of = point.unit.resolved.symbol(symbol);
+            if of.is_optional {
+                let key = ArrayKey { symbol, components: Vec::new() };
+                return Some(place_term(point.unit.entry_place(&key, Aspect::Present)));
+            }
+        }
+        // One that is not allocated or associated is absent.
+        if let ExpressionKind::Reference(reference) = &actual.kind
+            && reference.parts.last().is_some_and(|part| part.lists.is_empty())
+            && (point.unit.is_allocatable(point.statement, reference)
+                || point.unit.has_pointer_component(point.statement, reference)
+                || point.unit.resolved.symbol(point.symbol(reference)?).is_pointer)
+        {
+            return None;
+        }
+        Some(constant(1))
+    }
+
+    /// What a component of an argument is.
+    fn component(&self, point: &mut Point<'_, '_>, at: usize, entry: &EntryValue) -> Option<Term> {
+        let ExpressionKind::Reference(reference) = &self.actual(at)?.kind else { return None };
+        if reference.parts.iter().any(|part| !part.lists.is_empty()) {
+            return None;
+        }
+        let symbol = crate::flow::canonical(point.unit.resolved, point.symbol(reference)?);
+        let mut key = ArrayKey::new(symbol, &reference.parts);
+        for component in &entry.components {
+            key.components.push(point.unit.tree.names.get(component)?);
+        }
+        match entry.aspect {
+            Aspect::Value => point.unit.value(point.state, &key),
+            Aspect::Extent(dimension) => point.unit.known_dimensions(point.state, &key)?.get(dimension)?.extent.clone(),
+            Aspect::Lower(dimension) => {
+                Some(point.unit.known_dimensions(point.state, &key)?.get(dimension)?.lower.clone())
+            }
+            Aspect::Present | Aspect::Storage => None,
+        }
+    }
+}
+
+/// The value of an actual argument, or its truth value.
+fn value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
+    if point.is_integer(actual) {
+        return Some(point.integer(actual));
+    }
+    let is_logical = match &actual.kind {
+        ExpressionKind::Reference(reference) => {
+            let type_ = point.unit.resolved.type_of(point.unit.tree, point.statement, reference);
+            type_.is_some_and(|type_| type_.base == BaseType::Logical)
+        }
+        ExpressionKind::Literal(_) | ExpressionKind::Binary(_) | ExpressionKind::Unary(..) => true,
+        _ => false,
+    };
+    is_logical.then(|| point.truth(actual))
+}
+
+/// What a procedure that is called takes for granted, as demands under a rule.
+///
+/// Its loops are assumed to run, as the caller's are. Its branches are not assumed to be taken: a statement in a branch
+/// demands something only of calls that take the branch.
+pub fn callee_demands(point: &mut Point<'_, '_>, reference: &Reference, rule: &'static Rule) -> Vec<Obligation> {
+    let mut found = Vec::new();
+    let symbol = point.symbol(reference).filter(|_| reference.parts.len() == 1);
+    let Some(callee) = symbol.and_then(|symbol| point.unit.callees.callee(point.statement, symbol, reference)) else {
+        return found;
+    };
+    let here = &point.unit.tree.source.texts.root().path;
+    let mut binding = CallSubstitution::new(point, &callee, reference);
+    for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact) {
+        let is_counter = |place: SymbolicVariable| callee.places[place.0 as usize].origin == PlaceOrigin::Counted;
+        let (loops, branches): (Vec<_>, Vec<_>) =
+            assumption.guard.conjuncts().iter().cloned().partition(|part| part.any_place(&mut |it| is_counter(it)));
+        let Some(branches) = binding.condition(point, &Condition::all(branches)) else { continue };
+        let Some(loops) = binding.condition(point, &Condition::all(loops)) else { continue };
+        let Some(condition) = binding.condition(point, &assumption.condition) else { continue };
+        // A test of a counter for one value is a branch, too.
+        let is_equality = |part: &Condition| matches!(part, Condition::Compare(Relation::Zero, _));
+        let (equalities, loops): (Vec<_>, Vec<_>) = loops.conjuncts().iter().cloned().partition(is_equality);
+        let guard = Condition::implies(&branches, Condition::all(loops));
+        let condition = Condition::implies(&Condition::all(equalities.into_iter().chain([branches])), condition);
+        let span = reference.parts[0].name.span;
+        let file = (assumption.file != *here).then(|| assumption.file.clone());
+        let procedure = callee.name.clone();
+        let subject = Subject::Callee { procedure, file, line: assumption.line, text: assumption.all_texts() };
+        found.push(Obligation { rule, span, guard, condition, regions: Vec::new(), subject, tolerance: None });
+    }
+    found
+}
+
+/// Records which provisos of the called procedures hold at the calls of a statement.
+pub fn note_provisos(point: &mut Point<'_, '_>) {
+    let statement = point.statement;
+    for call in &point.unit.calls(statement).all {
+        let (reference, Some(symbol), Some(callee)) = (call.reference, call.symbol, call.callee()) else { continue };
+        if callee.provisos.is_empty() {
+            continue;
+        }
+        let mut binding = CallSubstitution::new(point, callee, reference);
+        let mut holding = Vec::new();
+        for proviso in &callee.provisos {
+            let condition = binding.condition(point, proviso);
+            holding.push(condition.is_some_and(|condition| {
+                let broken = point.unit.with_known([point.reached.clone(), condition.not()], true);
+                point.unit.solver.is_impossible(&broken)
+            }));
+        }
+        point.unit.callees.note_call(symbol, &holding);
+    }
+}
+
+/// The extents of the result of a function that is called.
+pub fn result_shape(point: &mut Point<'_, '_>, reference: &Reference) -> Option<Vec<Term>> {
+    let symbol = point.symbol(reference)?;
+    let callee = point.unit.callees.callee(point.statement, symbol, reference)?;
+    let mut binding = CallSubstitution::new(point, &callee, reference);
+    let extents = callee.result.as_ref()?;
+    extents.iter().map(|extent| binding.term(point, extent)).collect()
+}
+
+/// Whether the elements of an array that is handed over take another number of storage units than those of the dummy
+/// argument, as where complex numbers become pairs of real ones: then elements can't be counted against each other.
+fn has_other_elements(point: &Point<'_, '_>, dummy: Option<SymbolType>, actual: &Expression) -> bool {
+    let ExpressionKind::Reference(reference) = &actual.kind else {
+        return dummy.is_some_and(|dummy| dummy.is_character());
+    };
+    let Some(actual) = point.unit.resolved.type_of(point.unit.tree, point.statement, reference) else { return false };
+    let Some(dummy) = dummy else { return false };
+    if dummy.is_character() || actual.is_character() {
+        return dummy.is_character() != actual.is_character() || dummy.length != actual.length;
+    }
+    matches!((dummy.bytes(), actual.bytes()), (Some(one), Some(other)) if one != other)
+}
+
+/// Whether an array stands on other storage (EQUIVALENCE, a Cray pointer): its extents don't say how much there is.
+fn is_overlaid(point: &Point<'_, '_>, actual: &Expression) -> bool {
+    let ExpressionKind::Reference(reference) = &actual.kind else { return false };
+    point.symbol(reference).is_some_and(|symbol| point.unit.resolved.symbol(symbol).equivalenced)
+}
+
+/// An actual argument whose dummy argument has an explicit shape. The terms are the caller's.
+pub struct ExplicitArgument<'a> {
+    /// The name of the dummy argument.
+    pub dummy: String,
+    /// The actual argument.
+    pub actual: &'a Expression,
+    /// The extents of the dummy argument; negative where an upper bound is that far below the lower bound.
+    pub extents: Vec<Term>,
+    /// The positions of the last elements of the dummy argument that the procedure may access in this call.
+    pub accessed: Vec<Term>,
+}
+
+/// Returns the ends of the [`Footprint`] of the argument at a position of a call, in the caller's
+/// terms. There are none if the procedure is unknown. Returns `None` if the argument is not passed by sequence
+/// association, so that the procedure sees all of it and no more.
+pub fn passed_footprint(point: &mut Point<'_, '_>, reference: &Reference, position: usize) -> Option<Vec<LastAccess>> {
+    let symbol = point.symbol(reference).filter(|_| reference.parts.len() == 1);
+    let Some(callee) = symbol.and_then(|symbol| point.unit.callees.callee(point.statement, symbol, reference)) else {
+        return Some(Vec::new());
+    };
+    let names = callee.dummies.iter().map(|dummy| dummy.name.as_str());
+    let at = reference.arguments().nth(position)?.dummy(position, names, &point.unit.tree.names)?;
+    let dummy = callee.dummies.get(at).filter(|dummy| dummy.is_explicit)?;
+    let mut binding = CallSubstitution::new(point, &callee, reference);
+    Some(binding.accesses(point, &dummy.footprint))
+}
+
+/// Returns the arguments of a call whose dummy arguments have an explicit shape.
+pub fn explicit_arguments<'a>(point: &mut Point<'_, '_>, reference: &'a Reference) -> Vec<ExplicitArgument<'a>> {
+    let mut found = Vec::new();
+    let Some(symbol) = (match reference.parts.as_slice() {
+        [_] => point.symbol(reference),
+        _ => None,
+    }) else {
+        return found;
+    };
+    let Some(callee) = point.unit.callees.callee(point.statement, symbol, reference) else { return found };
+    for (position, argument) in reference.arguments().enumerate() {
+        let names = callee.dummies.iter().map(|dummy| dummy.name.as_str());
+        let Some(at) = argument.dummy(position, names, &point.unit.tree.names) else { continue };
+        let (Some(dummy), Some(actual)) = (callee.dummies.get(at), argument.expression()) else { continue };
+        let Some(dimensions) = dummy.dimensions.as_ref().filter(|_| dummy.is_explicit) else { continue };
+        // Without an upper bound the storage that is there is all that is wanted.
+        let Some(distances) = dimensions.iter().map(DimensionBounds::distance).collect::<Option<Vec<Term>>>() else {
+            continue;
+        };
+        if has_other_elements(point, dummy.type_, actual) || is_overlaid(point, actual) {
+            continue;
+        }
+        let mut binding = CallSubstitution::new(point, &callee, reference);
+        let extents: Option<Vec<Term>> = distances.iter().map(|distance| binding.term(point, distance)).collect();
+        let accessed = binding.accesses(point, &dummy.footprint).into_iter().map(|access| access.position).collect();
+        found.extend(extents.map(|extents| ExplicitArgument { dummy: dummy.name.clone(), actual, extents, accessed }));
+    }
+    found
+}

@@ -1,0 +1,46 @@
+//! Definitions of places that are made where a question comes to them: to most none ever does.
+
+use std::rc::Rc;
+
+use crate::symbolic::{Condition, SymbolicVariable, Term};
+
+use super::region::ReplacementId;
+
+/// What the definition of a place is to be made of.
+pub enum Deferred {
+    /// That of another place, in some iterations.
+    Copy(SymbolicVariable, ReplacementId),
+    /// The conditions of ways that meet, and the value on each.
+    Join(Rc<[Condition]>, Vec<Term>),
+}
+
+/// That a term is the one of some terms whose condition holds; where none does, nothing is said of it.
+pub fn chosen(joined: &Term, conditions: &[Condition], terms: &[Term]) -> Condition {
+    let is_this = |term: &Term| Condition::equal(joined, term).unwrap_or(Condition::True);
+    let ways = conditions.iter().zip(terms);
+    if is_exclusive(conditions) {
+        return Condition::all(ways.map(|(condition, term)| Condition::implies(condition, is_this(term))));
+    }
+    let one_of = ways.map(|(condition, term)| Condition::all([condition.clone(), is_this(term)]));
+    let none_of = Condition::any(conditions.iter().cloned()).not();
+    Condition::any(one_of.chain([none_of]))
+}
+
+/// How many comparisons [`chosen`] makes of these conditions at most.
+pub fn size_of_choice(conditions: &[Condition]) -> usize {
+    let times = if is_exclusive(conditions) { 1 } else { 2 };
+    conditions.iter().map(|condition| times * condition.size() + 1).sum()
+}
+
+/// Whether of some conditions evidently at most one holds: of each two, one has a part whose negation the other has.
+fn is_exclusive(conditions: &[Condition]) -> bool {
+    let has_all = |all: &Condition, parts: &Condition| {
+        parts.conjuncts().iter().all(|part| all.conjuncts().binary_search(part).is_ok())
+    };
+    let excludes =
+        |left: &Condition, right: &Condition| left.conjuncts().iter().any(|part| has_all(right, &part.not()));
+    conditions
+        .iter()
+        .enumerate()
+        .all(|(at, left)| conditions[at + 1..].iter().all(|right| excludes(left, right) || excludes(right, left)))
+}

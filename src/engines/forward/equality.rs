@@ -1,0 +1,239 @@
+//! The equality of extents that a statement needs: right only for square arrays, nearly square ones where a border is
+//! left out, or for extents of 1.
+
+use std::collections::BTreeSet;
+
+use rustc_hash::FxHashSet;
+
+use crate::solve::conditions::Satisfiable;
+use crate::symbolic::{Atom, Condition, Relation, SymbolicVariable, Term, any_place, constant, place_term, places_of};
+
+use super::obligation::NamedArray;
+use super::place::{Aspect, EntryValue, PlaceOrigin};
+use super::unit::SymbolicUnit;
+use super::verdict::{Equality, within};
+
+/// The most by which extents may differ that are said to be nearly equal: borders of stencils are not wider.
+const MAX_SLACK: i64 = 8;
+/// A size beyond what tests for small cases let through: what is nearly equal only below it is not reported.
+const LARGE: i64 = 1000;
+
+/// An equality that may be needed.
+struct Candidate {
+    equality: Equality,
+    /// The other extent, or 1.
+    other: Term,
+    /// That the two differ by more than what is reported.
+    far: Condition,
+}
+
+impl Candidate {
+    /// That two extents of an array are equal, or that one is 1; `None` if that can be decided without the program.
+    fn new(array: &NamedArray, left: (usize, Term), right: Option<(usize, Term)>) -> Option<Self> {
+        let (other, largest) = match &right {
+            Some((_, term)) => (term.clone(), MAX_SLACK),
+            None => (constant(1), 0),
+        };
+        let equal = Condition::equal(&left.1, &other)?;
+        let far = within(&left.1, &other, largest)?.not();
+        let is_open = !matches!(equal, Condition::True | Condition::False);
+        let equality = Equality { array: array.name.clone(), left, right, slack: 0 };
+        is_open.then_some(Candidate { equality, other, far })
+    }
+}
+
+impl SymbolicUnit<'_> {
+    /// The equality of two extents of an array, or of one and 1, that all must have that holds.
+    pub(super) fn forced_equality(
+        &mut self,
+        reached: &Condition,
+        premises: &[Condition],
+        parts: &[Condition],
+        arrays: &[NamedArray],
+    ) -> Option<Equality> {
+        let asked: Vec<Condition> = premises.iter().chain(parts).chain([reached]).cloned().collect();
+        let known = self.known_of(&asked, true);
+        let with_parts: Vec<Condition> = asked.into_iter().chain(known.iter().cloned()).collect();
+        let mut candidates = self.candidates(arrays, parts);
+        // Of what is not spoken of nothing follows.
+        candidates.retain(|one| !one.far.any_place(&mut |place| !with_parts.iter().any(|part| part.mentions(place))));
+        // Mostly none of them must hold: then all can be broken at once.
+        let all_far = with_parts.iter().chain(candidates.iter().map(|candidate| &candidate.far)).cloned();
+        if candidates.is_empty() || candidates.len() > 1 && self.solver.is_possible(&[Condition::all(all_far)]) {
+            return None;
+        }
+        for Candidate { mut equality, other, far } in candidates {
+            if !self.solver.is_impossible(&[Condition::all(with_parts.iter().cloned().chain([far]))]) {
+                continue;
+            }
+            if equality.right.is_some() {
+                equality.slack = self.forced_slack(&with_parts, &equality.left.1, &other);
+            }
+            // Where a test has left the small cases, a number is no more than a bound from the other side.
+            if self.is_small_case(reached, &equality.left.1, &other) {
+                continue;
+            }
+            // Where an array whose shape comes from a caller or from code that is not followed must have so many
+            // elements each way, that is what it is to be like.
+            let is_given = self.is_given(&equality.left.1) && self.is_given(&other);
+            if is_given && self.only_value(&Condition::all(with_parts.iter().cloned()), &other).is_some() {
+                continue;
+            }
+            // From what can't be everything follows.
+            let large = Condition::at_most(&constant(LARGE), &other).filter(|_| equality.slack > 0);
+            let with_equality = with_parts.iter().cloned().chain([equality.condition()]).chain(large);
+            if !self.solver.is_possible(&[Condition::all(with_equality)]) {
+                continue;
+            }
+            // What follows from earlier statements alone is not reported here.
+            let unequal = equality.condition().not();
+            let without = premises.iter().chain(&known).chain([reached]).cloned().chain([unequal]);
+            let without = Condition::all(without);
+            if matches!(self.solver.satisfiable(&without), Satisfiable::Model(_)) {
+                return Some(equality);
+            }
+        }
+        None
+    }
+
+    /// That none of the equalities holds, even nearly, that a statement with these demands might need.
+    pub(super) fn unequal_extents(&mut self, arrays: &[NamedArray], parts: &[Condition]) -> Vec<Condition> {
+        self.candidates(arrays, parts).into_iter().map(|candidate| candidate.far).collect()
+    }
+
+    /// The equalities of extents of the arrays that a statement names, and of the unit's dummy arguments, that what the
+    /// statement demands speaks of.
+    fn candidates(&mut self, named: &[NamedArray], parts: &[Condition]) -> Vec<Candidate> {
+        let of_unit = self.shaped_dummies();
+        let arrays = || named.iter().filter(|array| !array.is_contract);
+        let mut pairs = Vec::new();
+        for array in arrays().chain(&of_unit) {
+            for (at, left) in known_extents(array).enumerate() {
+                pairs.extend(known_extents(array).skip(at + 1).map(|right| (array, left, Some(right))));
+            }
+        }
+        // That a size must be a number says nothing of an array that the statement does not name.
+        pairs.retain(|&(array, left, right)| {
+            arrays().any(|one| one.name == array.name)
+                || right.into_iter().chain([left]).all(|(_, extent)| extent.as_constant().is_none())
+        });
+        pairs.extend(arrays().flat_map(|array| known_extents(array).map(move |extent| (array, extent, None))));
+        let is_spoken_of = |term| any_place(term, &mut |place| parts.iter().any(|part| part.mentions(place)));
+        let one = constant(1);
+        let mut met = FxHashSet::default();
+        pairs.retain(|&(_, (_, left), right)| {
+            let other = right.map_or(&one, |(_, extent)| extent);
+            // Whoever has made an array meanwhile, by ALLOCATE or by assignment, may have made it so.
+            let is_made_so = || self.is_made_unseen(left) && self.is_made_unseen(other);
+            let is_given_so =
+                || self.is_given(left) && self.is_given(other) && are_both_equal_to_another(parts, left, other);
+            (is_spoken_of(left) || is_spoken_of(other))
+                && met.insert((left.min(other), left.max(other)))
+                && !is_made_so()
+                && !is_given_so()
+                && !self.is_contract(left, other, named)
+                && !self.may_be_equal_by_definition(left, other)
+        });
+        let owned = |(dimension, extent): (usize, &Term)| (dimension, extent.clone());
+        pairs
+            .into_iter()
+            .filter_map(|(array, left, right)| Candidate::new(array, owned(left), right.map(owned)))
+            .collect()
+    }
+
+    /// By how much two terms may differ at most under some conditions, of which it is known that it is no more than
+    /// borders explain.
+    fn forced_slack(&mut self, under: &[Condition], left: &Term, right: &Term) -> i64 {
+        let mut is_forced = |slack: i64| {
+            within(left, right, slack).is_some_and(|near| {
+                self.solver.is_impossible(&[Condition::all(under.iter().cloned().chain([near.not()]))])
+            })
+        };
+        let (mut below, mut slack) = (-1, MAX_SLACK);
+        while slack - below > 1 {
+            let middle = if below < 0 { 0 } else { below.midpoint(slack) };
+            if is_forced(middle) { slack = middle } else { below = middle }
+        }
+        slack
+    }
+
+    /// Whether a statement is reached only where an extent is at most a number: with the demand that it is no less,
+    /// that is no equality that a program would have to have been made for.
+    fn is_small_case(&mut self, reached: &Condition, left: &Term, right: &Term) -> bool {
+        let (extent, number) = match (left.as_constant(), right.as_constant()) {
+            (None, Some(_)) => (left, right),
+            (Some(_), None) => (right, left),
+            _ => return false,
+        };
+        let Some(more) = Condition::less(number, extent) else { return false };
+        let question = self.with_known([reached.clone(), more], false);
+        self.solver.is_impossible(&question)
+    }
+
+    /// Returns whether the callers must make two extents equal: both come with their array, and the unit has built a
+    /// square array from one of them, as a routine for square matrices does.
+    fn is_contract(&self, left: &Term, right: &Term, arrays: &[NamedArray]) -> bool {
+        let is_on_entry = |extent: &Term| self.is_given(extent) && !self.is_made_unseen(extent);
+        let is_side = |extent: &Term| any_place(extent, &mut |place| [left, right].contains(&&place_term(place)));
+        let is_square = |array: &NamedArray| {
+            let mut sides = known_extents(array).filter(|(_, extent)| is_side(extent));
+            sides.any(|(at, side)| known_extents(array).any(|(other, extent)| other != at && extent == side))
+        };
+        is_on_entry(left) && is_on_entry(right) && arrays.iter().any(is_square)
+    }
+
+    /// Returns whether two extents may be equal for a reason that the analysis does not see: one depends on a named
+    /// constant of unknown value, or both are readings of the same pointer or function.
+    fn may_be_equal_by_definition(&self, left: &Term, right: &Term) -> bool {
+        let [left, right] = [left, right].map(|extent| {
+            let mut places = Vec::new();
+            places_of(extent, &mut places);
+            places
+        });
+        let is_reread = |&one: &SymbolicVariable| {
+            right.iter().any(|&other| other != one && self.places.info(other).text == self.places.info(one).text)
+        };
+        left.iter().chain(&right).any(|&place| self.may_be_named_constant(place)) || left.iter().any(is_reread)
+    }
+
+    /// Whether an extent is what whoever made the array has given it.
+    fn is_given(&self, extent: &Term) -> bool {
+        let is_of_entry = |entry: &EntryValue| matches!(entry.aspect, Aspect::Extent(_));
+        self.is_made_unseen(extent)
+            || matches!(self.origin(extent), Some(PlaceOrigin::Entry(entry)) if is_of_entry(entry))
+    }
+
+    /// Whether an extent comes from where the array got another shape on the way, which is not followed.
+    fn is_made_unseen(&self, extent: &Term) -> bool {
+        matches!(self.origin(extent), Some(PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_) | PlaceOrigin::Joined))
+    }
+
+    /// Where the value of a term comes from that is one place.
+    fn origin(&self, term: &Term) -> Option<&PlaceOrigin> {
+        match term.single_term() {
+            Some((Atom::SymbolicVariable(place), 1)) => Some(&self.places.info(*place).origin),
+            _ => None,
+        }
+    }
+}
+
+/// The extents of an array that are known, by dimension from 1.
+fn known_extents(array: &NamedArray) -> impl Iterator<Item = (usize, &Term)> {
+    (1..).zip(&array.extents).filter_map(|(dimension, extent)| Some((dimension, extent.as_ref()?)))
+}
+
+/// Whether two extents are demanded to be what a third term is, each by itself: that is what the array is to be like.
+fn are_both_equal_to_another(parts: &[Condition], left: &Term, right: &Term) -> bool {
+    let others = |extent: &Term| -> BTreeSet<Term> {
+        let zeros = parts.iter().flat_map(Condition::conjuncts).filter_map(|part| match part {
+            Condition::Compare(Relation::Zero, term) => Some(&**term),
+            _ => None,
+        });
+        let solved = zeros.filter_map(|term| {
+            let factor = extent.atoms().next().map(|atom| term.coefficient(atom)).filter(|factor| factor.abs() == 1)?;
+            extent.clone().checked_add_multiple(term, -factor)
+        });
+        solved.collect()
+    };
+    !others(left).is_disjoint(&others(right))
+}

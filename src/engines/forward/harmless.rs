@@ -1,0 +1,62 @@
+//! Checks that keep a failure from being reported as certain harm.
+
+use crate::symbolic::{Condition, constant, place_term};
+
+use super::gap::truths;
+use super::obligation::{Obligation, Subject, Tolerance};
+use super::place::PlaceOrigin;
+use super::unit::SymbolicUnit;
+use super::verdict::{CheckedStatement, Verdict};
+
+impl SymbolicUnit<'_> {
+    /// Returns whether a called procedure certainly accesses elements that its actual argument lacks.
+    pub fn exceeds_tolerance(&mut self, judged: &CheckedStatement, demand: &Obligation) -> bool {
+        let Some(Tolerance::UnusedSurplus(fits)) = &demand.tolerance else { return false };
+        let reached = Condition::all([judged.reached.clone(), demand.guard.clone()]);
+        let chain = [judged.chain.as_slice(), &demand.regions].concat();
+        let instances = self.instances(&chain, &reached, fits).into_iter().map(|instance| instance.condition);
+        let context = self.relevant(&reached, std::slice::from_ref(fits));
+        let question = self.with_known(instances.chain([context, fits.clone()]), false);
+        self.solver.is_impossible(&question)
+    }
+
+    /// Moves the blame from a tolerable demand to another demand of the statement that does harm, if there is one.
+    pub(super) fn blame_harmful(&mut self, judged: &mut CheckedStatement) {
+        let Verdict::Fails(blamed, _) = judged.verdict else { return };
+        if judged.demands[blamed].tolerance.is_none() {
+            return;
+        }
+        let harmful = judged.open.iter().copied().find(|&at| self.exceeds_tolerance(judged, &judged.demands[at]));
+        if let Some(harmful) = harmful.filter(|&harmful| harmful != blamed) {
+            judged.verdict = Verdict::Fails(harmful, None);
+        }
+    }
+
+    /// Returns whether a verdict assumes that a loop of a called procedure runs, although it runs only for a size that
+    /// is not positive. `do k = have + 1, want` is meant to be empty in a call that passes 1 for `want`.
+    pub(super) fn rests_on_empty_loop(&mut self, judged: &CheckedStatement) -> bool {
+        let blamed = match &judged.verdict {
+            Verdict::Fails(number, _) => std::slice::from_ref(number),
+            _ => &judged.open,
+        };
+        let mut demands = blamed.iter().map(|&at| &judged.demands[at]);
+        demands.any(|demand| {
+            matches!(demand.subject, Subject::Callee { .. })
+                && self.needs_size_below_one(&judged.reached, &demand.guard)
+        })
+    }
+
+    fn needs_size_below_one(&mut self, reached: &Condition, guard: &Condition) -> bool {
+        let (mut sizes, truths) = (Vec::new(), truths(guard));
+        guard.places(&mut sizes);
+        sizes.retain(|place| !truths.contains(place) && self.places.info(*place).origin != PlaceOrigin::Counted);
+        if sizes.is_empty() {
+            return false;
+        }
+        let positive = sizes.into_iter().filter_map(|size| Condition::at_most(&constant(1), &place_term(size)));
+        let context = Condition::all(positive.chain([self.relevant(reached, std::slice::from_ref(guard))]));
+        let with_guard = self.with_known([context.clone(), guard.clone()], false);
+        let without_guard = self.with_known([context], false);
+        self.solver.is_impossible(&with_guard) && !self.solver.is_impossible(&without_guard)
+    }
+}

@@ -1,0 +1,150 @@
+//! Where ways of control meet.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use crate::limits;
+use crate::symbolic::{Condition, Term, place_term, places_of};
+use crate::values::ArrayKey;
+
+use super::definition::{Deferred, size_of_choice};
+use super::place::{Aspect, PlaceInfo, PlaceOrigin};
+use super::region::LoopRegionId;
+use super::state::{DimensionBounds, Dimensions, SymbolicState};
+use super::unit::{SymbolicUnit, from_extent};
+
+/// Comparisons in the definition of a value where ways meet; what would have more is not followed.
+const MAX_DEFINITION: usize = 120;
+
+/// The conditions of ways that meet, without what they have in common.
+struct BranchConditions {
+    ways: Rc<[Condition]>,
+    /// Whether values are followed through it.
+    is_followed: bool,
+}
+
+impl BranchConditions {
+    fn new(ways: Vec<Condition>) -> Self {
+        let is_followed =
+            !limits::exceeds!(ways.len(), MAX_DEFINITION) && !limits::exceeds!(size_of_choice(&ways), MAX_DEFINITION);
+        BranchConditions { ways: ways.into(), is_followed }
+    }
+}
+
+impl SymbolicUnit<'_> {
+    /// What variables are where ways meet that are taken under these conditions.
+    pub fn join(&mut self, ways: &[(Condition, SymbolicState)], region: LoopRegionId) -> SymbolicState {
+        let [(_, first), rest @ ..] = ways else { return SymbolicState::default() };
+        if rest.iter().all(|(_, state)| state == first) {
+            return first.clone();
+        }
+        let conditions = BranchConditions::new(without_common(ways.iter().map(|(condition, _)| condition)));
+        let mut joined = first.clone();
+        let keys: BTreeSet<&ArrayKey> =
+            rest.iter().flat_map(|(_, state)| differing(&first.scalars, &state.scalars)).collect();
+        for key in keys {
+            let terms: Vec<Term> = ways.iter().map(|(_, state)| self.value_or_entry(state, key)).collect();
+            let term = self.joined(&self.name_of(key), &conditions, terms, region);
+            joined.set_scalar(key.clone(), term);
+        }
+        let keys: BTreeSet<&ArrayKey> =
+            rest.iter().flat_map(|(_, state)| differing(&first.arrays, &state.arrays)).collect();
+        for key in keys {
+            let all: Vec<Option<Dimensions>> = ways
+                .iter()
+                .map(|(_, state)| match state.arrays.get(key) {
+                    Some(known) => known.clone(),
+                    None if key.components.is_empty() => self.entry_dimensions(key),
+                    None => None,
+                })
+                .collect();
+            let dimensions = self.joined_dimensions(key, &conditions, &all, region);
+            joined.set_array(key.clone(), dimensions);
+        }
+        joined
+    }
+
+    fn value_or_entry(&mut self, state: &SymbolicState, key: &ArrayKey) -> Term {
+        match state.scalars.get(key) {
+            Some(term) => term.clone(),
+            None => place_term(self.entry_place(key, Aspect::Value)),
+        }
+    }
+
+    /// The value that is one of these, each under its condition.
+    fn joined(&mut self, name: &str, conditions: &BranchConditions, terms: Vec<Term>, region: LoopRegionId) -> Term {
+        if terms.iter().all(|term| *term == terms[0]) {
+            return terms[0].clone();
+        }
+        let place =
+            self.places.add(PlaceInfo { text: name.into(), region, origin: PlaceOrigin::Joined, definition: None });
+        if conditions.is_followed {
+            self.deferred.insert(place, Deferred::Join(Rc::clone(&conditions.ways), terms));
+        } else {
+            let mut reads = Vec::new();
+            conditions.ways.iter().for_each(|condition| condition.places(&mut reads));
+            terms.iter().for_each(|term| places_of(term, &mut reads));
+            reads.sort_unstable();
+            reads.dedup();
+            self.places.give_up(place, reads);
+        }
+        place_term(place)
+    }
+
+    fn joined_dimensions(
+        &mut self,
+        key: &ArrayKey,
+        conditions: &BranchConditions,
+        all: &[Option<Dimensions>],
+        region: LoopRegionId,
+    ) -> Option<Dimensions> {
+        let known: Vec<&Dimensions> = all.iter().map(Option::as_ref).collect::<Option<_>>()?;
+        let rank = known[0].len();
+        if known.iter().any(|dimensions| dimensions.len() != rank) {
+            return None;
+        }
+        if known.iter().all(|dimensions| *dimensions == known[0]) {
+            return Some(known[0].clone());
+        }
+        let name = self.name_of(key);
+        let mut joined = Vec::with_capacity(rank);
+        for at in 0..rank {
+            let lowers = known.iter().map(|dimensions| dimensions[at].lower.clone()).collect();
+            let lower = self.joined(&format!("lbound({name},{})", at + 1), conditions, lowers, region);
+            let extents = known.iter().map(|dimensions| dimensions[at].extent.clone()).collect::<Option<Vec<_>>>()?;
+            let text = if rank == 1 { format!("size({name})") } else { format!("size({name},{})", at + 1) };
+            let extent = self.joined(&text, conditions, extents, region);
+            let is_open = known.iter().any(|dimensions| dimensions[at].upper.is_none());
+            let made = from_extent(lower, extent)?;
+            joined.push(if is_open { DimensionBounds { upper: None, ..made } } else { made });
+        }
+        Some(joined.into())
+    }
+}
+
+/// The keys for which two tables do not have the same.
+fn differing<'m, V: PartialEq>(left: &'m BTreeMap<ArrayKey, V>, right: &'m BTreeMap<ArrayKey, V>) -> Vec<&'m ArrayKey> {
+    let mut found = Vec::new();
+    let mut others = right.iter().peekable();
+    for (key, value) in left {
+        found.extend(std::iter::from_fn(|| others.next_if(|(other, _)| *other < key)).map(|(other, _)| other));
+        if others.next_if(|(other, _)| *other == key).is_none_or(|(_, other)| other != value) {
+            found.push(key);
+        }
+    }
+    found.extend(others.map(|(other, _)| other));
+    found
+}
+
+/// The conditions without the parts that all of them have.
+fn without_common<'c>(conditions: impl Iterator<Item = &'c Condition> + Clone) -> Vec<Condition> {
+    let mut all = conditions.clone();
+    let Some(first) = all.next() else { return Vec::new() };
+    let others: Vec<&Condition> = all.collect();
+    let is_common = |part: &&Condition| others.iter().all(|other| other.conjuncts().contains(part));
+    let common: Vec<&Condition> = first.conjuncts().iter().filter(is_common).collect();
+    let rest = |condition: &Condition| {
+        Condition::all(condition.conjuncts().iter().filter(|part| !common.contains(part)).cloned())
+    };
+    conditions.map(rest).collect()
+}

@@ -1,0 +1,495 @@
+//! What a statement does to the values of variables and the shapes of arrays.
+
+use std::collections::BTreeSet;
+
+use thin_vec::ThinVec;
+
+use crate::flow::{FlowPosition, canonical, is_statement_function};
+use crate::names::{BaseType, PartClass, SymbolId, SymbolKind};
+use crate::symbolic::{Atom, Condition, constant};
+use crate::syntax::visit::{Access, walk_references};
+use crate::syntax::{Expression, Intent, Reference, StatementId, StatementKind};
+use crate::values::ArrayKey;
+
+use super::call_effects::argument_reference;
+use super::called::StatementCalls;
+use super::place::PlaceOrigin;
+use super::point::Point;
+use super::region::LoopRegionId;
+use super::state::{DimensionBounds, Dimensions, SymbolicState};
+use super::unit::{SymbolicUnit, from_extent};
+
+/// Where and under what a statement is executed.
+#[derive(Clone)]
+pub struct Execution<'s> {
+    /// Its position.
+    pub position: FlowPosition,
+    /// The regions around it.
+    pub chain: &'s [LoopRegionId],
+    /// Under what it is reached.
+    pub reached: &'s Condition,
+}
+
+impl<'t> SymbolicUnit<'t> {
+    /// Executes a statement.
+    pub fn step(&mut self, state: &mut SymbolicState, at: &Execution<'_>) {
+        let tree = self.tree;
+        let id = self.flow.statements[at.position];
+        let before = state.clone();
+        let kind = &tree.statements[id].kind;
+        self.act(&before, state, at, id, kind);
+    }
+
+    pub(super) fn point<'p>(
+        &'p mut self,
+        state: &'p SymbolicState,
+        at: &Execution<'_>,
+        statement: StatementId,
+    ) -> Point<'p, 't> {
+        let chain = at.chain.to_vec();
+        let bound = chain.iter().flat_map(|&region| self.regions[region].names.clone()).collect();
+        Point { unit: self, state, statement, chain, reached: at.reached.clone(), bound }
+    }
+
+    fn act(
+        &mut self,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        at: &Execution<'_>,
+        id: StatementId,
+        kind: &'t StatementKind,
+    ) {
+        if let StatementKind::If { condition, action } = kind {
+            let value = self.point(before, at, id).condition(condition);
+            let mut evaluated = before.clone();
+            self.define_what_unknown_may(&mut evaluated, at, id, &StatementKind::IfThen(condition.clone()));
+            let mut changed = evaluated.clone();
+            self.act(&evaluated, &mut changed, at, id, &action.kind);
+            let region = at.chain.last().copied().unwrap_or_default();
+            *state = self.join(&[(value.not(), evaluated), (value, changed)], region);
+            return;
+        }
+        let mut known: BTreeSet<ArrayKey> = BTreeSet::new();
+        match kind {
+            StatementKind::Assignment { target, value } if !is_statement_function(self.resolved, id, target) => {
+                self.assign(before, state, at, id, target, value, &mut known);
+            }
+            StatementKind::Allocate { objects, options, .. } => {
+                for object in objects {
+                    self.allocate(before, state, at, id, object, options);
+                }
+            }
+            StatementKind::Deallocate { objects, .. } | StatementKind::Nullify(objects) => {
+                for object in objects {
+                    if let Some(key) = self.key_of(id, object) {
+                        state.set_array(key, None);
+                    }
+                }
+            }
+            StatementKind::PointerAssignment { target, value } => {
+                self.point_to(before, state, at, id, target, value);
+            }
+            StatementKind::Associate(_) => self.associate(before, state, at, id, kind),
+            // Control comes here from callers, too.
+            StatementKind::Entry { .. } => {
+                for symbol in self.mentioned.keys().copied().collect::<Vec<_>>() {
+                    self.havoc_variable(state, &ArrayKey { symbol, components: Vec::new() }, at);
+                    self.havoc_arrays(before, state, symbol, at);
+                }
+            }
+            StatementKind::Block => self.declare_in_block(before, state, id),
+            _ => {}
+        }
+        for reference in self.reshaped_by(id, kind) {
+            if let Some(symbol) = self.resolved.symbol_at(id, reference.parts[0].name.name) {
+                self.forget_aliases(state, canonical(self.resolved, symbol));
+            }
+        }
+        self.define_what_unknown_may(state, at, id, kind);
+        self.havoc_defined(before, state, at, &known);
+        if let StatementKind::Call { procedure } = kind {
+            self.move_allocation(before, state, id, procedure);
+        }
+    }
+
+    /// The variable that a reference is, with its components, if each part but the last has no subscripts.
+    pub(super) fn key_of(&self, id: StatementId, reference: &Reference) -> Option<ArrayKey> {
+        let symbol = self.resolved.symbol_at(id, reference.parts.first()?.name.name)?;
+        let (_, before) = reference.parts.split_last()?;
+        let is_one = before.iter().all(|part| part.lists.is_empty());
+        is_one.then(|| ArrayKey::new(canonical(self.resolved, symbol), &reference.parts))
+    }
+
+    #[allow(clippy::too_many_arguments, reason = "they are the statement and where it stands")]
+    fn assign(
+        &mut self,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        at: &Execution<'_>,
+        id: StatementId,
+        target: &'t Reference,
+        value: &'t Expression,
+        known: &mut BTreeSet<ArrayKey>,
+    ) {
+        let Some(key) = self.key_of(id, target) else { return };
+        let last_has_list = target.parts.last().is_some_and(|part| !part.lists.is_empty());
+        let class = self.resolved.classify(self.tree, id, target).last().copied();
+        let type_ = self.resolved.type_of(self.tree, id, target).filter(|_| !last_has_list);
+        let is_logical = type_.is_some_and(|type_| type_.base == BaseType::Logical);
+        let is_integer = type_.is_some_and(|type_| type_.is_integer());
+        match class {
+            Some(PartClass::Scalar) if is_logical && !self.tree.hides(id) => {
+                let truth = self.point(before, at, id).truth(value);
+                state.set_scalar(key.clone(), truth);
+                known.insert(key.clone());
+            }
+            Some(PartClass::Scalar) if is_integer && !self.tree.hides(id) => {
+                let mut point = self.point(before, at, id);
+                let is_number = point.is_integer(value);
+                let term = if is_number { Some(point.integer(value)) } else { None };
+                if let Some(term) = term {
+                    state.set_scalar(key.clone(), term);
+                    known.insert(key.clone());
+                }
+            }
+            Some(PartClass::Array { rank: 1.. }) if !last_has_list && self.is_allocatable(id, target) => {
+                let mut point = self.point(before, at, id);
+                let (old, whole) = (point.dimensions(target), point.whole_array(value));
+                let shape = point.shape(value).filter(|_| !point.is_defined_assignment(target, value));
+                let new = match shape {
+                    // A scalar leaves the shape as it is.
+                    Some(extents) if extents.is_empty() => old,
+                    Some(extents) => self.reallocated(old, whole, extents, at),
+                    None => old.map(|old| self.fresh_dimensions(&key, old.len(), at)),
+                };
+                state.set_array(key.clone(), new);
+            }
+            _ => {}
+        }
+        // The components of a structure are allocated anew, or point to other targets (10.2.1.3).
+        if self.is_structure(id, target) {
+            self.forget_components(state, &key);
+        }
+    }
+
+    /// Forgets the shapes of components that may have changed as those of another object: what a statement gives a
+    /// shape may be the same, as one of them is an associate name, a pointer or what pointers point to.
+    fn forget_aliases(&mut self, state: &mut SymbolicState, symbol: SymbolId) {
+        for alias in self.associated_with(&ArrayKey { symbol, components: Vec::new() }) {
+            self.forget_components(state, &alias);
+        }
+        let is_seen_twice = |symbol: SymbolId| {
+            let of = self.resolved.symbol(symbol);
+            of.is_pointer || of.is_target
+        };
+        if !is_seen_twice(symbol) {
+            return;
+        }
+        let others: Vec<SymbolId> =
+            self.mentioned.keys().copied().filter(|&other| other != symbol && is_seen_twice(other)).collect();
+        for symbol in others {
+            self.forget_components(state, &ArrayKey { symbol, components: Vec::new() });
+        }
+    }
+
+    /// What a variable is, or has, under other names by ASSOCIATE.
+    fn associated_with(&self, key: &ArrayKey) -> Vec<ArrayKey> {
+        let others = self.associations.iter().filter_map(|(name, selector)| {
+            if *name == key.symbol {
+                return Some(ArrayKey {
+                    symbol: selector.symbol,
+                    components: [&selector.components[..], &key.components].concat(),
+                });
+            }
+            let overlaps = selector.symbol == key.symbol
+                && selector.components.iter().zip(&key.components).all(|(one, other)| one == other);
+            overlaps.then(|| ArrayKey {
+                symbol: *name,
+                components: key.components.iter().skip(selector.components.len()).copied().collect(),
+            })
+        });
+        others.collect()
+    }
+
+    /// Whether a reference is a structure, or may be one, as its type is not known.
+    pub(super) fn is_structure(&self, id: StatementId, reference: &Reference) -> bool {
+        let type_ = self.resolved.type_of(self.tree, id, reference);
+        type_.is_none_or(|type_| type_.derived().is_some() || type_.base == BaseType::Unknown)
+    }
+
+    /// What a statement gives a shape, or may.
+    fn reshaped_by(&self, id: StatementId, kind: &'t StatementKind) -> Vec<&'t Reference> {
+        match kind {
+            StatementKind::Allocate { objects, .. }
+            | StatementKind::Deallocate { objects, .. }
+            | StatementKind::Nullify(objects) => objects.iter().collect(),
+            StatementKind::PointerAssignment { target, .. } => vec![target],
+            StatementKind::Assignment { target, .. } => {
+                let is_reshaped = self.is_structure(id, target) || self.assigned_array(id, kind).is_some();
+                if is_reshaped { vec![target] } else { Vec::new() }
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// Gives new values to all that the statement may define, those left out of which the value is known.
+    fn havoc_defined(
+        &mut self,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        at: &Execution<'_>,
+        known: &BTreeSet<ArrayKey>,
+    ) {
+        let id = self.flow.statements[at.position];
+        let calls = self.flow.effects.calls.binary_search(&at.position).is_ok();
+        let definitions = &self.flow.effects.definitions;
+        let first = definitions.as_raw_slice().partition_point(|definition| definition.position < at.position);
+        let defined: Vec<ArrayKey> = definitions
+            .iter()
+            .skip(first)
+            .take_while(|definition| definition.position == at.position)
+            .map(|definition| ArrayKey {
+                symbol: canonical(self.resolved, self.flow.effects.variables.symbol(definition.variable)),
+                components: self.flow.effects.variables.components(definition.variable).to_vec(),
+            })
+            .chain(self.changed_arrays.get(&at.position).into_iter().flatten().cloned())
+            .collect();
+        if defined.is_empty() && !calls {
+            return;
+        }
+        let called = self.calls(id);
+        let StatementCalls { kept, shared_changes: changed, reshaped, objects, .. } = &*called;
+        for key in defined.into_iter().chain(objects.iter().cloned()) {
+            for alias in self.associated_with(&key).iter().filter(|_| !kept.contains(&key)) {
+                self.havoc_variable(state, alias, at);
+            }
+            // An assignment to a component counts as a definition of the structure, but changes no other component.
+            let is_assigned = known.iter().any(|assigned| {
+                *assigned == key
+                    || !calls && assigned.symbol == key.symbol && assigned.components.starts_with(&key.components)
+            });
+            if !is_assigned && !kept.contains(&key) && !self.is_constant_in(key.symbol, at) {
+                self.havoc_variable(state, &key, at);
+                if calls {
+                    self.note_what_calls_read(before, state, at, &key);
+                }
+            }
+        }
+        if calls && !changed.is_empty() {
+            let is_changed = |&symbol: &SymbolId| {
+                let in_common = self.resolved.symbol(symbol).in_common;
+                self.is_shared(symbol)
+                    && !self.is_constant_in(symbol, at)
+                    && changed.has(in_common, || self.root(symbol))
+            };
+            let shared: Vec<SymbolId> = self.mentioned.keys().copied().filter(is_changed).collect();
+            for symbol in shared {
+                self.havoc_variable(state, &ArrayKey { symbol, components: Vec::new() }, at);
+                self.havoc_arrays(before, state, symbol, at);
+            }
+        }
+        if calls {
+            for &symbol in reshaped {
+                self.forget_aliases(state, symbol);
+                self.havoc_arrays(before, state, symbol, at);
+            }
+        }
+    }
+
+    /// Gives new values to the variables between the parentheses behind names that nothing declares, as their files are
+    /// not there: what looks like an array may be a function, which may define its arguments.
+    fn define_what_unknown_may(
+        &mut self,
+        state: &mut SymbolicState,
+        at: &Execution<'_>,
+        id: StatementId,
+        kind: &StatementKind,
+    ) {
+        for key in self.arguments_of_undeclared(id, kind) {
+            if !self.is_constant_in(key.symbol, at) {
+                self.havoc_variable(state, &key, at);
+            }
+        }
+    }
+
+    /// Returns the variables in the parentheses after names whose declarations are missing.
+    pub(super) fn arguments_of_undeclared(&self, id: StatementId, kind: &StatementKind) -> Vec<ArrayKey> {
+        let mut found: Vec<ArrayKey> = Vec::new();
+        walk_references(&self.tree.names, kind, &mut |reference, access| {
+            let [part] = reference.parts.as_slice() else { return };
+            let symbol = self.resolved.symbol_at(id, part.name.name);
+            let is_unknown = symbol.is_some_and(|symbol| self.resolved.symbol(symbol).is_doubtful);
+            if is_unknown && matches!(access, Access::Read | Access::Output) {
+                let arguments = part.lists.iter().flat_map(|list| &list.items).filter_map(argument_reference);
+                found.extend(arguments.filter_map(|argument| self.key_of(id, argument)));
+            }
+        });
+        found
+    }
+
+    /// A truth value that a call gives may say something of all numbers that the call has.
+    fn note_what_calls_read(
+        &mut self,
+        before: &SymbolicState,
+        state: &SymbolicState,
+        at: &Execution<'_>,
+        key: &ArrayKey,
+    ) {
+        let of = self.resolved.symbol(key.symbol);
+        let is_logical = key.components.is_empty() && of.type_.is_some_and(|type_| type_.base == BaseType::Logical);
+        let place = state.scalars.get(key).and_then(|term| match term.single_term() {
+            Some((Atom::SymbolicVariable(place), 1)) => Some(*place),
+            _ => None,
+        });
+        let Some(place) = place.filter(|_| is_logical) else { return };
+        let id = self.flow.statements[at.position];
+        let arguments = self.calls(id).arguments();
+        let mut point = self.point(before, at, id);
+        let reads: Vec<_> = arguments.into_iter().flat_map(|argument| point.reads(argument)).collect();
+        self.places.add_reads(place, reads);
+    }
+
+    /// Gives new values to all that the statement at a position may change; arrays that are
+    /// assigned as wholes keep their shapes for now (see `havoc_assigned`).
+    pub fn havoc_at(&mut self, before: &SymbolicState, state: &mut SymbolicState, at: &Execution<'_>) {
+        let id = self.flow.statements[at.position];
+        self.havoc_defined(before, state, at, &BTreeSet::new());
+        let kind = self.tree.statements[id].kind.executed();
+        if self.assigned_array(id, kind).is_some() {
+            return;
+        }
+        for reference in self.reshaped_by(id, kind) {
+            self.havoc_shape(before, state, at, reference);
+        }
+    }
+
+    /// Gives what a reference names, or has for components, shapes that are not known.
+    pub(super) fn havoc_shape(
+        &mut self,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        at: &Execution<'_>,
+        reference: &Reference,
+    ) {
+        let id = self.flow.statements[at.position];
+        let symbol = reference.parts.first().and_then(|part| self.resolved.symbol_at(id, part.name.name));
+        if let Some(symbol) = symbol {
+            self.havoc_arrays(before, state, canonical(self.resolved, symbol), at);
+            self.forget_aliases(state, canonical(self.resolved, symbol));
+        }
+    }
+
+    /// Whether a variable keeps its value: a dummy argument with INTENT(IN), or what a loop around counts.
+    fn is_constant_in(&self, symbol: SymbolId, at: &Execution<'_>) -> bool {
+        let of = self.resolved.symbol(symbol);
+        let is_counter = at.chain.iter().any(|&region| {
+            let id = self.regions[region].of_loop;
+            id.is_some_and(|id| {
+                let of = &self.flow.loops.loops[id];
+                of.first != at.position && self.counted_by(of.header) == Some(symbol)
+            })
+        });
+        is_counter || of.intent == Some(Intent::In) || matches!(of.kind, SymbolKind::Parameter(_))
+    }
+
+    /// The variable that a DO statement counts.
+    pub fn counted_by(&self, header: StatementId) -> Option<SymbolId> {
+        let StatementKind::Do { control: crate::syntax::DoControl::Counted { variable, .. }, .. } =
+            &self.tree.statements[header].kind
+        else {
+            return None;
+        };
+        let symbol = self.resolved.symbol_at(header, variable.as_name()?.name)?;
+        Some(canonical(self.resolved, symbol))
+    }
+
+    /// Gives a variable, and all of its components, a value that is not known.
+    pub fn havoc_variable(&mut self, state: &mut SymbolicState, key: &ArrayKey, at: &Execution<'_>) {
+        let region = at.chain.last().copied().unwrap_or_default();
+        let keys: Vec<ArrayKey> = self
+            .mentioned
+            .get(&key.symbol)
+            .into_iter()
+            .flatten()
+            .filter(|other| *other != key && other.components.starts_with(&key.components))
+            .cloned()
+            .chain([key.clone()])
+            .collect();
+        for key in keys {
+            let text = self.name_of(&key);
+            let term = self.places.term(text, region, PlaceOrigin::Opaque(ThinVec::new()));
+            state.set_scalar(key, term);
+        }
+    }
+
+    /// The name of a variable with its components.
+    pub fn name_of(&self, key: &ArrayKey) -> String {
+        let names = &self.tree.names;
+        let mut text = names.text(self.resolved.symbol(key.symbol).name).to_owned();
+        key.components.iter().for_each(|&component| text += &format!("%{}", names.text(component)));
+        text
+    }
+
+    /// Gives the arrays that a variable is or has, and that may be allocated or point to other targets, shapes that are
+    /// not known.
+    pub fn havoc_arrays(
+        &mut self,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        symbol: SymbolId,
+        at: &Execution<'_>,
+    ) {
+        let of = self.resolved.symbol(symbol);
+        let is_deferred = of.is_allocatable || of.is_pointer;
+        let keys: Vec<ArrayKey> = self.mentioned.get(&symbol).into_iter().flatten().cloned().collect();
+        for key in keys {
+            if key.components.is_empty() && !is_deferred {
+                continue;
+            }
+            let rank = match before.arrays.get(&key) {
+                Some(Some(dimensions)) => Some(dimensions.len()),
+                Some(None) => None,
+                None if key.components.is_empty() => self.entry_dimensions(&key).map(|dimensions| dimensions.len()),
+                None => None,
+            };
+            let new = rank.map(|rank| self.fresh_dimensions(&key, rank, at));
+            if new.is_some() || !key.components.is_empty() {
+                state.set_array(key, new);
+            }
+        }
+    }
+
+    /// Dimensions of which nothing is known.
+    pub(super) fn fresh_dimensions(&mut self, key: &ArrayKey, rank: usize, at: &Execution<'_>) -> Dimensions {
+        let region = at.chain.last().copied().unwrap_or_default();
+        let name = self.name_of(key);
+        let mut dimensions = Vec::with_capacity(rank);
+        for dimension in 1..=rank {
+            let lower =
+                self.places.term(format!("lbound({name},{dimension})"), region, PlaceOrigin::Opaque(ThinVec::new()));
+            let text = if rank == 1 { format!("size({name})") } else { format!("size({name},{dimension})") };
+            let extent = self.places.term(text, region, PlaceOrigin::Opaque(ThinVec::new()));
+            if let (Some(definition), Some((Atom::SymbolicVariable(place), _))) =
+                (Condition::at_most(&constant(0), &extent), extent.single_term())
+            {
+                self.places.define(*place, definition);
+            }
+            dimensions.push(from_extent(lower, extent).unwrap_or(DimensionBounds {
+                lower: constant(1),
+                upper: None,
+                extent: None,
+            }));
+        }
+        dimensions.into()
+    }
+
+    /// What is known of the components of an array that gets another shape.
+    pub(super) fn forget_components(&mut self, state: &mut SymbolicState, key: &ArrayKey) {
+        let mentioned = self.mentioned.get(&key.symbol).into_iter().flatten();
+        for other in mentioned {
+            if other.components.len() > key.components.len() && other.components.starts_with(&key.components) {
+                state.set_array(other.clone(), None);
+            }
+        }
+    }
+}

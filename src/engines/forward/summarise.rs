@@ -1,0 +1,178 @@
+//! From a unit that was looked at to what its callers must know.
+
+use std::path::PathBuf;
+
+use rustc_hash::FxHashMap;
+use thin_vec::ThinVec;
+
+use crate::limits;
+use crate::symbolic::{Condition, SymbolicVariable, Term, place_term, substitute};
+
+use super::footprint::{Footprint, LastAccess};
+use super::place::{PlaceInfo, PlaceOrigin};
+use super::region::LoopRegionId;
+use super::state::DimensionBounds;
+use super::summary::{Assumption, DummySummary, ProcedureSummary, Returns, SummaryParts};
+use super::unit::SymbolicUnit;
+use super::verdict::{CheckedStatement, Verdict};
+
+/// Assumptions of a procedure that are passed on to its callers.
+const MAX_ASSUMPTIONS: usize = 40;
+
+/// Comparisons in an assumption that is passed on to callers as a condition.
+const MAX_ASSUMPTION: usize = 80;
+
+/// The places of a procedure that are passed on, with new numbers.
+#[derive(Default)]
+struct Numbering {
+    numbers: FxHashMap<SymbolicVariable, SymbolicVariable>,
+    places: Vec<PlaceInfo>,
+    /// Conditions of several parts with those that they became: what several assumptions have is kept once.
+    known: FxHashMap<Condition, Condition>,
+}
+
+impl Numbering {
+    /// Takes places, and what they are defined by.
+    fn take(&mut self, unit: &mut SymbolicUnit<'_>, places: Vec<SymbolicVariable>) {
+        let mut pending = places;
+        let mut new = Vec::new();
+        while let Some(place) = pending.pop() {
+            if self.numbers.contains_key(&place) {
+                continue;
+            }
+            self.numbers.insert(place, SymbolicVariable(self.places.len() as u32));
+            let definition = unit.definition(place);
+            if let Some(definition) = &definition {
+                definition.places(&mut pending);
+            }
+            let info = unit.places.info(place).clone();
+            let origin = match info.origin {
+                PlaceOrigin::Element | PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_) => {
+                    PlaceOrigin::Opaque(ThinVec::new())
+                }
+                origin @ (PlaceOrigin::Entry(_) | PlaceOrigin::Counted | PlaceOrigin::Joined) => origin,
+            };
+            self.places.push(PlaceInfo { region: LoopRegionId::new(0), origin, ..info });
+            new.push(self.places.len() - 1);
+        }
+        for at in new {
+            let definition = self.places[at].definition.take();
+            self.places[at].definition = definition.and_then(|definition| self.condition(&definition));
+        }
+    }
+
+    fn condition(&mut self, condition: &Condition) -> Option<Condition> {
+        let (parts, connect): (_, fn(Vec<Condition>) -> Condition) = match condition {
+            Condition::All(parts) => (parts, Condition::all),
+            Condition::Any(parts) => (parts, Condition::any),
+            Condition::True | Condition::False | Condition::Compare(..) | Condition::Logical(..) => {
+                return condition.substitute(&|place| self.numbers.get(&place).map(|&number| place_term(number)));
+            }
+        };
+        if let Some(known) = self.known.get(condition) {
+            return Some(known.clone());
+        }
+        let made = connect(parts.iter().map(|part| self.condition(part)).collect::<Option<_>>()?);
+        self.known.insert(condition.clone(), made.clone());
+        Some(made)
+    }
+
+    fn term(&mut self, unit: &mut SymbolicUnit<'_>, term: &Term) -> Option<Term> {
+        let mut places = Vec::new();
+        crate::symbolic::places_of(term, &mut places);
+        self.take(unit, places);
+        substitute(term, &|place| self.numbers.get(&place).map(|&number| place_term(number)))
+    }
+
+    fn numbered(&mut self, unit: &mut SymbolicUnit<'_>, condition: &Condition) -> Option<Condition> {
+        let mut places = Vec::new();
+        condition.places(&mut places);
+        self.take(unit, places);
+        self.condition(condition)
+    }
+}
+
+/// What callers must know of a procedure; `text` says what a demand asks, `line` where a statement stands.
+pub fn summarise(
+    unit: &mut SymbolicUnit<'_>,
+    mut parts: SummaryParts,
+    judged: &[CheckedStatement],
+    text: &dyn Fn(&SymbolicUnit<'_>, &CheckedStatement, usize) -> String,
+    line: &dyn Fn(&SymbolicUnit<'_>, &CheckedStatement) -> (PathBuf, u32),
+) -> ProcedureSummary {
+    let mut numbering = Numbering::default();
+    let dummies = std::mem::take(&mut parts.dummies)
+        .into_iter()
+        .map(|dummy| {
+            let dimensions = dummy.dimensions.and_then(|dimensions| {
+                let numbered = dimensions.into_iter().map(|DimensionBounds { lower, upper, extent }| {
+                    let mut option = |term: Option<Term>| match term {
+                        Some(term) => numbering.term(unit, &term).map(Some),
+                        None => Some(None),
+                    };
+                    let (upper, extent) = (option(upper)?, option(extent)?);
+                    Some(DimensionBounds { lower: numbering.term(unit, &lower)?, upper, extent })
+                });
+                numbered.collect::<Option<Vec<_>>>()
+            });
+            let numbered = |LastAccess { position, guard }: &LastAccess| {
+                Some(LastAccess { position: numbering.term(unit, position)?, guard: numbering.numbered(unit, guard)? })
+            };
+            let ends = dummy.footprint.ends.iter().filter_map(numbered).collect();
+            DummySummary { dimensions, footprint: Footprint { ends }, ..dummy }
+        })
+        .collect();
+    let result =
+        parts.result.take().and_then(|extents| extents.iter().map(|extent| numbering.term(unit, extent)).collect());
+    let returns = unit.returns();
+    let condition = numbering.numbered(unit, &returns.condition);
+    let is_exact = returns.is_exact && condition.is_some();
+    let returns = Returns { condition: condition.unwrap_or(Condition::True), is_exact };
+    let unmodelled_end = unit.unmodelled_end;
+    let mut assumptions = Vec::new();
+    for of in judged {
+        if !matches!(of.verdict, Verdict::Assumed | Verdict::Undecided(_)) {
+            continue;
+        }
+        let (file, line) = line(unit, of);
+        if let Some(&number) = of.open.first() {
+            let demand = &of.demands[number];
+            let guard = Condition::all([of.reached.clone(), demand.guard.clone()]);
+            // All that follows from the demands of the statement, as they are judged together.
+            let condition = Condition::all(of.parts.iter().cloned());
+            // What is called before may end the program, under conditions that are not passed on.
+            let is_exact = matches!(of.verdict, Verdict::Assumed)
+                && !limits::exceeds!(guard.size() + condition.size(), MAX_ASSUMPTION)
+                && unmodelled_end.is_none_or(|first| first >= of.statement)
+                && of.open.iter().all(|&number| of.demands[number].tolerance.is_none())
+                && unit.is_of_entry(&guard);
+            if limits::reached!(MAX_ASSUMPTIONS, assumptions.len() >= MAX_ASSUMPTIONS) {
+                continue;
+            }
+            let others = of.open[1..].iter().map(|&number| (of.demands[number].rule, text(unit, of, number))).collect();
+            let text = text(unit, of, number);
+            // Of what is not exact no more than the text is passed on to callers.
+            let mut exported = |condition: Condition| match is_exact {
+                true => numbering.numbered(unit, &condition),
+                false => Some(Condition::True),
+            };
+            let (Some(guard), Some(condition)) = (exported(guard), exported(condition)) else { continue };
+            assumptions.push(Assumption {
+                rule: demand.rule,
+                line,
+                file: file.clone(),
+                text,
+                others,
+                guard,
+                condition,
+                is_exact,
+            });
+        }
+    }
+    // A proviso that cannot be expressed is not known to hold at any call.
+    let provisos = judged.iter().filter_map(|of| of.proviso.as_ref());
+    let provisos = provisos.map(|proviso| numbering.numbered(unit, proviso).unwrap_or(Condition::False)).collect();
+    let places = numbering.places;
+    let parts = SummaryParts { dummies, result, ..parts };
+    ProcedureSummary { returns, assumptions, provisos, places, ..ProcedureSummary::expected(parts) }
+}
