@@ -23,6 +23,8 @@ pub mod solve;
 pub mod diagnostics;
 pub mod workspace;
 
+pub mod program;
+
 pub mod engines;
 
 pub mod analysis;

@@ -1,6 +1,7 @@
 //! What the analyses have in common, and how one is run over the files of a project.
 
 use crate::diagnostics::Rule;
+use crate::program::Collector;
 use crate::workspace::{FileDependencies, FileSummaries, FileView, Project, SummaryLookup};
 
 /// Something that can be said of the files of a project.
@@ -12,6 +13,8 @@ pub trait Analysis: Sync {
     /// Gives the files that a file asks for, if what others must know of a file takes more than to read it once more:
     /// then it is found out once, after what it needs itself.
     const DEPENDENCIES: Option<FileDependencies> = None;
+    /// Whether [`Analysis::prepare`] collects facts from all files of the project, including those that were not named.
+    const NEEDS_WHOLE_PROGRAM: bool = false;
     /// What can be asked of it.
     type Options;
     /// What it must know of a file to analyse another.
@@ -21,6 +24,9 @@ pub trait Analysis: Sync {
 
     /// The analysis with these options, at the beginning of a run.
     fn new(options: Self::Options) -> Self;
+
+    /// Runs the whole-program phases, *collect* and *solve*, before any file is summarised or analysed.
+    fn prepare(&mut self, _collector: &mut Collector<'_, '_>) {}
 
     /// What others must know of a file. It is asked for only when one of them needs it.
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, Self::Summary>) -> Self::Summary;
@@ -50,6 +56,11 @@ impl<A: Analysis> AnalysisState<A> {
         AnalysisState { analysis: A::new(options), summaries: FileSummaries::default() }
     }
 
+    /// Returns the analysis, so that it can be prepared before its first use.
+    pub fn analysis_mut(&mut self) -> &mut A {
+        &mut self.analysis
+    }
+
     /// Analyses a file of the project.
     pub fn analyse(&self, view: &FileView<'_>) -> A::Outcome {
         self.ask(view.project(), |analysis, context| analysis.analyse(view, context))
@@ -75,9 +86,16 @@ pub struct Session<'p, A: Analysis> {
 }
 
 impl<'p, A: Analysis> Session<'p, A> {
-    /// The beginning of a run.
+    /// Starts a run. The whole-program phases run on the calling thread.
     pub fn new(project: &'p Project, options: A::Options) -> Self {
-        Session { project, state: AnalysisState::new(options) }
+        Session::prepared(Collector::new(project), options)
+    }
+
+    /// Starts a run on the project of a collector, which runs the whole-program phases.
+    pub fn prepared(mut collector: Collector<'p, '_>, options: A::Options) -> Self {
+        let mut state = AnalysisState::<A>::new(options);
+        state.analysis.prepare(&mut collector);
+        Session { project: collector.project(), state }
     }
 
     /// The files.
@@ -98,5 +116,5 @@ impl<'p, A: Analysis> Session<'p, A> {
 
 /// What an analysis says of one file, in a run of its own.
 pub fn analyse<A: Analysis>(view: &FileView<'_>, options: A::Options) -> A::Outcome {
-    Session::<A>::new(view.project(), options).analyse(view)
+    Session::<A>::prepared(Collector::with_view(view), options).analyse(view)
 }

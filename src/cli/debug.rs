@@ -16,7 +16,7 @@ use crate::analysis::shapes::{self, Shapes};
 use crate::analysis::stencil::computations;
 use crate::syntax::print::{tree_text, unparse};
 use crate::workspace::discovery::{self, Exclusions};
-use crate::workspace::{Driver, Project, files};
+use crate::workspace::{Driver, OtherFiles, Project, files};
 use crate::{flow, procedures, source};
 
 /// Prints the syntax tree.
@@ -38,11 +38,11 @@ fn print(phase: Phase, arguments: &FileArguments, terminal: &mut Terminal) -> an
     settings.report_refused(terminal);
     let driver = Driver::new(Some(1))?;
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None, settings.source.roots.clone())?;
-    let other_files = || match phase {
-        Phase::Statements | Phase::Tree | Phase::Unparse => Vec::new(),
-        Phase::Names | Phase::Flow | Phase::Computations | Phase::Obligations => {
-            discovery::rest_of_projects(&named, &exclusions)
-        }
+    let rest = || discovery::rest_of_projects(&named, &exclusions);
+    let other_files = match phase {
+        Phase::Statements | Phase::Tree | Phase::Unparse => OtherFiles::Never,
+        Phase::Names | Phase::Flow | Phase::Computations => OtherFiles::ForMissingModules(&rest),
+        Phase::Obligations => OtherFiles::Always(&rest),
     };
     let project = driver.project(&named, &named, settings.source.clone(), other_files, || ());
     let text = driver.install(|| dump(phase, &project, path, bytes, &settings));

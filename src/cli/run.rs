@@ -25,10 +25,11 @@ use crate::diagnostics::{
     Causes, Contents, Document, Emitted, FileSummary, Finding, FindingCounts, Location, Output, Palette, Rendered,
     Report, Severity, rules,
 };
+use crate::program::Collector;
 use crate::source::{LineColumn, Span};
 use crate::workspace::discovery::{self, DiscoveredFiles, Exclusions, PassedOver};
 use crate::workspace::revision::Revision;
-use crate::workspace::{Driver, FileFailure, FileView, Project, SourceOptions};
+use crate::workspace::{Driver, FileFailure, FileView, OtherFiles, Project, SourceOptions};
 
 /// What a command does with each file, and how it prints what came of it.
 pub trait Task: Sync {
@@ -222,7 +223,9 @@ pub fn run<T: Task>(
     let document = Document::new(&task.output_settings().output, task.output_settings().contents);
     terminal.print(document.head().as_bytes())?;
     let mut run = Run { task, terminal, document, summary: Summary::default(), failed: false };
-    let sources = RunSources { found: &found, paths, exclusions: &exclusions, options: &settings.source };
+    let needs_whole_program = T::Analysis::NEEDS_WHOLE_PROGRAM;
+    let sources =
+        RunSources { found: &found, paths, exclusions: &exclusions, options: &settings.source, needs_whole_program };
     run.over_files(&sources, &known, &driver, !options.quiet)?;
     let exit = run.close(options, &settings.exit, always_table)?;
     if let Some(sentence) = known.close(exit == Exit::Failure)?.filter(|_| !options.quiet) {
@@ -237,22 +240,26 @@ struct RunSources<'s> {
     paths: &'s PathArguments,
     exclusions: &'s Exclusions,
     options: &'s SourceOptions,
+    /// Whether the analysis needs facts from files that were not named.
+    needs_whole_program: bool,
 }
 
 impl RunSources<'_> {
     /// Indexes the project, as it is now or as it was in a revision. Calls `indexed` after each file.
     fn project(&self, revision: Option<&Revision>, driver: &Driver, indexed: impl FnMut()) -> Project {
-        let RunSources { found, paths, exclusions, options } = *self;
+        let RunSources { found, paths, exclusions, options, needs_whole_program } = *self;
         let removed =
             |named: &[PathBuf]| revision.map(|old| old.removed_sources(named, exclusions)).unwrap_or_default();
         let files = [found.files.clone(), removed(&paths.named())].concat();
-        let other_files = || {
-            if paths.isolated {
-                return Vec::new();
-            }
+        let rest = || {
             let mut others = discovery::rest_of_projects(&found.files, exclusions);
             others.extend(removed(options.roots.projects()).into_iter().filter(|file| !files.contains(file)));
             others
+        };
+        let other_files = match (paths.isolated, needs_whole_program) {
+            (true, _) => OtherFiles::Never,
+            (false, true) => OtherFiles::Always(&rest),
+            (false, false) => OtherFiles::ForMissingModules(&rest),
         };
         let options = revision.map_or_else(|| options.clone(), |old| old.source_options(options));
         let project = driver.project(&files, &files, options, other_files, indexed);
@@ -332,13 +339,19 @@ impl<T: Task> Run<'_, T> {
         if found.files.is_empty() && found.unreadable.is_empty() {
             self.terminal.note("warning: no Fortran file found");
         }
-        // Each file is looked at twice: for its modules, and to be analysed.
-        let mut progress = Progress::new(2 * found.files.len(), show_progress);
+        // Each file is visited for its modules, for whole-program facts if they are needed, and to be analysed.
+        let visits = 2 + usize::from(sources.needs_whole_program);
+        let mut progress = Progress::new(visits * found.files.len(), show_progress);
         let files = &found.files;
         let project = sources.project(None, driver, || progress.advance(1));
-        let session = Session::new(&project, task.options());
+        if sources.needs_whole_program {
+            progress.extend(project.all_paths().count() - project.paths().len());
+        }
+        let session =
+            Session::prepared(Collector::parallel(&project, driver, &mut || progress.advance(1)), task.options());
         let base = known.revision().map(|revision| sources.project(Some(revision), driver, || ()));
-        let base_session = base.as_ref().map(|base| Session::new(base, task.options()));
+        let base_session =
+            base.as_ref().map(|base| Session::prepared(Collector::parallel(base, driver, &mut || ()), task.options()));
         let filter = known.filter(&task.output_settings().output.levels, base_session);
         progress.aside(|| task.approve(driver, &project, &session, files))?;
         let act = |_: &PathBuf, view: &FileView<'_>| task.act(&session, view, &filter);

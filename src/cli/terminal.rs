@@ -142,6 +142,12 @@ impl Progress {
         Progress { started: Instant::now(), total: total as u64, done: 0, bar: None, wanted }
     }
 
+    /// Adds visits of files to the total.
+    pub fn extend(&mut self, files: usize) {
+        self.total += files as u64;
+        self.bar.iter().for_each(|bar| bar.set_length(self.total));
+    }
+
     /// Some more files were looked at.
     pub fn advance(&mut self, files: usize) {
         self.done += files as u64;

@@ -21,6 +21,17 @@ pub struct Driver {
     threads: rayon::ThreadPool,
 }
 
+/// When a project includes files other than those that were named. The function finds these files.
+#[derive(Clone, Copy)]
+pub enum OtherFiles<'f> {
+    /// The named files are the whole project.
+    Never,
+    /// Only if the named files use a module that none of them defines.
+    ForMissingModules(&'f dyn Fn() -> Vec<PathBuf>),
+    /// In every case, because the analysis needs facts about the whole program.
+    Always(&'f dyn Fn() -> Vec<PathBuf>),
+}
+
 /// What kept a file from being looked at.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum FileFailure {
@@ -87,14 +98,14 @@ impl Driver {
         results
     }
 
-    /// The project of some files, whose modules are looked for in those that are `indexed`; `looked` is called after
-    /// each of these. Where they use others, these are looked for in the files that `elsewhere` gives.
+    /// Builds the project of `paths` from the modules of the `indexed` files, and of the `others` if they are needed.
+    /// Calls `looked` after each indexed file.
     pub fn project(
         &self,
         paths: &[PathBuf],
         indexed: &[PathBuf],
         options: SourceOptions,
-        other_files: impl FnOnce() -> Vec<PathBuf>,
+        others: OtherFiles<'_>,
         mut looked: impl FnMut(),
     ) -> Project {
         let _phase = tracing::info_span!("index", files = indexed.len()).entered();
@@ -111,15 +122,20 @@ impl Driver {
                 ControlFlow::<()>::Continue(())
             },
         );
-        if lacks_modules(&modules, used) {
-            let found = self.map(&other_files(), |path| search.look(path).modules);
-            // External functions are those of the files given: among the other files there may be several programs.
-            // A module of the files given hides its namesakes, so that the user can choose among them.
-            let given: HashSet<String> = modules.iter().map(|module| module.name.clone()).collect();
-            let named = found.into_iter().flatten().filter(|module| !module.name.is_empty());
-            modules.extend(named.filter(|module| !given.contains(&module.name)));
-        }
-        Project::new(paths, modules, options).with_inclusions(inclusions)
+        let mut other_paths = match others {
+            OtherFiles::ForMissingModules(find) if lacks_modules(&modules, used) => find(),
+            OtherFiles::Always(find) => find(),
+            OtherFiles::ForMissingModules(_) | OtherFiles::Never => Vec::new(),
+        };
+        let found = self.map(&other_paths, |path| search.look(path).modules);
+        // External functions are those of the files given: among the other files there may be several programs.
+        // A module of the files given hides its namesakes, so that the user can choose among them.
+        let given: HashSet<String> = modules.iter().map(|module| module.name.clone()).collect();
+        let is_hidden = |module: &ModuleSummary| !module.name.is_empty() && given.contains(&module.name);
+        let mut is_visible = found.iter().map(|modules| !modules.iter().any(is_hidden));
+        other_paths.retain(|_| is_visible.next() == Some(true));
+        modules.extend(found.into_iter().flatten().filter(|module| !module.name.is_empty() && !is_hidden(module)));
+        Project::new(paths, modules, options).with_inclusions(inclusions).with_other_paths(other_paths)
     }
 
     /// Works on files of a project as [`Driver::each`] does. An internal error in one file doesn't keep the others from

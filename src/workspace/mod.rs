@@ -33,7 +33,7 @@ mod roots;
 mod summaries;
 mod view;
 
-pub use driver::{Driver, FileFailure};
+pub use driver::{Driver, FileFailure, OtherFiles};
 pub use expansion::ExpansionCommand;
 pub use external::ExternalSubroutines;
 pub use files::Files;

@@ -24,6 +24,8 @@ pub struct Project {
     options: SourceOptions,
     index: ModuleIndex,
     paths: Vec<PathBuf>,
+    /// Further files of the same program. They contribute facts, but a run does not report on them.
+    other_paths: Vec<PathBuf>,
     /// The same paths, links resolved, once that was asked for.
     real_paths: OnceLock<HashSet<PathBuf>>,
     /// Resolves symbolic links for [`Project::includers`], which is asked of every file.
@@ -80,6 +82,7 @@ impl Project {
             options,
             index: ModuleIndex::new(modules),
             paths: paths.to_vec(),
+            other_paths: Vec::new(),
             real_paths: OnceLock::new(),
             resolver: Mutex::default(),
             inclusions: Vec::new(),
@@ -93,6 +96,13 @@ impl Project {
     #[must_use]
     pub fn with_inclusions(mut self, inclusions: Vec<(PathBuf, HashSet<PathBuf>)>) -> Project {
         self.inclusions = inclusions;
+        self
+    }
+
+    /// Adds files that belong to the same program, but on which a run does not report.
+    #[must_use]
+    pub(super) fn with_other_paths(mut self, paths: Vec<PathBuf>) -> Project {
+        self.other_paths = paths;
         self
     }
 
@@ -135,6 +145,11 @@ impl Project {
     /// Its files.
     pub fn paths(&self) -> &[PathBuf] {
         &self.paths
+    }
+
+    /// Returns its files, followed by the other files of the same program.
+    pub fn all_paths(&self) -> impl Iterator<Item = &Path> {
+        self.paths.iter().chain(&self.other_paths).map(PathBuf::as_path)
     }
 
     /// The modules of its files.

@@ -14,7 +14,7 @@ use petgraph::graphmap::DiGraphMap;
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
 /// What each folder uses directly at most; what these use it may use too.
-const LAYERS: [(&str, &[&str]); 17] = [
+const LAYERS: [(&str, &[&str]); 18] = [
     ("limits", &[]),
     ("source", &["limits"]),
     ("syntax", &["source"]),
@@ -28,7 +28,8 @@ const LAYERS: [(&str, &[&str]); 17] = [
     ("values", &["procedures", "symbolic"]),
     ("diagnostics", &["source"]),
     ("workspace", &["values", "diagnostics"]),
-    ("engines", &["workspace", "solve"]),
+    ("program", &["workspace", "solve"]),
+    ("engines", &["program"]),
     ("analysis", &["engines"]),
     ("server", &["analysis"]),
     ("cli", &["server"]),

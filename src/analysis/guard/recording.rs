@@ -16,7 +16,7 @@ use crate::analysis::stencil::summarise;
 use crate::analysis::{Analysis, Context, Session};
 use crate::diagnostics::{Allowances, Registry, Rule, paths};
 use crate::workspace::program::{Program, SourceFile, Versions};
-use crate::workspace::{Driver, FileView, Project, SummaryLookup};
+use crate::workspace::{Driver, FileView, OtherFiles, Project, SummaryLookup};
 
 /// What `guard` can be asked.
 #[derive(Clone, Copy, Debug, Default)]
@@ -133,7 +133,8 @@ impl ProgramRecorder<'_> {
         reduce: &(dyn Fn(&SourceFile, &mut [UnitSnapshot]) + Sync),
     ) -> (Recorded, Project) {
         let project =
-            self.driver.project(&program.paths(), indexed, program.options.clone(), Vec::new, || (self.progress)(1));
+            self.driver
+                .project(&program.paths(), indexed, program.options.clone(), OtherFiles::Never, || (self.progress)(1));
         let session: Session<'_, Guard> = Session::new(&project, self.options);
         let mut recorded = Recorded::default();
         let mut all_spellings = Vec::new();

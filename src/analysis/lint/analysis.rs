@@ -1,6 +1,7 @@
 //! The analysis `lint`, file by file.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use super::{flood, local};
 use crate::analysis::requires::{CALL_ALWAYS_FAILS, RequireOptions, Requires};
@@ -8,6 +9,7 @@ use crate::analysis::shapes::{ShapeOptions, Shapes};
 use crate::analysis::stencil::{Check, CheckOptions};
 use crate::analysis::{Analysis, AnalysisState, Context};
 use crate::diagnostics::{Finding, Levels, Registry, Rule};
+use crate::program::{Collector, ProgramModel};
 use crate::workspace::{FileDependencies, FileView, SummaryLookup};
 
 /// The options of the analyses that `lint` combines.
@@ -44,6 +46,7 @@ impl Analysis for Lint {
     /// Each family registers its own rules.
     const RULES: &'static [&'static Rule] = &[];
     const DEPENDENCIES: Option<FileDependencies> = Shapes::DEPENDENCIES;
+    const NEEDS_WHOLE_PROGRAM: bool = true;
     type Options = LintOptions;
     /// The combined analyses store their own summaries.
     type Summary = ();
@@ -58,6 +61,13 @@ impl Analysis for Lint {
             shapes: AnalysisState::new(shapes),
             requires: AnalysisState::new(requires),
         }
+    }
+
+    /// Collects the facts of all families in one pass over the files.
+    fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
+        let program = Arc::new(ProgramModel::new(collector));
+        self.shapes.analysis_mut().set_program(Arc::clone(&program));
+        self.requires.analysis_mut().set_program(program);
     }
 
     /// Computes both interprocedural summaries from one syntax tree. Otherwise each analysis would parse the file of a

@@ -12,6 +12,7 @@ use crate::engines::backward::{
     CalleeDummy, FailureOptions, FileConditions, Options, PreconditionSummary, UnitRequirements, asks,
 };
 use crate::procedures::{namelist_read, namelist_symbols};
+use crate::program::{Collector, ProgramModel};
 use crate::solve::DecisionProcedure;
 use crate::syntax::{Intent, StatementKind, UnitId};
 use crate::workspace::{FileDependencies, FileView, SummaryLookup};
@@ -46,12 +47,21 @@ pub struct RequiresOutcome {
 pub struct Requires {
     options: RequireOptions,
     conditions: Options,
+    program: Arc<ProgramModel>,
+}
+
+impl Requires {
+    /// Sets the model of the whole program, which may be shared with other analyses.
+    pub fn set_program(&mut self, program: Arc<ProgramModel>) {
+        self.program = program;
+    }
 }
 
 impl Analysis for Requires {
     const NAME: &'static str = "requires";
     const RULES: &'static [&'static Rule] = rules::ALL;
     const DEPENDENCIES: Option<FileDependencies> = Some(asks);
+    const NEEDS_WHOLE_PROGRAM: bool = true;
     type Options = RequireOptions;
     type Summary = PreconditionSummary;
     type Outcome = RequiresOutcome;
@@ -59,7 +69,11 @@ impl Analysis for Requires {
     fn new(options: RequireOptions) -> Self {
         let conditions =
             Options { failures: options.failures.clone(), solver: options.solver, answers: Arc::default() };
-        Requires { options, conditions }
+        Requires { options, conditions, program: Arc::default() }
+    }
+
+    fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
+        self.set_program(Arc::new(ProgramModel::new(collector)));
     }
 
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, PreconditionSummary>) -> PreconditionSummary {

@@ -9,6 +9,7 @@ use super::rules;
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::{Allowances, Finding, Levels, Registry, Rule};
 use crate::engines::forward::VerdictCounts;
+use crate::program::{Collector, ProgramModel};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::SharedAnswers;
 use crate::workspace::{FileDependencies, FileView, SummaryLookup};
@@ -42,18 +43,31 @@ pub struct ShapesOutcome {
 pub struct Shapes {
     options: ShapeOptions,
     answers: Arc<SharedAnswers>,
+    program: Arc<ProgramModel>,
+}
+
+impl Shapes {
+    /// Sets the model of the whole program, which may be shared with other analyses.
+    pub fn set_program(&mut self, program: Arc<ProgramModel>) {
+        self.program = program;
+    }
 }
 
 impl Analysis for Shapes {
     const NAME: &'static str = "shapes";
     const RULES: &'static [&'static Rule] = rules::ALL;
     const DEPENDENCIES: Option<FileDependencies> = Some(asks);
+    const NEEDS_WHOLE_PROGRAM: bool = true;
     type Options = ShapeOptions;
     type Summary = ShapesOfFile;
     type Outcome = ShapesOutcome;
 
     fn new(options: ShapeOptions) -> Self {
-        Shapes { options, answers: Arc::default() }
+        Shapes { options, answers: Arc::default(), program: Arc::default() }
+    }
+
+    fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
+        self.set_program(Arc::new(ProgramModel::new(collector)));
     }
 
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, ShapesOfFile>) -> ShapesOfFile {

@@ -33,7 +33,7 @@ use crate::analysis::survey::{Counts, FileSurvey, Study, Survey, SurveyOptions};
 use crate::diagnostics::counts::counted;
 use crate::diagnostics::edit::{NewFile, write_new};
 use crate::workspace::discovery::Exclusions;
-use crate::workspace::{Driver, FileFailure, FileView, SourceOptions};
+use crate::workspace::{Driver, FileFailure, FileView, OtherFiles, SourceOptions};
 use arguments::{MergeArguments, Share, SurveyArguments, SurveyCommand, SurveyOutput};
 
 /// Runs the command.
@@ -235,7 +235,8 @@ impl SurveyRun {
             let results = results.lock().unwrap_or_else(PoisonError::into_inner);
             progress.describe(|| format!(", {} of {file_count} files, {} lines", results.files, results.lines));
         };
-        let project = driver.project(&package.files, &package.files, self.source.clone(), Vec::new, &mut advance);
+        let project =
+            driver.project(&package.files, &package.files, self.source.clone(), OtherFiles::Never, &mut advance);
         let session: Session<'_, Survey> = Session::new(&project, self.analysis);
         let is_in_share = |number: usize| share.is_none_or(|share| number % share.of == share.number);
         let numbered = package.files.iter().enumerate();

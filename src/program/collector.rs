@@ -1,0 +1,87 @@
+//! The *collect* phase: runs a function on every file of a project.
+
+use std::ops::ControlFlow;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::{Path, PathBuf};
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use crate::workspace::{Driver, FileView, Project};
+
+/// Visits all files of a project, including those that the run does not report on.
+pub struct Collector<'p, 'c> {
+    project: &'p Project,
+    /// A text that takes the place of the file with its path, or is added if the project has no such file.
+    replacement: Option<&'c FileView<'p>>,
+    /// The threads to use; `None` for the calling thread.
+    driver: Option<&'c Driver>,
+    /// Called after each file.
+    progress: Option<&'c mut dyn FnMut()>,
+}
+
+/// The data of each file that could be read, in the order of the project's files.
+#[derive(Debug)]
+pub struct Collected<T>(Vec<(PathBuf, T)>);
+
+impl<T> Collected<T> {
+    /// Returns one part of the data of each file, with the file's path.
+    pub fn parts<'s, P>(&'s self, part: impl Fn(&'s T) -> &'s P) -> Vec<(&'s Path, &'s P)> {
+        self.0.iter().map(|(path, data)| (path.as_path(), part(data))).collect()
+    }
+}
+
+impl<'p, 'c> Collector<'p, 'c> {
+    /// Creates a collector that works on the calling thread.
+    pub fn new(project: &'p Project) -> Self {
+        Collector { project, replacement: None, driver: None, progress: None }
+    }
+
+    /// Creates a collector for the project of a view, in which the view's text takes the place of its file.
+    pub fn with_view(view: &'c FileView<'p>) -> Self {
+        Collector { replacement: Some(view), ..Collector::new(view.project()) }
+    }
+
+    /// Creates a collector that works on the threads of a driver, and calls `progress` after each file.
+    pub fn parallel(project: &'p Project, driver: &'c Driver, progress: &'c mut dyn FnMut()) -> Self {
+        Collector { project, replacement: None, driver: Some(driver), progress: Some(progress) }
+    }
+
+    /// Returns the project whose files are visited.
+    pub fn project(&self) -> &'p Project {
+        self.project
+    }
+
+    /// Applies `collect` to every file. A file that cannot be read, or on which `collect` fails with an internal error,
+    /// is omitted.
+    pub fn collect<T: Send + Serialize + DeserializeOwned>(
+        &mut self,
+        collect: &(dyn Fn(&FileView<'_>) -> T + Sync),
+    ) -> Collected<T> {
+        let project = self.project;
+        let replaced = self.replacement.map(FileView::path);
+        let paths: Vec<&Path> = project.all_paths().filter(|&path| Some(path) != replaced).collect();
+        let _phase = tracing::info_span!("collect", files = paths.len()).entered();
+        let visit = |&path: &&Path| {
+            let view = project.read(path).ok()?;
+            let data = catch_unwind(AssertUnwindSafe(|| collect(&view))).ok()?;
+            Some((path.to_path_buf(), data))
+        };
+        let mut files = Vec::with_capacity(paths.len() + 1);
+        let mut take = |file: Option<(PathBuf, T)>| {
+            files.extend(file);
+            self.progress.iter_mut().for_each(|progress| progress());
+        };
+        match self.driver {
+            Some(driver) => {
+                driver.each(&paths, visit, |file| {
+                    take(file);
+                    ControlFlow::<()>::Continue(())
+                });
+            }
+            None => paths.iter().map(visit).for_each(take),
+        }
+        files.extend(self.replacement.map(|view| (view.path().to_path_buf(), collect(view))));
+        Collected(files)
+    }
+}
