@@ -12,6 +12,7 @@
 mod called;
 mod effects;
 mod file;
+mod hidden;
 mod known;
 mod namelist;
 mod nonlocal;
@@ -23,6 +24,7 @@ mod tests;
 
 pub use effects::{effects, effects_knowing};
 pub use file::{FileProcedures, ProcedureLocation};
+pub use hidden::HiddenText;
 pub use known::{ArgumentEffect, ArgumentEffects, KnownProcedures, NonlocalArrays};
 pub use namelist::{namelist_read, namelist_symbols};
 pub use summaries::{Dependencies, Summaries};

@@ -14,6 +14,7 @@
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
+pub mod accesses;
 mod array;
 mod border;
 mod bound_copies;

@@ -1,6 +1,5 @@
 //! The facts about a file that all of its units share: declared bounds, and the text that the analysis cannot see.
 
-use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
 use rustc_hash::FxHashMap;
@@ -9,8 +8,8 @@ use super::forms::Shifted;
 use crate::diagnostics::{Finding, Location, Rule, Severity};
 use crate::flow::canonical;
 use crate::names::{Resolved, SymbolId};
-use crate::procedures::FileProcedures;
-use crate::source::{SourceNote, Span, is_name_byte};
+use crate::procedures::{FileProcedures, HiddenText};
+use crate::source::Span;
 use crate::syntax::{Argument, ArgumentValue, ConstructKind, DimensionSpec, Name, StatementId, StatementKind, Tree};
 use crate::values::ArrayKey;
 
@@ -29,10 +28,7 @@ pub struct LoopFile<'t> {
     pub changed_by_internal: BTreeSet<SymbolId>,
     /// The bounds of each dimension of the arrays that the file declares or allocates; `None` if they are not unique.
     bounds: FxHashMap<ArrayKey, Vec<Option<WrittenRange>>>,
-    /// The sorted offsets of the include lines whose files are missing, and of the statements that were not parsed.
-    gaps: Vec<u32>,
-    /// For each name, the sorted offsets at which it occurs in inactive preprocessor branches.
-    inactive_names: OnceCell<FxHashMap<Name, Vec<u32>>>,
+    pub hidden: HiddenText<'t>,
 }
 
 impl<'t> LoopFile<'t> {
@@ -40,16 +36,8 @@ impl<'t> LoopFile<'t> {
     pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let procedures = FileProcedures::new(tree, resolved);
         let changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
-        let unread = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::NotUnderstood { .. }));
-        let includes = tree.source.missing_includes.iter().map(|(span, _)| span.start);
-        let missing = includes.chain(unread.map(|(span, _)| span.start));
-        let unparsed = tree.statements.iter_enumerated().filter(|(id, statement)| {
-            matches!(statement.kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) || tree.hides(*id)
-        });
-        let mut gaps: Vec<u32> = missing.chain(unparsed.map(|(_, statement)| statement.span.start)).collect();
-        gaps.sort_unstable();
         let bounds = written_bounds(tree, resolved);
-        LoopFile { tree, resolved, procedures, changed_by_internal, bounds, gaps, inactive_names: OnceCell::new() }
+        LoopFile { tree, resolved, procedures, changed_by_internal, bounds, hidden: HiddenText::new(tree) }
     }
 
     /// Returns the declared or allocated bounds of one dimension of an array.
@@ -60,22 +48,6 @@ impl<'t> LoopFile<'t> {
     /// Returns the bounds of every dimension that the file declares or allocates, in any order.
     pub fn all_bounds(&self) -> impl Iterator<Item = WrittenRange> + '_ {
         self.bounds.values().flatten().flatten().copied()
-    }
-
-    /// Tests whether text that the analysis cannot see may use a name between two statements, both included. Such text
-    /// is a missing include file, an undefined macro, an unparsed statement or an inactive preprocessor branch.
-    pub fn may_hide(&self, name: Name, first: StatementId, last: StatementId) -> bool {
-        let (start, end) = (self.tree.statements[first].span.start, self.tree.statements[last].span.end);
-        let inactive = self.inactive_names.get_or_init(|| inactive_names(self.tree));
-        let inactive = inactive.get(&name).map_or(&[][..], Vec::as_slice);
-        let texts = &self.tree.source.texts;
-        if texts.index_at(start) != texts.index_at(end) {
-            // The offsets of different files are not ordered like their statements.
-            return !self.gaps.is_empty() || !inactive.is_empty();
-        }
-        [&self.gaps[..], inactive].iter().any(|offsets| {
-            offsets.get(offsets.partition_point(|&offset| offset < start)).is_some_and(|&offset| offset < end)
-        })
     }
 
     /// Returns source text for a message: on one line, and shortened if it is long.
@@ -175,17 +147,4 @@ fn allocated_range(dimension: &Argument) -> Option<WrittenRange> {
         return Some((Shifted::new(section.lower.as_ref()?), Shifted::new(section.upper.as_ref()?)));
     }
     Some((Shifted::literal(1), Shifted::new(dimension.expression()?)))
-}
-
-fn inactive_names(tree: &Tree) -> FxHashMap<Name, Vec<u32>> {
-    let mut names: FxHashMap<Name, Vec<u32>> = FxHashMap::default();
-    for &span in &tree.source.inactive {
-        let text = tree.source.texts.bytes(span).to_ascii_lowercase();
-        let words = text.split(|&byte| !is_name_byte(byte)).filter_map(|word| std::str::from_utf8(word).ok());
-        for name in words.filter_map(|word| tree.names.get(word)) {
-            names.entry(name).or_default().push(span.start);
-        }
-    }
-    names.values_mut().for_each(|offsets| offsets.sort_unstable());
-    names
 }

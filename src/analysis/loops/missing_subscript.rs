@@ -103,7 +103,7 @@ impl<'u, 't> LoopStore<'u, 't> {
             self.in_target().all(|mention| self.is_invariant(mention, counted))
                 && !self.unit.is_left_early(counted.id)
                 && Shifted::new(counted.start) != Shifted::new(counted.limit)
-                && !names.iter().any(|&name| self.unit.file.may_hide(name, counted.header, last))
+                && !names.iter().any(|&name| self.unit.file.hidden.may_hide(name, counted.header, last))
         })
     }
 

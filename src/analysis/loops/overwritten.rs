@@ -47,7 +47,7 @@ fn overwriting_store<'u, 't>(unit: &'u LoopUnit<'_, 't>, first: &Mention<'t>) ->
         || variable.is_volatile
         || !matches!(variable.kind, SymbolKind::Variable)
         || flow.control.block_of[first.position] != flow.control.block_of[second.position]
-        || file.may_hide(variable.name, start, end)
+        || file.hidden.may_hide(variable.name, start, end)
     {
         return None;
     }

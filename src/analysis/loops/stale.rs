@@ -139,7 +139,7 @@ fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_dat
     // Inside a loop, a later statement of the previous iteration may have set the variable.
     let end = flow.loops.chain(flow.loops.innermost(position)).last().map_or(position, |id| flow.loops.loops[id].end);
     let (from, to) = last.map_or((FlowPosition::new(0), end), |header| (header, position));
-    if unit.file.may_hide(variable.name, flow.statements[from], flow.statements[to]) {
+    if unit.file.hidden.may_hide(variable.name, flow.statements[from], flow.statements[to]) {
         return None;
     }
     Some(last.map_or(StaleSource::Unset, StaleSource::Loop))

@@ -1,0 +1,65 @@
+//! Source text that no analysis sees, and that may therefore do anything to a variable.
+
+use std::cell::OnceCell;
+
+use rustc_hash::FxHashMap;
+
+use crate::source::{SourceNote, Span, is_name_byte};
+use crate::syntax::{Name, StatementId, StatementKind, Tree};
+
+/// The missing include files, undefined macros, unparsed statements and inactive preprocessor branches of a file.
+pub struct HiddenText<'t> {
+    tree: &'t Tree,
+    /// The sorted offsets of the include lines whose files are missing, and of the statements that were not parsed.
+    gaps: Vec<u32>,
+    /// For each name, the sorted offsets at which it occurs in inactive preprocessor branches or `!$` lines.
+    inactive_names: OnceCell<FxHashMap<Name, Vec<u32>>>,
+}
+
+impl<'t> HiddenText<'t> {
+    /// Finds the hidden text of a file.
+    pub fn new(tree: &'t Tree) -> Self {
+        let unread = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::NotUnderstood { .. }));
+        let includes = tree.source.missing_includes.iter().map(|(span, _)| span.start);
+        let missing = includes.chain(unread.map(|(span, _)| span.start));
+        let unparsed = tree.statements.iter_enumerated().filter(|(id, statement)| {
+            matches!(statement.kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) || tree.hides(*id)
+        });
+        let mut gaps: Vec<u32> = missing.chain(unparsed.map(|(_, statement)| statement.span.start)).collect();
+        gaps.sort_unstable();
+        HiddenText { tree, gaps, inactive_names: OnceCell::new() }
+    }
+
+    /// Tests whether text that the analysis cannot see may use a name between two statements, both included. Such text
+    /// is a missing include file, an undefined macro, an unparsed statement or an inactive preprocessor branch.
+    pub fn may_hide(&self, name: Name, first: StatementId, last: StatementId) -> bool {
+        let (start, end) = (self.tree.statements[first].span.start, self.tree.statements[last].span.end);
+        let inactive = self.inactive_names.get_or_init(|| inactive_names(self.tree));
+        let inactive = inactive.get(&name).map_or(&[][..], Vec::as_slice);
+        let texts = &self.tree.source.texts;
+        if texts.index_at(start) != texts.index_at(end) {
+            // The offsets of different files are not ordered like their statements.
+            return !self.gaps.is_empty() || !inactive.is_empty();
+        }
+        [&self.gaps[..], inactive].iter().any(|offsets| {
+            offsets.get(offsets.partition_point(|&offset| offset < start)).is_some_and(|&offset| offset < end)
+        })
+    }
+}
+
+fn inactive_names(tree: &Tree) -> FxHashMap<Name, Vec<u32>> {
+    let mut names: FxHashMap<Name, Vec<u32>> = FxHashMap::default();
+    let comments = tree.source.comments.iter().map(|comment| comment.span);
+    let lines = comments.chain(tree.source.directives.iter().map(|directive| directive.span));
+    // A line that begins with `!$` is a statement when OpenMP is enabled.
+    let is_conditional = |span: &Span| matches!(tree.source.texts.bytes(*span), [_, b'$', b' ' | b'\t' | b'&', ..]);
+    for span in tree.source.inactive.iter().copied().chain(lines.filter(is_conditional)) {
+        let text = tree.source.texts.bytes(span).to_ascii_lowercase();
+        let words = text.split(|&byte| !is_name_byte(byte)).filter_map(|word| std::str::from_utf8(word).ok());
+        for name in words.filter_map(|word| tree.names.get(word)) {
+            names.entry(name).or_default().push(span.start);
+        }
+    }
+    names.values_mut().for_each(|offsets| offsets.sort_unstable());
+    names
+}

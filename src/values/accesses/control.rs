@@ -1,0 +1,292 @@
+//! The guard of the current point of a forward pass: branches, loops and jumps.
+
+use std::ops::RangeInclusive;
+
+use oxc_index::IndexVec;
+use rustc_hash::FxHashMap;
+
+use super::model::{AccessLoop, AccessLoopId, LoopCounter, ValueOrigin};
+use super::values::{ChangeMark, ChangedStorage, KnownValue, ScalarState};
+use crate::limits;
+use crate::names::SymbolId;
+use crate::symbolic::{Condition, Term};
+use crate::syntax::{ArgumentValue, ExpressionKind, LiteralKind, StatementId, StatementKind, Tree};
+
+/// The maximum number of comparisons in a guard. A larger guard is replaced by an unknown condition.
+const MAX_GUARD_SIZE: usize = 48;
+
+/// The counter of a loop that is about to begin.
+pub(super) struct CounterStart {
+    pub symbol: SymbolId,
+    pub name: String,
+    pub first: Term,
+    pub limit: Term,
+    pub step: Option<i64>,
+}
+
+/// A construct that has begun and not ended.
+struct ControlFrame {
+    last: StatementId,
+    /// The guard of its first statement.
+    guard: Condition,
+    mark: ChangeMark,
+    kind: ControlFrameKind,
+}
+
+enum ControlFrameKind {
+    Loop {
+        id: AccessLoopId,
+        /// The condition that control leaves the loop for the statement after it, if it may go elsewhere.
+        completes: Option<Condition>,
+    },
+    Branches {
+        /// The guard of the path on which no branch has been taken so far.
+        remaining: Condition,
+        /// The guard at the start of the current branch.
+        start: Condition,
+        /// The guards at the ends of the finished branches.
+        ends: Vec<Condition>,
+        /// Whether a jump leaves or enters a branch.
+        has_jump: bool,
+    },
+}
+
+/// A jump that has not reached its target yet.
+struct ForwardJump {
+    /// The statement before which control arrives.
+    target: StatementId,
+    guard: Condition,
+    mark: ChangeMark,
+    /// The innermost loop that contains both ends.
+    scope: Option<AccessLoopId>,
+}
+
+/// The values of scalars together with the flow of control.
+pub(super) struct ControlState<'a, 't> {
+    pub scalars: ScalarState<'a, 't>,
+    pub guard: Condition,
+    pub loops: IndexVec<AccessLoopId, AccessLoop>,
+    frames: Vec<ControlFrame>,
+    jumps: Vec<ForwardJump>,
+}
+
+impl<'a, 't> ControlState<'a, 't> {
+    /// Returns the state on entry to a unit.
+    pub fn new(scalars: ScalarState<'a, 't>) -> Self {
+        ControlState { scalars, guard: Condition::True, loops: IndexVec::new(), frames: Vec::new(), jumps: Vec::new() }
+    }
+
+    fn bounded(&mut self, guard: Condition) -> Condition {
+        if limits::exceeds!(guard.size(), MAX_GUARD_SIZE) { self.scalars.unknown_condition() } else { guard }
+    }
+
+    /// Adds a condition to the guard.
+    pub fn assume(&mut self, condition: Condition) {
+        self.guard = self.bounded(Condition::all([self.guard.clone(), condition]));
+    }
+
+    fn open(&mut self, last: StatementId, kind: ControlFrameKind) {
+        self.frames.push(ControlFrame { last, guard: self.guard.clone(), mark: self.scalars.mark(), kind });
+    }
+
+    /// Begins a construct with alternative branches. No branch is entered yet.
+    pub fn open_branches(&mut self, last: StatementId) {
+        let remaining = self.guard.clone();
+        self.open(
+            last,
+            ControlFrameKind::Branches { remaining, start: Condition::False, ends: Vec::new(), has_jump: false },
+        );
+        self.guard = Condition::False;
+    }
+
+    /// Ends the current branch, and continues on the path on which no branch has been taken.
+    pub fn leave_branch(&mut self) {
+        if let Some(ControlFrame {
+            mark, kind: ControlFrameKind::Branches { remaining, start, ends, has_jump }, ..
+        }) = self.frames.last_mut()
+        {
+            *has_jump |= self.guard != *start;
+            ends.push(std::mem::replace(&mut self.guard, remaining.clone()));
+            self.scalars.undo(*mark);
+        }
+    }
+
+    /// Enters the next branch, which is taken if a condition holds and no earlier branch was taken.
+    pub fn enter_branch(&mut self, condition: Condition) {
+        let rest = self.bounded(Condition::all([self.guard.clone(), condition.not()]));
+        self.assume(condition);
+        if let Some(ControlFrame { kind: ControlFrameKind::Branches { remaining, start, .. }, .. }) =
+            self.frames.last_mut()
+        {
+            (*remaining, *start) = (rest, self.guard.clone());
+        }
+    }
+
+    /// Begins a loop whose body may change some variables.
+    pub fn open_loop(
+        &mut self,
+        statements: RangeInclusive<StatementId>,
+        counter: Option<CounterStart>,
+        changed: &[ChangedStorage],
+    ) {
+        let ((header, last), id, parent) = (statements.into_inner(), self.loops.next_idx(), self.scalars.scope);
+        self.open(last, ControlFrameKind::Loop { id, completes: None });
+        self.scalars.scope = Some(id);
+        self.scalars.forget(changed);
+        let counter = counter.map(|CounterStart { symbol, name, first, limit, step }| {
+            let variable = self.scalars.fresh(ValueOrigin::Counter, name);
+            self.scalars.set(Some(symbol), KnownValue::Counter(variable));
+            LoopCounter { symbol, variable, first, limit, step }
+        });
+        self.loops.push(AccessLoop { header, last, parent, counter, guard: self.guard.clone(), is_left_early: false });
+    }
+
+    /// Returns the number of open constructs.
+    pub fn depth(&self) -> usize {
+        self.frames.len()
+    }
+
+    /// Returns the last statement of the innermost open construct, and whether that construct is a loop.
+    pub fn innermost(&self) -> Option<(StatementId, bool)> {
+        self.frames.last().map(|frame| (frame.last, matches!(frame.kind, ControlFrameKind::Loop { .. })))
+    }
+
+    /// Ends the innermost open construct.
+    pub fn close(&mut self) {
+        self.leave_branch();
+        let Some(frame) = self.frames.pop() else { return };
+        match frame.kind {
+            ControlFrameKind::Loop { id, completes } => {
+                self.scalars.undo(frame.mark);
+                self.scalars.scope = self.loops[id].parent;
+                self.guard = frame.guard;
+                self.assume(completes.unwrap_or(Condition::True));
+            }
+            ControlFrameKind::Branches { has_jump: false, .. } => self.guard = frame.guard,
+            ControlFrameKind::Branches { remaining, mut ends, .. } => {
+                ends.push(remaining);
+                self.guard = self.bounded(Condition::any(ends));
+            }
+        }
+        self.scalars.forget_since(frame.mark);
+    }
+
+    /// Leaves the current path for the point before a statement, or leaves the unit.
+    pub fn jump(&mut self, from: StatementId, target: Option<StatementId>) {
+        let mut guard = std::mem::replace(&mut self.guard, Condition::False);
+        let current = self.scalars.scope;
+        for frame in self.frames.iter_mut().rev() {
+            let ControlFrameKind::Loop { id, completes } = &mut frame.kind else { continue };
+            let left = &mut self.loops[*id];
+            if target.is_some_and(|target| left.header < target && target <= left.last) {
+                break;
+            }
+            left.is_left_early = true;
+            self.scalars.scope = left.parent;
+            // The guard of the jump refers to one iteration, and has no meaning outside the loop.
+            let completes = completes.get_or_insert_with(|| self.scalars.unknown_condition());
+            guard = Condition::all([frame.guard.clone(), completes.not()]);
+        }
+        let scope = std::mem::replace(&mut self.scalars.scope, current);
+        if let Some(target) = target.filter(|&target| target > from) {
+            self.jumps.push(ForwardJump { target, guard, mark: self.scalars.mark(), scope });
+        }
+    }
+
+    /// Leaves the current path for the next iteration of the loop with this header, or for the end of that loop.
+    pub fn leave_iteration(&mut self, header: StatementId, is_exit: bool) {
+        self.guard = Condition::False;
+        let current = self.scalars.scope;
+        for frame in self.frames.iter_mut().rev() {
+            let ControlFrameKind::Loop { id, completes } = &mut frame.kind else { continue };
+            let left = &mut self.loops[*id];
+            if left.header <= header {
+                left.is_left_early |= is_exit;
+                break;
+            }
+            left.is_left_early = true;
+            self.scalars.scope = left.parent;
+            completes.get_or_insert_with(|| self.scalars.unknown_condition());
+        }
+        self.scalars.scope = current;
+    }
+
+    /// Merges the jumps to a statement into the current path.
+    pub fn arrive(&mut self, statement: StatementId) {
+        while let Some(index) = self.jumps.iter().rposition(|jump| jump.target <= statement) {
+            let jump = self.jumps.remove(index);
+            self.scalars.forget_since(jump.mark);
+            // A jump to the terminal statement that nested loops share comes from outside the inner loop.
+            if jump.scope == self.scalars.scope {
+                self.guard = self.bounded(Condition::any([self.guard.clone(), jump.guard]));
+            }
+        }
+    }
+
+    /// Tests whether a forward jump has a target within some statements.
+    pub fn is_entered(&self, statements: &RangeInclusive<StatementId>) -> bool {
+        self.jumps.iter().any(|jump| statements.contains(&jump.target))
+    }
+}
+
+/// The labels of a unit and the jumps that go backward.
+pub(super) struct UnitLabels {
+    statements: FxHashMap<u32, StatementId>,
+    /// The statements that a jump may reach from a later statement, in order.
+    pub backward_targets: Vec<StatementId>,
+    /// The disjoint ranges of statements that those jumps repeat, in order.
+    pub cycles: Vec<RangeInclusive<StatementId>>,
+}
+
+impl UnitLabels {
+    /// Finds the labels and the backward jumps among the statements of a unit.
+    pub fn new(tree: &Tree, own: &[StatementId]) -> Self {
+        let statements = own.iter().filter_map(|&id| Some((tree.statements[id].label?, id))).collect();
+        let mut labels = UnitLabels { statements, backward_targets: Vec::new(), cycles: Vec::new() };
+        for &id in if labels.statements.is_empty() { &[] } else { own } {
+            for target in labels.targets(tree, tree.statements[id].kind.executed()) {
+                if target > id {
+                    continue;
+                }
+                labels.backward_targets.push(target);
+                let mut first = target;
+                while let Some(overlapped) = labels.cycles.pop_if(|cycle| *cycle.end() >= first) {
+                    first = first.min(*overlapped.start());
+                }
+                labels.cycles.push(first..=id);
+            }
+        }
+        labels.backward_targets.sort_unstable();
+        labels
+    }
+
+    /// Returns the labelled statements to which a statement may jump, in order.
+    #[allow(clippy::wildcard_enum_match_arm, reason = "the language gains no new statements that refer to labels")]
+    pub fn targets(&self, tree: &Tree, kind: &StatementKind) -> Vec<StatementId> {
+        let labels: Vec<u32> = match kind {
+            StatementKind::GoTo(label) => vec![*label],
+            StatementKind::AssignedGoTo(_, labels) if labels.is_empty() => self.statements.keys().copied().collect(),
+            StatementKind::ComputedGoTo(labels, _) | StatementKind::AssignedGoTo(_, labels) => labels.clone(),
+            StatementKind::ArithmeticIf(_, labels) => labels.to_vec(),
+            StatementKind::Call { procedure } => procedure
+                .arguments()
+                .filter_map(
+                    |one| if let ArgumentValue::AlternateReturn(label) = one.value { Some(label) } else { None },
+                )
+                .collect(),
+            StatementKind::InputOutput(transfer) => (transfer.control.iter())
+                .filter_map(|control| {
+                    let is_branch = matches!(tree.names.text(control.keyword?.name), "err" | "end" | "eor");
+                    let ExpressionKind::Literal(literal) = &control.value.as_ref()?.kind else { return None };
+                    let LiteralKind::Integer(label) = literal.kind else { return None };
+                    u32::try_from(label?).ok().filter(|_| is_branch)
+                })
+                .collect(),
+            _ => return Vec::new(),
+        };
+        let mut targets: Vec<_> = labels.iter().filter_map(|label| self.statements.get(label).copied()).collect();
+        targets.sort_unstable();
+        targets.dedup();
+        targets
+    }
+}

@@ -1,0 +1,115 @@
+//! The accesses of all units of a file, each computed once, and the summaries that connect them.
+
+use std::cell::OnceCell;
+use std::rc::Rc;
+
+use oxc_index::{IndexVec, index_vec};
+use rustc_hash::FxHashSet;
+
+use super::model::UnitAccesses;
+use super::summary::{AccessSummary, DummySections, SummarisedDummy, entry_values};
+use super::{uses, walk};
+use crate::names::{BaseType, Resolved, SymbolId};
+use crate::procedures::{Dependencies, FileProcedures, HiddenText, ProcedureLocation, Summaries};
+use crate::syntax::{DimensionSpec, DummyArgument, Identifier, Intent, Tree, UnitId, UnitKind};
+
+/// The accesses of the units of a file.
+pub struct FileAccesses<'t> {
+    /// The procedures of the file.
+    pub procedures: FileProcedures<'t>,
+    /// The text of the file that is not analysed.
+    pub hidden: HiddenText<'t>,
+    /// The procedures that each unit contains.
+    contained: IndexVec<UnitId, Vec<UnitId>>,
+    units: IndexVec<UnitId, OnceCell<UnitAccesses>>,
+    summaries: Summaries<UnitId, Option<Rc<AccessSummary>>>,
+}
+
+impl<'t> FileAccesses<'t> {
+    /// Prepares a file. A unit is analysed when it is first requested.
+    pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
+        let mut contained = index_vec![Vec::new(); tree.units.len()];
+        for (id, unit) in tree.units.iter_enumerated().filter(|(_, unit)| unit.kind != UnitKind::InterfaceBody) {
+            if let Some(host) = unit.parent {
+                contained[host].push(id);
+            }
+        }
+        FileAccesses {
+            procedures: FileProcedures::new(tree, resolved),
+            hidden: HiddenText::new(tree),
+            contained,
+            units: tree.units.iter().map(|_| OnceCell::new()).collect(),
+            summaries: Summaries::default(),
+        }
+    }
+
+    /// Returns the accesses of a unit.
+    pub fn unit(&self, id: UnitId) -> &UnitAccesses {
+        self.units[id].get_or_init(|| {
+            let uses = uses::collect(&self.procedures, id, &|symbol| self.summary_of(symbol));
+            walk::walk(&self.procedures, id, &uses, &self.changed_inside(id))
+        })
+    }
+
+    /// Returns the procedures that a unit contains directly.
+    pub fn contained(&self, id: UnitId) -> &[UnitId] {
+        &self.contained[id]
+    }
+
+    /// Returns the variables that the internal procedures of a unit may change, judged without summaries.
+    pub fn changed_inside(&self, id: UnitId) -> FxHashSet<SymbolId> {
+        let mut changed = FxHashSet::default();
+        for &inner in &self.contained[id] {
+            let found = uses::collect(&self.procedures, inner, &|_| None);
+            changed.extend(found.uses.iter().filter(|used| used.kind.may_change()).map(|used| used.symbol));
+            changed.extend(found.escaped);
+        }
+        changed
+    }
+
+    fn summary_of(&self, procedure: SymbolId) -> Option<Rc<AccessSummary>> {
+        let ProcedureLocation::Here(unit) = self.procedures.location(procedure)? else { return None };
+        let callees = |unit| Dependencies::To(self.procedures.referenced_procedures(unit));
+        self.summaries.get(unit, &None, callees, |unit, _| self.summarise(unit).map(Rc::new))
+    }
+
+    fn summarise(&self, id: UnitId) -> Option<AccessSummary> {
+        let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
+        let (subprogram, unit) = (self.procedures.subprogram(id)?, self.unit(id));
+        let (first, last) = (tree.units[id].first, tree.units[id].last);
+        let inner = self.contained[id].iter().map(|&inner| uses::collect(&self.procedures, inner, &|_| None));
+        let used_inside: FxHashSet<SymbolId> = inner.flat_map(|found| found.uses).map(|used| used.symbol).collect();
+        let mut assumed_shape = FxHashSet::default();
+        for &statement in self.procedures.statements(id) {
+            for (entity, shape) in tree.statements[statement].kind.shapes() {
+                if matches!(shape.dimensions.first(), Some(DimensionSpec::Colon(_))) {
+                    assumed_shape.extend(resolved.symbol_at(statement, entity.name.name));
+                }
+            }
+        }
+        let summarise = |Identifier { name, .. }| {
+            let symbol = resolved.symbol_at(last, name)?;
+            let dummy = resolved.symbol(symbol);
+            let is_intrinsic_type = dummy.type_.is_some_and(|type_| {
+                type_.derived().is_none() && !matches!(type_.base, BaseType::Unknown | BaseType::Unlimited)
+            });
+            let is_visible = is_intrinsic_type
+                && !(dummy.is_pointer || dummy.is_target || dummy.is_allocatable || dummy.is_volatile)
+                && dummy.shape.as_ref().is_none_or(|shape| shape.rank > 0)
+                && !(unit.has_entry || unit.escaped.contains(&symbol) || used_inside.contains(&symbol))
+                && !self.hidden.may_hide(name, first, last);
+            let mut accesses = is_visible.then(|| DummySections::new(unit, symbol, assumed_shape.contains(&symbol)));
+            if let Some(accesses) = &mut accesses {
+                // A callee that reads its INTENT(OUT) argument is at fault itself.
+                accesses.reads.retain(|_| dummy.intent != Some(Intent::Out));
+                accesses.writes.retain(|_| !dummy.is_value && dummy.intent != Some(Intent::In));
+            }
+            Some(SummarisedDummy { name, symbol, accesses })
+        };
+        let dummies = subprogram.dummies.iter().map(|dummy| match dummy {
+            DummyArgument::Name(name) => summarise(*name),
+            DummyArgument::Star => None,
+        });
+        Some(AccessSummary { dummies: dummies.collect(), inputs: entry_values(unit) })
+    }
+}

@@ -1,0 +1,298 @@
+//! Accesses, loops and symbolic variables as plain data.
+
+use std::ops::RangeInclusive;
+
+use oxc_index::{IndexVec, define_index_type};
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::names::SymbolId;
+use crate::source::Span;
+use crate::symbolic::{
+    Atom, Condition, Operation, SymbolicVariable, Term, constant, difference, place_term, remainder,
+};
+use crate::syntax::StatementId;
+use crate::values::ArrayKey;
+
+define_index_type! {
+    /// Index of a loop in [`UnitAccesses::loops`]. An outer loop has a smaller index than the loops inside it.
+    pub struct AccessLoopId = u32;
+}
+
+/// The effect of an access on a variable.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum AccessKind {
+    /// The value is used.
+    Read,
+    /// The variable is passed to a procedure that may use its value.
+    MayRead,
+    /// The variable is defined. This includes the variable of a loop of any kind, at the loop header.
+    Write,
+    /// The variable may be defined, or becomes accessible under another name.
+    MayWrite,
+    /// Only the shape or the bounds are used, as by SIZE or MOLD=.
+    Inquire,
+    /// The variable is an object of ALLOCATE.
+    Allocate,
+    /// The variable is an object of DEALLOCATE.
+    Deallocate,
+}
+
+impl AccessKind {
+    /// Tests whether the access may use the value.
+    pub fn may_read(self) -> bool {
+        matches!(self, AccessKind::Read | AccessKind::MayRead)
+    }
+
+    /// Tests whether the access may define the value.
+    pub fn may_write(self) -> bool {
+        matches!(self, AccessKind::Write | AccessKind::MayWrite)
+    }
+
+    /// Tests whether the access may change the value or the allocation status.
+    pub fn may_change(self) -> bool {
+        self.may_write() || matches!(self, AccessKind::Allocate | AccessKind::Deallocate)
+    }
+}
+
+/// A range of indices. A missing bound is unknown, or is the bound of the array.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct SymbolicRange {
+    /// The least index.
+    pub lower: Option<Term>,
+    /// The greatest index.
+    pub upper: Option<Term>,
+}
+
+/// The indices that an access selects in one dimension.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum AccessSubscript {
+    /// One index.
+    Index(Term),
+    /// Every index of a range. A missing bound is the bound of the array.
+    Range(SymbolicRange),
+    /// Some unknown indices within a range, as for a vector subscript, an implied DO or a stride other than 1.
+    Within(SymbolicRange),
+}
+
+/// One access to a variable.
+#[derive(Clone, Debug)]
+pub struct DataAccess {
+    /// The statement.
+    pub statement: StatementId,
+    /// The reference in the source.
+    pub span: Span,
+    /// The variable, which may be a scalar. An associate name of a whole variable is replaced by that variable.
+    pub variable: ArrayKey,
+    /// The effect.
+    pub kind: AccessKind,
+    /// One subscript for each dimension of each array in the reference, from left to right. A scalar has none.
+    pub subscripts: Vec<AccessSubscript>,
+    /// The innermost loop around the access. The header of a counted loop is outside that loop.
+    pub innermost: Option<AccessLoopId>,
+    /// The guard. It does not include the ranges of the loop counters.
+    pub guard: Condition,
+    /// Whether a mask may suppress the access or make it irrelevant: WHERE, MERGE, a MASK argument, an implied DO, or
+    /// another operand of `.and.` or `.or.`.
+    pub is_masked: bool,
+    /// Whether a called procedure performs the access.
+    pub is_by_callee: bool,
+    /// Whether the reference is a name alone, without subscripts or components.
+    pub is_whole: bool,
+}
+
+/// A loop. DO CONCURRENT and FORALL give one loop for each index, the first index outermost.
+#[derive(Clone, Debug)]
+pub struct AccessLoop {
+    /// The first statement.
+    pub header: StatementId,
+    /// The last statement.
+    pub last: StatementId,
+    /// The loop around this one.
+    pub parent: Option<AccessLoopId>,
+    /// The counter. DO WHILE and a DO without control have none.
+    pub counter: Option<LoopCounter>,
+    /// The guard of the header.
+    pub guard: Condition,
+    /// Whether a jump, RETURN or STOP may end the loop before its last iteration.
+    pub is_left_early: bool,
+}
+
+/// The counter of a loop.
+#[derive(Clone, Debug)]
+pub struct LoopCounter {
+    /// The variable in the program.
+    pub symbol: SymbolId,
+    /// Its value in an iteration.
+    pub variable: SymbolicVariable,
+    /// Its first value.
+    pub first: Term,
+    /// The bound at which the loop ends.
+    pub limit: Term,
+    /// The step, if it is a constant other than 0.
+    pub step: Option<i64>,
+}
+
+impl LoopCounter {
+    /// Returns a lower and an upper bound of the counter, if the direction of the loop is known.
+    pub fn bounds(&self) -> Option<(&Term, &Term)> {
+        Some(if self.step? > 0 { (&self.first, &self.limit) } else { (&self.limit, &self.first) })
+    }
+
+    /// Returns the condition that the counter has one of its values. Returns `None` if the step is not constant.
+    pub fn range(&self) -> Option<Condition> {
+        let ((lower, upper), value) = (self.bounds()?, place_term(self.variable));
+        let on_grid = match self.step?.checked_abs()? {
+            1 => Condition::True,
+            step => Condition::equal(&remainder(&difference(&value, &self.first)?, &constant(step))?, &constant(0))?,
+        };
+        Some(Condition::all([Condition::at_most(lower, &value)?, Condition::at_most(&value, upper)?, on_grid]))
+    }
+}
+
+/// The meaning of a symbolic variable.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum ValueOrigin {
+    /// The counter of the loop that is its scope.
+    Counter,
+    /// The value of a scalar variable on entry to the unit.
+    Entry(ArrayKey),
+    /// The value of a scalar variable after a change that is not modelled, or where different values join.
+    Changed,
+    /// The value of an expression that is not modelled, such as an array element or a comparison of reals.
+    Expression,
+    /// A condition on the flow of control that is not modelled, such as whether a loop ran to its end.
+    Control,
+}
+
+/// The description of a symbolic variable.
+#[derive(Clone, Debug)]
+pub struct ValueInfo {
+    /// The meaning.
+    pub origin: ValueOrigin,
+    /// The innermost loop whose iterations may give it different values.
+    pub scope: Option<AccessLoopId>,
+    /// Fortran text for messages, in lower case.
+    pub text: String,
+    /// The variables of the program that the text names.
+    pub operands: Vec<ArrayKey>,
+}
+
+/// The accesses of one program unit, without those of the procedures that it contains.
+#[derive(Clone, Debug, Default)]
+pub struct UnitAccesses {
+    /// The accesses in the order of their statements, and within a statement in the order of execution.
+    pub accesses: Vec<DataAccess>,
+    /// The loops in source order.
+    pub loops: IndexVec<AccessLoopId, AccessLoop>,
+    /// The bounds of the arrays that the unit declares. A bound that is deferred or assumed is missing.
+    pub bounds: FxHashMap<SymbolId, Vec<SymbolicRange>>,
+    /// The variables that may be accessed where the unit does not name them, because of DATA, NAMELIST, EQUIVALENCE,
+    /// an image selector or LOC.
+    pub escaped: FxHashSet<SymbolId>,
+    /// The disjoint ranges of statements that a backward jump may repeat. They are not loops: a symbolic variable may
+    /// have a different value in each pass, although its scope does not say so.
+    pub cycles: Vec<RangeInclusive<StatementId>>,
+    /// The last statement and guard of each branch that ends with a CALL or with output, as error handlers do.
+    pub possible_stops: Vec<(StatementId, Condition)>,
+    /// Whether the unit has an ENTRY statement.
+    pub has_entry: bool,
+    pub(super) values: Vec<ValueInfo>,
+}
+
+impl UnitAccesses {
+    /// Returns the accesses of some consecutive statements.
+    pub fn within(&self, statements: RangeInclusive<StatementId>) -> &[DataAccess] {
+        let from_first = &self.accesses[self.accesses.partition_point(|one| one.statement < *statements.start())..];
+        &from_first[..from_first.partition_point(|one| one.statement <= *statements.end())]
+    }
+
+    /// Returns a loop and the loops around it, inner loops first.
+    pub fn chain(&self, innermost: Option<AccessLoopId>) -> impl Iterator<Item = AccessLoopId> + '_ {
+        std::iter::successors(innermost, |&id| self.loops[id].parent)
+    }
+
+    /// Tests whether `inner` is `outer` or lies inside it. `None` stands for the whole unit.
+    pub fn is_inside(&self, inner: Option<AccessLoopId>, outer: Option<AccessLoopId>) -> bool {
+        outer.is_none_or(|outer| self.chain(inner).any(|id| id == outer))
+    }
+
+    /// Returns the innermost loop that is or encloses each of two loops.
+    pub fn common_loop(&self, left: Option<AccessLoopId>, right: Option<AccessLoopId>) -> Option<AccessLoopId> {
+        self.chain(left).find(|&id| self.is_inside(right, Some(id)))
+    }
+
+    /// Returns the range of repeated statements that contains a statement.
+    pub fn cycle_around(&self, statement: StatementId) -> Option<&RangeInclusive<StatementId>> {
+        self.cycles.iter().find(|cycle| cycle.contains(&statement))
+    }
+
+    /// Returns the description of a symbolic variable or of its [twin](Self::twin).
+    pub fn value(&self, variable: SymbolicVariable) -> &ValueInfo {
+        &self.values[variable.0 as usize % self.values.len()]
+    }
+
+    /// Tests whether a symbolic variable has one value throughout an iteration of a loop, or throughout the unit.
+    pub fn is_fixed_in(&self, variable: SymbolicVariable, iteration: Option<AccessLoopId>) -> bool {
+        self.is_inside(iteration, self.value(variable).scope)
+    }
+
+    /// Returns a second copy of a symbolic variable, which stands for its value in another iteration.
+    pub fn twin(&self, variable: SymbolicVariable) -> SymbolicVariable {
+        SymbolicVariable(variable.0 + self.values.len() as u32)
+    }
+
+    /// Returns a substitution that moves a term or condition to another execution within the same iteration of
+    /// `shared`. It replaces each variable that is not [fixed](Self::is_fixed_in) there by its twin.
+    pub fn other_execution(&self, shared: Option<AccessLoopId>) -> impl Fn(SymbolicVariable) -> Option<Term> + '_ {
+        move |variable| (!self.is_fixed_in(variable, shared)).then(|| place_term(self.twin(variable)))
+    }
+
+    /// Returns the condition under which an access is executed: its guard and the known ranges of its loop counters.
+    pub fn domain(&self, access: &DataAccess) -> Condition {
+        let ranges = self.chain(access.innermost).filter_map(|id| self.loops[id].counter.as_ref()?.range());
+        Condition::all(ranges.chain([access.guard.clone()]))
+    }
+
+    /// Returns a term as Fortran text.
+    pub fn term_text(&self, term: &Term) -> String {
+        let mut text = String::new();
+        let (positive, negative) = (term.terms().filter(|one| one.1 > 0), term.terms().filter(|one| one.1 < 0));
+        for (atom, coefficient) in positive.chain(negative) {
+            match (coefficient < 0, text.is_empty()) {
+                (true, _) => text.push('-'),
+                (false, false) => text.push('+'),
+                (false, true) => {}
+            }
+            if coefficient.unsigned_abs() != 1 {
+                text += &format!("{}*", coefficient.unsigned_abs());
+            }
+            text += &self.atom_text(atom);
+        }
+        match term.constant_term() {
+            number if text.is_empty() => number.to_string(),
+            0 => text,
+            number => format!("{text}{number:+}"),
+        }
+    }
+
+    fn atom_text(&self, atom: &Atom) -> String {
+        let applied = match atom {
+            Atom::SymbolicVariable(variable) => return self.value(*variable).text.clone(),
+            Atom::Applied(applied) => applied,
+        };
+        let operands = applied.operands.iter().map(|operand| self.term_text(operand));
+        let name = match applied.operation {
+            Operation::Product => return operands.collect::<Vec<_>>().join("*"),
+            Operation::Quotient => {
+                let enclose = |text: String| if text.contains(['+', '-', '*']) { format!("({text})") } else { text };
+                return format!("({})", operands.map(enclose).collect::<Vec<_>>().join("/"));
+            }
+            Operation::Remainder => "mod",
+            Operation::Modulo => "modulo",
+            Operation::Minimum => "min",
+            Operation::Maximum => "max",
+            Operation::Absolute => "abs",
+        };
+        format!("{name}({})", operands.collect::<Vec<_>>().join(","))
+    }
+}

@@ -1,0 +1,107 @@
+//! Sections: the elements that an access touches over all iterations of some of its loops.
+
+use super::model::{AccessKind, AccessLoopId, AccessSubscript, DataAccess, SymbolicRange, UnitAccesses, ValueOrigin};
+use crate::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, place_term};
+
+/// A box that contains the elements of an access.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct AccessSection {
+    /// The range of each dimension.
+    pub ranges: Vec<SymbolicRange>,
+    /// Whether every element of the box is certainly accessed, provided that no loop is empty. A missing bound is then
+    /// the bound of the array. The exact sections of writes are the elements that a loop nest must write.
+    pub is_exact: bool,
+}
+
+impl UnitAccesses {
+    /// Returns the elements that an access touches during one iteration of the enclosing loop `outer`, or during the
+    /// whole unit.
+    pub fn section(&self, access: &DataAccess, outer: Option<AccessLoopId>) -> AccessSection {
+        let ranges = access.subscripts.iter().map(|subscript| self.hull(subscript, outer)).collect();
+        AccessSection { ranges, is_exact: self.fills_section(access, outer) }
+    }
+
+    /// Returns a range that contains a subscript during one iteration of `outer`, or during the whole unit.
+    pub fn hull(&self, subscript: &AccessSubscript, outer: Option<AccessLoopId>) -> SymbolicRange {
+        let (lower, upper) = match subscript {
+            AccessSubscript::Index(index) => (Some(index), Some(index)),
+            AccessSubscript::Range(range) | AccessSubscript::Within(range) => {
+                (range.lower.as_ref(), range.upper.as_ref())
+            }
+        };
+        SymbolicRange {
+            lower: lower.and_then(|term| self.extreme(term, outer, false)),
+            upper: upper.and_then(|term| self.extreme(term, outer, true)),
+        }
+    }
+
+    /// Returns an upper or lower bound of a term by replacing counters with their bounds, inner counters first.
+    fn extreme(&self, term: &Term, outer: Option<AccessLoopId>, is_upper: bool) -> Option<Term> {
+        let mut term = term.clone();
+        loop {
+            let counters = self.counters_in(&term).filter(|&(variable, ..)| !self.is_fixed_in(variable, outer));
+            let Some((variable, id, coefficient)) = counters.max_by_key(|&(_, id, _)| id) else {
+                return self.is_fixed_term(&term, outer).then_some(term);
+            };
+            let (lower, upper) = self.loops[id].counter.as_ref()?.bounds()?;
+            let bound = if (coefficient > 0) == is_upper { upper } else { lower };
+            let rest = term.checked_add_multiple(&place_term(variable), coefficient.checked_neg()?)?;
+            term = rest.checked_add_multiple(bound, coefficient)?;
+        }
+    }
+
+    /// Returns the loop counters in which a term is linear, each with its loop and coefficient.
+    pub fn counters_in<'a>(&'a self, term: &'a Term) -> impl Iterator<Item = (SymbolicVariable, AccessLoopId, i64)> {
+        term.terms().filter_map(|(atom, coefficient)| {
+            let &Atom::SymbolicVariable(variable) = atom else { return None };
+            let value = self.value(variable);
+            Some((variable, value.scope.filter(|_| value.origin == ValueOrigin::Counter)?, coefficient))
+        })
+    }
+
+    /// Tests whether a term has one value throughout an iteration of a loop, or throughout the unit.
+    pub fn is_fixed_term(&self, term: &Term, iteration: Option<AccessLoopId>) -> bool {
+        !any_place(term, &mut |variable| !self.is_fixed_in(variable, iteration))
+    }
+
+    /// Tests whether an access is unconditional in a rectangular nest whose counters each walk through one dimension.
+    fn fills_section(&self, access: &DataAccess, outer: Option<AccessLoopId>) -> bool {
+        let context = outer.map_or(&Condition::True, |id| &self.loops[id].guard);
+        let is_certain = !access.is_masked && !matches!(access.kind, AccessKind::MayRead | AccessKind::MayWrite);
+        let is_rectangular = self.chain(access.innermost).take_while(|&id| Some(id) != outer).all(|id| {
+            let counter = self.loops[id].counter.as_ref().filter(|counter| matches!(counter.step, Some(1 | -1)));
+            let has_fixed_bounds = counter.is_some_and(|counter| {
+                self.is_fixed_term(&counter.first, outer) && self.is_fixed_term(&counter.limit, outer)
+            });
+            has_fixed_bounds && !self.loops[id].is_left_early
+        });
+        let mut used = Vec::new();
+        let mut is_dense = |subscript: &AccessSubscript| match subscript {
+            AccessSubscript::Index(index) => {
+                let mut varying = self.counters_in(index).filter(|&(variable, ..)| !self.is_fixed_in(variable, outer));
+                let Some((variable, id, coefficient)) = varying.next() else { return self.is_fixed_term(index, outer) };
+                let is_new = !used.contains(&id);
+                used.push(id);
+                let rest = index.clone().checked_add_multiple(&place_term(variable), coefficient.saturating_neg());
+                is_new && matches!(coefficient, 1 | -1) && rest.is_some_and(|rest| self.is_fixed_term(&rest, outer))
+            }
+            AccessSubscript::Range(range) => {
+                range.lower.iter().chain(&range.upper).all(|bound| self.is_fixed_term(bound, outer))
+            }
+            AccessSubscript::Within(_) => false,
+        };
+        is_certain
+            && is_rectangular
+            && context.evidently_implies(&access.guard)
+            && access.subscripts.iter().all(&mut is_dense)
+    }
+
+    /// Returns a range as Fortran text: `n+1`, `is:ie` or `:`.
+    pub fn range_text(&self, range: &SymbolicRange) -> String {
+        let text = |bound: &Option<Term>| bound.as_ref().map_or(String::new(), |term| self.term_text(term));
+        if range.lower.is_some() && range.lower == range.upper {
+            return text(&range.lower);
+        }
+        format!("{}:{}", text(&range.lower), text(&range.upper))
+    }
+}

@@ -1,0 +1,180 @@
+//! Turns the uses of variables into accesses, by evaluating their subscripts and applying the summaries of callees.
+
+use rustc_hash::FxHashMap;
+
+use super::model::{AccessKind, AccessSubscript, DataAccess, SymbolicRange};
+use super::section::AccessSection;
+use super::uses::{SummarisedCall, VariableUse};
+use super::values::ScalarState;
+use crate::names::{Resolved, SymbolId};
+use crate::symbolic::{Condition, SymbolicVariable, Term, constant};
+use crate::syntax::{Argument, ArgumentValue, ArraySpec, DimensionSpec, ExpressionKind, Reference, Tree};
+use crate::values::ArrayKey;
+
+/// The accesses and the array bounds that a forward pass has found so far.
+pub(super) struct AccessRecorder<'t> {
+    tree: &'t Tree,
+    resolved: &'t Resolved,
+    pub accesses: Vec<DataAccess>,
+    pub bounds: FxHashMap<SymbolId, Vec<SymbolicRange>>,
+}
+
+impl<'t> AccessRecorder<'t> {
+    /// Returns a recorder without accesses.
+    pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
+        AccessRecorder { tree, resolved, accesses: Vec::new(), bounds: FxHashMap::default() }
+    }
+
+    /// Records the declared bounds of an array.
+    pub fn declare(&mut self, state: &mut ScalarState<'_, '_>, symbol: SymbolId, shape: &ArraySpec) {
+        let variable = self.resolved.symbol(symbol);
+        let mut ranges = Vec::new();
+        for dimension in &shape.dimensions {
+            let (lower, upper) = match dimension {
+                DimensionSpec::Explicit(lower, upper) => (lower, Some(upper)),
+                DimensionSpec::Colon(lower) | DimensionSpec::Star(lower) => (lower, None),
+            };
+            let lower = lower.as_ref().map_or(constant(1), |lower| state.integer(lower));
+            let is_deferred = variable.is_allocatable || variable.is_pointer;
+            // Old code declares a dummy argument of unknown size as `a(1)`.
+            let upper = upper.map(|upper| state.integer(upper)).filter(|one| !variable.is_dummy || *one != constant(1));
+            ranges.push(SymbolicRange { lower: (!is_deferred).then_some(lower), upper });
+        }
+        self.bounds.insert(symbol, ranges);
+    }
+
+    /// Records the accesses of one use.
+    pub fn record(&mut self, state: &mut ScalarState<'_, '_>, guard: &Condition, used: &VariableUse<'t>) {
+        let access = DataAccess {
+            statement: used.statement,
+            span: used.span,
+            variable: ArrayKey::new(used.symbol, used.parts),
+            kind: used.kind,
+            subscripts: self.subscripts(state, used),
+            innermost: state.scope,
+            guard: guard.clone(),
+            is_masked: used.is_masked,
+            is_by_callee: used.is_by_callee,
+            is_whole: used.parts.len() <= 1 && used.parts.iter().all(|part| part.lists.is_empty()),
+        };
+        let Some(call) = used.callee.as_ref().filter(|_| !access.subscripts.is_empty()) else {
+            return self.accesses.push(access);
+        };
+        match self.through_callee(state, call, &access) {
+            Some(accesses) => self.accesses.extend(accesses),
+            None => self.accesses.push(DataAccess { subscripts: weakened(access.subscripts), ..access }),
+        }
+    }
+
+    fn subscripts(&self, state: &mut ScalarState<'_, '_>, used: &VariableUse<'t>) -> Vec<AccessSubscript> {
+        let own_rank = self.resolved.symbol(used.symbol).shape.as_ref().map(|shape| shape.rank);
+        let ranks: Vec<Option<u8>> = if used.parts.len() > 1 {
+            let shapes = self.resolved.shapes(self.tree, used.statement, &Reference { parts: used.parts.into() });
+            shapes.iter().map(|shape| shape.map(|shape| shape.rank)).collect()
+        } else if own_rank.is_some() {
+            vec![own_rank]
+        } else {
+            return Vec::new();
+        };
+        let is_anywhere = used.is_anywhere || used.kind == AccessKind::Allocate;
+        let mut subscripts = Vec::new();
+        for (index, rank) in ranks.into_iter().enumerate() {
+            let Some(rank) = rank.map(usize::from) else { continue };
+            match used.parts.get(index).and_then(|part| part.lists.first()) {
+                Some(list) if !is_anywhere && list.items.len() == rank => {
+                    subscripts.extend(list.items.iter().map(|item| self.subscript(state, item)));
+                }
+                Some(_) => subscripts.extend(vec![AccessSubscript::Within(SymbolicRange::default()); rank]),
+                None => subscripts.extend(vec![AccessSubscript::Range(SymbolicRange::default()); rank]),
+            }
+        }
+        subscripts
+    }
+
+    fn subscript(&self, state: &mut ScalarState<'_, '_>, item: &Argument) -> AccessSubscript {
+        let unknown = AccessSubscript::Within(SymbolicRange::default());
+        match &item.value {
+            ArgumentValue::Expression(index) => match state.term(index) {
+                Some(term) => AccessSubscript::Index(term),
+                None if self.resolved.rank(self.tree, state.statement, index) == Some(0) => {
+                    AccessSubscript::Index(state.integer(index))
+                }
+                None => unknown,
+            },
+            ArgumentValue::Section(section) => {
+                let lower = section.lower.as_ref().map(|bound| state.integer(bound));
+                let upper = section.upper.as_ref().map(|bound| state.integer(bound));
+                match section.stride.as_ref().map_or(Some(1), |stride| state.integer(stride).as_constant()) {
+                    Some(1) => AccessSubscript::Range(SymbolicRange { lower, upper }),
+                    Some(2..) => AccessSubscript::Within(SymbolicRange { lower, upper }),
+                    Some(..0) => AccessSubscript::Within(SymbolicRange { lower: upper, upper: lower }),
+                    Some(0) | None => unknown,
+                }
+            }
+            ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => unknown,
+        }
+    }
+
+    /// Returns one access for each section that the callee accesses, if all of them can be translated.
+    fn through_callee(
+        &self,
+        state: &mut ScalarState<'_, '_>,
+        call: &SummarisedCall<'t>,
+        passed: &DataAccess,
+    ) -> Option<Vec<DataAccess>> {
+        let dummy = call.sections()?;
+        if dummy.bounds.is_empty() {
+            return Some(vec![passed.clone()]);
+        }
+        let sections: &[AccessSection] = if passed.kind.may_write() { &dummy.writes } else { &dummy.reads };
+        let declared = self.bounds.get(&passed.variable.symbol).filter(|_| passed.variable.components.is_empty())?;
+        let mut actual = passed.subscripts.clone();
+        for (subscript, bounds) in actual.iter_mut().zip(declared) {
+            if let AccessSubscript::Range(range) = subscript {
+                range.lower = range.lower.take().or_else(|| bounds.lower.clone());
+                range.upper = range.upper.take().or_else(|| bounds.upper.clone());
+            }
+        }
+        let inputs: FxHashMap<SymbolicVariable, Term> = (call.summary.inputs.iter())
+            .filter_map(|(variable, key)| Some((*variable, self.input(state, call, key)?)))
+            .collect();
+        let mut accesses = Vec::new();
+        for section in sections {
+            let subscripts = dummy.translate(section, &actual, &|variable| inputs.get(&variable).cloned())?;
+            let is_exact = !subscripts.iter().any(|subscript| matches!(subscript, AccessSubscript::Within(_)));
+            let kind = if is_exact && passed.kind.may_write() { AccessKind::Write } else { passed.kind };
+            accesses.push(DataAccess { kind, subscripts, ..passed.clone() });
+        }
+        (!accesses.is_empty()).then_some(accesses)
+    }
+
+    /// Returns the value that an integer variable of a callee has on entry.
+    fn input(&self, state: &mut ScalarState<'_, '_>, call: &SummarisedCall<'t>, key: &ArrayKey) -> Option<Term> {
+        let (dummies, names) = (&call.summary.dummies, &self.tree.names);
+        let Some(dummy) = dummies.iter().position(|one| one.as_ref().is_some_and(|one| one.symbol == key.symbol))
+        else {
+            let seen = self.resolved.symbol_at(state.statement, self.resolved.symbol(key.symbol).name);
+            return (seen == Some(key.symbol)).then(|| state.integer_variable(key.clone()));
+        };
+        let dummy_names = || dummies.iter().map(|one| one.as_ref().map_or("*", |one| names.text(one.name)));
+        let mut arguments = call.arguments.items.iter().enumerate();
+        let (_, argument) = arguments.find(|(at, one)| one.dummy(*at, dummy_names(), names) == Some(dummy))?;
+        let actual = argument.expression()?;
+        if key.components.is_empty() {
+            return state.term(actual);
+        }
+        let ExpressionKind::Reference(object) = &actual.kind else { return None };
+        let mut component = state.key(object).filter(|_| object.parts.iter().all(|part| part.lists.is_empty()))?;
+        component.components.extend(&key.components);
+        Some(state.integer_variable(component))
+    }
+}
+
+/// Returns subscripts that select some unknown elements among those that `subscripts` select.
+fn weakened(subscripts: Vec<AccessSubscript>) -> Vec<AccessSubscript> {
+    let weaken = |subscript| match subscript {
+        AccessSubscript::Range(range) => AccessSubscript::Within(range),
+        AccessSubscript::Index(_) | AccessSubscript::Within(_) => subscript,
+    };
+    subscripts.into_iter().map(weaken).collect()
+}

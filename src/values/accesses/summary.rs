@@ -1,0 +1,133 @@
+//! The summary of a procedure: the sections of its dummy arguments that it reads and writes.
+
+use super::model::{AccessKind, AccessSubscript, DataAccess, SymbolicRange, UnitAccesses, ValueOrigin};
+use super::section::AccessSection;
+use crate::limits;
+use crate::names::SymbolId;
+use crate::symbolic::{SymbolicVariable, Term, any_place, difference, substitute, sum};
+use crate::syntax::Name;
+use crate::values::ArrayKey;
+
+/// The maximum number of sections that a summary lists for the reads, or the writes, of one dummy argument.
+const MAX_SECTIONS: usize = 12;
+
+/// The accesses of a procedure to its dummy arguments, in terms of the values on entry.
+#[derive(Debug)]
+pub(super) struct AccessSummary {
+    /// The dummy arguments in order. An alternate return is `None`.
+    pub dummies: Vec<Option<SummarisedDummy>>,
+    /// The scalar variable whose value on entry each symbolic variable stands for.
+    pub inputs: Vec<(SymbolicVariable, ArrayKey)>,
+}
+
+/// A dummy argument in a summary.
+#[derive(Debug)]
+pub(super) struct SummarisedDummy {
+    pub name: Name,
+    pub symbol: SymbolId,
+    /// The accesses, unless the procedure may access the argument in a way that its statements do not show.
+    pub accesses: Option<DummySections>,
+}
+
+/// The accesses to one dummy argument.
+#[derive(Debug)]
+pub(super) struct DummySections {
+    /// The declared bounds. A scalar has none.
+    pub bounds: Vec<SymbolicRange>,
+    pub is_assumed_shape: bool,
+    /// Sections that the procedure certainly reads before it writes any element.
+    pub reads: Vec<AccessSection>,
+    /// Whether the procedure has a read of any kind.
+    pub may_read: bool,
+    /// Sections that together contain all elements that the procedure may write.
+    pub writes: Vec<AccessSection>,
+}
+
+impl DummySections {
+    /// Summarises the accesses of a procedure to one dummy argument.
+    pub fn new(unit: &UnitAccesses, symbol: SymbolId, is_assumed_shape: bool) -> Self {
+        let bounds = unit.bounds.get(&symbol).cloned().unwrap_or_default();
+        let own: Vec<&DataAccess> = unit.accesses.iter().filter(|access| access.variable.symbol == symbol).collect();
+        let anything = AccessSection { ranges: vec![SymbolicRange::default(); bounds.len()], is_exact: false };
+        let (mut reads, mut writes) = (Vec::new(), Vec::new());
+        for (index, access) in own.iter().enumerate() {
+            let is_regular = unit.cycle_around(access.statement).is_none() && access.subscripts.len() == bounds.len();
+            let section = if is_regular { unit.section(access, None) } else { anything.clone() };
+            let is_entry_read = || {
+                // A later write in a loop may define what the next iteration reads.
+                let is_carried = |later: &&DataAccess| {
+                    later.kind.may_write()
+                        && later.subscripts != access.subscripts
+                        && unit.common_loop(later.innermost, access.innermost).is_some()
+                };
+                writes.is_empty()
+                    && section.is_exact
+                    && reads.len() < MAX_SECTIONS
+                    && !own[index..].iter().any(is_carried)
+            };
+            if access.kind == AccessKind::Read && is_entry_read() && !reads.contains(&section) {
+                reads.push(section);
+            } else if access.kind.may_write() && writes.len() <= MAX_SECTIONS && !writes.contains(&section) {
+                writes.push(section);
+            }
+        }
+        if limits::exceeds!(writes.len(), MAX_SECTIONS) {
+            writes = vec![anything];
+        }
+        let may_read = own.iter().any(|access| access.kind.may_read());
+        DummySections { bounds, is_assumed_shape, reads, may_read, writes }
+    }
+
+    /// Translates a section of this dummy argument into subscripts of an actual argument.
+    ///
+    /// `actual` holds the subscripts of the actual argument, with the bounds of the array filled in where they are
+    /// known. `inputs` returns the caller's value for a symbolic variable of the callee. Returns `None` if the
+    /// dimensions of the two arrays are not known to correspond.
+    pub fn translate(
+        &self,
+        section: &AccessSection,
+        actual: &[AccessSubscript],
+        inputs: &dyn Fn(SymbolicVariable) -> Option<Term>,
+    ) -> Option<Vec<AccessSubscript>> {
+        let in_caller = |term: &Term| {
+            let is_known = !any_place(term, &mut |variable| inputs(variable).is_none());
+            is_known.then(|| substitute(term, inputs))?
+        };
+        let mut dimensions = self.bounds.iter().zip(&section.ranges);
+        let mut subscripts = Vec::with_capacity(actual.len());
+        for subscript in actual {
+            let passed = match subscript {
+                AccessSubscript::Index(_) => {
+                    subscripts.push(subscript.clone());
+                    continue;
+                }
+                AccessSubscript::Range(passed) => passed,
+                AccessSubscript::Within(_) => return None,
+            };
+            let (declared, range) = dimensions.next()?;
+            let shift = difference(passed.lower.as_ref()?, &in_caller(declared.lower.as_ref()?)?)?;
+            let moved = |bound: &Option<Term>| sum(&in_caller(bound.as_ref()?)?, &shift);
+            if !self.is_assumed_shape && dimensions.len() > 0 && moved(&declared.upper)? != *passed.upper.as_ref()? {
+                return None;
+            }
+            let last = if self.is_assumed_shape { passed.upper.clone() } else { moved(&declared.upper) };
+            let lower = if range.lower.is_some() { moved(&range.lower) } else { passed.lower.clone() };
+            let upper = if range.upper.is_some() { moved(&range.upper) } else { last };
+            let is_exact = section.is_exact && lower.is_some() && upper.is_some();
+            let range = SymbolicRange { lower: lower.or(passed.lower.clone()), upper: upper.or(passed.upper.clone()) };
+            subscripts.push(if is_exact { AccessSubscript::Range(range) } else { AccessSubscript::Within(range) });
+        }
+        dimensions.next().is_none().then_some(subscripts)
+    }
+}
+
+/// Returns the symbolic variables of a unit that stand for values on entry.
+pub(super) fn entry_values(unit: &UnitAccesses) -> Vec<(SymbolicVariable, ArrayKey)> {
+    let mut inputs = Vec::new();
+    for (value, index) in unit.values.iter().zip(0..) {
+        if let ValueOrigin::Entry(variable) = &value.origin {
+            inputs.push((SymbolicVariable(index), variable.clone()));
+        }
+    }
+    inputs
+}

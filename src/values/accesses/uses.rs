@@ -1,0 +1,423 @@
+//! The first pass over a unit: which references access a variable, and how. Nothing is evaluated yet.
+
+use std::rc::Rc;
+
+use rustc_hash::FxHashSet;
+
+use super::model::AccessKind;
+use super::summary::{AccessSummary, DummySections};
+use crate::flow::{canonical, is_statement_function, names_in_text};
+use crate::intrinsics::{self, Intrinsic, IntrinsicClass};
+use crate::names::{InterfaceDummy, PartClass, SymbolId, SymbolKind};
+use crate::procedures::{FileProcedures, namelist_read, namelist_symbols};
+use crate::source::Span;
+use crate::syntax::visit::{
+    Access, StatementVisitor, Visitor, walk_argument, walk_expression, walk_list, walk_reference, walk_statement,
+};
+use crate::syntax::{
+    Argument, ArgumentList, BinaryOperator, ConstructKind, Expression, ExpressionKind, Identifier, ImpliedDo, Intent,
+    IoOperation, Name, NameTable, Part, Reference, Statement, StatementId, StatementKind, UnitId, declarative,
+};
+
+/// A reference that accesses a variable.
+#[derive(Clone)]
+pub(super) struct VariableUse<'t> {
+    pub statement: StatementId,
+    pub span: Span,
+    pub symbol: SymbolId,
+    /// The parts of the designator. A name that is not parsed as a designator has none.
+    pub parts: &'t [Part],
+    pub kind: AccessKind,
+    pub is_masked: bool,
+    pub is_by_callee: bool,
+    /// Whether the use is in the statement that a one-line IF, WHERE or FORALL governs.
+    pub is_in_action: bool,
+    /// Whether any element may be accessed, whatever the subscripts are.
+    pub is_anywhere: bool,
+    pub callee: Option<SummarisedCall<'t>>,
+}
+
+/// The link from an actual argument to the summary of its callee.
+#[derive(Clone)]
+pub(super) struct SummarisedCall<'t> {
+    pub summary: Rc<AccessSummary>,
+    pub dummy: usize,
+    pub arguments: &'t ArgumentList,
+}
+
+impl SummarisedCall<'_> {
+    /// Returns the accesses to the dummy argument.
+    pub fn sections(&self) -> Option<&DummySections> {
+        self.summary.dummies.get(self.dummy)?.as_ref()?.accesses.as_ref()
+    }
+}
+
+/// The uses of one unit.
+#[derive(Default)]
+pub(super) struct UnitUses<'t> {
+    /// The uses in the order of their statements, and within a statement in the order of execution.
+    pub uses: Vec<VariableUse<'t>>,
+    /// The statements, in order, that may change a variable that is not local without naming it.
+    pub calls: Vec<StatementId>,
+    pub escaped: FxHashSet<SymbolId>,
+}
+
+/// Returns the summary of the procedure that a symbol stands for, if there is one.
+pub(super) type AccessSummaryLookup<'a> = &'a dyn Fn(SymbolId) -> Option<Rc<AccessSummary>>;
+
+/// Collects the uses of a unit.
+pub(super) fn collect<'t>(
+    procedures: &FileProcedures<'t>,
+    unit: UnitId,
+    summaries: AccessSummaryLookup<'_>,
+) -> UnitUses<'t> {
+    let mut collector = VariableUseCollector {
+        procedures,
+        summaries,
+        id: StatementId::default(),
+        is_declarative: false,
+        is_masked: false,
+        is_in_action: false,
+        implied: Vec::new(),
+        deferred: Vec::new(),
+        found: UnitUses::default(),
+    };
+    procedures.statements(unit).iter().for_each(|&id| collector.statement(id));
+    collector.found
+}
+
+struct VariableUseCollector<'a, 't> {
+    procedures: &'a FileProcedures<'t>,
+    summaries: AccessSummaryLookup<'a>,
+    id: StatementId,
+    is_declarative: bool,
+    is_masked: bool,
+    is_in_action: bool,
+    /// The variables of the implied DO loops around the current expression.
+    implied: Vec<Name>,
+    /// The writes that follow all reads of the current statement.
+    deferred: Vec<VariableUse<'t>>,
+    found: UnitUses<'t>,
+}
+
+impl<'t> StatementVisitor<'t> for VariableUseCollector<'_, 't> {
+    fn names(&self) -> &'t NameTable {
+        &self.procedures.tree.names
+    }
+
+    fn action(&mut self, action: &'t Statement) {
+        self.found.uses.append(&mut self.deferred);
+        self.is_in_action = true;
+        self.kind(&action.kind);
+    }
+
+    fn not_understood(&mut self) {
+        let (tree, id) = (self.procedures.tree, self.id);
+        self.record_call();
+        for name in names_in_text(tree, &tree.statements[id]) {
+            let used = self.new_use(Identifier { name, span: tree.statements[id].span }, &[], AccessKind::MayWrite);
+            self.found.uses.extend(used);
+        }
+    }
+}
+
+impl<'t> Visitor<'t> for VariableUseCollector<'_, 't> {
+    fn name(&mut self, name: Identifier, access: Access) {
+        self.designator(name, &[], access);
+    }
+
+    fn reference(&mut self, reference: &'t Reference, access: Access) {
+        let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
+        let Some((last, before)) = reference.parts.split_last() else { return };
+        let may_be_function = !last.lists.is_empty() && !access.is_of_variable();
+        let class = may_be_function.then(|| resolved.classify(tree, self.id, reference).pop()).flatten();
+        let is_call = matches!(class, Some(PartClass::Function | PartClass::Intrinsic | PartClass::Unknown));
+        if !self.is_declarative && (access == Access::Called || is_call) {
+            if let Some(first) = before.first() {
+                before.iter().flat_map(Part::all_lists).for_each(|list| walk_list(self, list, Access::Read));
+                let object = if class == Some(PartClass::Unknown) { access } else { Access::Argument };
+                self.designator(first.name, before, object);
+            }
+            return self.call(reference, last, access == Access::Called);
+        }
+        walk_reference(self, reference, Access::Read);
+        self.designator(reference.parts[0].name, &reference.parts, access);
+    }
+
+    fn expression(&mut self, expression: &'t Expression, access: Access) {
+        let was_masked = self.is_masked;
+        if let ExpressionKind::ImpliedDo(implied) = &expression.kind {
+            self.implied_do(implied, access);
+        } else {
+            self.is_masked |= may_skip_operands(expression);
+            walk_expression(self, expression, access);
+        }
+        self.is_masked = was_masked;
+    }
+}
+
+impl<'t> VariableUseCollector<'_, 't> {
+    fn statement(&mut self, id: StatementId) {
+        let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
+        let kind = &tree.statements[id].kind;
+        let mut constructs = std::iter::successors(tree.construct_of[id], |&inner| tree.constructs[inner].parent);
+        self.id = id;
+        self.is_in_action = false;
+        self.is_masked = matches!(kind.executed(), StatementKind::Where { .. })
+            || matches!(kind, StatementKind::Where { .. })
+            || tree.is_masked(id) && constructs.any(|around| tree.constructs[around].kind == ConstructKind::Where);
+        self.is_declarative = matches!(kind, declarative!() | StatementKind::CrayPointer(_))
+            || matches!(kind, StatementKind::Assignment { target, .. } if is_statement_function(resolved, id, target));
+        self.kind(kind);
+        if tree.hides(id) {
+            self.not_understood();
+        }
+    }
+
+    fn kind(&mut self, kind: &'t StatementKind) {
+        let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
+        if let StatementKind::PointerAssignment { target, value } = kind {
+            self.reference(target, Access::PointerAssigned);
+            self.expression(value, Access::Selector);
+        } else {
+            let first = self.found.uses.len();
+            walk_statement(self, kind);
+            for used in self.found.uses[first..].iter_mut().filter(|used| used.kind == AccessKind::Read) {
+                if inquired_expressions(kind, &tree.names).any(|inquired| inquired.span.start == used.span.start) {
+                    used.kind = AccessKind::Inquire;
+                }
+            }
+        }
+        if let StatementKind::Allocate { objects, options, .. } = kind
+            && options.iter().any(|(keyword, _)| tree.names.text(keyword.name) == "source")
+        {
+            for object in objects {
+                let used = self.new_use(object.parts[0].name, &object.parts, AccessKind::Write);
+                self.deferred.extend(used.map(|used| VariableUse { is_anywhere: true, ..used }));
+            }
+        }
+        if let StatementKind::InputOutput(transfer) = kind
+            && transfer.operation.is_input()
+            && let Some(group) = namelist_read(tree, resolved, self.id, transfer)
+        {
+            self.record_call();
+            for member in namelist_symbols(tree, resolved, self.id, group) {
+                let name = Identifier { name: resolved.symbol(member).name, span: tree.statements[self.id].span };
+                let used = self.new_use(name, &[], AccessKind::MayWrite);
+                self.deferred.extend(used);
+            }
+        }
+        self.found.uses.append(&mut self.deferred);
+    }
+
+    fn implied_do(&mut self, implied: &'t ImpliedDo, access: Access) {
+        for bound in [&implied.lower, &implied.upper].into_iter().chain(&implied.step) {
+            self.expression(bound, Access::Read);
+        }
+        if matches!(access, Access::Input | Access::Output) {
+            self.name(implied.variable, Access::Input);
+        }
+        self.is_masked = true;
+        self.implied.push(implied.variable.name);
+        implied.items.iter().for_each(|item| self.expression(item, access));
+        self.implied.pop();
+    }
+
+    fn record_call(&mut self) {
+        if self.found.calls.last() != Some(&self.id) {
+            self.found.calls.push(self.id);
+        }
+    }
+
+    /// Returns a use if the name is a variable.
+    fn new_use(&mut self, name: Identifier, parts: &'t [Part], kind: AccessKind) -> Option<VariableUse<'t>> {
+        let resolved = self.procedures.resolved;
+        let symbol = canonical(resolved, resolved.symbol_at(self.id, name.name)?);
+        let is_variable = matches!(
+            resolved.symbol(symbol).kind,
+            SymbolKind::Variable | SymbolKind::AssociateName { .. } | SymbolKind::Unknown
+        );
+        if !is_variable || self.implied.contains(&name.name) {
+            return None;
+        }
+        if parts.iter().any(|part| part.image.is_some()) {
+            self.found.escaped.insert(symbol);
+        }
+        let last = parts.last().map(|last| last.all_lists().last().map_or(last.name.span, |list| list.span));
+        Some(VariableUse {
+            statement: self.id,
+            span: Span::new(name.span.start, last.unwrap_or(name.span).end.max(name.span.start)),
+            symbol,
+            parts,
+            kind,
+            is_masked: self.is_masked,
+            is_by_callee: false,
+            is_in_action: self.is_in_action,
+            is_anywhere: !self.implied.is_empty(),
+            callee: None,
+        })
+    }
+
+    fn designator(&mut self, name: Identifier, parts: &'t [Part], access: Access) {
+        let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
+        let (kind, is_deferred) = match access {
+            Access::Bound | Access::Declared | Access::Named | Access::Called => return,
+            Access::Listed if !self.is_declarative => return,
+            Access::Initialized | Access::Equivalenced | Access::Listed => {
+                let symbol = resolved.symbol_at(self.id, name.name);
+                return self.found.escaped.extend(symbol.map(|symbol| canonical(resolved, symbol)));
+            }
+            Access::Read | Access::Output => (AccessKind::Read, false),
+            Access::Input | Access::Index => (AccessKind::Write, false),
+            Access::Assigned | Access::DoVariable => (AccessKind::Write, true),
+            Access::Allocated => (AccessKind::Allocate, true),
+            Access::Deallocated => (AccessKind::Deallocate, true),
+            Access::Specifier | Access::PointerAssigned | Access::Nullified => (AccessKind::MayWrite, true),
+            Access::Argument | Access::Synchronized | Access::Selector => (AccessKind::MayWrite, false),
+            Access::OutputUnit => {
+                let type_ = resolved.type_of(tree, self.id, &Reference { parts: parts.into() });
+                let is_number = type_.is_some_and(|type_| type_.is_integer());
+                (if is_number { AccessKind::Read } else { AccessKind::MayWrite }, !is_number)
+            }
+        };
+        if self.is_declarative {
+            return;
+        }
+        let Some(used) = self.new_use(name, parts, kind) else { return };
+        if matches!(access, Access::Argument | Access::Synchronized | Access::Selector) {
+            self.found.uses.push(VariableUse { kind: AccessKind::MayRead, ..used.clone() });
+        }
+        if is_deferred { &mut self.deferred } else { &mut self.found.uses }.push(used);
+    }
+
+    fn call(&mut self, reference: &'t Reference, last: &'t Part, is_subroutine: bool) {
+        let (resolved, names) = (self.procedures.resolved, self.names());
+        let symbol = (reference.parts.len() == 1).then(|| resolved.symbol_at(self.id, last.name.name)).flatten();
+        let kind = symbol.map(|symbol| &resolved.symbol(symbol).kind);
+        let name = names.text(last.name.name);
+        let row = if is_subroutine { intrinsics::subroutine(name) } else { intrinsics::function(name) };
+        // A program may have its own procedure with the name of one in the library of a compiler.
+        let intrinsic = row.or_else(|| intrinsics::procedure(name)).filter(|row| {
+            matches!(kind, Some(SymbolKind::Intrinsic))
+                && !matches!(row.class, IntrinsicClass::LibrarySubroutine | IntrinsicClass::Impure)
+        });
+        let interface = kind.and_then(SymbolKind::interface);
+        let is_pure = intrinsic.is_some()
+            || interface.is_some_and(|interface| interface.is_pure)
+            || !is_subroutine && symbol.is_some_and(|symbol| self.procedures.is_pure(symbol));
+        if !is_pure {
+            self.record_call();
+        }
+        let Some((list, further)) = last.lists.split_first() else { return };
+        further.iter().for_each(|list| walk_list(self, list, Access::Read));
+        if let Some(intrinsic) = intrinsic {
+            return self.intrinsic_arguments(intrinsic, list);
+        }
+        let summary = symbol.and_then(self.summaries);
+        for (position, argument) in list.items.iter().enumerate() {
+            let Some(used) = self.passed_variable(argument) else { continue };
+            let callee = summary.as_ref().and_then(|summary| {
+                let dummies = summary.dummies.iter().map(|one| one.as_ref().map_or("*", |one| names.text(one.name)));
+                let dummy = argument.dummy(position, dummies, names)?;
+                Some(SummarisedCall { summary: Rc::clone(summary), dummy, arguments: list })
+            });
+            let dummy = interface.and_then(|interface| interface.dummy_for(argument, position, names));
+            self.argument(VariableUse { is_by_callee: true, callee, ..used }, dummy, is_subroutine);
+        }
+    }
+
+    /// Returns a use if an actual argument is a variable. Records the reads of its subscripts, or of its operands.
+    fn passed_variable(&mut self, argument: &'t Argument) -> Option<VariableUse<'t>> {
+        let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
+        if let Some(Expression { kind: ExpressionKind::Reference(reference), .. }) = argument.expression() {
+            let classes = resolved.classify(tree, self.id, reference);
+            let is_data = |(class, part): (&PartClass, &Part)| {
+                matches!(class, PartClass::Scalar | PartClass::Array { .. } | PartClass::Substring)
+                    || *class == PartClass::Unknown && part.lists.is_empty()
+            };
+            if classes.iter().zip(&reference.parts).all(is_data) {
+                walk_reference(self, reference, Access::Read);
+                return self.new_use(reference.parts[0].name, &reference.parts, AccessKind::MayRead);
+            }
+        }
+        walk_argument(self, argument, Access::Argument);
+        None
+    }
+
+    /// Records the accesses of a callee to an actual argument.
+    fn argument(&mut self, mut used: VariableUse<'t>, dummy: Option<&InterfaceDummy>, is_subroutine: bool) {
+        let properties = dummy.map(|dummy| dummy.properties).unwrap_or_default();
+        let intent = if properties.value { Some(Intent::In) } else { properties.intent };
+        let sections = used.callee.as_ref().and_then(SummarisedCall::sections);
+        let is_scalar = sections.map_or(dummy.is_some_and(|dummy| dummy.shape.is_none()), |one| one.bounds.is_empty());
+        let (reads, may_read) = sections.map_or((false, true), |one| (!one.reads.is_empty(), one.may_read));
+        let may_write = sections.is_none_or(|one| !one.writes.is_empty());
+        // By sequence association, an element gives access to all the elements after it.
+        let subscripts = used.parts.last().and_then(|last| last.lists.first());
+        used.is_anywhere |=
+            !is_scalar && subscripts.is_some_and(|list| list.items.iter().all(|item| item.expression().is_some()));
+        if may_read && intent != Some(Intent::Out) {
+            let kind = if reads { AccessKind::Read } else { AccessKind::MayRead };
+            self.found.uses.push(VariableUse { kind, ..used.clone() });
+        }
+        // The callee may keep a pointer to a TARGET argument, or write to the target of a pointer.
+        let is_input = intent == Some(Intent::In) && !properties.pointer && !properties.target;
+        if intent == Some(Intent::Out) || may_write && !is_input {
+            let is_certain = intent == Some(Intent::Out) && is_scalar;
+            used.kind = if is_certain { AccessKind::Write } else { AccessKind::MayWrite };
+            if is_subroutine { &mut self.deferred } else { &mut self.found.uses }.push(used);
+        }
+    }
+
+    fn intrinsic_arguments(&mut self, intrinsic: &Intrinsic, list: &'t ArgumentList) {
+        let (names, was_masked) = (self.names(), self.is_masked);
+        let takes_mask = intrinsic.position("mask").is_some_and(|position| position > 0);
+        // MASK may take the position of DIM.
+        self.is_masked |= takes_mask && list.items.len() > 1;
+        for (position, argument) in list.items.iter().enumerate() {
+            let index = argument.dummy(position, intrinsic.arguments.iter().map(|dummy| dummy.name), names);
+            let dummy = index.and_then(|index| intrinsic.arguments.get(index));
+            let is_inquired = intrinsic.is_inquiry() && (index == Some(0) || intrinsic.name == "associated")
+                || dummy.is_some_and(|dummy| dummy.name == "mold");
+            let intent = dummy.map_or(Intent::In, |dummy| dummy.intent);
+            if intent == Intent::In && !is_inquired {
+                walk_argument(self, argument, Access::Read);
+                continue;
+            }
+            let Some(used) = self.passed_variable(argument) else { continue };
+            match (intent, intrinsic.name) {
+                (Intent::Out, _) => self.deferred.push(VariableUse { kind: AccessKind::Write, ..used }),
+                (Intent::InOut, _) => {
+                    self.deferred.push(VariableUse { kind: AccessKind::MayWrite, ..used.clone() });
+                    self.found.uses.push(used);
+                }
+                (Intent::In, "size" | "shape" | "lbound" | "ubound") => {
+                    self.found.uses.push(VariableUse { kind: AccessKind::Inquire, ..used });
+                }
+                (Intent::In, "loc" | "c_loc") => self.found.escaped.extend([used.symbol]),
+                (Intent::In, _) => {}
+            }
+        }
+        self.is_masked = was_masked;
+    }
+}
+
+/// Tests whether the value of an expression may not depend on all of its operands.
+fn may_skip_operands(expression: &Expression) -> bool {
+    let is_logical = |(operator, _): &(BinaryOperator, _)| matches!(operator, BinaryOperator::And | BinaryOperator::Or);
+    matches!(&expression.kind, ExpressionKind::Binary(operations) if operations.rest.iter().any(is_logical))
+        || matches!(expression.kind, ExpressionKind::Conditional(..))
+}
+
+/// Returns the expressions of which a statement needs only the shape: MOLD= of ALLOCATE, and the items of INQUIRE.
+fn inquired_expressions<'t>(kind: &'t StatementKind, names: &NameTable) -> impl Iterator<Item = &'t Expression> {
+    let options = if let StatementKind::Allocate { options, .. } = kind { options.as_slice() } else { &[] };
+    let items = if let StatementKind::InputOutput(transfer) = kind
+        && transfer.operation == IoOperation::Inquire
+    {
+        transfer.items.as_slice()
+    } else {
+        &[]
+    };
+    options.iter().filter(|(keyword, _)| names.text(keyword.name) == "mold").map(|(_, value)| value).chain(items)
+}

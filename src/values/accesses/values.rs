@@ -1,0 +1,442 @@
+//! The symbolic values of scalars at the current point of a forward pass, and the evaluation of expressions.
+//!
+//! Each change of a variable creates a *version*. A trail records the versions that were replaced, so that a branch or
+//! a loop body can be undone in time proportional to its own changes.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::model::{AccessLoopId, ValueInfo, ValueOrigin};
+use crate::flow::canonical;
+use crate::intrinsics;
+use crate::names::{BaseType, PartClass, SymbolId, SymbolKind};
+use crate::procedures::FileProcedures;
+use crate::symbolic::{
+    Atom, Condition, SymbolicVariable, Term, absolute, constant, difference, maximum, minimum, modulo, place_term,
+    product, quotient, remainder, sum,
+};
+use crate::syntax::print::{Style, expression_text};
+use crate::syntax::visit::walk_subexpressions;
+use crate::syntax::{
+    BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, Reference, StatementId, UnaryOperator, UnitId,
+};
+use crate::values::ArrayKey;
+
+/// A variable, or `None` for all variables that a call or a write through a pointer may change.
+pub(super) type ChangedStorage = Option<SymbolId>;
+
+/// The known value of a version.
+#[derive(Clone)]
+pub(super) enum KnownValue {
+    Unknown,
+    Integer(Term),
+    Logical(Condition),
+    /// The counter of an active loop, which nothing may change.
+    Counter(SymbolicVariable),
+}
+
+/// A point in the history of changes.
+#[derive(Clone, Copy)]
+pub(super) struct ChangeMark {
+    trail: usize,
+    log: usize,
+}
+
+/// The values of the variables of one unit.
+pub(super) struct ScalarState<'a, 't> {
+    procedures: &'a FileProcedures<'t>,
+    unit: UnitId,
+    /// The variables that the internal procedures of the unit may change.
+    changed_inside: &'a FxHashSet<SymbolId>,
+    /// The statement whose expressions are evaluated.
+    pub statement: StatementId,
+    /// The innermost loop around the current point.
+    pub scope: Option<AccessLoopId>,
+    pub values: Vec<ValueInfo>,
+    /// The scope and value of each version. Version 0 is the value on entry.
+    versions: Vec<(Option<AccessLoopId>, KnownValue)>,
+    current: FxHashMap<ChangedStorage, usize>,
+    trail: Vec<(ChangedStorage, usize)>,
+    /// All changes so far, including those that were undone.
+    log: Vec<ChangedStorage>,
+    scalars: FxHashMap<(ArrayKey, usize), SymbolicVariable>,
+    /// The variable for each expression that is not modelled, by its text and the versions of its operands.
+    expressions: FxHashMap<(String, Vec<(SymbolId, usize)>), SymbolicVariable>,
+}
+
+impl<'a, 't> ScalarState<'a, 't> {
+    /// Returns the state on entry to a unit.
+    pub fn new(procedures: &'a FileProcedures<'t>, unit: UnitId, changed_inside: &'a FxHashSet<SymbolId>) -> Self {
+        ScalarState {
+            procedures,
+            unit,
+            changed_inside,
+            statement: StatementId::default(),
+            scope: None,
+            values: Vec::new(),
+            versions: vec![(None, KnownValue::Unknown)],
+            current: FxHashMap::default(),
+            trail: Vec::new(),
+            log: Vec::new(),
+            scalars: FxHashMap::default(),
+            expressions: FxHashMap::default(),
+        }
+    }
+
+    /// Returns the current point in the history of changes.
+    pub fn mark(&self) -> ChangeMark {
+        ChangeMark { trail: self.trail.len(), log: self.log.len() }
+    }
+
+    /// Restores the values that the variables had at a mark.
+    pub fn undo(&mut self, mark: ChangeMark) {
+        while self.trail.len() > mark.trail
+            && let Some((storage, version)) = self.trail.pop()
+        {
+            self.current.insert(storage, version);
+        }
+    }
+
+    /// Gives an unknown value to each variable that was changed on any path since a mark.
+    pub fn forget_since(&mut self, mark: ChangeMark) {
+        let changed = self.log[mark.log..].to_vec();
+        self.forget(&changed);
+    }
+
+    /// Gives an unknown value to some variables, other than the counters of active loops.
+    pub fn forget(&mut self, changed: &[ChangedStorage]) {
+        let first_new = self.versions.len();
+        for &storage in changed {
+            let version = self.own_version(storage);
+            if version < first_new && !matches!(self.versions[version].1, KnownValue::Counter(_)) {
+                self.set(storage, KnownValue::Unknown);
+            }
+        }
+    }
+
+    /// Gives a value to a variable.
+    pub fn set(&mut self, storage: ChangedStorage, value: KnownValue) {
+        let replaced = self.current.insert(storage, self.versions.len()).unwrap_or(0);
+        self.versions.push((self.scope, value));
+        self.trail.push((storage, replaced));
+        self.log.push(storage);
+    }
+
+    /// Tests whether a change of a variable may also change a variable with another name.
+    pub fn has_aliases(&self, symbol: SymbolId) -> bool {
+        let variable = self.procedures.resolved.symbol(symbol);
+        let is_associate_name = matches!(variable.kind, SymbolKind::AssociateName { .. });
+        variable.is_pointer || variable.is_target || variable.equivalenced || is_associate_name
+    }
+
+    fn own_version(&self, storage: ChangedStorage) -> usize {
+        self.current.get(&storage).copied().unwrap_or(0)
+    }
+
+    /// Returns the latest version that may have changed a variable.
+    fn version(&self, symbol: SymbolId) -> usize {
+        let (own, variable) = (self.own_version(Some(symbol)), self.procedures.resolved.symbol(symbol));
+        let is_shared = !self.procedures.is_local(self.unit, variable)
+            || variable.in_common
+            || variable.is_volatile
+            || self.has_aliases(symbol)
+            || self.changed_inside.contains(&symbol);
+        let is_counter = matches!(self.versions[own].1, KnownValue::Counter(_));
+        if is_shared && !is_counter { own.max(self.own_version(None)) } else { own }
+    }
+
+    /// Creates a symbolic variable that may differ in each iteration of the current loop.
+    pub fn fresh(&mut self, origin: ValueOrigin, text: String) -> SymbolicVariable {
+        self.push(ValueInfo { origin, scope: self.scope, text, operands: Vec::new() })
+    }
+
+    /// Creates a condition on the flow of control about which nothing is known.
+    pub fn unknown_condition(&mut self) -> Condition {
+        Condition::Logical(self.fresh(ValueOrigin::Control, String::new()), true)
+    }
+
+    fn push(&mut self, value: ValueInfo) -> SymbolicVariable {
+        self.values.push(value);
+        SymbolicVariable(self.values.len() as u32 - 1)
+    }
+
+    /// Makes messages call a value by the name of a variable that holds it, as `ie` does after `ie = grid%iec`.
+    pub fn rename(&mut self, term: &Term, symbol: SymbolId) {
+        if let Some((&Atom::SymbolicVariable(variable), 1)) = term.single_term()
+            && term.constant_term() == 0
+            && let value = &mut self.values[variable.0 as usize]
+            && value.text.contains(['%', '('])
+        {
+            value.text = self.procedures.tree.names.text(self.procedures.resolved.symbol(symbol).name).to_owned();
+        }
+    }
+
+    /// Returns the variable that a reference names, with its components.
+    pub fn key(&self, reference: &Reference) -> Option<ArrayKey> {
+        let resolved = self.procedures.resolved;
+        let symbol = resolved.symbol_at(self.statement, reference.parts.first()?.name.name)?;
+        Some(ArrayKey::new(canonical(resolved, symbol), &reference.parts))
+    }
+
+    /// Returns the value of an integer scalar variable or component.
+    pub fn integer_variable(&mut self, key: ArrayKey) -> Term {
+        match &self.versions[self.version(key.symbol)].1 {
+            KnownValue::Integer(term) => term.clone(),
+            KnownValue::Counter(variable) => place_term(*variable),
+            KnownValue::Unknown | KnownValue::Logical(_) => place_term(self.scalar(key)),
+        }
+    }
+
+    fn scalar(&mut self, key: ArrayKey) -> SymbolicVariable {
+        let version = self.version(key.symbol);
+        let entry = (key, version);
+        if let Some(&known) = self.scalars.get(&entry) {
+            return known;
+        }
+        let (key, names) = (&entry.0, &self.procedures.tree.names);
+        let first = self.procedures.resolved.symbol(key.symbol).name;
+        let parts: Vec<&str> = [&first].into_iter().chain(&key.components).map(|&name| names.text(name)).collect();
+        let origin = if version == 0 { ValueOrigin::Entry(key.clone()) } else { ValueOrigin::Changed };
+        let scope = self.versions[version].0;
+        let variable = self.push(ValueInfo { origin, scope, text: parts.join("%"), operands: vec![key.clone()] });
+        self.scalars.insert(entry, variable);
+        variable
+    }
+
+    /// Returns the variable for some expressions that are not modelled, joined by an operator.
+    fn opaque(&mut self, expressions: &[&Expression], operator: &str) -> SymbolicVariable {
+        let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
+        let (mut operands, mut versions, mut is_repeatable) = (Vec::new(), Vec::new(), true);
+        let mut inquired: Option<&Expression> = None;
+        for expression in expressions {
+            walk_subexpressions(expression, &mut |inner| {
+                let ExpressionKind::Reference(reference) = &inner.kind else { return };
+                let Some(key) = self.key(reference) else { return };
+                let (symbol, first) = (resolved.symbol(key.symbol), &reference.parts[0]);
+                let classes = resolved.classify(tree, self.statement, reference);
+                if classes[0] == PartClass::Intrinsic {
+                    let row = intrinsics::function(tree.names.text(first.name.name));
+                    is_repeatable &= row.is_some_and(|row| row.class != intrinsics::IntrinsicClass::Impure);
+                    let is_inquiry = row.is_some_and(intrinsics::Intrinsic::is_inquiry);
+                    inquired = reference.arguments().next().filter(|_| is_inquiry).and_then(|one| one.expression());
+                    return;
+                }
+                is_repeatable &= classes.iter().zip(&reference.parts).all(|(class, part)| {
+                    part.lists.is_empty() || matches!(class, PartClass::Array { .. } | PartClass::Substring)
+                });
+                // Assignments do not change the shape or the presence of an ordinary variable.
+                let is_constant = matches!(symbol.kind, SymbolKind::Parameter(_))
+                    || inquired.is_some_and(|argument| std::ptr::eq(argument, inner))
+                        && key.components.is_empty()
+                        && !(symbol.is_allocatable || symbol.is_pointer);
+                versions.push((key.symbol, if is_constant { 0 } else { self.version(key.symbol) }));
+                operands.push(key);
+            });
+        }
+        let texts: Vec<_> = expressions.iter().map(|one| expression_text(one, &tree.names, Style::Fortran)).collect();
+        let (text, origin) = (texts.join(operator), ValueOrigin::Expression);
+        if !is_repeatable {
+            return self.push(ValueInfo { origin, scope: self.scope, text, operands });
+        }
+        let scope = versions.iter().filter_map(|&(_, version)| self.versions[version].0).max();
+        let entry = (text, versions);
+        if let Some(&known) = self.expressions.get(&entry) {
+            return known;
+        }
+        let variable = self.push(ValueInfo { origin, scope, text: entry.0.clone(), operands });
+        self.expressions.insert(entry, variable);
+        variable
+    }
+
+    /// Returns the value of an expression that is used as a scalar integer.
+    pub fn integer(&mut self, expression: &Expression) -> Term {
+        self.term(expression).unwrap_or_else(|| place_term(self.opaque(&[expression], "")))
+    }
+
+    /// Returns the value of an expression if it is known to be a scalar integer.
+    pub fn term(&mut self, expression: &Expression) -> Option<Term> {
+        match &expression.kind {
+            ExpressionKind::Literal(literal) => {
+                if let LiteralKind::Integer(value) = literal.kind {
+                    value.map(constant)
+                } else {
+                    None
+                }
+            }
+            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(UnaryOperator::Plus, inner) => {
+                self.term(inner)
+            }
+            ExpressionKind::Unary(UnaryOperator::Minus, inner) => self.term(inner)?.checked_mul(-1),
+            ExpressionKind::Binary(operations) => self.arithmetic(operations),
+            ExpressionKind::Reference(reference) => self.integer_reference(expression, reference),
+            ExpressionKind::Unary(UnaryOperator::Not | UnaryOperator::Defined(_), _)
+            | ExpressionKind::Complex(_)
+            | ExpressionKind::Substring(..)
+            | ExpressionKind::ArrayConstructor { .. }
+            | ExpressionKind::ImpliedDo(_)
+            | ExpressionKind::Conditional(..)
+            | ExpressionKind::PercentFunction(..)
+            | ExpressionKind::Nil
+            | ExpressionKind::Star
+            | ExpressionKind::Repeat(..) => None,
+        }
+    }
+
+    fn arithmetic(&mut self, operations: &Operations) -> Option<Term> {
+        type Operator = fn(&Term, &Term) -> Option<Term>;
+        const OPERATORS: [(BinaryOperator, Operator); 4] = [
+            (BinaryOperator::Add, sum),
+            (BinaryOperator::Subtract, difference),
+            (BinaryOperator::Multiply, product),
+            (BinaryOperator::Divide, quotient),
+        ];
+        let mut result = self.term(&operations.first)?;
+        for (operator, operand) in &operations.rest {
+            let (_, apply) = OPERATORS.iter().find(|(known, _)| known == operator)?;
+            result = apply(&result, &self.term(operand)?)?;
+        }
+        Some(result)
+    }
+
+    fn integer_reference(&mut self, expression: &Expression, reference: &Reference) -> Option<Term> {
+        let (tree, resolved, id) = (self.procedures.tree, self.procedures.resolved, self.statement);
+        let key = self.key(reference)?;
+        let symbol = resolved.symbol(key.symbol);
+        if matches!(symbol.kind, SymbolKind::Parameter(_) | SymbolKind::Intrinsic)
+            && let Some(value) = resolved.constant(tree, id, expression)
+        {
+            return Some(constant(value));
+        }
+        if matches!(symbol.kind, SymbolKind::Intrinsic) {
+            return self.intrinsic(expression, reference);
+        }
+        if !resolved.type_of(tree, id, reference)?.is_integer() {
+            return None;
+        }
+        if self.is_plain_scalar(reference) {
+            return Some(self.integer_variable(key));
+        }
+        (resolved.rank(tree, id, expression)? == 0).then(|| place_term(self.opaque(&[expression], "")))
+    }
+
+    /// Tests whether a reference is a scalar variable or component without any subscript.
+    fn is_plain_scalar(&self, reference: &Reference) -> bool {
+        let is_scalar = |class: &PartClass| matches!(class, PartClass::Scalar | PartClass::Constant);
+        reference.parts.iter().all(|part| part.lists.is_empty())
+            && self.procedures.resolved.classify(self.procedures.tree, self.statement, reference).iter().all(is_scalar)
+    }
+
+    fn intrinsic(&mut self, expression: &Expression, reference: &Reference) -> Option<Term> {
+        let name = intrinsics::function(self.procedures.tree.names.text(reference.parts[0].name.name))?.name;
+        if name == "size" || matches!(name, "lbound" | "ubound") && reference.arguments().count() == 2 {
+            return Some(place_term(self.opaque(&[expression], "")));
+        }
+        if !matches!(name, "min" | "max" | "mod" | "modulo" | "abs") {
+            return None;
+        }
+        let mut operands = Vec::new();
+        for argument in reference.arguments() {
+            operands.push(self.term(argument.expression().filter(|_| argument.keyword.is_none())?)?);
+        }
+        match (name, operands.as_slice()) {
+            ("min", _) => minimum(operands),
+            ("max", _) => maximum(operands),
+            ("mod", [left, right]) => remainder(left, right),
+            ("modulo", [left, right]) => modulo(left, right),
+            ("abs", [operand]) => absolute(operand.clone()),
+            _ => None,
+        }
+    }
+
+    /// Returns the value of an expression that is used as a scalar logical.
+    pub fn condition(&mut self, expression: &Expression) -> Condition {
+        self.modelled_condition(expression).unwrap_or_else(|| Condition::Logical(self.opaque(&[expression], ""), true))
+    }
+
+    fn modelled_condition(&mut self, expression: &Expression) -> Option<Condition> {
+        match &expression.kind {
+            ExpressionKind::Literal(literal) => {
+                let LiteralKind::Logical(value) = literal.kind else { return None };
+                Some(if value { Condition::True } else { Condition::False })
+            }
+            ExpressionKind::Parenthesised(inner) => Some(self.condition(inner)),
+            ExpressionKind::Unary(UnaryOperator::Not, inner) => Some(self.condition(inner).not()),
+            ExpressionKind::Binary(operations) => match operations.rest.as_slice() {
+                [(BinaryOperator::And, _), ..] => {
+                    Some(Condition::all(operations.operands().map(|one| self.condition(one)).collect::<Vec<_>>()))
+                }
+                [(BinaryOperator::Or, _), ..] => {
+                    Some(Condition::any(operations.operands().map(|one| self.condition(one)).collect::<Vec<_>>()))
+                }
+                [(operator, right)] => self.comparison(&operations.first, *operator, right),
+                _ => None,
+            },
+            ExpressionKind::Reference(reference) if self.is_plain_scalar(reference) => {
+                let key = self.key(reference)?;
+                if let KnownValue::Logical(known) = &self.versions[self.version(key.symbol)].1 {
+                    return Some(known.clone());
+                }
+                Some(Condition::Logical(self.scalar(key), true))
+            }
+            ExpressionKind::Reference(_)
+            | ExpressionKind::Unary(..)
+            | ExpressionKind::Complex(_)
+            | ExpressionKind::Substring(..)
+            | ExpressionKind::ArrayConstructor { .. }
+            | ExpressionKind::ImpliedDo(_)
+            | ExpressionKind::Conditional(..)
+            | ExpressionKind::PercentFunction(..)
+            | ExpressionKind::Nil
+            | ExpressionKind::Star
+            | ExpressionKind::Repeat(..) => None,
+        }
+    }
+
+    /// Reduces each comparison to `<` or `==`, so that a test of reals and its opposite share one variable.
+    fn comparison(&mut self, left: &Expression, operator: BinaryOperator, right: &Expression) -> Option<Condition> {
+        use BinaryOperator::{Equal, Greater, Less, LessEqual, NotEqual};
+        if !operator.is_relational() {
+            return None;
+        }
+        let (left, right) = if matches!(operator, Greater | LessEqual) { (right, left) } else { (left, right) };
+        let is_equality = matches!(operator, Equal | NotEqual);
+        let compare = if is_equality { Condition::equal } else { Condition::less };
+        let exact = self.term(left).and_then(|left| compare(&left, &self.term(right)?));
+        let text = if is_equality { " == " } else { " < " };
+        let condition = exact.unwrap_or_else(|| Condition::Logical(self.opaque(&[left, right], text), true));
+        Some(if matches!(operator, Less | Greater | Equal) { condition } else { condition.not() })
+    }
+
+    /// Returns the value that an assignment gives to a scalar variable.
+    pub fn assigned(&mut self, symbol: SymbolId, value: &Expression) -> KnownValue {
+        let variable = self.procedures.resolved.symbol(symbol);
+        match variable.type_.filter(|_| variable.is_scalar_variable() && !variable.is_volatile) {
+            Some(type_) if type_.is_integer() => self.term(value).map_or(KnownValue::Unknown, KnownValue::Integer),
+            Some(type_) if type_.base == BaseType::Logical => KnownValue::Logical(self.condition(value)),
+            _ => KnownValue::Unknown,
+        }
+        .bounded()
+    }
+}
+
+/// The maximum number of atoms or comparisons in the value of a variable. Repeated substitution could otherwise double
+/// its size with each assignment.
+const MAX_VALUE_SIZE: usize = 16;
+
+impl KnownValue {
+    fn bounded(self) -> Self {
+        let size = match &self {
+            KnownValue::Integer(term) => term_size(term),
+            KnownValue::Logical(condition) => condition.size(),
+            KnownValue::Unknown | KnownValue::Counter(_) => 0,
+        };
+        if crate::limits::exceeds!(size, MAX_VALUE_SIZE) { KnownValue::Unknown } else { self }
+    }
+}
+
+fn term_size(term: &Term) -> usize {
+    let size = |atom: &Atom| match atom {
+        Atom::SymbolicVariable(_) => 1,
+        Atom::Applied(applied) => 1 + applied.operands.iter().map(term_size).sum::<usize>(),
+    };
+    term.atoms().map(size).sum()
+}

@@ -1,0 +1,407 @@
+//! The second pass over a unit, which follows its statements in order and records the accesses of each.
+
+use std::ops::RangeInclusive;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::control::{ControlState, CounterStart, UnitLabels};
+use super::model::UnitAccesses;
+use super::subscripts::AccessRecorder;
+use super::uses::{UnitUses, VariableUse};
+use super::values::{ChangedStorage, KnownValue, ScalarState};
+use crate::flow::canonical;
+use crate::names::{Resolved, SymbolId};
+use crate::procedures::FileProcedures;
+use crate::symbolic::Condition;
+use crate::syntax::{
+    CaseRange, ConcurrentHeader, Construct, ConstructKind, DoControl, Expression, Identifier, Reference, StatementId,
+    StatementKind, Tree, UnitId, declarative,
+};
+
+/// Returns the accesses of a unit. `changed_inside` holds the variables that its internal procedures may change.
+pub(super) fn walk<'t>(
+    procedures: &FileProcedures<'t>,
+    unit: UnitId,
+    uses: &UnitUses<'t>,
+    changed_inside: &FxHashSet<SymbolId>,
+) -> UnitAccesses {
+    let (tree, resolved, statements) = (procedures.tree, procedures.resolved, procedures.statements(unit));
+    let mut change_counts = FxHashMap::default();
+    for used in uses.uses.iter().filter(|used| used.kind.may_change()) {
+        *change_counts.entry(used.symbol).or_default() += 1;
+    }
+    let mut walker = AccessWalker {
+        tree,
+        resolved,
+        uses,
+        change_counts,
+        labels: UnitLabels::new(tree, statements),
+        control: ControlState::new(ScalarState::new(procedures, unit, changed_inside)),
+        recorder: AccessRecorder::new(tree, resolved),
+        cases: FxHashMap::default(),
+        possible_stops: Vec::new(),
+        has_entry: false,
+    };
+    statements.iter().for_each(|&id| walker.statement(id));
+    let AccessWalker { labels, control, recorder, possible_stops, has_entry, .. } = walker;
+    UnitAccesses {
+        accesses: recorder.accesses,
+        loops: control.loops,
+        bounds: recorder.bounds,
+        escaped: uses.escaped.clone(),
+        cycles: labels.cycles,
+        possible_stops,
+        has_entry,
+        values: control.scalars.values,
+    }
+}
+
+struct AccessWalker<'a, 't> {
+    tree: &'t Tree,
+    resolved: &'t Resolved,
+    uses: &'a UnitUses<'t>,
+    /// The number of uses that may change each variable.
+    change_counts: FxHashMap<SymbolId, u32>,
+    labels: UnitLabels,
+    control: ControlState<'a, 't>,
+    recorder: AccessRecorder<'t>,
+    /// The condition of each CASE statement that has not been reached yet.
+    cases: FxHashMap<StatementId, Condition>,
+    possible_stops: Vec<(StatementId, Condition)>,
+    has_entry: bool,
+}
+
+impl<'a, 't> AccessWalker<'a, 't> {
+    fn statement(&mut self, id: StatementId) {
+        let kind = &self.tree.statements[id].kind;
+        self.control.scalars.statement = id;
+        // A jump to END IF arrives after the branches have joined.
+        if matches!(kind, StatementKind::End { .. }) && self.control.innermost() == Some((id, false)) {
+            self.record_possible_stop(id - 1);
+            self.control.close();
+        }
+        self.control.arrive(id);
+        if self.labels.backward_targets.binary_search(&id).is_ok() {
+            self.begin_repetition(id);
+        }
+        self.execute(id, kind, self.uses_in(id..=id));
+        while self.control.innermost().is_some_and(|(last, _)| last <= id) {
+            self.control.close();
+        }
+    }
+
+    fn uses_in(&self, statements: RangeInclusive<StatementId>) -> &'a [VariableUse<'t>] {
+        let uses = &self.uses.uses;
+        let from_first = &uses[uses.partition_point(|used| used.statement < *statements.start())..];
+        &from_first[..from_first.partition_point(|used| used.statement <= *statements.end())]
+    }
+
+    /// Returns the variables that some uses, or the calls in some statements, may change.
+    fn changes(&self, uses: &[VariableUse<'t>], statements: RangeInclusive<StatementId>) -> Vec<ChangedStorage> {
+        let mut changed: Vec<ChangedStorage> =
+            uses.iter().filter(|used| used.kind.may_change()).map(|used| Some(used.symbol)).collect();
+        let calls = &self.uses.calls;
+        let next_call = calls.get(calls.partition_point(|call| call < statements.start()));
+        if next_call.is_some_and(|call| statements.contains(call))
+            || changed.iter().flatten().any(|&symbol| self.control.scalars.has_aliases(symbol))
+        {
+            changed.push(None);
+        }
+        changed
+    }
+
+    fn changes_in(&self, statements: RangeInclusive<StatementId>) -> Vec<ChangedStorage> {
+        self.changes(self.uses_in(statements.clone()), statements)
+    }
+
+    /// Records the accesses of some uses of a statement, and forgets the values that they change.
+    fn perform(&mut self, id: StatementId, uses: &[VariableUse<'t>]) {
+        for used in uses {
+            self.recorder.record(&mut self.control.scalars, &self.control.guard, used);
+        }
+        let changed = self.changes(uses, id..=id);
+        self.control.scalars.forget(&changed);
+    }
+
+    /// Prepares for the arrival of a backward jump.
+    fn begin_repetition(&mut self, id: StatementId) {
+        let Some(cycle) = self.labels.cycles.iter().find(|cycle| cycle.contains(&id)).cloned() else { return };
+        // Every pass comes through the first statement, unless another jump leads into the cycle.
+        if *cycle.start() != id || self.control.is_entered(&cycle) {
+            self.control.guard = self.control.scalars.unknown_condition();
+        }
+        let changed = self.changes_in(cycle);
+        self.control.scalars.forget(&changed);
+    }
+
+    fn record_possible_stop(&mut self, id: StatementId) {
+        let kind = self.tree.statements[id].kind.executed();
+        let is_handler = matches!(kind, StatementKind::Call { .. } | StatementKind::MacroStatement(_))
+            || matches!(kind, StatementKind::InputOutput(transfer) if !transfer.operation.is_input());
+        if is_handler && (self.tree.statements[id].kind.action().is_none() || self.control.scalars.statement == id) {
+            self.possible_stops.push((id, self.control.guard.clone()));
+        }
+    }
+
+    fn construct(&self, id: StatementId) -> Option<&'t Construct> {
+        Some(&self.tree.constructs[self.tree.construct_of[id]?])
+    }
+
+    /// Returns the last statement of the construct that a statement opens, or else the statement itself.
+    fn last_of(&self, id: StatementId) -> StatementId {
+        self.construct(id).filter(|construct| construct.headers.first() == Some(&id)).map_or(id, |own| own.last)
+    }
+
+    fn execute(&mut self, id: StatementId, kind: &'t StatementKind, uses: &'a [VariableUse<'t>]) {
+        use StatementKind as Kind;
+        match kind {
+            Kind::Assignment { target, value } => self.assign(id, target, value, uses),
+            Kind::If { .. } | Kind::Forall { .. } => self.one_line(id, kind, uses),
+            Kind::IfThen(condition) => {
+                self.perform(id, uses);
+                self.open_branch(self.last_of(id), condition);
+            }
+            Kind::SelectCase(_) | Kind::SelectType(_) | Kind::SelectRank(_) => self.select(id, kind, uses),
+            Kind::ElseIf(..) | Kind::Else(_) | Kind::Case { .. } | Kind::TypeGuard(..) | Kind::RankCase(..) => {
+                self.next_branch(id, kind, uses);
+            }
+            Kind::Do { control, .. } => self.open_do(id, control, uses),
+            Kind::ForallConstruct(header) => self.open_concurrent(id, header, uses),
+            Kind::Cycle(name) => self.leave_construct(id, *name, false),
+            Kind::Exit(name) => self.leave_construct(id, *name, true),
+            Kind::Return(_) | Kind::Stop { .. } => {
+                self.perform(id, uses);
+                self.control.jump(id, None);
+            }
+            Kind::GoTo(_) | Kind::AssignedGoTo(..) | Kind::ArithmeticIf(..) => self.branch(id, kind, uses, false),
+            Kind::ComputedGoTo(..) | Kind::Call { .. } => self.branch(id, kind, uses, true),
+            Kind::InputOutput(_) => {
+                // An input item may be a subscript of a later one.
+                let changed = self.changes(uses, id..=id);
+                self.control.scalars.forget(&changed);
+                self.branch(id, kind, uses, true);
+            }
+            Kind::PointerAssignment { .. }
+            | Kind::Allocate { .. }
+            | Kind::Deallocate { .. }
+            | Kind::Nullify(_)
+            | Kind::Assign(..)
+            | Kind::Continue
+            | Kind::Pause(_)
+            | Kind::ImageControl { .. }
+            | Kind::Where { .. }
+            | Kind::WhereConstruct(_)
+            | Kind::ElseWhere(..)
+            | Kind::Associate(_)
+            | Kind::Block
+            | Kind::Critical(_)
+            | Kind::ChangeTeam { .. }
+            | Kind::End { .. }
+            | Kind::MacroStatement(_)
+            | Kind::Unparsed(_) => self.perform(id, uses),
+            declarative!() | Kind::CrayPointer(_) => self.declare(id, kind),
+        }
+    }
+
+    fn declare(&mut self, id: StatementId, kind: &'t StatementKind) {
+        if matches!(kind, StatementKind::Entry { .. }) {
+            self.has_entry = true;
+            self.control.guard = self.control.scalars.unknown_condition();
+            let changed = self.changes_in(StatementId::default()..=id);
+            self.control.scalars.forget(&changed);
+        }
+        if self.construct(id).is_some_and(|construct| construct.kind != ConstructKind::Block) {
+            return;
+        }
+        for (entity, shape) in kind.shapes() {
+            if let Some(symbol) = self.symbol(id, entity.name) {
+                self.recorder.declare(&mut self.control.scalars, symbol, shape);
+            }
+        }
+    }
+
+    fn symbol(&self, id: StatementId, name: Identifier) -> Option<SymbolId> {
+        self.resolved.symbol_at(id, name.name).map(|symbol| canonical(self.resolved, symbol))
+    }
+
+    fn assign(&mut self, id: StatementId, target: &Reference, value: &Expression, uses: &[VariableUse<'t>]) {
+        let symbol = target.as_name().filter(|_| !self.tree.hides(id)).and_then(|name| self.symbol(id, name));
+        let known = symbol.map_or(KnownValue::Unknown, |symbol| self.control.scalars.assigned(symbol, value));
+        self.perform(id, uses);
+        let Some(symbol) = symbol.filter(|_| !matches!(known, KnownValue::Unknown)) else { return };
+        if let KnownValue::Integer(term) = &known
+            && self.change_counts.get(&symbol) == Some(&1)
+        {
+            self.control.scalars.rename(term, symbol);
+        }
+        self.control.scalars.set(Some(symbol), known);
+    }
+
+    /// Executes a one-line IF or FORALL statement.
+    fn one_line(&mut self, id: StatementId, kind: &'t StatementKind, uses: &'a [VariableUse<'t>]) {
+        let (header_uses, action_uses) = uses.split_at(uses.partition_point(|used| !used.is_in_action));
+        let depth = self.control.depth();
+        if let StatementKind::Forall { header, .. } = kind {
+            self.open_concurrent(id, header, header_uses);
+        } else if let StatementKind::If { condition, .. } = kind {
+            self.perform(id, header_uses);
+            self.open_branch(id, condition);
+            self.record_possible_stop(id);
+        }
+        if let Some(action) = kind.action() {
+            self.execute(id, &action.kind, action_uses);
+        }
+        while self.control.depth() > depth {
+            self.control.close();
+        }
+    }
+
+    fn open_branch(&mut self, last: StatementId, condition: &Expression) {
+        let condition = self.control.scalars.condition(condition);
+        self.control.open_branches(last);
+        self.control.leave_branch();
+        self.control.enter_branch(condition);
+    }
+
+    fn next_branch(&mut self, id: StatementId, kind: &'t StatementKind, uses: &[VariableUse<'t>]) {
+        self.record_possible_stop(id - 1);
+        self.control.leave_branch();
+        self.perform(id, uses);
+        let condition = if let StatementKind::ElseIf(condition, _) = kind {
+            self.control.scalars.condition(condition)
+        } else if matches!(kind, StatementKind::Else(_)) {
+            Condition::True
+        } else {
+            self.cases.remove(&id).unwrap_or_else(|| self.control.scalars.unknown_condition())
+        };
+        self.control.enter_branch(condition);
+    }
+
+    fn select(&mut self, id: StatementId, kind: &'t StatementKind, uses: &[VariableUse<'t>]) {
+        self.perform(id, uses);
+        if let (StatementKind::SelectCase(selector), Some(construct)) = (kind, self.construct(id)) {
+            let (mut conditions, mut default) = (Vec::new(), None);
+            for &header in &construct.headers {
+                let StatementKind::Case { ranges, .. } = &self.tree.statements[header].kind else { continue };
+                if ranges.is_empty() {
+                    default = Some(header);
+                    continue;
+                }
+                let exact: Option<Vec<_>> = ranges.iter().map(|range| self.case_condition(selector, range)).collect();
+                let condition = exact.map_or_else(|| self.control.scalars.unknown_condition(), Condition::any);
+                conditions.push(condition.not());
+                self.cases.insert(header, condition);
+            }
+            self.cases.extend(default.map(|header| (header, Condition::all(conditions))));
+        }
+        self.control.open_branches(self.last_of(id));
+    }
+
+    fn case_condition(&mut self, selector: &Expression, range: &CaseRange) -> Option<Condition> {
+        let scalars = &mut self.control.scalars;
+        let selector = scalars.term(selector)?;
+        match range {
+            CaseRange::Value(value) => Condition::equal(&selector, &scalars.term(value)?),
+            CaseRange::Range(lower, upper) => {
+                let mut parts = Vec::new();
+                if let Some(lower) = lower {
+                    parts.push(Condition::at_most(&scalars.term(lower)?, &selector)?);
+                }
+                if let Some(upper) = upper {
+                    parts.push(Condition::at_most(&selector, &scalars.term(upper)?)?);
+                }
+                Some(Condition::all(parts))
+            }
+        }
+    }
+
+    fn counter(
+        &mut self,
+        id: StatementId,
+        variable: Identifier,
+        [first, limit]: [&Expression; 2],
+        step: Option<&Expression>,
+    ) -> Option<CounterStart> {
+        let symbol = self.symbol(id, variable)?;
+        // Fortran 77 allows a real counter.
+        if self.resolved.symbol(symbol).type_.is_some_and(|type_| type_.is_real()) {
+            return None;
+        }
+        let scalars = &mut self.control.scalars;
+        let step = step.map_or(Some(1), |step| scalars.integer(step).as_constant()).filter(|&step| step != 0);
+        let name = self.tree.names.text(variable.name).to_owned();
+        Some(CounterStart { symbol, name, first: scalars.integer(first), limit: scalars.integer(limit), step })
+    }
+
+    fn open_do(&mut self, id: StatementId, control: &'t DoControl, uses: &[VariableUse<'t>]) {
+        let statements = id..=self.last_of(id);
+        match control {
+            DoControl::Concurrent(header) => self.open_concurrent(id, header, uses),
+            DoControl::Counted { variable, lower, upper, step } => {
+                let counter =
+                    variable.as_name().and_then(|name| self.counter(id, name, [lower, upper], step.as_deref()));
+                self.perform(id, uses);
+                let changed = self.changes_in(statements.clone());
+                self.control.open_loop(statements, counter, &changed);
+            }
+            DoControl::Forever | DoControl::While(_) => {
+                let changed = self.changes_in(statements.clone());
+                self.control.open_loop(statements, None, &changed);
+                self.perform(id, uses);
+                if let DoControl::While(condition) = control {
+                    let condition = self.control.scalars.condition(condition);
+                    self.control.assume(condition);
+                }
+            }
+        }
+    }
+
+    fn open_concurrent(&mut self, id: StatementId, header: &'t ConcurrentHeader, uses: &[VariableUse<'t>]) {
+        let statements = id..=self.last_of(id);
+        let is_in_mask =
+            |used: &VariableUse<'t>| header.mask.as_ref().is_some_and(|mask| used.span.start >= mask.span.start);
+        let (bound_uses, mask_uses) = uses.split_at(uses.iter().position(is_in_mask).unwrap_or(uses.len()));
+        self.perform(id, bound_uses);
+        let changed = self.changes_in(statements.clone());
+        let counters: Vec<_> = (header.controls.iter())
+            .map(|control| self.counter(id, control.variable, [&control.lower, &control.upper], control.step.as_ref()))
+            .collect();
+        counters.into_iter().for_each(|counter| self.control.open_loop(statements.clone(), counter, &changed));
+        self.perform(id, mask_uses);
+        if let Some(mask) = &header.mask {
+            let condition = self.control.scalars.condition(mask);
+            self.control.assume(condition);
+        }
+    }
+
+    /// Executes EXIT or CYCLE.
+    fn leave_construct(&mut self, id: StatementId, name: Option<Identifier>, is_exit: bool) {
+        let tree = self.tree;
+        let mut around = std::iter::successors(self.construct(id), |inner| Some(&tree.constructs[inner.parent?]));
+        let left = around.find(|construct| match name {
+            Some(name) => tree.statements[construct.headers[0]].construct_name.is_some_and(|own| own.name == name.name),
+            None => construct.kind == ConstructKind::Do,
+        });
+        match left {
+            Some(left) if left.kind == ConstructKind::Do => self.control.leave_iteration(left.headers[0], is_exit),
+            Some(left) => self.control.jump(id, Some(left.last)),
+            None => {}
+        }
+    }
+
+    /// Executes a statement that may jump to labels, or may also continue with the next statement.
+    fn branch(&mut self, id: StatementId, kind: &'t StatementKind, uses: &[VariableUse<'t>], may_continue: bool) {
+        self.perform(id, uses);
+        let targets = self.labels.targets(self.tree, kind);
+        for (index, &target) in targets.iter().enumerate() {
+            let mut rest = Condition::False;
+            if may_continue || index + 1 < targets.len() {
+                let is_taken = self.control.scalars.unknown_condition();
+                rest = Condition::all([self.control.guard.clone(), is_taken.not()]);
+                self.control.assume(is_taken);
+            }
+            self.control.jump(id, Some(target));
+            self.control.guard = rest;
+        }
+    }
+}
