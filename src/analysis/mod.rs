@@ -21,6 +21,7 @@ pub mod shapes;
 pub mod stencil;
 pub mod survey;
 pub mod twins;
+pub mod undefined;
 
 pub use session::{Analysis, AnalysisState, Context, Session, analyse};
 
@@ -36,6 +37,7 @@ pub const RULES: Registry = Registry::new(&[
     inputs::Inputs::RULES,
     twins::RULES,
     loops::RULES,
+    undefined::RULES,
 ]);
 
 #[cfg(test)]

@@ -21,6 +21,7 @@ mod requires_running;
 mod round_trip;
 mod shapes_fixtures;
 mod shapes_oracle;
+mod undefined_oracle;
 
 use std::process::{Command, ExitCode};
 
@@ -100,6 +101,7 @@ fn main() -> ExitCode {
         trial!(round_trip::a_macro_may_follow_the_prefix_module, Needs::Nothing),
         trial!(round_trip::a_second_type_is_no_macro, Needs::Nothing),
         trial!(shapes_oracle::what_is_said_of_shapes_is_what_happens, Needs::Gfortran),
+        trial!(undefined_oracle::undefined_values_stop_random_programs, Needs::Gfortran),
     ];
     let fixtures = [
         ("check", check_fixtures::trials()),

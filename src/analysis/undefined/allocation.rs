@@ -1,0 +1,119 @@
+//! U004: an allocatable variable is used while it is certainly not allocated, or allocated while it certainly is.
+
+use super::rules::NOT_ALLOCATED;
+use super::variable::{TrackedVariable, UndefinedUse};
+use crate::diagnostics::{Finding, Severity};
+use crate::limits;
+use crate::syntax::StatementKind;
+use crate::values::accesses::{AccessKind, DataAccess};
+
+/// The maximum number of statements that may change the allocation status of a variable that is checked.
+const MAX_CHANGES: usize = 100;
+
+/// The allocation status of a variable at an access.
+enum AllocationStatus<'a> {
+    /// It has not been allocated since the unit was entered.
+    Never,
+    /// An ALLOCATE or DEALLOCATE statement determines it.
+    SetBy(&'a DataAccess),
+    Unknown,
+}
+
+/// Returns a finding on the first access that contradicts the allocation status.
+pub fn finding(variable: &TrackedVariable<'_>) -> Option<Finding> {
+    if !variable.symbol.is_allocatable {
+        return None;
+    }
+    let changes: Vec<usize> =
+        (0..variable.accesses.len()).filter(|&at| may_change_status(variable.accesses[at])).collect();
+    if limits::exceeds!(changes.len(), MAX_CHANGES) {
+        return None;
+    }
+    variable.accesses.iter().enumerate().find_map(|(position, &access)| {
+        let needs_allocation = match access.kind {
+            AccessKind::Allocate => false,
+            AccessKind::Deallocate | AccessKind::Inquire => true,
+            // An unallocated actual argument is absent, or is allocated by the callee.
+            AccessKind::Read if !access.is_by_callee => true,
+            AccessKind::Read | AccessKind::MayRead | AccessKind::Write | AccessKind::MayWrite => {
+                (!access.is_whole).then_some(true)?
+            }
+        };
+        if is_protected(variable, access) {
+            return None;
+        }
+        let cause = match status(variable, &changes, position) {
+            AllocationStatus::Never if needs_allocation => None,
+            AllocationStatus::SetBy(cause) if (cause.kind == AccessKind::Deallocate) == needs_allocation => Some(cause),
+            AllocationStatus::Never | AllocationStatus::SetBy(_) | AllocationStatus::Unknown => return None,
+        };
+        Some(report(variable, access, cause))
+    })
+}
+
+/// An assignment to the whole variable allocates it, and so may a procedure to which it is passed.
+fn may_change_status(access: &DataAccess) -> bool {
+    matches!(access.kind, AccessKind::Allocate | AccessKind::Deallocate) || access.is_whole && access.kind.may_write()
+}
+
+fn is_assignment(change: &DataAccess) -> bool {
+    change.kind == AccessKind::Write && !change.is_by_callee
+}
+
+/// Tests whether an access has a STAT= specifier, or may depend on a test of the variable.
+fn is_protected(variable: &TrackedVariable<'_>, access: &DataAccess) -> bool {
+    let (tree, unit) = (variable.tree, variable.unit);
+    let has_stat = matches!(tree.statements[access.statement].kind.executed(),
+        StatementKind::Allocate { options, .. } | StatementKind::Deallocate { options, .. }
+            if options.iter().any(|(keyword, _)| tree.names.text(keyword.name) == "stat"));
+    let mut is_about_variable = |value| unit.value(value).operands.iter().any(|key| key.symbol == variable.id);
+    access.is_masked
+        || has_stat && matches!(access.kind, AccessKind::Allocate | AccessKind::Deallocate)
+        || access.guard.any_place(&mut is_about_variable)
+}
+
+fn status<'a>(variable: &TrackedVariable<'a>, changes: &[usize], position: usize) -> AllocationStatus<'a> {
+    let (unit, access) = (variable.unit, variable.accesses[position]);
+    let preceding: Vec<usize> = changes.iter().copied().filter(|&at| variable.may_precede(at, position)).collect();
+    if preceding.iter().all(|&at| variable.accesses[at].kind == AccessKind::Deallocate)
+        && variable.is_undefined_on_entry
+    {
+        return AllocationStatus::Never;
+    }
+    let (before, after) = preceding.split_at(preceding.partition_point(|&at| at < position));
+    let mut latest = before.iter().rev().map(|&at| variable.accesses[at]).peekable();
+    // An assignment leaves an allocated variable allocated.
+    let is_assigned = latest.peek().is_some_and(|change| is_assignment(change));
+    let cause = latest.find(|change| !is_assignment(change));
+    let Some(cause) = cause.filter(|cause| !is_assigned || cause.kind == AccessKind::Allocate) else {
+        return AllocationStatus::Unknown;
+    };
+    // A later change lies between the two only if a loop repeats it without repeating the cause.
+    let intervenes = |&at: &usize| {
+        !unit.is_inside(cause.innermost, unit.common_loop(variable.accesses[at].innermost, access.innermost))
+    };
+    let is_certain = matches!(cause.kind, AccessKind::Allocate | AccessKind::Deallocate)
+        && unit.is_inside(access.innermost, cause.innermost)
+        && access.guard.evidently_implies(&cause.guard)
+        && unit.cycle_around(access.statement).is_none()
+        && unit.cycle_around(cause.statement).is_none()
+        && !is_protected(variable, cause)
+        && !after.iter().any(intervenes);
+    if is_certain { AllocationStatus::SetBy(cause) } else { AllocationStatus::Unknown }
+}
+
+fn report(variable: &TrackedVariable<'_>, access: &DataAccess, cause: Option<&DataAccess>) -> Finding {
+    let name = variable.name(access);
+    let (message, label, evidence) = match cause.map(|cause| cause.kind) {
+        Some(AccessKind::Allocate) => (format!("'{name}' is allocated twice"), "already allocated", "allocated here"),
+        Some(_) => (format!("'{name}' is used after DEALLOCATE"), "not allocated", "deallocated here"),
+        None => (format!("'{name}' is used before anything allocates it"), "not allocated", "declared here"),
+    };
+    let mut finding =
+        variable.finding(&NOT_ALLOCATED, access, UndefinedUse { severity: Severity::Error, message, label });
+    match cause {
+        Some(cause) => finding.cite(variable.location(cause.span), evidence),
+        None => variable.cite_declaration(&mut finding, evidence),
+    }
+    finding
+}

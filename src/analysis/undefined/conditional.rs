@@ -1,0 +1,111 @@
+//! U003: every definition of a variable depends on one test, and a read does not.
+//!
+//! The rule does not report all reads that some path reaches without a definition. Most of those paths cannot occur: a
+//! chain of tests covers every valid option, a flag records that the value was set, or a search always succeeds.
+
+use super::rules::CONDITIONALLY_DEFINED;
+use super::variable::{TrackedVariable, UndefinedUse};
+use crate::diagnostics::{Finding, Severity};
+use crate::limits;
+use crate::symbolic::{Condition, SymbolicVariable};
+use crate::syntax::StatementId;
+use crate::values::ArrayKey;
+use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, UnitAccesses, ValueOrigin};
+
+/// The maximum number of writes to a variable that is checked.
+const MAX_WRITES: usize = 32;
+
+/// Returns a finding on the first read that lacks a test on which all definitions depend.
+pub fn finding(variable: &TrackedVariable<'_>) -> Option<Finding> {
+    if limits::exceeds!(variable.writes.len(), MAX_WRITES) {
+        return None;
+    }
+    for (position, &read) in variable.accesses.iter().enumerate() {
+        if read.kind.may_write() && read.guard == Condition::True {
+            break;
+        }
+        if read.kind != AccessKind::Read || read.is_masked {
+            continue;
+        }
+        let writes: Vec<&DataAccess> = variable.preceding_writes(position).map(|(_, write)| write).collect();
+        let Some(&first) = writes.first() else { continue };
+        let is_missing = |test: &&Condition| {
+            !read.guard.evidently_implies(test) && writes.iter().all(|write| write.guard.evidently_implies(test))
+        };
+        let is_irregular = |access: &&DataAccess| variable.unit.cycle_around(access.statement).is_some();
+        let mut tests = first.guard.conjuncts().iter().filter(is_missing);
+        if let Some(test) = tests.find(|test| is_independent(variable.unit, test, first, read))
+            && !writes.iter().any(is_irregular)
+        {
+            return Some(report(variable, test, first, read));
+        }
+    }
+    None
+}
+
+fn variables_of(condition: &Condition) -> Vec<SymbolicVariable> {
+    let mut variables = Vec::new();
+    condition.places(&mut variables);
+    variables
+}
+
+/// Returns the variables of the program that a test names, other than loop counters.
+fn operands_of<'u>(unit: &'u UnitAccesses, test: &Condition) -> Vec<&'u ArrayKey> {
+    let is_counter = |symbol| unit.loops.iter().any(|one| one.counter.as_ref().is_some_and(|own| own.symbol == symbol));
+    let mut operands = Vec::new();
+    for key in variables_of(test).into_iter().flat_map(|variable| &unit.value(variable).operands) {
+        if !operands.contains(&key) && !is_counter(key.symbol) {
+            operands.push(key);
+        }
+    }
+    operands
+}
+
+/// Tests whether nothing suggests that a test holds whenever a read is executed.
+fn is_independent(unit: &UnitAccesses, test: &Condition, write: &DataAccess, read: &DataAccess) -> bool {
+    let tested = variables_of(test);
+    let operands = operands_of(unit, test);
+    let is_related = |condition: &Condition| {
+        condition.any_place(&mut |variable| unit.value(variable).operands.iter().any(|key| operands.contains(&key)))
+    };
+    let is_on_data = |&variable: &SymbolicVariable| {
+        !matches!(unit.value(variable).origin, ValueOrigin::Counter | ValueOrigin::Control)
+    };
+    // Any value that the unit computes may record the outcome of the test.
+    let is_on_inputs = |own: &Condition| {
+        write.guard.evidently_implies(own)
+            || variables_of(own).iter().all(|&one| matches!(unit.value(one).origin, ValueOrigin::Entry(_)))
+    };
+    let may_stop = |(statement, guard): &(StatementId, Condition)| {
+        *statement < read.statement && is_related(guard) && !guard.evidently_implies(test)
+    };
+    // A loop that searches for an item, or appends to a list, is expected to succeed in some iteration.
+    let common = unit.common_loop(write.innermost, read.innermost);
+    let has_own_element = |subscript: &AccessSubscript| {
+        matches!(subscript, AccessSubscript::Index(index)
+            if unit.counters_in(index).any(|(counter, ..)| !unit.is_fixed_in(counter, common)))
+    };
+    let is_search =
+        !tested.iter().all(|&one| unit.is_fixed_in(one, common)) && !write.subscripts.iter().any(has_own_element);
+    tested.iter().all(is_on_data)
+        && !operands.is_empty()
+        && !is_search
+        && !is_related(&unit.domain(read))
+        && read.guard.conjuncts().iter().all(is_on_inputs)
+        && !unit.possible_stops.iter().any(may_stop)
+}
+
+fn report(variable: &TrackedVariable<'_>, test: &Condition, write: &DataAccess, read: &DataAccess) -> Finding {
+    let (unit, name) = (variable.unit, variable.name(read));
+    let quoted = |key: &ArrayKey| {
+        let names = [variable.resolved.symbol(key.symbol).name].into_iter().chain(key.components.iter().copied());
+        format!("'{}'", names.map(|name| variable.tree.names.text(name)).collect::<Vec<_>>().join("%"))
+    };
+    let tested: Vec<String> = operands_of(unit, test).into_iter().take(2).map(quoted).collect();
+    let message = format!("'{name}' is defined only under a test of {}, but read without it", tested.join(" and "));
+    let verdict = UndefinedUse { severity: Severity::Note, message, label: "may have no value here" };
+    let mut finding = variable.finding(&CONDITIONALLY_DEFINED, read, verdict);
+    finding.cite(variable.location(write.span), "defined here");
+    finding.help(format!("give '{name}' a value before the test, or read it under the same test"));
+    finding
+}

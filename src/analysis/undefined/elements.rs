@@ -1,0 +1,312 @@
+//! U002: an array is read over a range that its definitions do not cover.
+//!
+//! That some inputs leave an element undefined is weak evidence, because sizes and bounds are related in ways that one
+//! procedure does not show. The rule therefore needs a proof for all inputs. It looks for a write that ends a constant
+//! distance short of a read. It then fixes the loops of the read at that end, and asks the solver whether any write can
+//! define an element of this face first. Fixing the read leaves only existential variables, so no quantifier is needed.
+
+use super::rules::ELEMENTS_NOT_DEFINED;
+use super::variable::{TrackedVariable, UndefinedUse};
+use crate::diagnostics::{Finding, Severity};
+use crate::limits;
+use crate::solve::conditions::ConditionSolver;
+use crate::symbolic::{Condition, Term, place_term, substitute};
+use crate::values::accesses::{AccessKind, AccessLoopId, AccessSubscript, DataAccess, SymbolicRange, ValueOrigin};
+
+/// The maximum number of writes to an array that is checked.
+const MAX_WRITES: usize = 64;
+
+/// The number of elements that a range of unknown extent is assumed to have at least. In shorter ranges, the two ends
+/// coincide and hide the fault.
+const MIN_EXTENT: i64 = 4;
+
+/// One end of one dimension at which a write falls short of a read.
+#[derive(Clone, Copy)]
+struct Shortfall<'a> {
+    dimension: usize,
+    is_upper: bool,
+    distance: i64,
+    write: &'a DataAccess,
+}
+
+/// The executions of a read that touch one face, or one corner.
+struct ReadFace {
+    subscripts: Vec<AccessSubscript>,
+    /// The loops that are at their first or last iteration, each with the value of its counter.
+    fixed: Vec<(AccessLoopId, Term)>,
+}
+
+/// One read of an array, with the writes that may precede it.
+struct ArrayRead<'v, 'a> {
+    variable: &'v TrackedVariable<'a>,
+    position: usize,
+    read: &'a DataAccess,
+    /// The subscripts, with the declared bounds in place of omitted ones.
+    subscripts: Vec<AccessSubscript>,
+    declared: &'a [SymbolicRange],
+    writes: Vec<(usize, &'a DataAccess)>,
+}
+
+/// Returns a finding on the first read of elements that are not defined. A warning is preferred to a note.
+pub fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> Option<Finding> {
+    let declared = variable.unit.bounds.get(&variable.id)?;
+    if limits::exceeds!(variable.writes.len(), MAX_WRITES) {
+        return None;
+    }
+    let mut note = None;
+    for (position, &read) in variable.accesses.iter().enumerate().filter(|(_, read)| read.kind == AccessKind::Read) {
+        let subscripts = read.subscripts.iter().zip(declared).map(|(own, bounds)| with_bounds(own, bounds)).collect();
+        let writes = variable.preceding_writes(position).collect();
+        match (ArrayRead { variable, position, read, subscripts, declared, writes }).check(solver) {
+            Some(finding) if finding.severity == Severity::Warning => return Some(finding),
+            weaker => note = note.or(weaker),
+        }
+    }
+    note
+}
+
+fn with_bounds(subscript: &AccessSubscript, declared: &SymbolicRange) -> AccessSubscript {
+    let AccessSubscript::Range(SymbolicRange { lower, upper }) = subscript.clone() else { return subscript.clone() };
+    let (lower, upper) = (lower.or_else(|| declared.lower.clone()), upper.or_else(|| declared.upper.clone()));
+    AccessSubscript::Range(SymbolicRange { lower, upper })
+}
+
+/// Returns the least and the greatest index of a subscript in one execution.
+fn ends(subscript: &AccessSubscript) -> (Option<&Term>, Option<&Term>) {
+    match subscript {
+        AccessSubscript::Index(index) => (Some(index), Some(index)),
+        AccessSubscript::Range(range) | AccessSubscript::Within(range) => (range.lower.as_ref(), range.upper.as_ref()),
+    }
+}
+
+/// Returns `lower + margin <= upper`, or no constraint if a bound is unknown.
+fn ordered(lower: Option<&Term>, upper: Option<&Term>, margin: i64) -> Condition {
+    let compare = || Condition::at_most(&lower?.clone().checked_add_constant(margin)?, upper?);
+    compare().unwrap_or(Condition::True)
+}
+
+impl<'a> ArrayRead<'_, 'a> {
+    fn check(&self, solver: &mut ConditionSolver) -> Option<Finding> {
+        let shortfalls = self.shortfalls()?;
+        let mut choices: Vec<Vec<Shortfall<'a>>> = shortfalls.iter().map(|&one| vec![one]).collect();
+        for (index, &one) in shortfalls.iter().enumerate() {
+            let crossing = shortfalls[index + 1..].iter().filter(|other| other.dimension != one.dimension);
+            choices.extend(crossing.map(|&other| vec![one, other]));
+        }
+        choices.iter().find_map(|choice| {
+            let face = self.face(choice)?;
+            let premise = self.premise(&face, choice[0].write);
+            let is_undefined = self
+                .writes
+                .iter()
+                .all(|&(position, write)| self.cannot_define(&face, &premise, position, write, solver));
+            let severity = is_undefined.then(|| self.severity(&face, &premise, solver))??;
+            Some(self.report(&face, choice[0], severity))
+        })
+    }
+
+    /// Returns the least shortfall at each end of each dimension. Returns `None` if one write evidently covers the
+    /// read, or if an access is irregular.
+    fn shortfalls(&self) -> Option<Vec<Shortfall<'a>>> {
+        let unit = self.variable.unit;
+        let is_regular = |access: &DataAccess| {
+            access.subscripts.len() == self.declared.len() && unit.cycle_around(access.statement).is_none()
+        };
+        is_regular(self.read).then_some(())?;
+        let mut found: Vec<Shortfall<'a>> = Vec::new();
+        for &(position, write) in &self.writes {
+            is_regular(write).then_some(())?;
+            let common = unit.common_loop(self.read.innermost, write.innermost);
+            let mut covers = position < self.position;
+            for (dimension, (read, written)) in self.subscripts.iter().zip(&write.subscripts).enumerate() {
+                let (needed, defined) = (unit.hull(read, common), unit.hull(written, common));
+                for (is_upper, outer, inner, bound) in [
+                    (false, &defined.lower, &needed.lower, ends(written).0),
+                    (true, &needed.upper, &defined.upper, ends(written).1),
+                ] {
+                    let distance = outer.as_ref().zip(inner.as_ref()).and_then(|(one, other)| one.distance_from(other));
+                    covers &= bound.is_none() || distance.is_some_and(|distance| distance <= 0);
+                    let Some(distance) = distance.filter(|&distance| distance > 0) else { continue };
+                    let shortfall = Shortfall { dimension, is_upper, distance, write };
+                    match found.iter_mut().find(|known| (known.dimension, known.is_upper) == (dimension, is_upper)) {
+                        Some(known) if distance < known.distance => *known = shortfall,
+                        Some(_) => {}
+                        None => found.push(shortfall),
+                    }
+                }
+            }
+            if covers {
+                return None;
+            }
+        }
+        Some(found)
+    }
+
+    /// Returns the executions of the read that touch some ends, if the loops are known to reach them.
+    fn face(&self, choice: &[Shortfall<'_>]) -> Option<ReadFace> {
+        let unit = self.variable.unit;
+        let mut face = ReadFace { subscripts: self.subscripts.clone(), fixed: Vec::new() };
+        for &Shortfall { dimension, is_upper, .. } in choice {
+            let subscript = &self.subscripts[dimension];
+            if matches!(subscript, AccessSubscript::Within(_)) {
+                return None;
+            }
+            let index = if is_upper { ends(subscript).1 } else { ends(subscript).0 }?;
+            for (_, id, coefficient) in unit.counters_in(index) {
+                let counter = unit.loops[id].counter.as_ref()?;
+                let is_last = ((coefficient > 0) == is_upper) == (counter.step? > 0);
+                if is_last && (unit.loops[id].is_left_early || !matches!(counter.step?, 1 | -1)) {
+                    return None;
+                }
+                face.fixed.push((id, if is_last { &counter.limit } else { &counter.first }.clone()));
+            }
+            face.subscripts[dimension] = AccessSubscript::Index(index.clone());
+        }
+        Some(face)
+    }
+
+    /// Returns the ranges that an access walks through: those of its loops and of its sections.
+    fn ranges(&self, access: &'a DataAccess) -> Vec<(&Term, &Term)> {
+        let unit = self.variable.unit;
+        let loops = unit.chain(access.innermost).filter_map(|id| unit.loops[id].counter.as_ref()?.bounds());
+        let sections = access.subscripts.iter().filter(|subscript| !matches!(subscript, AccessSubscript::Index(_)));
+        loops.chain(sections.filter_map(|subscript| ends(subscript).0.zip(ends(subscript).1))).collect()
+    }
+
+    /// Returns the assumptions about an execution in a face, apart from its guard.
+    fn premise(&self, face: &ReadFace, nearest: &'a DataAccess) -> Condition {
+        let unit = self.variable.unit;
+        let counters = unit.chain(self.read.innermost).filter_map(|id| unit.loops[id].counter.as_ref());
+        let mut parts: Vec<Condition> = counters.filter_map(|counter| counter.range()).collect();
+        for (id, value) in &face.fixed {
+            let counter = unit.loops[*id].counter.as_ref();
+            parts.extend(counter.and_then(|counter| Condition::equal(&place_term(counter.variable), value)));
+        }
+        let declared = self.declared.iter().filter_map(|range| range.lower.as_ref().zip(range.upper.as_ref()));
+        for (lower, upper) in self.ranges(self.read).into_iter().chain(self.ranges(nearest)).chain(declared) {
+            let has_counter = unit.counters_in(lower).chain(unit.counters_in(upper)).next().is_some();
+            if !has_counter && upper.distance_from(lower).is_none() {
+                parts.push(ordered(Some(lower), Some(upper), MIN_EXTENT - 1));
+            }
+        }
+        // An element outside the array is a fault of another kind.
+        for (subscript, bounds) in face.subscripts.iter().zip(self.declared) {
+            let (lower, upper) = ends(subscript);
+            parts.extend([ordered(bounds.lower.as_ref(), lower, 0), ordered(upper, bounds.upper.as_ref(), 0)]);
+        }
+        Condition::all(parts)
+    }
+
+    /// Proves that no execution of a write defines an element of a face before it is read.
+    fn cannot_define(
+        &self,
+        face: &ReadFace,
+        premise: &Condition,
+        position: usize,
+        write: &DataAccess,
+        solver: &mut ConditionSolver,
+    ) -> bool {
+        let unit = self.variable.unit;
+        let mut is_impossible = |shared: Option<AccessLoopId>, order: Condition| {
+            let moved = unit.other_execution(shared);
+            let mut parts = vec![premise.clone(), self.read.guard.clone(), order];
+            parts.extend(unit.domain(write).substitute(&moved));
+            for (read, written) in face.subscripts.iter().zip(&write.subscripts) {
+                let (lower, upper) = ends(written);
+                let [lower, upper] = [lower, upper].map(|bound| substitute(bound?, &moved));
+                let (first, last) = ends(read);
+                parts.extend([ordered(lower.as_ref(), last, 0), ordered(first, upper.as_ref(), 0)]);
+                parts.push(ordered(lower.as_ref(), upper.as_ref(), 0));
+            }
+            solver.is_impossible(&parts)
+        };
+        let common = unit.common_loop(self.read.innermost, write.innermost);
+        (position > self.position || is_impossible(common, Condition::True))
+            && unit.chain(common).all(|id| {
+                let order = unit.loops[id].counter.as_ref().and_then(|counter| {
+                    let (now, then) = (place_term(counter.variable), place_term(unit.twin(counter.variable)));
+                    if counter.step? > 0 { Condition::less(&then, &now) } else { Condition::less(&now, &then) }
+                });
+                is_impossible(unit.loops[id].parent, order.unwrap_or(Condition::True))
+            })
+    }
+
+    /// Judges how certain it is that the read is executed in a face. Returns `None` if a test may exclude that face.
+    fn severity(&self, face: &ReadFace, premise: &Condition, solver: &mut ConditionSolver) -> Option<Severity> {
+        let unit = self.variable.unit;
+        let not_empty = self.ranges(self.read).into_iter().map(|(lower, upper)| ordered(Some(lower), Some(upper), 0));
+        let tests: Vec<Condition> = self.read.guard.conjuncts().iter().cloned().chain(not_empty).collect();
+        let executed = [premise.clone(), Condition::all(tests.clone())];
+        solver.is_possible(&executed).then_some(())?;
+        let mut is_masked = self.read.is_masked;
+        for test in &tests {
+            let (mut has_counter, mut has_data, mut has_state) = (false, false, false);
+            test.each_place(|variable| {
+                let value = unit.value(variable);
+                match value.origin {
+                    ValueOrigin::Counter => has_counter |= face.fixed.iter().any(|(id, _)| Some(*id) == value.scope),
+                    _ if !face.fixed.iter().any(|(id, _)| unit.is_inside(value.scope, Some(*id))) => {}
+                    ValueOrigin::Expression => has_data = true,
+                    ValueOrigin::Entry(_) | ValueOrigin::Changed | ValueOrigin::Control => has_state = true,
+                }
+            });
+            // The premise states the range of each inner loop, which must not count as evidence that it is not empty.
+            let is_implied = |solver: &mut ConditionSolver| {
+                let inner = |variable| {
+                    let value = unit.value(variable);
+                    value.origin == ValueOrigin::Counter && !test.mentions(variable)
+                };
+                let mut parts: Vec<Condition> = premise.conjuncts().to_vec();
+                parts.retain(|part| !part.any_place(&mut |variable| inner(variable)));
+                parts.push(test.not());
+                solver.is_impossible(&parts)
+            };
+            if has_state || has_counter && !is_implied(solver) {
+                return None;
+            }
+            is_masked |= has_data;
+        }
+        // Whole-array operations often run over a halo whose results nothing uses.
+        let is_whole = self.subscripts != self.read.subscripts;
+        Some(if is_masked || is_whole { Severity::Note } else { Severity::Warning })
+    }
+
+    fn report(&self, face: &ReadFace, shortfall: Shortfall<'_>, severity: Severity) -> Finding {
+        let (variable, unit, write) = (self.variable, self.variable.unit, shortfall.write);
+        let name = variable.name(self.read);
+        let fixed_value = |symbolic| {
+            let is_counter =
+                |id: AccessLoopId| unit.loops[id].counter.as_ref().is_some_and(|one| one.variable == symbolic);
+            face.fixed.iter().find(|(id, _)| is_counter(*id)).map(|(_, value)| value.clone())
+        };
+        let text = |subscripts: &[AccessSubscript], replace: &dyn Fn(&Term) -> Option<Term>| {
+            let ranges = subscripts.iter().map(|subscript| {
+                let (lower, upper) = ends(subscript);
+                let range = SymbolicRange { lower: lower.and_then(replace), upper: upper.and_then(replace) };
+                let hull = unit.hull(&AccessSubscript::Range(range.clone()), None);
+                unit.range_text(&SymbolicRange { lower: hull.lower.or(range.lower), upper: hull.upper.or(range.upper) })
+            });
+            format!("{name}({})", ranges.collect::<Vec<_>>().join(","))
+        };
+        let missing = text(&face.subscripts, &|term| substitute(term, &fixed_value));
+        let reader = if self.read.is_by_callee { " by the callee" } else { "" };
+        let message = format!("'{missing}' is read{reader} before anything defines it");
+        let label = format!("reads '{}'", text(&self.subscripts, &|term| Some(term.clone())));
+        let mut finding =
+            variable.finding(&ELEMENTS_NOT_DEFINED, self.read, UndefinedUse { severity, message, label: &label });
+        let defined = text(&write.subscripts, &|term| Some(term.clone()));
+        finding.cite(variable.location(write.span), format!("defines only '{defined}'"));
+        let index = ends(&write.subscripts[shortfall.dimension]).0;
+        let short_loop = index.and_then(|index| unit.counters_in(index).next()).map(|(_, id, _)| id);
+        match short_loop.filter(|&id| !unit.is_inside(self.read.innermost, Some(id))) {
+            Some(id) => {
+                let header = variable.location(variable.tree.statements[unit.loops[id].header].span);
+                finding
+                    .help(format!("extend the loop in line {}, or define '{missing}' separately", header.start.line));
+                finding.cite(header, format!("this range is short by {}", shortfall.distance));
+            }
+            None => finding.help(format!("define '{missing}' first")),
+        }
+        finding
+    }
+}

@@ -1,0 +1,88 @@
+//! U001 for private module variables: a procedure reads one, and nothing in the module ever defines it.
+
+use rustc_hash::FxHashSet;
+
+use super::rules::NEVER_DEFINED;
+use super::variable::{TrackedVariable, UndefinedUse, is_plain_data};
+use crate::diagnostics::{Finding, Severity};
+use crate::names::SymbolId;
+use crate::symbolic::Condition;
+use crate::syntax::{Attribute, ConstructKind, Name, Prefix, StatementKind, UnitId, UnitKind};
+use crate::values::accesses::{AccessKind, DataAccess, FileAccesses};
+
+/// Returns a finding on the first read of each private variable that its module never defines.
+pub fn findings(file: &FileAccesses<'_>) -> Vec<Finding> {
+    let tree = file.procedures.tree;
+    let modules = tree.units.iter_enumerated().filter(|(_, unit)| unit.kind == UnitKind::Module);
+    modules.flat_map(|(module, _)| module_findings(file, module)).collect()
+}
+
+fn module_findings(file: &FileAccesses<'_>, module: UnitId) -> Vec<Finding> {
+    let (tree, resolved) = (file.procedures.tree, file.procedures.resolved);
+    let (first, last) = (tree.units[module].first, tree.units[module].last);
+    let mut unset = private_without_value(file, module);
+    let is_inside = |unit: &UnitId| (first..=last).contains(&tree.units[*unit].first);
+    let units: Vec<UnitId> = tree.units.indices().filter(is_inside).collect();
+    // A submodule can define the private variables of its ancestor.
+    let is_separate = |unit: &UnitId| tree.subprogram(*unit).is_some_and(|own| own.prefixes.contains(&Prefix::Module));
+    if unset.is_empty() || units.iter().any(is_separate) {
+        return Vec::new();
+    }
+    for unit in units.iter().map(|&unit| file.unit(unit)) {
+        let written =
+            unit.accesses.iter().filter(|access| access.kind.may_write()).map(|access| &access.variable.symbol);
+        for symbol in written.chain(&unit.escaped) {
+            unset.remove(symbol);
+        }
+    }
+    let mut findings = Vec::new();
+    for unit in units {
+        let is_read = |access: &&DataAccess| access.kind == AccessKind::Read && access.guard != Condition::False;
+        for read in file.unit(unit).accesses.iter().filter(is_read) {
+            let (id, symbol) = (read.variable.symbol, resolved.symbol(read.variable.symbol));
+            if !unset.remove(&id) || file.hidden.may_hide(symbol.name, first, last) {
+                continue;
+            }
+            let variable = TrackedVariable::new(file, unit, id);
+            let message = format!("'{}' is read, but nothing in its module defines it", variable.name(read));
+            let verdict = UndefinedUse { severity: Severity::Warning, message, label: "has no value here" };
+            let mut finding = variable.finding(&NEVER_DEFINED, read, verdict);
+            variable.cite_declaration(&mut finding, "private, so no other program unit can define it");
+            findings.push(finding);
+        }
+    }
+    findings
+}
+
+/// Returns the variables that a module declares as private and without an initial value.
+fn private_without_value(file: &FileAccesses<'_>, module: UnitId) -> FxHashSet<SymbolId> {
+    let (tree, resolved) = (file.procedures.tree, file.procedures.resolved);
+    let (mut is_private_by_default, mut declared) = (false, Vec::new());
+    let (mut private, mut public) = (FxHashSet::<Name>::default(), FxHashSet::<Name>::default());
+    for &id in file.procedures.statements(module) {
+        if tree.construct_of[id].is_some_and(|construct| tree.constructs[construct].kind != ConstructKind::Interface) {
+            continue;
+        }
+        let kind = &tree.statements[id].kind;
+        let (attributes, entities) = if let StatementKind::TypeDeclaration(declaration) = kind {
+            let without_value = declaration.entities.iter().filter(|entity| entity.initial.is_none());
+            declared.extend(without_value.filter_map(|entity| resolved.symbol_at(id, entity.name.name)));
+            (declaration.attributes.as_slice(), &declaration.entities)
+        } else if let StatementKind::AttributeStatement { attribute, entities, generics, .. } = kind {
+            is_private_by_default |= *attribute == Attribute::Private && entities.is_empty() && generics.is_empty();
+            (std::slice::from_ref(attribute), entities)
+        } else {
+            continue;
+        };
+        let names = entities.iter().map(|entity| entity.name.name);
+        // An undefined macro may stand for PUBLIC.
+        if attributes.iter().any(|attribute| matches!(attribute, Attribute::Public | Attribute::Macro(..))) {
+            public.extend(names);
+        } else if attributes.contains(&Attribute::Private) {
+            private.extend(names);
+        }
+    }
+    let is_private = |name: Name| !public.contains(&name) && (is_private_by_default || private.contains(&name));
+    let symbols = declared.into_iter();
+    symbols.filter(|&id| is_plain_data(resolved.symbol(id)) && is_private(resolved.symbol(id).name)).collect()
+}

@@ -1,0 +1,101 @@
+//! U001: a variable is read, and no path from the entry defines any part of it first.
+
+use super::rules::NEVER_DEFINED;
+use super::variable::{TrackedVariable, UndefinedUse};
+use crate::diagnostics::{Finding, Severity};
+use crate::symbolic::Condition;
+use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess};
+
+/// Returns a finding on the first read that no definition can precede.
+pub fn finding(variable: &TrackedVariable<'_>) -> Option<Finding> {
+    let mut passed = None;
+    for (position, &access) in variable.accesses.iter().enumerate() {
+        if access.kind.may_write() && access.guard == Condition::True && !is_update(variable, position) {
+            break;
+        }
+        let is_harmless = |(write, _)| is_update(variable, write) || always_follows(variable, position, write);
+        if !access.kind.may_read() || !variable.preceding_writes(position).all(is_harmless) {
+            continue;
+        }
+        if access.kind == AccessKind::Read {
+            return Some(report(variable, access));
+        }
+        let is_also_written = |&write: &usize| variable.accesses[write].statement == access.statement;
+        if passed.is_none() && !variable.writes.iter().any(is_also_written) {
+            passed = Some(access);
+        }
+    }
+    passed.map(|access| report(variable, access))
+}
+
+/// Tests whether a write needs the previous value of the same elements, as `s = s + x` does. Such a write cannot be the
+/// first definition.
+fn is_update(variable: &TrackedVariable<'_>, position: usize) -> bool {
+    let write = variable.accesses[position];
+    let mut before = variable.accesses[..position].iter().rev().take_while(|read| read.statement == write.statement);
+    write.kind == AccessKind::Write
+        && !write.is_by_callee
+        && before.any(|read| read.kind == AccessKind::Read && !read.is_masked && read.subscripts == write.subscripts)
+}
+
+/// Tests whether a read in a loop is certainly performed before the first execution of a later write in that loop.
+fn always_follows(variable: &TrackedVariable<'_>, read: usize, write: usize) -> bool {
+    let (unit, is_later) = (variable.unit, write > read);
+    let (read, write) = (variable.accesses[read], variable.accesses[write]);
+    let common = unit.common_loop(read.innermost, write.innermost);
+    // A loop or section whose bounds vary may be empty at first.
+    let has_fixed_loops = unit.chain(read.innermost).take_while(|&id| Some(id) != common).all(|id| {
+        let counter = unit.loops[id].counter.as_ref();
+        counter.is_some_and(|one| unit.is_fixed_term(&one.first, None) && unit.is_fixed_term(&one.limit, None))
+    });
+    let has_fixed_extents = read.subscripts.iter().all(|subscript| match subscript {
+        AccessSubscript::Index(_) => true,
+        AccessSubscript::Range(range) | AccessSubscript::Within(range) => {
+            range.lower.iter().chain(&range.upper).all(|bound| unit.is_fixed_term(bound, None))
+        }
+    });
+    // A recurrence over different elements lacks only its first element, which U002 names.
+    is_later
+        && read.subscripts == write.subscripts
+        && !read.is_masked
+        && unit.cycle_around(write.statement).is_none()
+        && write.guard.evidently_implies(&read.guard)
+        && has_fixed_loops
+        && has_fixed_extents
+}
+
+fn report(variable: &TrackedVariable<'_>, read: &DataAccess) -> Finding {
+    let name = variable.name(read);
+    let (severity, message) = match (read.kind, read.is_by_callee) {
+        (AccessKind::Read, false) => {
+            let severity = if read.is_masked { Severity::Warning } else { Severity::Error };
+            (severity, format!("'{name}' is read before anything defines it"))
+        }
+        (AccessKind::Read, true) => {
+            (Severity::Warning, format!("'{name}' is read by the callee before anything defines it"))
+        }
+        _ => (Severity::Note, format!("'{name}' is passed as an input before anything defines it")),
+    };
+    // An undeclared name that nothing assigns may be a macro, or belong to the host of an included procedure.
+    let may_be_foreign = variable.symbol.declared.is_none()
+        && variable.writes.is_empty()
+        && !(variable.has_host && name.contains(char::is_lowercase));
+    let severity = if may_be_foreign { Severity::Note } else { severity };
+    let verdict = UndefinedUse { severity, message, label: "has no value here" };
+    let mut finding = variable.finding(&NEVER_DEFINED, read, verdict);
+    let first_write = variable.writes.first().map(|&write| variable.accesses[write]);
+    if variable.symbol.is_dummy {
+        variable.cite_declaration(&mut finding, "INTENT(OUT) makes it undefined on entry");
+        finding.help(format!("declare '{name}' with INTENT(INOUT) if the caller provides its value"));
+    } else if let Some(write) = first_write.filter(|write| write.statement > read.statement) {
+        finding.cite(variable.location(write.span), "the first definition comes later");
+    } else if let Some(write) = first_write.filter(|write| write.statement < read.statement) {
+        finding.cite(variable.location(write.span), "this does not define it on any path to the read");
+    } else {
+        variable.cite_declaration(&mut finding, "declared without a value");
+    }
+    if finding.help.is_none() && first_write.is_some_and(|write| write.statement == read.statement) {
+        finding.help(format!("give '{name}' an initial value before this update"));
+    }
+    finding
+}

@@ -1,0 +1,173 @@
+//! The U rules and their explanations.
+
+use crate::diagnostics::{Example, Level, Rule};
+
+/// All U rules, ordered by code.
+pub const RULES: &[&Rule] = &[&NEVER_DEFINED, &ELEMENTS_NOT_DEFINED, &CONDITIONALLY_DEFINED, &NOT_ALLOCATED];
+
+const UNDEFINED_RULE: Rule = Rule { level: Level::Error, commands: &["lint"], ..Rule::DEFAULT };
+
+/// U001.
+pub static NEVER_DEFINED: Rule = Rule {
+    code: "U001",
+    name: "never-defined",
+    explanation: "\
+**What it does.** Reports a local variable or INTENT(OUT) dummy argument that is read although no path from the entry
+defines any part of it first. A sum that was never set to zero is an example. The finding is a warning if a called
+procedure performs the read, if a mask may make the value irrelevant, or if the variable is private module data that
+its module never defines. It is a note if the variable is only passed to a procedure that may read it, or if an
+undeclared name may be a macro or a variable of an unseen host.
+
+**Why it matters.** The value is whatever the memory held before. It is often zero in a small test, and changes with
+the compiler, its options and the number of threads.",
+    bad_example: Example::File(
+        "\
+subroutine column_mass(nz, rho, dz, mass)
+  integer, intent(in) :: nz
+  real, intent(in) :: rho(nz), dz(nz)
+  real, intent(out) :: mass
+  integer :: k
+  do k = 1, nz
+    mass = mass + rho(k)*dz(k)
+  end do
+end subroutine
+",
+    ),
+    good_example: Example::File(
+        "\
+subroutine column_mass(nz, rho, dz, mass)
+  integer, intent(in) :: nz
+  real, intent(in) :: rho(nz), dz(nz)
+  real, intent(out) :: mass
+  integer :: k
+  mass = 0.0
+  do k = 1, nz
+    mass = mass + rho(k)*dz(k)
+  end do
+end subroutine
+",
+    ),
+    ..UNDEFINED_RULE
+};
+
+/// U002.
+pub static ELEMENTS_NOT_DEFINED: Rule = Rule {
+    code: "U002",
+    name: "elements-not-defined",
+    level: Level::Warning,
+    explanation: "\
+**What it does.** Reports a read of a local or INTENT(OUT) array that reaches a constant distance beyond the elements
+that are defined. The finding names the missing elements and the loop or statement that falls short. It is a note if a
+mask may exclude those elements, or if the read covers a whole dimension.
+
+**Why it matters.** The result is wrong at one edge of the domain, and changes from run to run. This typically happens
+when a stencil is widened and the loop that fills its work array is not.",
+    bad_example: Example::File(
+        "\
+subroutine diffuse(n, t)
+  integer, intent(in) :: n
+  real, intent(inout) :: t(0:n+1)
+  real :: flux(0:n)
+  integer :: i
+  do i = 1, n
+    flux(i) = t(i+1) - t(i)
+  end do
+  do i = 1, n
+    t(i) = t(i) + 0.1*(flux(i) - flux(i-1))
+  end do
+end subroutine
+",
+    ),
+    good_example: Example::File(
+        "\
+subroutine diffuse(n, t)
+  integer, intent(in) :: n
+  real, intent(inout) :: t(0:n+1)
+  real :: flux(0:n)
+  integer :: i
+  do i = 0, n
+    flux(i) = t(i+1) - t(i)
+  end do
+  do i = 1, n
+    t(i) = t(i) + 0.1*(flux(i) - flux(i-1))
+  end do
+end subroutine
+",
+    ),
+    ..UNDEFINED_RULE
+};
+
+/// U003.
+pub static CONDITIONALLY_DEFINED: Rule = Rule {
+    code: "U003",
+    name: "conditionally-defined",
+    level: Level::Note,
+    explanation: "\
+**What it does.** Reports a read of a variable whose definitions all depend on one test, if the read does not depend on
+that test. It does not report a chain of tests without a final ELSE, a search loop, a read under a condition that the
+procedure computes itself, or a test whose other branch may stop the program.
+
+**Why it matters.** The code works for the usual options and data. For others it silently uses an arbitrary value, or
+the value of the previous iteration.",
+    bad_example: Example::File(
+        "\
+subroutine shade(cloudy, light)
+  logical, intent(in) :: cloudy
+  real, intent(inout) :: light
+  real :: factor
+  if (cloudy) factor = 0.6
+  light = factor*light
+end subroutine
+",
+    ),
+    good_example: Example::File(
+        "\
+subroutine shade(cloudy, light)
+  logical, intent(in) :: cloudy
+  real, intent(inout) :: light
+  real :: factor
+  factor = 1.0
+  if (cloudy) factor = 0.6
+  light = factor*light
+end subroutine
+",
+    ),
+    ..UNDEFINED_RULE
+};
+
+/// U004.
+pub static NOT_ALLOCATED: Rule = Rule {
+    code: "U004",
+    name: "not-allocated",
+    explanation: "\
+**What it does.** Reports an allocatable local variable or dummy argument that is used or deallocated where it is
+certainly not allocated, or that is allocated where it certainly is already.
+
+**Why it matters.** The program stops, or accesses memory that belongs to another variable.",
+    bad_example: Example::File(
+        "\
+subroutine mean_square(x, mean)
+  real, intent(in) :: x(:)
+  real, intent(out) :: mean
+  real, allocatable :: squares(:)
+  squares = x**2
+  mean = sum(squares)
+  deallocate(squares)
+  mean = mean/size(squares)
+end subroutine
+",
+    ),
+    good_example: Example::File(
+        "\
+subroutine mean_square(x, mean)
+  real, intent(in) :: x(:)
+  real, intent(out) :: mean
+  real, allocatable :: squares(:)
+  squares = x**2
+  mean = sum(squares)/size(squares)
+  deallocate(squares)
+end subroutine
+",
+    ),
+    ..UNDEFINED_RULE
+};

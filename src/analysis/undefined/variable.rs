@@ -1,0 +1,156 @@
+//! The variables whose accesses are all visible in one unit, and the order of those accesses.
+
+use rustc_hash::FxHashMap;
+
+use crate::diagnostics::{Finding, Location, Rule, Severity};
+use crate::names::{BaseType, Resolved, Symbol, SymbolId, SymbolKind};
+use crate::source::Span;
+use crate::symbolic::Condition;
+use crate::syntax::{Attribute, Identifier, Intent, StatementKind, Tree, UnitId};
+use crate::values::accesses::{DataAccess, FileAccesses, UnitAccesses};
+
+/// A variable with its accesses in one unit.
+pub struct TrackedVariable<'a> {
+    pub tree: &'a Tree,
+    pub resolved: &'a Resolved,
+    pub unit: &'a UnitAccesses,
+    pub id: SymbolId,
+    pub symbol: &'a Symbol,
+    /// The accesses that are not dead code, in order.
+    pub accesses: Vec<&'a DataAccess>,
+    /// The positions in `accesses` of those that may define the variable.
+    pub writes: Vec<usize>,
+    /// Whether the variable has no value, and is not allocated, when the unit is entered.
+    pub is_undefined_on_entry: bool,
+    /// Whether the file shows a host of the unit.
+    pub has_host: bool,
+}
+
+/// Returns the local variables and dummy arguments that nothing but the visible statements of a unit can change, in
+/// the order of their first accesses.
+pub fn own_variables<'a>(file: &'a FileAccesses<'_>, id: UnitId) -> Vec<TrackedVariable<'a>> {
+    let (tree, resolved, unit) = (file.procedures.tree, file.procedures.resolved, file.unit(id));
+    // Statements outside any procedure are a fragment that another file includes.
+    if unit.has_entry || tree.units[id].opening.is_none() {
+        return Vec::new();
+    }
+    let changed_inside = file.changed_inside(id);
+    let saves_all = file.procedures.statements(id).iter().any(|&statement| {
+        matches!(&tree.statements[statement].kind,
+            StatementKind::AttributeStatement { attribute: Attribute::Save, entities, blocks, .. }
+                if entities.is_empty() && blocks.is_empty())
+    });
+    let track = |symbol_id: SymbolId| {
+        let symbol = resolved.symbol(symbol_id);
+        let is_own = file.procedures.is_local(id, symbol)
+            && is_plain_data(symbol)
+            && !unit.escaped.contains(&symbol_id)
+            && !changed_inside.contains(&symbol_id)
+            && !file.hidden.may_hide(symbol.name, tree.units[id].first, tree.units[id].last);
+        let is_undefined_on_entry =
+            if symbol.is_dummy { symbol.intent == Some(Intent::Out) } else { !(symbol.is_saved || saves_all) };
+        (is_own && (is_undefined_on_entry || symbol.is_allocatable))
+            .then(|| TrackedVariable { is_undefined_on_entry, ..TrackedVariable::new(file, id, symbol_id) })
+    };
+    let mut variables: Vec<TrackedVariable<'a>> = Vec::new();
+    let mut positions: FxHashMap<SymbolId, Option<usize>> = FxHashMap::default();
+    for access in unit.accesses.iter().filter(|access| access.guard != Condition::False) {
+        let position = positions.entry(access.variable.symbol).or_insert_with_key(|&symbol| {
+            variables.push(track(symbol)?);
+            Some(variables.len() - 1)
+        });
+        let Some(variable) = position.map(|position| &mut variables[position]) else { continue };
+        if access.kind.may_write() {
+            variable.writes.push(variable.accesses.len());
+        }
+        variable.accesses.push(access);
+    }
+    variables
+}
+
+/// Tests whether a symbol is a variable of intrinsic type that has elements and no other name.
+///
+/// A derived type may have default values, and defined assignments.
+pub fn is_plain_data(symbol: &Symbol) -> bool {
+    let is_intrinsic = symbol.type_.is_some_and(|type_| {
+        type_.derived().is_none() && !matches!(type_.base, BaseType::Unknown | BaseType::Unlimited)
+    });
+    let mut bounds = symbol.shape.iter().flat_map(|shape| &shape.bounds);
+    let is_empty = bounds.any(|bounds| bounds.lower.zip(bounds.upper).is_some_and(|(lower, upper)| upper < lower));
+    let is_shared = symbol.in_common || symbol.equivalenced || symbol.is_pointer || symbol.is_target;
+    matches!(symbol.kind, SymbolKind::Variable) && is_intrinsic && !(is_empty || is_shared || symbol.is_volatile)
+}
+
+impl<'a> TrackedVariable<'a> {
+    /// Returns a variable of a unit that is undefined on entry and has no accesses yet.
+    pub fn new(file: &'a FileAccesses<'_>, unit: UnitId, id: SymbolId) -> Self {
+        let (tree, resolved) = (file.procedures.tree, file.procedures.resolved);
+        TrackedVariable {
+            tree,
+            resolved,
+            unit: file.unit(unit),
+            id,
+            symbol: resolved.symbol(id),
+            accesses: Vec::new(),
+            writes: Vec::new(),
+            is_undefined_on_entry: true,
+            has_host: tree.units[unit].parent.is_some(),
+        }
+    }
+
+    /// Returns the writes that some execution may perform before the access at a position, with their positions.
+    pub fn preceding_writes(&self, position: usize) -> impl Iterator<Item = (usize, &'a DataAccess)> {
+        let writes = self.writes.iter().map(|&write| (write, self.accesses[write]));
+        writes.filter(move |&(write, _)| self.may_precede(write, position))
+    }
+
+    /// Tests whether some execution may perform the access at one position before the access at another.
+    pub fn may_precede(&self, first: usize, second: usize) -> bool {
+        let (unit, earlier, later) = (self.unit, self.accesses[first], self.accesses[second]);
+        if let Some(cycle) = unit.cycle_around(earlier.statement) {
+            let is_in_loop_around = unit.chain(later.innermost).any(|id| unit.loops[id].last >= *cycle.start());
+            return *cycle.start() <= later.statement || is_in_loop_around;
+        }
+        let excludes = |test: &Condition| {
+            !test.any_place(&mut |variable| !unit.is_fixed_in(variable, None))
+                && later.guard.evidently_implies(&test.not())
+        };
+        (first < second || unit.common_loop(earlier.innermost, later.innermost).is_some())
+            && !earlier.guard.conjuncts().iter().any(excludes)
+    }
+
+    /// Returns the name of the variable as an access spells it.
+    pub fn name(&self, access: &DataAccess) -> String {
+        let length = self.tree.names.text(self.symbol.name).len() as u32;
+        let span = Span::new(access.span.start, access.span.end.min(access.span.start + length));
+        self.tree.spelling(access.statement, Identifier { name: self.symbol.name, span }).into_owned()
+    }
+
+    /// Returns the location of a span.
+    pub fn location(&self, span: Span) -> Location {
+        Location::from_span(&self.tree.source.texts, span)
+    }
+
+    /// Returns a finding on the statement of an access, with a label on the reference.
+    pub fn finding(&self, rule: &'static Rule, access: &DataAccess, verdict: UndefinedUse<'_>) -> Finding {
+        let statement = self.location(self.tree.statements[access.statement].span);
+        let mut finding = Finding::new(rule, statement, verdict.message);
+        finding.severity = verdict.severity;
+        finding.blame(self.location(access.span), verdict.label);
+        finding
+    }
+
+    /// Adds a label on the declaration, if there is one.
+    pub fn cite_declaration(&self, finding: &mut Finding, label: &str) {
+        if let Some(declared) = self.symbol.declared {
+            finding.cite(self.location(declared), label);
+        }
+    }
+}
+
+/// The severity and the words of a finding.
+pub struct UndefinedUse<'l> {
+    pub severity: Severity,
+    pub message: String,
+    pub label: &'l str,
+}
