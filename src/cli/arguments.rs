@@ -17,16 +17,16 @@ pub struct PathArguments {
     /// Files, or directories to search for Fortran files; `-` reads standard input
     #[arg(default_value = ".", value_name = "PATH")]
     pub paths: Vec<PathBuf>,
-    /// The name to use for standard input; its extension tells the source form
+    /// Use this file name for standard input; its extension determines the source form
     #[arg(long, value_name = "NAME", help_heading = "Files")]
     pub stdin_filename: Option<PathBuf>,
-    /// Print the files that would be read and do nothing else; standard error has what is skipped in directories
+    /// List the files that would be read, and exit; skipped files are listed on standard error
     #[arg(long, help_heading = "Files")]
     pub show_files: bool,
     #[command(flatten)]
     pub exclude: ExcludeArguments,
-    /// Look for modules in these files only, not in the rest of the project: the nearest directory upward that holds
-    /// `camfort.toml`, `fpm.toml` or `.git`
+    /// Look for modules only in the given files, not in the rest of the project (the nearest enclosing directory with a
+    /// `camfort.toml`, `fpm.toml` or `.git`)
     #[arg(long, help_heading = "Files")]
     pub isolated: bool,
 }
@@ -34,7 +34,8 @@ pub struct PathArguments {
 /// What is passed over.
 #[derive(Args, Clone, Debug, Default)]
 pub struct ExcludeArguments {
-    /// Skip what matches in directories: a name (`*_old.f90`, `vendor`) or a path (`src/gen/**`); repeatable
+    /// Skip matching files when searching directories: a name (`*_old.f90`, `vendor`) or a path (`src/gen/**`);
+    /// repeatable
     #[arg(long = "exclude", value_name = "GLOB", help_heading = "Files")]
     pub globs: Vec<String>,
 }
@@ -44,7 +45,7 @@ impl PathArguments {
     pub fn reads_stdin(&self) -> anyhow::Result<bool> {
         let from_stdin = self.paths.iter().any(|path| path.as_os_str() == "-");
         if from_stdin && self.paths.len() > 1 {
-            bail!("'-' (standard input) can't be combined with other paths");
+            bail!("'-' (standard input) cannot be combined with other paths");
         }
         if self.stdin_filename.is_some() && !from_stdin {
             bail!("--stdin-filename needs the path '-' (standard input)");
@@ -69,32 +70,31 @@ impl PathArguments {
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Source")]
 pub struct SourceArguments {
-    /// The source form; `auto` tells it from the extension and the text [default: auto]
+    /// Set the source form; `auto` detects it from the extension and the contents [default: auto]
     #[arg(long, value_enum)]
     pub form: Option<FormArgument>,
-    /// Columns that count on a fixed-form line (72, 80, 132), or `none` for all; `auto` is 72, or 132 where 72 make no
-    /// sense [default: auto]
+    /// Set the length of fixed-form lines (72, 80, 132, or `none` for no limit); `auto` uses 72, or 132 if the file
+    /// does not parse with 72 [default: auto]
     #[arg(long, value_name = "N|none|auto", value_parser = line_length)]
     pub fixed_line_length: Option<FixedLineLength>,
     /// Define a preprocessor macro
     #[arg(short = 'D', value_name = "NAME[=VALUE]")]
     pub define: Vec<String>,
-    /// Look for included files here too
+    /// Add a directory to the search path for included files
     #[arg(short = 'I', value_name = "DIR")]
     pub include: Vec<PathBuf>,
-    /// Infer as the paper and CamFort do, to compare with them (`:` as offset 0, `mod(e, n)` as `e`, no shifts for
-    /// earlier iterations)
+    /// Infer specifications as the paper and CamFort do, for comparison (`:` is offset 0, `mod(e, n)` is `e`, and
+    /// values from earlier iterations are not shifted)
     #[arg(long)]
     pub paper: bool,
-    /// What compares code and specification: Z3, the native procedure, or both, where a disagreement is an error
-    /// [default: z3]
+    /// Choose the solver that compares code with specifications; with `both`, a disagreement is an error [default: z3]
     #[arg(long, value_enum, value_name = "z3|native|both", hide_possible_values = true)]
     pub solver: Option<DecisionProcedure>,
-    /// Read this configuration file, not the `camfort.toml` or `fpm.toml` that is nearest above the paths; or take a
-    /// setting as it would stand in one, such as `rules.S011 = "off"`; repeatable
+    /// Use this configuration file instead of the nearest `camfort.toml` or `fpm.toml`, or override one setting, such
+    /// as `rules.S011 = "off"`; repeatable
     #[arg(long, value_name = "FILE|KEY=VALUE")]
     pub config: Vec<String>,
-    /// Run the commands (`preprocess`) of a configuration file that was not named by `--config`
+    /// Run the `preprocess` commands of a configuration file that was found automatically
     #[arg(long)]
     pub allow_commands: bool,
 }
@@ -106,42 +106,42 @@ pub const FORMATS: &str = "full|concise|json|jsonl|sarif|github|gitlab|junit|rdj
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Output")]
 pub struct OutputArguments {
-    /// How results are printed: `full`, `concise` and `html` are for people, `json` and `jsonl` hold everything for
-    /// programs, the others hold the findings for the services that show them beside the code [default: full]
+    /// Set the output format: `full`, `concise` and `html` are for reading, `json` and `jsonl` contain all results, and
+    /// the others contain the findings for code review services [default: full]
     #[arg(long, value_enum, hide_possible_values = true, value_name = FORMATS)]
     pub format: Option<Format>,
-    /// Close with the number of findings by rule (and, of `infer`, with the share of array computations of which all is
-    /// said and the number of arrays without a specification by reason)
+    /// End with the number of findings per rule; `infer` adds the share of fully specified computations and the reasons
+    /// for missing specifications, and `shapes` adds the number of checks per verdict
     #[arg(long)]
     pub statistics: bool,
-    /// Colours in what is printed
+    /// Choose when to use colours
     #[arg(long, value_enum, value_name = "WHEN", default_value = "auto")]
     pub color: Color,
-    /// Only errors, no summary, no progress
+    /// Print only errors, with no summary or progress
     #[arg(short, long, conflicts_with = "verbose")]
     pub quiet: bool,
-    /// Also findings of severity note, and the name of each file that is changed
+    /// Also print notes, and the name of each modified file
     #[arg(short, long)]
     pub verbose: bool,
     /// Exit with status 1 for warnings too
     #[arg(long)]
     pub error_on_warning: bool,
-    /// Exit with status 0 whatever is found; 2 still says that the run failed
+    /// Exit with status 0 even if there are findings; a failed run still exits with status 2
     #[arg(long)]
     pub exit_zero: bool,
-    /// Write to FILE, when the run is complete, what would go to standard output
+    /// Write the output to FILE instead of standard output, once the run is complete
     #[arg(long, value_name = "FILE")]
     pub output_file: Option<PathBuf>,
-    /// Only findings of these rules: codes, names, or beginnings of codes (`S01`), with commas between them
+    /// Report only these rules: a comma-separated list of codes, names or code prefixes (`S01`)
     #[arg(long, value_name = "RULE,…", value_delimiter = ',')]
     pub select: Vec<String>,
-    /// No findings of these rules; wins over --select
+    /// Do not report these rules; overrides --select
     #[arg(long, value_name = "RULE,…", value_delimiter = ',')]
     pub ignore: Vec<String>,
-    /// Number of threads; by default as many as keep all cores busy
+    /// Use N threads [default: enough to keep all cores busy]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
-    /// Print the settings that hold, as a configuration file, with where each comes from, and do nothing else
+    /// Print the effective settings and their origins as a configuration file, and exit
     #[arg(long)]
     pub show_settings: bool,
 }
@@ -224,7 +224,7 @@ pub fn line_length(text: &str) -> Result<FixedLineLength, String> {
 /// Arguments of the commands that show one file.
 #[derive(Args, Debug)]
 pub struct FileArguments {
-    /// The file; `-` reads standard input
+    /// The Fortran file; `-` reads standard input
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
     #[command(flatten)]
@@ -234,7 +234,7 @@ pub struct FileArguments {
 /// Arguments of `debug`.
 #[derive(Args, Debug)]
 pub struct DebugArguments {
-    /// The phase
+    /// The phase whose result is printed
     #[arg(value_enum, value_name = "PHASE")]
     pub phase: Phase,
     #[command(flatten)]
@@ -244,26 +244,26 @@ pub struct DebugArguments {
 /// The phases that have a dump.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Phase {
-    /// The logical statements: continuation lines joined, comments and labels apart, macros expanded
+    /// The logical statements, with continuation lines joined, comments and labels separated, and macros expanded
     Statements,
     /// The syntax tree
     Tree,
-    /// The syntax tree as a Fortran program in free form, which gives an equal tree
+    /// The syntax tree, printed as an equivalent free-form Fortran program
     Unparse,
-    /// Scopes and what each name means in them
+    /// The scopes, and the meaning of each name in them
     Names,
     /// The control-flow graph, loops and the definitions that reach each statement
     Flow,
-    /// The array computations and how they read their arrays
+    /// The array computations and the elements that they read
     Computations,
-    /// What statements demand of the shapes of arrays, and what becomes of that
+    /// The shape and bounds checks of each statement, with their verdicts
     Obligations,
 }
 
 /// Arguments of `explain`.
 #[derive(Args, Debug)]
 pub struct ExplainArguments {
-    /// The code of a rule, such as S010; without it, all rules are listed
+    /// The code or name of a rule, such as S010; omit it to list all rules
     #[arg(value_name = "CODE")]
     pub code: Option<String>,
     /// Explain every rule (this is docs/rules.md)
@@ -274,7 +274,7 @@ pub struct ExplainArguments {
 /// Arguments of `man`.
 #[derive(Args, Debug)]
 pub struct ManArguments {
-    /// The directory, such as `~/.local/share/man/man1`; it is made if it is not there
+    /// The output directory, such as `~/.local/share/man/man1`; it is created if necessary
     #[arg(value_name = "DIR")]
     pub directory: PathBuf,
 }
@@ -282,7 +282,7 @@ pub struct ManArguments {
 /// Arguments of `completions`.
 #[derive(Args, Debug)]
 pub struct CompletionsArguments {
-    /// The shell
+    /// The shell to generate the script for
     #[arg(value_enum)]
     pub shell: Shell,
 }

@@ -23,12 +23,12 @@ use crate::workspace::FileView;
 /// Closes the help of `check`.
 pub const CHECK_EXAMPLES: &str = "\
 Examples:
-  camfort-rs check src/                      check every specification
-  camfort-rs check --require nontrivial src/ also ask for the ones that are missing
-  camfort-rs check --diff --unsafe-fixes a.f90  show how the wrong ones would be replaced
-  camfort-rs check --since main src/         only the findings that branch main does not have
-  camfort-rs check --baseline known.txt src/ only what is not known (--write-baseline writes the file)
-  camfort-rs check --format sarif src/       for a service that shows findings beside the code
+  camfort-rs check src/                         check every specification
+  camfort-rs check --require nontrivial src/    also report missing specifications
+  camfort-rs check --diff --unsafe-fixes a.f90  show replacements for the wrong specifications
+  camfort-rs check --since main src/            report only the findings that this branch added
+  camfort-rs check --baseline known.txt src/    hide known findings (see --write-baseline)
+  camfort-rs check --format sarif src/          write findings for a code scanning service
 
 Exit status: 0 no error found, 1 an error in the code or its specifications, 2 the run itself failed.";
 
@@ -38,21 +38,20 @@ pub struct CheckArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
-    /// Change comments where that is safe (what is written means the same, or is added), after showing the change; then
-    /// report what is left
+    /// Apply the safe fixes to comments, show the changes, and report the remaining findings
     #[arg(long, group = "mode", conflicts_with = "write_baseline")]
     pub fix: bool,
-    /// Show as a unified diff what --fix would change, and write nothing
+    /// Print the changes of --fix as a unified diff, without modifying any file
     #[arg(long, group = "mode", conflicts_with = "write_baseline")]
     pub diff: bool,
-    /// With --fix or --diff, also replace specifications that the code contradicts by inferred ones
+    /// With --fix or --diff, also replace specifications that contradict the code with inferred ones
     #[arg(long, requires = "mode")]
     pub unsafe_fixes: bool,
     /// With --fix or --diff, also change the code where a finding suggests exactly one replacement; review the result
     #[arg(long, requires = "mode", conflicts_with = "unsafe_fixes")]
     pub fix_code: bool,
-    /// Report computations that lack a specification too: `all`, or `nontrivial` where it would say more than `pointed`
-    /// [default: nothing]
+    /// Also report computations that have no specification: `all` of them, or only the `nontrivial` ones, whose
+    /// specification would say more than `pointed` [default: nothing]
     #[arg(long, value_enum, value_name = "nontrivial|all", hide_possible_values = true)]
     pub require: Option<Require>,
 
@@ -207,13 +206,13 @@ impl<C: FindingCommand> CheckTask<C> {
         }
         let fixed = edit::change(bytes, &changes.lines);
         if !changes.may_be(&fixed, view) {
-            bail!("'{}' is left as it is: fixing would change the program (please report this)", path.display());
+            bail!("'{}' was not modified: the fix would change the program (please report this)", path.display());
         }
         let fixed_view = session.project().view(path, fixed.as_slice());
         let after = self.analyse(session, &fixed_view, filter);
         // What is left may be more: a region variable that nothing uses any more.
         if FileFixes::new(self.extent, &fixed_view, &after.findings, &check).findings >= changes.findings {
-            bail!("'{}' is left as it is: fixing would not help (please report this)", path.display());
+            bail!("'{}' was not modified: the fix would not remove the finding (please report this)", path.display());
         }
         // First of all, so that nothing is reported of a change that is not made.
         if edit == FixDestination::InPlace {

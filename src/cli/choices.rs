@@ -27,31 +27,31 @@ macro_rules! choices {
 
 choices! {
     Format {
-        Full = "full": "For a person, with the source lines",
-        Concise = "concise": "For a person and editors, a line each",
+        Full = "full": "Human-readable, with source lines",
+        Concise = "concise": "One line per finding, for people and editors",
         Json = "json": "One JSON document",
-        Jsonl = "jsonl": "JSON, a line for each record",
+        Jsonl = "jsonl": "JSON, one record per line",
         Sarif = "sarif": "SARIF 2.1.0",
         Github = "github": "Workflow commands of GitHub Actions",
         Gitlab = "gitlab": "The Code Quality report of GitLab",
-        Junit = "junit": "JUnit's XML",
-        Rdjsonl = "rdjsonl": "reviewdog's diagnostics, a line of JSON each",
+        Junit = "junit": "JUnit XML",
+        Rdjsonl = "rdjsonl": "reviewdog diagnostics, one JSON object per line",
         Html = "html": "One self-contained page for a browser",
     }
     SurveyFormat {
-        Full = "full": "The tables, for a person",
+        Full = "full": "Human-readable tables",
         Json = "json": "The tables as one JSON document",
         Csv = "csv": "The tables as CSV",
-        Html = "html": "A page that stands alone",
-        Rows = "rows": "CSV, a row for each array computation",
+        Html = "html": "One self-contained page for a browser",
+        Rows = "rows": "CSV, one row per array computation",
         #[cfg(feature = "parquet")]
-        Parquet = "parquet": "Parquet, a row for each array computation",
+        Parquet = "parquet": "Parquet, one row per array computation",
     }
     Level {
-        Off = "off": "Findings are left out",
-        Note = "note": "Findings are for information",
-        Warning = "warning": "A person should look at them",
-        Error = "error": "Something is wrong",
+        Off = "off": "Do not report the findings",
+        Note = "note": "Report the findings as notes",
+        Warning = "warning": "Report the findings as warnings",
+        Error = "error": "Report the findings as errors",
     }
     DecisionProcedure {
         Z3 = "z3": "Z3",
@@ -60,7 +60,7 @@ choices! {
     }
     Require {
         Nothing = "nothing": "None",
-        Nontrivial = "nontrivial": "Those for whose arrays more can be said than `pointed`",
-        All = "all": "All for whose arrays something can be said",
+        Nontrivial = "nontrivial": "Computations whose specification would say more than `pointed`",
+        All = "all": "All computations that can have a specification",
     }
 }

@@ -36,30 +36,30 @@ pub enum Command {
     /// the statement is reached. A warning contradicts strong evidence in the code. A note is worth a look in a review.
     #[command(after_help = LINT_EXAMPLES)]
     Lint(LintArguments),
-    /// Infer specifications and insert them as comments above their statements
+    /// Infer stencil specifications and insert them as comments above their statements
     ///
-    /// Files are changed in place unless --diff, --report or --output is given. Only comment lines are added: every
-    /// other byte stays, and a file whose specifications contradict its code is left as it is.
+    /// Files are modified in place unless you pass --diff, --report or --output. Only comment lines are added. A file
+    /// whose existing specifications contradict its code is not modified.
     #[command(after_help = INFER_EXAMPLES)]
     Infer(InferArguments),
-    /// Check the specifications in the comments against the code
+    /// Check the stencil specifications in comments against the code
     ///
-    /// Each is verified by Z3: the offsets that the code reads and those that the specification says must be the same,
-    /// or on the side of each other that `atMost` or `atLeast` allows. A specification that can't be verified is an
-    /// error.
+    /// The offsets that the code reads must equal the specified ones. With `atMost` they must be a subset, and with
+    /// `atLeast` a superset. Z3 verifies each specification. A specification that cannot be verified is an error.
     #[command(after_help = CHECK_EXAMPLES)]
     Check(CheckArguments),
-    /// Compare the program with an older one, and report the array uses that a change of layout left behind
+    /// Find array uses that were not updated after a change of array layout
     ///
-    /// When an array gains or loses a dimension, when two are swapped or a lower bound moves, every use must follow.
-    /// Each is compared with what it was: whether it follows, is still old, or differs otherwise. The code is never
-    /// changed.
+    /// When an array gains or loses a dimension, two dimensions are swapped, or a lower bound moves, every use must be
+    /// updated. This command compares each use with an older version of the program, and reports it if it is stale or
+    /// changed unexpectedly. It never modifies code.
     #[command(after_help = GUARD_EXAMPLES)]
     Guard(GuardArguments),
     /// Classify every array computation and print the tables of an empirical study
     ///
-    /// Each PATH is a package. Array computations are counted by the classes of the paper's study (what is read, where,
-    /// how often, and how it relates to what is written) and by what can be specified of them.
+    /// Each PATH is a package. The tables count array computations by the classes of the paper's study: which elements
+    /// are read, how often, and how they relate to the element that is written. They also show how many computations
+    /// can have a specification.
     #[command(
         after_help = SURVEY_EXAMPLES,
         args_conflicts_with_subcommands = true,
@@ -69,40 +69,41 @@ pub enum Command {
         mut_arg("solver", |solver| solver.hide(true))
     )]
     Survey(SurveyArguments),
-    /// Find arrays that don't fit: shapes that differ, subscripts out of bounds, arguments that are too small
+    /// Find shape mismatches, out-of-bounds subscripts and array arguments that are too small
     ///
-    /// An error is a statement that fails whenever it is reached. A warning is one that is right only if extents are
-    /// equal or 1. Findings that are probably harmless are notes. Of 50 errors and warnings on seven weather and ocean
-    /// models, 34 were defects, 14 were wrong declarations that do no harm, and 2 were false. The rules were tuned on
-    /// these models, so expect more false findings on other code.
+    /// An error is a statement that fails whenever it is reached. A warning is a statement that is correct only if two
+    /// extents are equal or an extent is 1. Findings that are probably harmless are notes. Of 50 errors and warnings on
+    /// seven weather and ocean models, 34 were defects, 14 were wrong declarations that do no harm, and 2 were false.
+    /// The rules were tuned on these models, so expect more false findings on other code.
     #[command(after_help = SHAPES_EXAMPLES)]
     Shapes(ShapesArguments),
-    /// Tell what must be true of arguments and settings, or the program stops
+    /// Show the conditions that arguments and settings must satisfy for the program not to stop
     ///
-    /// The conditions that guard STOP, ERROR STOP and calls that end the program are followed back through branches,
-    /// loops and calls to where each procedure is entered. A call that stops the program whenever it is reached is an
-    /// error.
+    /// The analysis starts at each STOP, ERROR STOP and call that ends the program. It traces their conditions back
+    /// through branches, loops and calls to the entry of each procedure. A call that stops the program whenever it is
+    /// reached is an error.
     #[command(after_help = REQUIRES_EXAMPLES)]
     Requires(RequiresArguments),
-    /// Tell what a program assumes of the data that it reads, and hold data files against it
+    /// Show the input that a program expects, and validate data files against it
     ///
-    /// The READ statements of a main program and of what it calls, in order, with the conditions under which it does
-    /// not stop. With --check, data files and namelists are read as the program would read them.
+    /// Prints a reading plan: the READ statements of a main program and its callees, in order, with the conditions that
+    /// the values must satisfy. With --check, reads data files and namelists as the program would, and reports the
+    /// problems.
     #[command(
         after_help = INPUTS_EXAMPLES,
         mut_arg("paths", |paths| paths.required(false).required_unless_present("plan"))
     )]
     Inputs(InputsArguments),
-    /// Serve an editor: the language server, on standard input and output
+    /// Run the language server on standard input and output
     ///
-    /// Diagnostics as one types, what an array reference reads, inferred specifications to be inserted. Editors start
-    /// it by themselves: see editors/ and docs/editors.md.
+    /// The server reports findings as you type, shows the elements that an array reference reads, and offers to insert
+    /// inferred specifications. Your editor starts it: see editors/ and docs/editors.md.
     Server(ServerArguments),
-    /// Explain a rule, with an example that breaks it and one that keeps it
+    /// Explain a rule, with an example and its correction
     Explain(ExplainArguments),
     /// Print the syntax tree of a file (for bug reports)
     Parse(FileArguments),
-    /// Print what one phase of the analysis makes of a file
+    /// Print the result of one analysis phase for a file
     Debug(DebugArguments),
     /// Print a completion script for a shell
     Completions(CompletionsArguments),

@@ -32,72 +32,72 @@ const MANIFEST_NAME: &str = "fpm.toml";
 /// Severities of rules, by code or name.
 pub type RuleTable = BTreeMap<Located<String>, Located<EnumValue<Level>>>;
 
-/// What a configuration file says. Paths and globs count from its directory.
+/// The contents of a configuration file. Paths and globs are relative to its directory.
 #[derive(Deserialize, Debug, Default)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(title = "camfort.toml"))]
 pub struct Config {
-    /// The source form; `auto` tells it from the extension and the text.
+    /// The source form; `auto` detects it from the extension and the contents.
     pub form: Option<Located<EnumValue<FormArgument>>>,
-    /// Columns that count on a fixed-form line; `auto` is 72, or 132 where 72 make no sense.
+    /// The length of fixed-form lines; `auto` uses 72, or 132 if the file does not parse with 72.
     pub fixed_line_length: Option<Located<LineLength>>,
-    /// Files for which form or line length are others; of several that match a file, the last wins.
+    /// Settings for particular files. If several tables match a file, the last one wins.
     pub files: Vec<FilesTable>,
-    /// Directories where included files are looked for too.
+    /// Additional directories to search for included files.
     #[serde(deserialize_with = "list")]
     pub include_paths: Option<Located<Vec<PathBuf>>>,
-    /// Preprocessor macros that are defined, as `NAME` or `NAME=VALUE`.
+    /// Preprocessor macros to define, as `NAME` or `NAME=VALUE`.
     #[serde(deserialize_with = "list")]
     pub defines: Option<Located<Vec<String>>>,
-    /// What is passed over in directories: the name of files or directories at any depth, or a path.
+    /// Files and directories to skip when searching: a name at any depth, or a path.
     #[serde(deserialize_with = "list")]
     pub exclude: Option<Located<Vec<Located<String>>>>,
     /// The severity of rules, by code or name.
     #[cfg_attr(test, schemars(schema_with = "super::config_tests::rules_schema"))]
     pub rules: RuleTable,
-    /// Which computations `check` wants a specification for.
+    /// The computations for which `check` requires a specification.
     pub require: Option<Located<EnumValue<Require>>>,
-    /// What decides whether code and specification agree.
+    /// The solver that compares code with specifications.
     pub solver: Option<Located<EnumValue<DecisionProcedure>>>,
     /// Whether to infer as the paper and CamFort do.
     pub paper: Option<Located<bool>>,
-    /// Whether `infer` leaves out specifications that say no more than `pointed`.
+    /// Whether `infer` omits specifications that say no more than `pointed`.
     pub nontrivial: Option<Located<bool>>,
-    /// Whether `infer` says fixed indices also where every read of an array has one.
+    /// Whether `infer` also specifies fixed indices in a dimension where every read has a fixed index.
     pub fixed: Option<Located<bool>>,
-    /// Whether `infer` says what is read at most where the index of one dimension is not known.
+    /// Whether `infer` writes an `atMost` specification when the index of one dimension is unknown.
     pub partial_dimensions: Option<Located<bool>>,
-    /// The character behind the comment sign of inserted specifications.
+    /// The character after the comment sign in inserted specifications.
     pub marker: Option<Located<EnumValue<MarkerArgument>>>,
-    /// Characters of a comment line that `infer` inserts up to which it is not broken; by default none is.
+    /// The maximum length of a comment line that `infer` inserts. By default, lines are not wrapped.
     pub line_length: Option<Located<NonZeroUsize>>,
-    /// The address of the page of a rule, with `{code}` in place of its code: terminals make a link of the code.
+    /// The URL of a rule's documentation, with `{code}` as a placeholder. Terminals show rule codes as links to it.
     #[cfg_attr(test, schemars(with = "Option<String>", regex(pattern = r"^(https?|file)://[!-~]*\{code\}[!-~]*$")))]
     pub rule_url: Option<Located<RuleUrl>>,
-    /// How results are printed.
+    /// The output format.
     pub format: Option<Located<EnumValue<Format>>>,
     /// Whether warnings count as errors in the exit status.
     pub error_on_warning: Option<Located<bool>>,
-    /// What `requires` and `inputs` take for a failure.
+    /// The statements that `requires` and `inputs` treat as failures.
     pub requires: RequiresTable,
-    /// Data files that `server` holds against programs: each as `inputs --check` takes it, with a file or directory of
-    /// the sources of the program that reads it.
+    /// Data files for `server` to validate. Each key is an argument of `inputs --check`, and its value is the source
+    /// file or directory of the program that reads the data.
     pub inputs: DataTable,
 }
 
 /// Sources of programs, by the data files that these read.
 pub type DataTable = BTreeMap<Located<String>, Located<PathBuf>>;
 
-/// What ends the program with a failure.
+/// The statements that end the program with a failure.
 #[derive(Deserialize, Debug, Default)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RequiresTable {
-    /// Procedures that end the program: a name, or a name with the value of an argument for which they do so,
+    /// Procedures that end the program: a name, or a name with the argument value that makes the call fatal, such as
     /// `mom_error(level = FATAL)`.
     #[serde(deserialize_with = "list")]
     pub fatal: Option<Located<Vec<Located<String>>>>,
-    /// Which STOP with a text is a failure: each (`text`), or one that is reached under a condition.
+    /// Which STOP statements with a message are failures: all of them (`text`), or only `conditional` ones.
     pub stops: Option<Located<EnumValue<Stops>>>,
 }
 
@@ -107,29 +107,29 @@ impl RequiresTable {
     }
 }
 
-/// Files that are read in another way.
+/// Settings for the files that match a glob.
 #[derive(Deserialize, Debug)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct FilesTable {
-    /// The files: without a slash the name of a file at any depth, with one a path.
+    /// The files to match: a file name at any depth, or a path if the glob contains a slash.
     pub glob: Located<String>,
-    /// Their source form.
+    /// The source form of these files.
     pub form: Option<Located<EnumValue<FormArgument>>>,
-    /// Their line length.
+    /// The length of fixed-form lines in these files.
     pub fixed_line_length: Option<Located<LineLength>>,
-    /// Undefined macros that stand for types in them.
+    /// Undefined macros that these files use as type names.
     #[serde(default, deserialize_with = "list")]
     pub types: Option<Located<Vec<String>>>,
-    /// Preprocessor macros that are defined in them too, as `NAME` or `NAME=VALUE`.
+    /// Additional preprocessor macros for these files, as `NAME` or `NAME=VALUE`.
     #[serde(default, deserialize_with = "list")]
     pub define: Option<Located<Vec<String>>>,
-    /// The severity of rules in them, by code or name.
+    /// The severity of rules in these files, by code or name.
     #[serde(default)]
     #[cfg_attr(test, schemars(schema_with = "super::config_tests::rules_schema"))]
     pub rules: RuleTable,
-    /// A command that expands their text before it is read, from standard input to standard output, with line markers;
-    /// it is run only if that is allowed on the command line, or the file is named there.
+    /// A command that preprocesses these files. It reads standard input and writes to standard output, with line
+    /// markers. It runs only with `--allow-commands`, or if the configuration file is passed to `--config`.
     pub preprocess: Option<Located<String>>,
 }
 
@@ -294,7 +294,7 @@ fn find_file(paths: &[PathBuf], named: Option<&Path>) -> anyhow::Result<Option<C
             (Some(file), None) => found = Some((start, file)),
             (Some(file), Some((_, first))) if file.directory == first.directory => {}
             (Some(file), Some((other, first))) => bail!(
-                "'{}' is configured by '{}' and '{}' by '{}', but a run has one configuration: name it with --config",
+                "'{}' is configured by '{}' and '{}' by '{}', but a run has one configuration: choose one with --config",
                 shown(other).display(),
                 first.texts.root().path.display(),
                 shown(&start).display(),
@@ -320,7 +320,7 @@ fn above(directory: &Path) -> anyhow::Result<Option<ConfigFile>> {
         let (own, manifest) = (directory.join(OWN_NAME), directory.join(MANIFEST_NAME));
         if let Some(file) = [&own, &manifest].into_iter().find(|file| leads_out(file)) {
             bail!(
-                "'{}' is a symbolic link that leads out of its directory: name it with --config",
+                "'{}' is a symbolic link that points outside its directory: pass it to --config to use it",
                 shown(file).display()
             );
         }
@@ -329,7 +329,7 @@ fn above(directory: &Path) -> anyhow::Result<Option<ConfigFile>> {
         let of_manifest = if manifest.is_file() { read(&manifest, files::read(&manifest), true)? } else { None };
         match (of_own, of_manifest) {
             (Some(_), Some(_)) => bail!(
-                "'{}' and the table [extra.camfort] of '{}' configure one directory: keep one of them",
+                "'{}' and the table [extra.camfort] of '{}' configure the same directory: remove one of them",
                 shown(&own).display(),
                 shown(&manifest).display(),
             ),
@@ -357,14 +357,15 @@ fn shown(path: &Path) -> PathBuf {
 /// Reads the bytes of a file; `None` is a manifest that says nothing for us.
 fn read(path: &Path, bytes: io::Result<Vec<u8>>, is_manifest: bool) -> anyhow::Result<Option<ConfigFile>> {
     let name = shown(path);
-    let bytes = bytes.map_err(|error| anyhow!("'{}' can't be read: {}", name.display(), discovery::reason(&error)))?;
+    let bytes = bytes.map_err(|error| anyhow!("cannot read '{}': {}", name.display(), discovery::reason(&error)))?;
     // The manifest of a package that doesn't use us may be as wrong as it likes.
     if is_manifest && memchr::memmem::find(&bytes, b"camfort").is_none() {
         return Ok(None);
     }
     let texts = SourceTexts::new(name, bytes);
-    let text = std::str::from_utf8(&texts.root().bytes)
-        .map_err(|error| error_at(&texts, Some(error.valid_up_to()..error.valid_up_to()), "this is not UTF-8"))?;
+    let text = std::str::from_utf8(&texts.root().bytes).map_err(|error| {
+        error_at(&texts, Some(error.valid_up_to()..error.valid_up_to()), "the file is not valid UTF-8")
+    })?;
     let wrong = |error: toml::de::Error| error_at(&texts, error.span(), &message_of(&error));
     let root = DeTable::parse(text).map_err(wrong)?;
     let extra = || root.get_ref().get("extra")?.get_ref().as_table()?.get("camfort")?.get_ref().as_table();

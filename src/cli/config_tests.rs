@@ -56,8 +56,10 @@ impl JsonSchema for LineLength {
 /// Rules by code or name, in any letter case; editors complete them as they are in the table.
 pub fn rules_schema(generator: &mut SchemaGenerator) -> Schema {
     let level = EnumValue::<Level>::json_schema(generator);
+    let mut names = RULES.words();
+    names.extend(RULES.rules().flat_map(|rule| rule.aliases));
     let properties: serde_json::Map<String, serde_json::Value> =
-        RULES.words().iter().map(|name| ((*name).to_owned(), level.clone().to_value())).collect();
+        names.iter().map(|name| ((*name).to_owned(), level.clone().to_value())).collect();
     json_schema!({ "type": "object", "properties": properties, "additionalProperties": false })
 }
 
@@ -164,7 +166,7 @@ fn the_nearest_word_is_named_if_there_is_one() {
     let known = ["form", "format", "fixed-line-length"];
     assert_eq!(hint("fxied-line-lenght", &known), "did you mean 'fixed-line-length'?");
     assert_eq!(hint("Forn", &known), "did you mean 'form'?");
-    assert_eq!(hint("colour", &known), "there are form, format, fixed-line-length");
+    assert_eq!(hint("colour", &known), "expected one of form, format, fixed-line-length");
     assert_eq!(hint("colour", &[]), "there are ");
 }
 

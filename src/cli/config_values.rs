@@ -71,7 +71,7 @@ pub fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
         type Value = ListValue<T>;
 
         fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-            formatter.write_str("a list of texts, such as [\"one\", \"two\"]")
+            formatter.write_str("a list of strings, such as [\"one\", \"two\"]")
         }
 
         fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<Self::Value, A::Error> {
@@ -139,7 +139,7 @@ pub fn nearest<'k>(unknown: &str, known: &[&'k str]) -> Option<&'k str> {
 pub fn hint(unknown: &str, known: &[&str]) -> String {
     match nearest(unknown, known) {
         Some(word) => format!("did you mean '{word}'?"),
-        None => format!("there are {}", known.join(", ")),
+        None => format!("expected one of {}", known.join(", ")),
     }
 }
 
@@ -182,7 +182,7 @@ impl TryFrom<String> for RuleUrl {
         let has_scheme = ["https://", "http://", "file://"].iter().any(|scheme| text.starts_with(scheme));
         match has_scheme && text.contains("{code}") && text.chars().all(|c| c.is_ascii_graphic()) {
             true => Ok(RuleUrl(text)),
-            false => Err(format!("'{}' is no address with {{code}} in it", text.escape_debug())),
+            false => Err(format!("'{}' is not a URL that contains {{code}}", text.escape_debug())),
         }
     }
 }

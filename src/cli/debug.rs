@@ -31,7 +31,7 @@ pub fn run(arguments: &DebugArguments, terminal: &mut Terminal) -> anyhow::Resul
 
 fn print(phase: Phase, arguments: &FileArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let path = arguments.file.as_path();
-    let bytes = read(path).with_context(|| format!("'{}' can't be read", path.display()))?;
+    let bytes = read(path).with_context(|| format!("cannot read '{}'", path.display()))?;
     let named = [path.to_path_buf()];
     let config = config::find(&named, &arguments.source.config)?;
     let settings = Settings::new(&named, arguments.source.flags(), config.as_ref())?;

@@ -13,7 +13,7 @@ pub fn run(arguments: &ExplainArguments, terminal: &mut Terminal) -> anyhow::Res
     let text = match &arguments.code {
         Some(code) => match RULES.find(code) {
             Some(rule) => explanation::text(rule),
-            None => bail!("there is no rule '{code}'; `camfort-rs explain` lists them"),
+            None => bail!("unknown rule '{code}'; `camfort-rs explain` lists the rules"),
         },
         None if arguments.all => explanation::page(RULES),
         None => list(),

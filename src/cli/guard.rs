@@ -31,13 +31,13 @@ use crate::workspace::{Driver, Project, files};
 /// Closes the help of `guard`.
 pub const GUARD_EXAMPLES: &str = "\
 Examples:
-  camfort-rs guard --base main src/         what the changes since branch main left behind
-  camfort-rs guard --base ../v1.2 .         the same against another directory
-  camfort-rs guard --save arrays.lock src/  write down the arrays and their uses
-  camfort-rs guard --base arrays.lock src/  and compare with that later
-  camfort-rs guard --base main --fix src/   rewrite the specifications of uses that follow
+  camfort-rs guard --base main src/         find array uses that this branch forgot to update
+  camfort-rs guard --base ../v1.2 .         compare with another directory
+  camfort-rs guard --save arrays.lock src/  record the arrays and their uses in a lock file
+  camfort-rs guard --base arrays.lock src/  compare with that lock file later
+  camfort-rs guard --base main --fix src/   update the specifications to the new layouts
 
-Exit status: 0 every use follows (or could not be compared), 1 some are still old or differ otherwise, 2 the run itself failed.";
+Exit status: 0 no error found, 1 a use is stale or changed unexpectedly, 2 the run itself failed.";
 
 /// Arguments of `guard`.
 #[derive(Args, Debug)]
@@ -45,17 +45,17 @@ pub struct GuardArguments {
     /// Files, or directories to search for Fortran files [default: .]
     #[arg(value_name = "PATH")]
     paths: Vec<PathBuf>,
-    /// What to compare with: a directory, a lock file, or a git revision (a tag, a branch, `HEAD~3`) of the repository
-    /// that holds the first path
+    /// Compare with this directory, lock file or git revision (a tag, a branch, `HEAD~3`); the repository is the one
+    /// that contains the first path
     #[arg(long, value_name = "DIR|LOCK|REV", required_unless_present_any = ["save", "show_settings"])]
     pub base: Option<String>,
-    /// Write every array and every use of it to FILE, to be compared with later
+    /// Record every array and its uses in a lock file, for a later comparison
     #[arg(long, value_name = "FILE", conflicts_with_all = ["base", "fix", "diff"])]
     pub save: Option<PathBuf>,
-    /// Rewrite the specification comments and region variables of the uses that follow; code is never changed
+    /// Update specification comments and region variables to the new layouts; code is never modified
     #[arg(long, group = "mode")]
     pub fix: bool,
-    /// Show as a unified diff what --fix would change, and write nothing
+    /// Print the changes of --fix as a unified diff, without modifying any file
     #[arg(long, group = "mode")]
     pub diff: bool,
     #[command(flatten)]
@@ -84,7 +84,7 @@ pub fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow::Resul
         exclude: arguments.exclude.clone(),
     };
     if paths.reads_stdin()? {
-        bail!("guard compares files, and standard input is none");
+        bail!("guard compares files, and cannot read standard input");
     }
     let options = &arguments.output_options;
     let flags = run::flags(&paths, &arguments.source, options);
@@ -111,7 +111,7 @@ pub fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow::Resul
     let all_read = found.unreadable.is_empty();
     let exit = match (&arguments.save, &arguments.base) {
         (Some(file), _) if found.files.is_empty() || !all_read => {
-            bail!("'{}' is not written, as not every path could be read", file.display())
+            bail!("'{}' was not written, because some paths could not be read", file.display())
         }
         (Some(file), _) => {
             let program = Program::beside(found.files, &settings.source, file);
@@ -121,7 +121,7 @@ pub fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow::Resul
             let (base, program) = base::open(name, &paths.paths, found.files, &settings.source, &exclusions)?;
             compare(&driver, arguments, &settings, base, program, terminal)?
         }
-        (None, None) => bail!("--base or --save is needed"),
+        (None, None) => bail!("either --base or --save is required"),
     };
     Ok(if all_read { exit } else { Exit::Failure })
 }
@@ -139,7 +139,7 @@ fn save(
     let (recorded, _) = with_recorder(driver, settings, looks, quiet, |mut recorder| recorder.program(program));
     recorded.failures.iter().for_each(|failure| terminal.note(&format!("error: {failure}")));
     if !recorded.failures.is_empty() {
-        bail!("'{}' is not written, as not every file could be read", file.display());
+        bail!("'{}' was not written, because some files could not be read", file.display());
     }
     let write = || {
         let mut new = NewFile::begin(file)?;
@@ -148,8 +148,8 @@ fn save(
     };
     write().map_err(|error| {
         let what = match error.kind() {
-            io::ErrorKind::FileTooLarge => "can't be written (--base takes a revision too)",
-            _ => "can't be written",
+            io::ErrorKind::FileTooLarge => "cannot be written (--base also accepts a git revision)",
+            _ => "cannot be written",
         };
         anyhow::Error::new(error).context(format!("'{}' {what}", file.display()))
     })?;
@@ -236,8 +236,8 @@ fn closing(comparison: &ProgramComparison, unchanged: usize) -> String {
     let text = guard::closing(comparison);
     match unchanged {
         0 => text,
-        1 => format!("{text}\n1 file is unchanged and not concerned"),
-        _ => format!("{text}\n{unchanged} files are unchanged and not concerned"),
+        1 => format!("{text}\n1 file is unchanged and unaffected"),
+        _ => format!("{text}\n{unchanged} files are unchanged and unaffected"),
     }
 }
 

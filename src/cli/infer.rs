@@ -31,10 +31,10 @@ use crate::workspace::{Driver, FileView, Project};
 /// Closes the help of `infer`.
 pub const INFER_EXAMPLES: &str = "\
 Examples:
-  camfort-rs infer --report src/           count what can be said, file by file (--list: list it)
-  camfort-rs infer --diff src/             show what would be inserted
-  camfort-rs infer src/laplace.f90         insert it
-  camfort-rs infer --report --why a.f90    also say why an array gets no specification
+  camfort-rs infer --report src/           count the specifications of each file (--list shows them)
+  camfort-rs infer --diff src/             show the comments that would be inserted
+  camfort-rs infer src/laplace.f90         insert the comments
+  camfort-rs infer --report --why a.f90    also show why an array gets no specification
 
 Exit status: 0 no error found, 1 an error in the code or its specifications, 2 the run itself failed.";
 
@@ -44,45 +44,45 @@ pub struct InferArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
-    /// Print the change as a unified diff and write nothing; it applies by `patch -p1`, for paths that are absolute or
-    /// lead out of the working directory by `patch -p1 -d /`
+    /// Print the changes as a unified diff, without modifying any file; apply it with `patch -p1`, or with `patch -p1
+    /// -d /` if the paths are absolute or outside the working directory
     #[arg(long, group = "mode")]
     pub diff: bool,
-    /// List the specifications under their statements and write nothing; of directories and several files only tell the
-    /// numbers of each file, unless --list, --why, --procedure, --lines or --array ask for more
+    /// List the specifications without modifying any file; for directories or several files, print only counts per
+    /// file, unless you add --list, --why, --procedure, --lines or --array
     #[arg(long, group = "mode")]
     pub report: bool,
-    /// With --report, list the specifications of directories and several files too, not only their numbers
+    /// With --report, list the specifications even for directories or several files
     #[arg(long, requires = "report")]
     pub list: bool,
-    /// Write the files with their specifications below DIR, under their own relative paths, and leave the originals
+    /// Write annotated copies of the files to DIR, under their relative paths, and leave the originals unchanged
     #[arg(long, group = "mode", value_name = "DIR")]
     pub output: Option<PathBuf>,
-    /// Only of this procedure, by its name or as `module::procedure`
+    /// Infer only in this procedure (`name` or `module::name`)
     #[arg(long, value_name = "NAME")]
     pub procedure: Option<String>,
-    /// Only of statements in these lines of the one file that is named
+    /// Infer only for the statements in these lines; requires a single file
     #[arg(long, value_name = "A-B", value_parser = lines)]
     pub lines: Option<RangeInclusive<u32>>,
-    /// Only of this array
+    /// Infer only for this array
     #[arg(long, value_name = "NAME")]
     pub array: Option<String>,
-    /// Leave out specifications that say no more than `pointed`
+    /// Omit specifications that say no more than `pointed`
     #[arg(long)]
     pub nontrivial: bool,
-    /// Say which fixed indices an array is read at, also in a dimension in which every read is fixed
+    /// Also specify fixed indices in a dimension where every read has a fixed index
     #[arg(long)]
     pub fixed: bool,
-    /// Say what is read at most where the index of one dimension is not known (`g(i,j,elem(e))`)
+    /// Infer an `atMost` specification when the index of one dimension is unknown, as in `g(i,j,elem(e))`
     #[arg(long)]
     pub partial_dimensions: bool,
     /// Also list the arrays that get no specification, each with the reason
     #[arg(long)]
     pub why: bool,
-    /// Insert more than 1,000 lines without asking; only on a terminal is there a question
+    /// Insert more than 1,000 lines without asking (the question appears only on a terminal)
     #[arg(long, conflicts_with_all = ["diff", "report"])]
     pub yes: bool,
-    /// The character behind the comment sign: `=`, `!`, `>` or `<` [default: =]
+    /// Set the character after the comment sign: `=`, `!`, `>` or `<` [default: =]
     #[arg(long, value_enum, value_name = "CHAR", hide_possible_values = true)]
     pub marker: Option<MarkerArgument>,
 
@@ -97,7 +97,7 @@ fn lines(text: &str) -> Result<RangeInclusive<u32>, String> {
     let (first, last) = text.split_once('-').unwrap_or((text, text));
     match (first.parse(), last.parse()) {
         (Ok(first), Ok(last)) if 0 < first && first <= last => Ok(first..=last),
-        _ => Err("a line or two with a hyphen between them: 7-12".into()),
+        _ => Err("expected a line number or a range, such as 7-12".into()),
     }
 }
 
@@ -142,7 +142,7 @@ impl InferTask {
         let from_stdin = arguments.paths.reads_stdin()?;
         let mode = match &arguments.output {
             Some(_) if from_stdin => {
-                bail!("--output can't be combined with '-': the edited text goes to standard output")
+                bail!("--output cannot be combined with '-': the edited text goes to standard output")
             }
             Some(folder) => InferMode::Copy(folder.clone()),
             None if arguments.diff => InferMode::Diff,
@@ -279,7 +279,8 @@ impl Task for InferTask {
             lines += counted.unwrap_or(0);
             if lines > UNASKED_LINES { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         });
-        let question = "More than 1,000 lines would be inserted (--report counts them, --yes doesn't ask). Go on?";
+        let question =
+            "More than 1,000 lines would be inserted (--report counts them, --yes skips this question). Continue?";
         match exceeded {
             Some(()) if !confirmed(question)? => bail!("nothing was inserted"),
             _ => Ok(()),
@@ -347,7 +348,7 @@ fn digest(path: &Path, result: &InferOutcome) -> String {
     let mut parts = Vec::new();
     if !telling.is_empty() || !trivial.is_empty() {
         let all = counted(telling.len() + trivial.len(), "specification");
-        parts.push(format!("{all} to insert, {} of more than 'pointed'", telling.len()));
+        parts.push(format!("{all} to insert, {} beyond 'pointed'", telling.len()));
     }
     if without > 0 {
         parts.push(format!("{} without one", counted(without, "array")));
@@ -360,7 +361,7 @@ fn digest(path: &Path, result: &InferOutcome) -> String {
 
 /// What of the files is asked for.
 fn narrowing(arguments: &InferArguments) -> anyhow::Result<InferenceFilter> {
-    ensure!(arguments.lines.is_none() || names_one_file(arguments), "--lines needs one file");
+    ensure!(arguments.lines.is_none() || names_one_file(arguments), "--lines needs exactly one file");
     let InferArguments { procedure, lines, array, .. } = arguments;
     Ok(InferenceFilter { procedure: procedure.clone(), lines: lines.clone(), array: array.clone() })
 }
@@ -382,7 +383,7 @@ fn act(
     let insertions = result.insertions.as_slice();
     if !result.forbidden_by.is_empty() {
         let codes = result.forbidden_by.join(", ");
-        outcome.notes.push(format!("'{}' is left as it is: its specifications have errors ({codes})", path.display()));
+        outcome.notes.push(format!("'{}' was not modified: its specifications have errors ({codes})", path.display()));
     }
     let edited = edited_text(view, insertions)?;
     let is_left_to_the_end = plan.mode == InferMode::InPlace && !view.project().includers(path).is_empty();
@@ -414,7 +415,7 @@ fn act_on_included(
     let IncludedInsertions { path, bytes, insertions } = included;
     let edited = edit::apply(bytes, insertions);
     if !view.is_same_program_with(path, &edited) {
-        bail!("'{}' is left as it is: inserting would change the program (please report this)", path.display());
+        bail!("'{}' was not modified: the insertion would change the program (please report this)", path.display());
     }
     match &plan.mode {
         InferMode::InPlace => {
@@ -439,7 +440,7 @@ fn edited_text(view: &FileView<'_>, insertions: &[LineInsertion]) -> anyhow::Res
     }
     let same_program = view.is_same_program(&edited);
     if !same_program || edit::without_insertions(&edited, insertions).as_deref() != Some(bytes) {
-        bail!("'{}' is left as it is: inserting would change the program (please report this)", path.display());
+        bail!("'{}' was not modified: the insertion would change the program (please report this)", path.display());
     }
     Ok(edited)
 }
@@ -455,7 +456,7 @@ fn copy_path(folder: &Path, path: &Path) -> PathBuf {
 fn write_copy(path: &Path, text: &[u8]) -> anyhow::Result<()> {
     if let Some(parent) = path.parent() {
         let created = edit::refuse_escaping_links(parent).and_then(|()| fs::create_dir_all(parent));
-        created.with_context(|| format!("'{}' could not be made", parent.display()))?;
+        created.with_context(|| format!("'{}' could not be created", parent.display()))?;
     }
     edit::write_new(path, text).with_context(|| format!("'{}' could not be written", path.display()))
 }
@@ -469,7 +470,7 @@ fn refuse_clashes(folder: &Path, files: &[PathBuf]) -> anyhow::Result<()> {
             bail!("--output '{}' would overwrite '{}' itself", folder.display(), file.display());
         }
         if let Some(other) = taken.insert(copy, file) {
-            bail!("--output would give '{}' and '{}' the same copy", other.display(), file.display());
+            bail!("--output would write '{}' and '{}' to the same file", other.display(), file.display());
         }
     }
     Ok(())

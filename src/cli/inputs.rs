@@ -27,13 +27,13 @@ use crate::workspace::files;
 /// Closes the help of `inputs`.
 pub const INPUTS_EXAMPLES: &str = "\
 Examples:
-  camfort-rs inputs src/main.f90                        what the program reads, and what it needs of it
-  camfort-rs inputs --check run.nml src/                hold a file against it, where only one fits
+  camfort-rs inputs src/main.f90                        show the input that the program expects
+  camfort-rs inputs --check run.nml src/                validate a data file
   camfort-rs inputs --check '*=in.txt' --check 10=grades.txt src/
-                                                        by unit; '*' is standard input
-  camfort-rs inputs --approximate src/main.f90          also conditions of which a part is not known
+                                                        name the units; '*' is standard input
+  camfort-rs inputs --approximate src/main.f90          also show partly known conditions
   camfort-rs inputs --format json src/main.f90 > plan.json
-  camfort-rs inputs --plan plan.json --check run.nml    the same without the sources
+  camfort-rs inputs --plan plan.json --check run.nml    validate without the sources
 
 Exit status: 0 no error found, 1 an error in the data, 2 the run itself failed.";
 
@@ -46,14 +46,14 @@ pub struct InputsArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
-    /// Hold a data file against the plan. NAME is a unit, `*` for standard input, or what FILE= of the OPEN is; it may
-    /// be left out where the program reads one file, or one of this name, as a unit may be where it is of several files
+    /// Validate a data file against the reading plan. NAME is a unit number, `*` for standard input, or the FILE= value
+    /// of the OPEN statement. Omit NAME if the program reads only one file, or only one with this name
     #[arg(long, value_name = "[NAME=]FILE")]
     pub check: Vec<String>,
-    /// Take the plan from a file that `--format json` wrote, and not from sources
+    /// Load the reading plan from a file written by `--format json`, instead of analysing sources
     #[arg(long, value_name = "FILE", requires = "check")]
     pub plan: Option<PathBuf>,
-    /// Tell also conditions of which a part is not known, and what READs find that may not be reached, as warnings
+    /// Also show partly known conditions, and warn about data for READ statements that may not be reached
     #[arg(long, conflicts_with = "plan")]
     pub approximate: bool,
 
@@ -121,7 +121,7 @@ impl Task for InputsTask {
                 Ok(None) if reads_nothing(plan) && !self.is_verbose => {}
                 // One of several programs may read other files.
                 Ok(None) => outcome.notes.push(format!(
-                    "the program in '{}' is passed over: {}",
+                    "the program in '{}' was skipped: {}",
                     view.path().display(),
                     known(plan)
                 )),
@@ -151,7 +151,7 @@ impl Task for InputsTask {
         if !self.check.is_empty() && !self.is_data_read.load(Ordering::Relaxed) {
             outcome
                 .failures
-                .push(format!("no program that was given reads {}: nothing was checked", self.check.join(", ")));
+                .push(format!("none of the programs reads {}, so nothing was checked", self.check.join(", ")));
         }
         outcome
     }
@@ -184,14 +184,14 @@ type Unchecked = BTreeSet<(PathBuf, u32)>;
 fn closing(findings: &FindingCounts, unchecked: &Unchecked, is_approximate: bool) -> String {
     let mut text = match findings.sentence() {
         sentence if !sentence.is_empty() => format!("{sentence}\n"),
-        _ if unchecked.is_empty() => "nothing found in the data\n".to_owned(),
+        _ if unchecked.is_empty() => "no problems found in the data\n".to_owned(),
         _ => String::new(),
     };
     for (path, line) in unchecked {
-        let hint = if *line == 1 && !is_approximate { " (--approximate takes it that it does)" } else { "" };
+        let hint = if *line == 1 && !is_approximate { " (--approximate assumes that it does)" } else { "" };
         let path = path.to_string_lossy().replace(char::is_control, "?");
         text += &format!(
-            "'{path}' is not checked from line {line} on: it is not known whether, or how, the program reads that{hint}\n"
+            "'{path}' is not checked from line {line} on: it is unknown whether or how the program reads that part{hint}\n"
         );
     }
     text
@@ -258,7 +258,7 @@ fn known(plan: &Plan) -> String {
     let names: Vec<String> = names.collect();
     match names.is_empty() {
         true if is_known(plan) => "it reads nothing".to_owned(),
-        true => "what it reads is not known".to_owned(),
+        true => "its input is unknown".to_owned(),
         false => format!("it reads {}", names.join(", ")),
     }
 }
@@ -303,10 +303,13 @@ fn run_plan(
     terminal: &mut Terminal,
 ) -> anyhow::Result<Exit> {
     let text = files::read_text(path).with_context(|| format!("cannot read '{}'", path.display()))?;
-    let plan: Plan = serde_json::from_str(&text).with_context(|| format!("'{}' is no reading plan", path.display()))?;
+    let plan: Plan =
+        serde_json::from_str(&text).with_context(|| format!("'{}' is not a reading plan", path.display()))?;
     let found = checked(&plan, check)?;
-    let DataFindings { findings: found, texts, unchecked } =
-        found.with_context(|| format!("not all files are the program's: {}", known(&plan)))?;
+    let DataFindings { findings: found, texts, unchecked } = found.with_context(|| {
+        let unmatched = check.iter().find(|typed| of_typed(&plan, typed).is_none()).map_or("", String::as_str);
+        format!("cannot match '{unmatched}' to an input of the program ({}); use --check UNIT=FILE", known(&plan))
+    })?;
     terminal.write_to(options.output_file.as_deref())?;
     let mut document = Document::new(&output_settings.output, output_settings.contents);
     terminal.print(document.head().as_bytes())?;

@@ -14,7 +14,7 @@ use crate::diagnostics::edit;
 /// Writes a page for the program and one for each command.
 pub fn run(arguments: &ManArguments) -> anyhow::Result<Exit> {
     let directory = &arguments.directory;
-    write_pages(directory).with_context(|| format!("the man pages can't be written to '{}'", directory.display()))?;
+    write_pages(directory).with_context(|| format!("cannot write the man pages to '{}'", directory.display()))?;
     Ok(Exit::Clean)
 }
 

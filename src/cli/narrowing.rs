@@ -134,7 +134,7 @@ impl BaselineUse {
         let known = match is_to_be_written {
             true => Baseline::new(directory),
             false => {
-                let text = files::read_text(file).with_context(|| format!("'{}' can't be read", file.display()))?;
+                let text = files::read_text(file).with_context(|| format!("cannot read '{}'", file.display()))?;
                 Baseline::parse(&text, directory).with_context(|| format!("'{}'", file.display()))?
             }
         };
@@ -156,19 +156,19 @@ impl BaselineUse {
         let found = self.found.lock().unwrap_or_else(PoisonError::into_inner);
         let file = self.file.display();
         if self.is_to_be_written {
-            anyhow::ensure!(!failed, "'{file}' is not written, as not everything could be checked");
+            anyhow::ensure!(!failed, "'{file}' was not written, because some files could not be checked");
             let baseline = self.known.with_findings(found.findings.clone());
             edit::write_new(&self.file, baseline.text().as_bytes())
-                .with_context(|| format!("'{file}' can't be written"))?;
+                .with_context(|| format!("cannot write '{file}'"))?;
             return Ok(format!("{} written to '{file}'", counted(found.findings.len(), "finding")));
         }
         let (present, other): (Vec<_>, Vec<_>) =
             self.known.findings().iter().partition(|finding| found.findings.contains(finding));
         let gone = other.iter().filter(|finding| found.files.contains(&finding.path)).count();
-        let sentence = format!("{} not reported, as '{file}' has them", counted(present.len(), "finding"));
+        let sentence = format!("{} hidden by the baseline '{file}'", counted(present.len(), "finding"));
         Ok(match gone {
             0 => sentence,
-            _ => format!("{sentence}; {gone} that it has are gone (`--write-baseline` leaves them out)"),
+            _ => format!("{sentence}; {gone} no longer found (`--write-baseline` updates the baseline)"),
         })
     }
 }

@@ -25,9 +25,9 @@ use crate::workspace::FileView;
 /// Closes the help of `requires`.
 pub const REQUIRES_EXAMPLES: &str = "\
 Examples:
-  camfort-rs requires src/                       what keeps each procedure from stopping, and why
-  camfort-rs requires --entry run_model src/     the same of one procedure
-  camfort-rs requires --entry run_model --schema src/   and as JSON Schema
+  camfort-rs requires src/                              show the preconditions of the procedures
+  camfort-rs requires --entry run_model src/            show the preconditions of one procedure
+  camfort-rs requires --entry run_model --schema src/   print them as JSON Schema
 
 Exit status: 0 no error found, 1 an error in the code, 2 the run itself failed.";
 
@@ -37,19 +37,19 @@ pub struct RequiresArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
-    /// List this procedure, instead of all that no other procedure of their file calls
+    /// Show only this procedure, instead of every procedure that has no caller in its own file
     #[arg(long, value_name = "NAME")]
     pub entry: Option<String>,
 
-    /// Print what is given to the procedure as JSON Schema: its arguments, or the namelist groups that it reads
+    /// Print a JSON Schema for the procedure's input: its arguments, or the namelist groups that it reads
     #[arg(long, requires = "entry", conflicts_with_all = ["format", "undocumented"])]
     pub schema: bool,
 
-    /// With --schema, also say what is known approximately only
+    /// With --schema, also include conditions that are only approximate
     #[arg(long, requires = "schema")]
     pub approximate: bool,
 
-    /// List also where a procedure may stop under a condition that was given up, because it grows too large
+    /// Also list the places where a procedure may stop but the condition was too large to compute
     #[arg(long, conflicts_with = "schema")]
     pub undecided: bool,
 
@@ -165,7 +165,7 @@ pub fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> anyhow::Re
         && !output_options.show_settings
     {
         let found = printing.found.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some(text) = found.values().next() else { bail!("no procedure '{entry}' is in the files") };
+        let Some(text) = found.values().next() else { bail!("procedure '{entry}' was not found") };
         terminal.print(text.as_bytes())?;
     }
     Ok(exit)

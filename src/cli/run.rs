@@ -124,7 +124,7 @@ impl OutputSettings {
         writes_files: bool,
     ) -> anyhow::Result<Self> {
         if prints_data && !settings.format.is_for_people() {
-            bail!("standard output would hold the edited text or the diff and the findings too");
+            bail!("standard output would mix the findings with the edited text or the diff");
         }
         let lowest_severity = match (options.quiet, options.verbose) {
             // What makes the exit status is reported in any case.

@@ -18,7 +18,7 @@ use crate::workspace::discovery::{self, Exclusions};
 /// Arguments of `server`.
 #[derive(Args, Debug)]
 pub struct ServerArguments {
-    /// Speak over standard input and output, as is done anyway (editors like to say so)
+    /// Use standard input and output; this is always the case, but some editors pass the option
     #[arg(long, hide = true)]
     pub stdio: bool,
     #[command(flatten)]

@@ -400,7 +400,7 @@ impl SettingsMerge<'_> {
                 return Err(self.error(called, &no_rule(&called.value)));
             };
             if rules.insert(rule, level.value.0).is_some() {
-                return Err(self.error(called, &format!("rule {} ({}) is here twice", rule.code, rule.name)));
+                return Err(self.error(called, &format!("rule {} ({}) is configured twice", rule.code, rule.name)));
             }
         }
         Ok(rules)
@@ -415,7 +415,7 @@ impl SettingsMerge<'_> {
             let says_form = form.is_some() || fixed_line_length.is_some();
             if !says_form && types.is_none() && define.is_none() && rules.is_empty() && preprocess.is_none() {
                 let message =
-                    "this says nothing of the files: form, fixed-line-length, types, define, rules or preprocess";
+                    "this table sets nothing: add form, fixed-line-length, types, define, rules or preprocess";
                 return Err(self.error(glob, message));
             }
             self.write("\n[[files]]", String::new(), String::new());
@@ -464,13 +464,12 @@ impl SettingsMerge<'_> {
     fn command(&mut self, text: &Located<String>, allowed: bool) -> anyhow::Result<Option<ExpansionCommand>> {
         let may_run = allowed || self.file.is_some_and(|file| file.is_choice(&text.span));
         let Some(command) = ExpansionCommand::new(&text.value) else {
-            return Err(self.error(text, "this is no command"));
+            return Err(self.error(text, "this is not a command"));
         };
         let from = self.place(text);
         if !may_run {
             let refused = format!(
-                "{from}: '{}' is not run, and its files are read as they stand: `--allow-commands` allows the commands \
-                 of a configuration file that was found, and `--config` names one",
+                "{from}: '{}' was not run, so its files are read unexpanded; to run it, use `--allow-commands` or pass the configuration file to `--config`",
                 text.value
             );
             self.refused.push(refused);
@@ -488,9 +487,9 @@ impl SettingsMerge<'_> {
 fn no_rule(word: &str) -> String {
     let hint = match nearest(word, &RULES.words()) {
         Some(near) => format!("did you mean '{near}'?"),
-        None => "`camfort-rs explain` lists them".to_owned(),
+        None => "`camfort-rs explain` lists the rules".to_owned(),
     };
-    format!("there is no rule '{word}'; {hint}")
+    format!("unknown rule '{word}'; {hint}")
 }
 
 /// Turns off all rules but those selected, if any are, and those that are ignored. A rule that is selected by its whole

@@ -18,10 +18,10 @@ use crate::workspace::FileView;
 /// Closes the help of `shapes`.
 pub const SHAPES_EXAMPLES: &str = "\
 Examples:
-  camfort-rs shapes src/               arrays that do not fit, and code that is right only on a square grid
-  camfort-rs shapes --assumptions src/ also what each procedure takes for granted
-  camfort-rs shapes --possible src/    also what goes wrong for some values, each with an example
-  camfort-rs shapes --undecided src/   also what may be certain to go wrong, and why that is not known
+  camfort-rs shapes src/                find shape mismatches and out-of-bounds subscripts
+  camfort-rs shapes --assumptions src/  also list the preconditions of each procedure
+  camfort-rs shapes --possible src/     also report failures that need particular values
+  camfort-rs shapes --undecided src/    also list the checks that could not be decided
 
 Exit status: 0 no error found, 1 an error in the code, 2 the run itself failed.";
 
@@ -31,13 +31,13 @@ pub struct ShapesArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
-    /// Report also what fails for some values, in main programs and procedures that nothing calls
+    /// Also report statements that fail for some values, in main programs and in procedures without callers
     #[arg(long)]
     pub possible: bool,
-    /// List what each procedure takes for granted of its arguments and of what it shares with others
+    /// List the preconditions of each procedure on its arguments and shared variables
     #[arg(long)]
     pub assumptions: bool,
-    /// List what statements demand of which it is not known whether it certainly fails, and why
+    /// List the checks that could not be decided, with the reason for each
     #[arg(long)]
     pub undecided: bool,
 
@@ -91,8 +91,12 @@ impl Task for ShapesTask {
         &self.output_settings
     }
 
+    fn table(&self, summary: &Summary<VerdictCounts>) -> String {
+        format!("{}{}\n", summary.findings.table(), summary.counts.sentence())
+    }
+
     fn closing(&self, summary: &Summary<VerdictCounts>, _: bool) -> String {
-        summary.sentence(&summary.counts.sentence())
+        summary.sentence("")
     }
 }
 

@@ -44,10 +44,12 @@ impl<C: Additive> Summary<C> {
     pub fn sentence(&self, of_analysis: &str) -> String {
         let mut text = format!("{} with {}", counted(self.files, "file"), counted(self.statements, "statement"));
         if self.not_understood > 0 {
-            text += &format!(" ({} not understood)", self.not_understood);
+            text += &format!(" ({} not parsed)", self.not_understood);
         }
-        text += &format!(": {of_analysis}");
-        let findings = self.findings.sentence();
-        if findings.is_empty() { text } else { format!("{text}; {findings}") }
+        match (of_analysis, self.findings.sentence().as_str()) {
+            ("", "") => format!("{text}: no findings"),
+            ("", only) | (only, "") => format!("{text}: {only}"),
+            (_, findings) => format!("{text}: {of_analysis}; {findings}"),
+        }
     }
 }

@@ -35,7 +35,7 @@ impl Terminal {
     /// When nothing can be written there.
     pub fn write_to(&mut self, file: Option<&Path>) -> anyhow::Result<()> {
         if let Some(path) = file {
-            let new = NewFile::begin(path).with_context(|| format!("'{}' can't be written", path.display()))?;
+            let new = NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()))?;
             self.output_file = Some((path.to_path_buf(), new));
         }
         Ok(())
@@ -48,7 +48,7 @@ impl Terminal {
     /// When the system refuses to.
     pub fn finish(&mut self) -> anyhow::Result<()> {
         match self.output_file.take() {
-            Some((path, file)) => file.finish().with_context(|| format!("'{}' can't be written", path.display())),
+            Some((path, file)) => file.finish().with_context(|| format!("cannot write '{}'", path.display())),
             None => Ok(()),
         }
     }

@@ -44,10 +44,10 @@ pub struct Baseline {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum BaselineError {
     /// The first line is not that of a baseline.
-    #[error("this is no baseline of this version of camfort-rs (`check --write-baseline` writes one)")]
+    #[error("not a baseline for this version of camfort-rs (create one with `--write-baseline`)")]
     NoBaseline,
     /// A line, counted from 1, is no known finding.
-    #[error("line {0} is no known finding: a code, a fingerprint and a path")]
+    #[error("line {0} is invalid: expected a rule code, a fingerprint and a path")]
     Line(usize),
 }
 

@@ -19,5 +19,5 @@ pub fn assert_made_from(name: &str, text: &str) {
         std::fs::write(&path, text).expect("docs is writable");
     }
     let written = std::fs::read_to_string(&path).unwrap_or_default();
-    assert!(written == text, "docs/{name} is old; `UPDATE_DOCS=1 cargo test --lib documented` makes it anew");
+    assert!(written == text, "docs/{name} is out of date; `UPDATE_DOCS=1 cargo test --lib documented` regenerates it");
 }

@@ -17,9 +17,10 @@ impl Registry {
         self.0.iter().flat_map(|list| list.iter().copied())
     }
 
-    /// The rule with a code or a name, in any letter case.
+    /// The rule with this code, name or alias, in any letter case.
     pub fn find(self, word: &str) -> Option<&'static Rule> {
-        self.rules().find(|rule| rule.code.eq_ignore_ascii_case(word) || rule.name.eq_ignore_ascii_case(word))
+        let matches = |name: &&str| name.eq_ignore_ascii_case(word);
+        self.rules().find(|rule| [rule.code, rule.name].iter().chain(rule.aliases).any(matches))
     }
 
     /// The rules that a word selects: the one with that code or name, or those whose codes begin with it (`S01`), in

@@ -113,6 +113,8 @@ pub struct Rule {
     pub code: &'static str,
     /// The name in words, with hyphens.
     pub name: &'static str,
+    /// Former names, which are still accepted wherever a rule is named.
+    pub aliases: &'static [&'static str],
     /// What is made of it where the configuration says nothing.
     pub level: Level,
     /// One paragraph: when it fires, why that matters, what to do.
@@ -140,6 +142,7 @@ impl Rule {
     pub const DEFAULT: Rule = Rule {
         code: "",
         name: "",
+        aliases: &[],
         level: Level::Error,
         explanation: "",
         bad_example: Example::File(""),

@@ -29,11 +29,16 @@ pub static STATEMENT_NOT_UNDERSTOOD: Rule = Rule {
     code: "F001",
     name: "statement-not-understood",
     level: Level::Warning,
-    explanation: "A statement is neither standard Fortran nor an extension that this program knows. It is skipped and \
-        everything around it is analysed; where it could have changed a value that a computation uses, that computation \
-        gets no specification (`unparsed-statement-in-flow`). A file that makes \
-        sense only where others include it is best left out with `--exclude`: there it is read all the same. If a compiler \
-        accepts the statement, please report it: `camfort-rs debug statements FILE` shows how it was read.",
+    explanation: "\
+**What it does.** Reports a statement that is neither standard Fortran nor a supported extension. The statement is
+skipped, and the code around it is still analysed. If your compiler accepts the statement, please report it:
+`camfort-rs debug statements FILE` shows how it was read.
+
+**Why it matters.** Bugs in the statement cannot be found. A computation that may depend on the statement gets no
+specification (the reason is `unparsed-statement-in-flow`).
+
+**Options.** If a file is valid only where another file includes it, skip it with `--exclude`. It is still read at
+the INCLUDE line.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -54,8 +59,10 @@ pub static UNREADABLE_FILE: Rule = Rule {
     code: "F002",
     name: "unreadable-file",
     level: Level::Error,
-    explanation: "A file or directory is missing, or the system doesn't let this program read it. The other files \
-        go on, and the exit status is 2: the run did not do all that was asked.",
+    explanation: "\
+**What it does.** Reports a file or directory that is missing or cannot be read. The other files are still analysed.
+
+**Why it matters.** The results are incomplete, so the exit status is 2.",
     bad_example: Example::CommandLine("$ camfort-rs infer no_such_file.f90\n"),
     good_example: Example::CommandLine("$ camfort-rs infer laplace.f90\n"),
     is_silenceable: false,
@@ -67,11 +74,16 @@ pub static INCLUDE_NOT_FOUND: Rule = Rule {
     code: "F003",
     name: "include-not-found",
     level: Level::Warning,
-    explanation: "The file of an INCLUDE line or of an #include directive is neither beside the including file nor in a \
-        directory given with `-I`, or it includes itself, or it lies, symbolic links resolved, outside of the paths \
-        given, of the directories of `-I`, and of the project (the nearest directory upward with a `camfort.toml`, an \
-        `fpm.toml` or a `.git`): text from elsewhere is in no output. What it would declare stays unknown, so arrays declared there \
-        may be taken for functions. A report for people tells of each missing file once, and at its end of how many places ask for it.",
+    explanation: "\
+**What it does.** Reports an INCLUDE line or `#include` directive whose file is not read. The file may be missing
+from the directory of the including file and from the `-I` directories, or it may include itself. A file is also
+refused if, after resolving symbolic links, it is outside the input paths, the `-I` directories and the project.
+(The project is the nearest enclosing directory with a `camfort.toml`, `fpm.toml` or `.git`.) The `full` format
+shows each missing file once, and counts its other occurrences at the end.
+
+**Why it matters.** The declarations in the file are unknown, so its arrays may be mistaken for functions.
+
+**Options.** Add the file's directory with `-I DIR`, or to `include-paths` in the configuration.",
     bad_example: Example::File(
         "\
 subroutine step
@@ -95,10 +107,16 @@ pub static MODULE_NOT_FOUND: Rule = Rule {
     code: "F004",
     name: "module-not-found",
     level: Level::Warning,
-    explanation: "A used module is in none of the files given, nor in their project (the nearest directory upward that holds \
-        `camfort.toml`, `fpm.toml` or `.git`; `--isolated` does not look there), and is not one that compilers or well-known \
-        libraries provide. What it declares stays unknown, and specifications that rest on it are not checked. Name its file, \
-        or the directory it lies in, on the command line too.",
+    explanation: "\
+**What it does.** Reports a USE statement whose module is neither in the input files nor in their project. (The
+project is the nearest enclosing directory with a `camfort.toml`, `fpm.toml` or `.git`.) It does not report the
+modules of compilers and of well-known libraries.
+
+**Why it matters.** The module's declarations are unknown, so code and specifications that depend on them are not
+checked.
+
+**Options.** Add the module's file or directory to the command line. With `--isolated`, the rest of the project is
+not searched.",
     bad_example: Example::File(
         "\
 subroutine step
@@ -125,11 +143,16 @@ pub static SOURCE_FORM_GUESSED: Rule = Rule {
     code: "F005",
     name: "source-form-guessed",
     level: Level::Note,
-    explanation: "The file's extension suggests fixed form (`.f`, `.for`, …) or free form (`.f90`, …), its text is in the \
-        other one, and it was read as what it is: a note, and a warning where `infer` would insert comments in that form. \
-        `--form fixed` or `--form free` decides for all files. The same note is made of a fixed-form file whose lines make no \
-        statements when they are cut off at column 72, as the standard has it, and do at column 132; \
-        `--fixed-line-length` decides that.",
+    explanation: "\
+**What it does.** Reports a file whose source form differs from the one that its extension suggests: fixed form for
+`.f` or `.for`, free form for `.f90`. The file is read in the form of its contents. The rule also reports a
+fixed-form file that parses with lines of 132 columns, but not with the standard 72. The finding is a warning if
+`infer` would insert comments in the guessed form.
+
+**Why it matters.** A compiler chooses the form by the extension, so it may read the file differently unless the
+build passes a flag.
+
+**Options.** `--form fixed` or `--form free` sets the form of all files. `--fixed-line-length` sets the line length.",
     bad_example: Example::File(
         "\
 c     this text is in fixed form, its file ends in .f90
@@ -161,8 +184,12 @@ pub static UNBALANCED_CONSTRUCT: Rule = Rule {
     code: "F006",
     name: "unbalanced-construct",
     level: Level::Warning,
-    explanation: "An END statement is missing, surplus, or ends another construct than the one that is open. The analysis \
-        goes on with the most likely reading; loops around the place may be seen longer or shorter than they are meant.",
+    explanation: "\
+**What it does.** Reports an END statement that is missing, is superfluous, or does not match the open construct.
+The analysis continues with the most likely nesting.
+
+**Why it matters.** Nearby loops may be analysed as longer or shorter than intended, which can cause false or missed
+findings.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -182,8 +209,11 @@ pub static UNUSED_ALLOW: Rule = Rule {
     code: "F007",
     name: "unused-allow",
     level: Level::Warning,
-    explanation: "A comment such as `! camfort: allow(S011)` silences findings of the statement below it and of the \
-        specifications above that statement. This one silences nothing: what it allowed is gone, or no such rule exists.",
+    explanation: "\
+**What it does.** Reports an `allow` comment that suppresses nothing, or that names an unknown rule. A comment such
+as `! camfort: allow(S011)` suppresses findings in the next statement and in the specifications of that statement.
+
+**Why it matters.** A leftover comment misleads readers, and would hide a new finding at the same place.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)

@@ -111,7 +111,7 @@ impl Allowances {
                     let start = comment.start + offset as u32;
                     let span = Span::new(start, start + word.len() as u32);
                     match registry.find(word) {
-                        None => self.faults.push(fault(span, format!("There is no rule '{word}'"))),
+                        None => self.faults.push(fault(span, format!("Unknown rule '{word}'"))),
                         Some(rule) => {
                             let (block, statement) = (covered.0.clone(), covered.1.clone());
                             let allowance = Allowance { rule, block, is_used: false };
@@ -147,7 +147,11 @@ impl Allowances {
     pub fn unused(&self, is_judged: impl Fn(&Rule) -> bool) -> impl Iterator<Item = Finding> {
         let unused = self.allowances.iter().filter(move |(_, one)| !one.is_used && is_judged(one.rule));
         unused.map(|((location, _), Allowance { rule, .. })| {
-            Finding::new(&UNUSED_ALLOW, location.clone(), format!("Nothing here breaks rule {}", rule.code))
+            Finding::new(
+                &UNUSED_ALLOW,
+                location.clone(),
+                format!("This comment suppresses nothing: rule {} reports no finding here", rule.code),
+            )
         })
     }
 }
@@ -166,7 +170,7 @@ fn entries(comment: &[u8]) -> Option<Result<Vec<(usize, &str)>, &'static str>> {
     if !key.eq_ignore_ascii_case(KEY) {
         return None;
     }
-    let expected = "Expected 'allow(CODE, ...)' behind 'camfort:'";
+    let expected = "Expected 'allow(CODE, ...)' after 'camfort:'";
     let Ok(rest) = std::str::from_utf8(&comment[start + KEY.len()..]) else { return Some(Err(expected)) };
     let base = start + KEY.len();
     let list = rest.trim_start();

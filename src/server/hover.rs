@@ -72,7 +72,7 @@ fn words(array: &AssistedArray) -> String {
     let times = if array.read_once { ", each once" } else { "" };
     let texts: Vec<&str> = offsets.iter().take(MAX_OFFSETS).map(|(_, text)| *text).collect();
     match offsets.len() {
-        0 => format!("What is read of **{name}** can't be described"),
+        0 => format!("The reads of **{name}** cannot be described"),
         1 => format!("**{name}** is read at offset {}{times}", texts.join(", ")),
         count if count > MAX_OFFSETS => format!("**{name}** is read at {count} offsets{times}"),
         _ => format!("**{name}** is read at offsets {}{times}", texts.join(", ")),

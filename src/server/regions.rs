@@ -52,7 +52,7 @@ impl RegionNavigator<'_> {
     ///
     /// When there is none, or a file already has a region variable of the new name.
     pub fn rename(&self, position: Position, name: &str) -> Result<WorkspaceEdit, String> {
-        let wanted = &self.mention(position).ok_or("here is no region variable")?.variable;
+        let wanted = &self.mention(position).ok_or("there is no region variable here")?.variable;
         let mut changes: HashMap<Uri, Vec<TextEdit>> = HashMap::new();
         changes.extend(self.edits(self.uri, self.places, &self.outcome.regions, wanted, name)?);
         for path in self.other_files(&wanted.name) {
@@ -117,6 +117,6 @@ pub fn check_name(name: &str) -> Result<(), String> {
     let begins = name.starts_with(|first: char| first.is_ascii_alphabetic());
     match begins && name.chars().all(|character| character.is_ascii_alphanumeric() || character == '_') {
         true => Ok(()),
-        false => Err(format!("'{name}' is no name: a letter, then letters, digits and underscores")),
+        false => Err(format!("'{name}' is not a valid name: use a letter followed by letters, digits or underscores")),
     }
 }

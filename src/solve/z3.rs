@@ -72,7 +72,7 @@ impl Solver for Z3 {
                     Some(point) if left.holds(&point) && !right.holds(&point) => {
                         Answer::Witness(canonical_witness(point, left, right))
                     }
-                    _ => Answer::Unknown("Z3 gave a model that is none".to_owned()),
+                    _ => Answer::Unknown("Z3 returned an invalid model".to_owned()),
                 }
             }
             SatResult::Unknown => Answer::Unknown(format!(

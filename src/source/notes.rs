@@ -54,7 +54,7 @@ fn summary(kind: usize, more: u32) -> SourceNote {
     match kind {
         0 => SourceNote::NotIncluded { file: format!("{more} more files"), obstacle: IncludeObstacle::NotFound },
         3 => SourceNote::UnbalancedConditional { reason: format!("{more} more conditionals are not balanced") },
-        4 => SourceNote::Preprocessor { reason: format!("{more} more preprocessor lines are not understood") },
-        _ => SourceNote::NotUnderstood { reason: format!("{more} more statements from here on are not understood") },
+        4 => SourceNote::Preprocessor { reason: format!("{more} more preprocessor lines could not be parsed") },
+        _ => SourceNote::NotUnderstood { reason: format!("{more} more statements after this one could not be parsed") },
     }
 }

@@ -105,11 +105,11 @@ impl IncludeObstacle {
         match self {
             IncludeObstacle::NotFound => "not found",
             IncludeObstacle::OutOfBounds => {
-                "it lies outside of the paths given, the directories of -I and the project, and is not read"
+                "not read, because it is outside the input paths, the -I directories and the project"
             }
             IncludeObstacle::IncludesItself => "includes itself",
             IncludeObstacle::TooManyIncluded => "files include each other too often",
-            IncludeObstacle::TooMuchText => "more than 8 MB of text are included, and the rest is not read",
+            IncludeObstacle::TooMuchText => "the limit of 8 MB of included text was reached, and the rest is not read",
         }
     }
 }

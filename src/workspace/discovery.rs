@@ -27,7 +27,7 @@ const BUILD_DIRECTORIES: [&str; 3] = ["build", "_build", "target"];
 
 /// Why a file that a symbolic link leads to is not read.
 const LINK_OUT_OF_BOUNDS: &str =
-    "a symbolic link leads to it, and it lies outside of the paths given, the directories of -I and the project";
+    "it is a symbolic link to a file outside the input paths, the -I directories and the project";
 
 /// What was found.
 #[derive(Debug, Default)]
@@ -59,7 +59,7 @@ impl fmt::Display for PassedOver {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(match self {
             PassedOver::Hidden => "hidden",
-            PassedOver::BuildDirectory => "a directory of builds",
+            PassedOver::BuildDirectory => "a build directory",
             PassedOver::Excluded => "excluded",
             PassedOver::Output => "written by this run",
             PassedOver::DanglingLink => "a symbolic link to a missing file",
@@ -102,7 +102,7 @@ impl Exclusions {
         }
         // Each glob alone is right; together they can be more than the matcher takes.
         let key = if below.1.is_empty() { "--exclude" } else { "exclude" };
-        let build = |globs: &GlobSetBuilder| globs.build().with_context(|| format!("{key}: these are too many globs"));
+        let build = |globs: &GlobSetBuilder| globs.build().with_context(|| format!("{key}: too many globs"));
         let below = (below.0.clone(), build(&paths_below)?);
         let output = output.and_then(|path| fs::canonicalize(path).ok());
         Ok(Exclusions { names: build(&names)?, paths: build(&paths)?, below, output, roots })

@@ -42,7 +42,7 @@ impl ExpansionCommand {
     /// Expands the text of a file; else a sentence that says why not.
     pub(super) fn expand(&self, path: &Path, text: &[u8]) -> Result<ExpandedText, String> {
         let called = self.text();
-        let failed = |why: String| format!("'{called}' does not expand this file, which is read as it stands: {why}");
+        let failed = |why: String| format!("'{called}' could not expand this file, so it is read unexpanded: {why}");
         let output = self.output(path, text).map_err(|error| failed(super::discovery::reason(&error)))?;
         if !output.status.success() {
             let said = String::from_utf8_lossy(&output.stderr);

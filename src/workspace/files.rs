@@ -28,7 +28,7 @@ fn open_with_length(path: &Path) -> io::Result<(File, u64)> {
     if metadata.is_file() {
         return Ok((File::open(path)?, metadata.len()));
     }
-    Err(io::Error::new(io::ErrorKind::InvalidInput, "it is no regular file"))
+    Err(io::Error::new(io::ErrorKind::InvalidInput, "not a regular file"))
 }
 
 /// The bytes of a file of the disk.
@@ -189,9 +189,9 @@ mod tests {
     #[test]
     fn what_has_no_end_is_not_read() {
         let of = |path: &str| read(Path::new(path)).map(|bytes| bytes.len()).map_err(|error| error.to_string());
-        assert_eq!(of("/dev/zero"), Err("it is no regular file".to_owned()));
+        assert_eq!(of("/dev/zero"), Err("not a regular file".to_owned()));
         #[cfg(target_os = "linux")]
         assert_eq!(of("/proc/self/status"), Ok(0));
-        assert_eq!(of("/"), Err("it is no regular file".to_owned()));
+        assert_eq!(of("/"), Err("not a regular file".to_owned()));
     }
 }

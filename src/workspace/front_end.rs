@@ -22,7 +22,7 @@ pub fn findings(tree: &Tree, resolved: &Resolved) -> Vec<Finding> {
     }
     for (span, note) in &resolved.notes {
         let (message, cause) = match note {
-            NameNote::ModuleNotFound(module) => (format!("Module '{module}' is in none of the files given"), module),
+            NameNote::ModuleNotFound(module) => (format!("Module '{module}' was not found"), module),
             NameNote::CircularUse(ring) => (format!("Modules use each other: {ring}"), ring),
         };
         found.push(UnplacedFinding {
@@ -61,11 +61,13 @@ fn of_source(note: &SourceNote, span: Span) -> UnplacedFinding {
                 SourceForm::Fixed => "fixed",
                 SourceForm::Free => "free",
             };
-            let message = format!("The file is in {form} form, which its extension does not suggest");
+            let message = format!("The file is in {form} form, although its extension suggests otherwise");
             UnplacedFinding::new(&rules::SOURCE_FORM_GUESSED, span, message)
         }
         SourceNote::LineLengthGuessed { columns } => {
-            let message = format!("Lines are read up to column {columns}: cut off at 72 they make no statements");
+            let message = format!(
+                "Lines are read up to column {columns}, because the file does not parse when they end at column 72"
+            );
             UnplacedFinding::new(&rules::SOURCE_FORM_GUESSED, span, message)
         }
         SourceNote::NotUnderstood { reason } | SourceNote::Preprocessor { reason } => {

@@ -71,7 +71,7 @@ impl Repository {
     pub fn containing(path: &Path) -> anyhow::Result<Self> {
         let directory = if path.is_dir() { path } else { path.parent().unwrap_or(path) };
         let directory = paths::real(&Path::new(".").join(directory));
-        let Some(root) = paths::work_tree(&directory) else { bail!("'{}' is in no git repository", path.display()) };
+        let Some(root) = paths::work_tree(&directory) else { bail!("'{}' is not in a git repository", path.display()) };
         Ok(Repository { root: root.to_path_buf(), program: installed_program() })
     }
 
@@ -86,7 +86,7 @@ impl Repository {
     ///
     /// When git cannot be started or fails. The error quotes git's message.
     pub fn output(&self, query: GitQuery<'_>) -> anyhow::Result<Vec<u8>> {
-        let output = self.command(query).output().context("git can't be started")?;
+        let output = self.command(query).output().context("cannot start git")?;
         if !output.status.success() {
             bail!("git: {}", String::from_utf8_lossy(&output.stderr).trim());
         }

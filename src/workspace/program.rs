@@ -148,7 +148,7 @@ pub fn with_directory(
         bail!("none of the paths is below '{}'", base.display());
     }
     if programs.0.is_empty() {
-        bail!("'{}' holds no Fortran file below these paths: there is nothing to compare with", base.display());
+        bail!("'{}' has no Fortran file below these paths, so there is nothing to compare with", base.display());
     }
     let mut base_options = options.clone();
     for directory in &mut base_options.include_directories {

@@ -142,12 +142,10 @@ fn commit(repository: &Repository, name: &str) -> anyhow::Result<String> {
     }
     // This fails too if git refuses the whole repository, and then its message gives the reason.
     let advice = match repository.output(GitQuery::IsShallow)?.starts_with(b"true") {
-        true => {
-            ": this clone is shallow and may not reach back so far (`git fetch --unshallow`, or `--deepen N`, brings more)"
-        }
+        true => ": this shallow clone may not contain it (try `git fetch --unshallow` or `git fetch --deepen N`)",
         false => "",
     };
-    bail!("'{name}' is no revision of the repository in '{}'{advice}", repository.root().display())
+    bail!("'{name}' is not a revision of the repository in '{}'{advice}", repository.root().display())
 }
 
 /// Hands on the contents of blobs, each with its path.
@@ -166,9 +164,9 @@ fn blobs(
         .stdout(Stdio::piped())
         .stderr(Stdio::null())
         .spawn()
-        .context("git can't be started")?;
-    let mut input = child.stdin.take().ok_or_else(|| anyhow!("git takes no input"))?;
-    let output = child.stdout.take().ok_or_else(|| anyhow!("git gives no output"))?;
+        .context("cannot start git")?;
+    let mut input = child.stdin.take().ok_or_else(|| anyhow!("cannot write to git"))?;
+    let output = child.stdout.take().ok_or_else(|| anyhow!("cannot read the output of git"))?;
     let request: String = wanted.iter().map(|(_, id)| format!("{id}\n")).collect();
     let writer = std::thread::spawn(move || input.write_all(request.as_bytes()));
     let mut output = BufReader::new(output);
@@ -179,7 +177,7 @@ fn blobs(
         let Some(size) = size else {
             let _ = child.kill();
             let _ = child.wait();
-            bail!("this clone does not hold '{}' of '{name}' (a partial clone?): fetch it first", path.display());
+            bail!("this clone does not contain '{}' of '{name}' (a partial clone?): fetch it first", path.display());
         };
         let mut bytes = vec![0; size + 1];
         output.read_exact(&mut bytes).context("git ended early")?;

@@ -26,7 +26,7 @@ fn a_report_on_many_files_tells_their_numbers() {
     let folder = Folder::with(&[("src/both.f90", &both), ("src/none.f90", "end\n"), ("src/star.f90", &star)]);
     let ran = folder.run(&["infer", "--report", "src"]);
     insta::assert_snapshot!(ran.output, @r"
-    src/both.f90: 2 specifications to insert, 1 of more than 'pointed'
+    src/both.f90: 2 specifications to insert, 1 beyond 'pointed'
     src/star.f90: 1 array without one
     ");
     let listed = folder.run(&["infer", "--report", "--list", "src"]).output;
@@ -66,12 +66,12 @@ fn many_insertions_are_asked_for_on_a_terminal() {
     let text = format!("subroutine step(a, b, n)\nreal a(n), b(n)\ndo i = 1, n\n{many}end do\nend\n");
     let folder = Folder::with(&[("a.f90", &text)]);
     let (status, said) = on_terminal(&folder, "infer a.f90", "n\n");
-    assert!(status == 2 && said.contains("Go on? [y/N]") && said.contains("nothing was inserted"), "{said}");
+    assert!(status == 2 && said.contains("Continue? [y/N]") && said.contains("nothing was inserted"), "{said}");
     assert_eq!(folder.text("a.f90"), text);
     for (arguments, answer) in [("infer a.f90", "y\n"), ("infer --yes a.f90", "\n")] {
         let folder = Folder::with(&[("a.f90", &text)]);
         let (status, said) = on_terminal(&folder, arguments, answer);
-        assert_eq!((status, said.contains("Go on?")), (0, arguments == "infer a.f90"), "{said}");
+        assert_eq!((status, said.contains("Continue?")), (0, arguments == "infer a.f90"), "{said}");
         assert!(folder.text("a.f90").lines().count() == 2002 + 5, "{said}");
     }
     assert_eq!(folder.run(&["infer", "a.f90"]).status, 0);
@@ -91,7 +91,7 @@ fn what_a_baseline_holds_is_not_reported_wherever_it_moves() {
     fs::write(folder.path("src/a.f90"), moved).unwrap();
     let ran = folder.run(&["check", "--baseline", "known.txt", "src"]);
     assert_eq!((ran.status, ran.output.as_str()), (0, ""), "{}", ran.notes);
-    assert!(ran.notes.ends_with("1 finding not reported, as 'known.txt' has them\n"), "{}", ran.notes);
+    assert!(ran.notes.ends_with("1 finding hidden by the baseline 'known.txt'\n"), "{}", ran.notes);
     let from_below = folder.run_in("src", &["check", "--baseline", "../known.txt", "."]);
     assert_eq!((from_below.status, from_below.output.as_str()), (0, ""), "{}", from_below.notes);
 
@@ -101,7 +101,7 @@ fn what_a_baseline_holds_is_not_reported_wherever_it_moves() {
     assert_eq!((ran.status, ran.output.lines().count()), (1, 1), "{}", ran.output);
     fs::write(folder.path("src/a.f90"), KERNEL).unwrap();
     let ran = folder.run(&["check", "--baseline", "known.txt", "src"]);
-    assert!(ran.status == 0 && ran.notes.contains("1 that it has are gone"), "{}", ran.notes);
+    assert!(ran.status == 0 && ran.notes.contains("1 no longer found"), "{}", ran.notes);
 }
 
 #[test]
@@ -111,10 +111,10 @@ fn a_baseline_that_can_t_be_used_fails_the_run() {
         let ran = folder.run(arguments);
         assert!(ran.status == 2 && ran.notes.contains(words), "{arguments:?}: {}", ran.notes);
     };
-    fails(&["check", "--baseline", "known.txt", "a.f90"], "no baseline");
-    fails(&["check", "--baseline", "none.txt", "a.f90"], "can't be read");
+    fails(&["check", "--baseline", "known.txt", "a.f90"], "not a baseline");
+    fails(&["check", "--baseline", "none.txt", "a.f90"], "cannot read");
     fails(&["check", "--write-baseline", "a.f90"], "--baseline");
-    fails(&["check", "--baseline", "new.txt", "--write-baseline", "a.f90", "missing.f90"], "is not written");
+    fails(&["check", "--baseline", "new.txt", "--write-baseline", "a.f90", "missing.f90"], "was not written");
     assert!(!folder.path("new.txt").exists());
 }
 
@@ -193,9 +193,9 @@ end subroutine
 fn a_revision_that_can_t_be_read_fails_the_run() {
     let folder = repository(|_| {});
     let ran = folder.run(&["check", "--since", "v9", "src"]);
-    assert!(ran.status == 2 && ran.notes.contains("no revision of the repository"), "{}", ran.notes);
+    assert!(ran.status == 2 && ran.notes.contains("not a revision of the repository"), "{}", ran.notes);
     let ran = Folder::with(&[("a.f90", KERNEL)]).run(&["check", "--since", "v1", "a.f90"]);
-    assert!(ran.status == 2 && ran.notes.contains("in no git repository"), "{}", ran.notes);
+    assert!(ran.status == 2 && ran.notes.contains("not in a git repository"), "{}", ran.notes);
 }
 
 #[test]
@@ -215,7 +215,7 @@ fn rules_are_selected_by_code_name_and_beginning() {
     let ran = folder.run(&["check", "--select", "S0100", "a.f90"]);
     assert!(ran.status == 2 && ran.notes.contains("did you mean 'S010'?"), "{}", ran.notes);
     let ran = folder.run(&["check", "--ignore", "X", "a.f90"]);
-    assert!(ran.status == 2 && ran.notes.contains("there is no rule 'X'"), "{}", ran.notes);
+    assert!(ran.status == 2 && ran.notes.contains("unknown rule 'X'"), "{}", ran.notes);
 }
 
 #[test]
@@ -234,7 +234,7 @@ fn a_file_stands_for_standard_output() {
     assert_eq!((ran.status, ran.output.as_str()), (1, ""));
     assert_eq!(folder.text("out.json"), plain.output);
     let ran = folder.run(&["check", "--output-file", "none/out.json", "a.f90"]);
-    assert!(ran.status == 2 && ran.notes.contains("can't be written"), "{}", ran.notes);
+    assert!(ran.status == 2 && ran.notes.contains("cannot write"), "{}", ran.notes);
     // A run that can't begin leaves what was there.
     folder.run(&["check", "--output-file", "out.json", "--exclude", "[", "a.f90"]);
     assert_eq!(folder.text("out.json"), plain.output);
@@ -253,7 +253,7 @@ fn the_files_of_a_run_are_shown_without_reading_them() {
     assert_eq!((ran.status, ran.output.as_str()), (0, "src/a.f90\n"));
     assert_eq!(
         ran.notes,
-        "note: 'src/.hidden' is skipped: hidden\nnote: 'src/build' is skipped: a directory of builds\n\
+        "note: 'src/.hidden' is skipped: hidden\nnote: 'src/build' is skipped: a build directory\n\
          note: 'src/old.f90' is skipped: excluded\n"
     );
     assert_eq!(folder.text("src/a.f90"), wrong());

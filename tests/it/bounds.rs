@@ -65,7 +65,7 @@ fn outside_text_is_in_no_output() {
         let ran = folder.run(&["check", "--require", "all", "pkg", "--format", format]);
         let text = printed(&ran);
         assert!(!text.contains("hunter2"), "{format}: {text}");
-        assert!(format == "full" || text.contains("lies outside"), "{format}: {text}");
+        assert!(format == "full" || text.contains("outside the input paths"), "{format}: {text}");
     }
     for file in ["relative.f90", "directive.F90", "through_link.f90", "absolute.f90", "by_configuration.f90"] {
         let path = format!("pkg/{file}");
@@ -74,7 +74,11 @@ fn outside_text_is_in_no_output() {
             assert!(!printed(&ran).contains("hunter2"), "{phase} {file}: {}", printed(&ran));
         }
         let ran = folder.run(&["check", &path]);
-        assert!(printed(&ran).contains("F003") && printed(&ran).contains("lies outside"), "{file}: {}", printed(&ran));
+        assert!(
+            printed(&ran).contains("F003") && printed(&ran).contains("outside the input paths"),
+            "{file}: {}",
+            printed(&ran)
+        );
     }
 }
 
@@ -90,7 +94,7 @@ fn the_project_and_what_was_named_are_read() {
     assert!(sees(&["-I", ".", "pkg/relative.f90"], "secret.inc:1:1"));
     assert!(sees(&["-I", ".", "pkg/absolute.f90"], "secret.inc:1:1"));
     assert!(sees(&["--config", "pkg/camfort.toml", "pkg/by_configuration.f90"], "secret.inc:1:1"));
-    assert!(sees(&["pkg/relative.f90", "other"], "lies outside"));
+    assert!(sees(&["pkg/relative.f90", "other"], "outside the input paths"));
     assert!(sees(&["pkg/relative.f90", "secret.f90"], "secret.inc:1:1"));
     assert!(sees(&["pkg/linked.f90"], "pkg/linked.f90:2:1"), "it was named itself");
     std::fs::remove_file(folder.path("pkg/camfort.toml")).unwrap();
@@ -109,7 +113,7 @@ fn links_of_the_system_are_followed() {
     let of = |directory: &str| printed(&folder.run(&["check", "--format", "concise", "-I", directory, "pkg/mpi.f90"]));
     assert!(of("system").contains("mpif.h:1:1"), "{}", of("system"));
     // A directory of the package itself may have come with it.
-    assert!(of("pkg/src").contains("lies outside"), "{}", of("pkg/src"));
+    assert!(of("pkg/src").contains("outside the input paths"), "{}", of("pkg/src"));
 }
 
 #[test]

@@ -390,7 +390,7 @@ fn inference_says_why_it_leaves_a_file_as_it_is() {
     let ran = folder.run(&["infer", "a.f90"]);
     assert_eq!((ran.status, ran.output.as_str(), folder.text("a.f90")), (0, "", two));
     assert!(
-        ran.notes.contains("note: 'a.f90' is left as it is: its specifications have errors (S010)"),
+        ran.notes.contains("note: 'a.f90' was not modified: its specifications have errors (S010)"),
         "{}",
         ran.notes
     );
@@ -440,8 +440,8 @@ c= stencil readOnce, pointed(dim=1)*pointed(dim=2) :: a
         "{output}"
     );
     // A reference over several lines.
-    assert!(output.contains("is made 'b(i,j)', or 'a(i,j)' is made 'a(i+1,j)'"), "{output}");
-    assert!(output.contains("if 'A(I-1,J)' is made 'A(I,J)'"), "{output}");
+    assert!(output.contains("is changed to 'b(i,j)', or 'a(i,j)' is changed to 'a(i+1,j)'"), "{output}");
+    assert!(output.contains("if 'A(I-1,J)' is changed to 'A(I,J)'"), "{output}");
 }
 
 #[test]
@@ -461,7 +461,7 @@ fn hints_stay_within_bounds() {
         let text = KERNEL.replace("a(n)", "a(n), c(n)").replace("    b(i) = a(i) + a(i-1)\n", &body);
         let output = Folder::with(&[("a.f90", &text)]).run(&["check", "--format", "concise", "a.f90"]).output;
         assert!(output.contains("S010"), "{output}");
-        output.contains("'a(i+1)' in line 7 is made 'c(i+1)'")
+        output.contains("'a(i+1)' in line 7 is changed to 'c(i+1)'")
     };
     assert!(renamed(10) && !renamed(300));
 }
@@ -471,7 +471,7 @@ fn subscripts_among_which_are_sections_are_changed_back() {
     let text = "subroutine s(v, n)\n  integer :: n\n  real :: v(n+1,n+1)\n  \
                 != stencil readOnce, pointed(dim=2) :: v\n  v(n+1,:) = v(:,n)\nend subroutine\n";
     let output = Folder::with(&[("a.f90", text)]).run(&["check", "a.f90"]).output;
-    assert!(output.contains("The code conforms if 'v(:,n)' is made 'v(n,:)'"), "{output}");
+    assert!(output.contains("The code matches the specification if 'v(:,n)' is changed to 'v(n,:)'"), "{output}");
 }
 
 /// Of what clears one statement that is told which clears the others too: here the left side could be moved as well.
@@ -483,7 +483,11 @@ fn a_change_that_clears_the_most_statements_is_told() {
                 != stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a, c\n    y(i) = r + c(i+1)\n  \
                 end do\nend subroutine\n";
     let output = Folder::with(&[("a.f90", text)]).run(&["check", "a.f90"]).output;
-    assert_eq!(output.matches("conforms if 'a(i+2)' in line 5 is made 'a(i+1)'\n").count(), 2, "{output}");
+    assert_eq!(
+        output.matches("matches the specification if 'a(i+2)' in line 5 is changed to 'a(i+1)'\n").count(),
+        2,
+        "{output}"
+    );
 }
 
 #[test]

@@ -104,7 +104,7 @@ fn a_diff_is_all_that_standard_output_holds() {
        end do
      end subroutine
     ");
-    assert!(ran.notes.contains("F001") && ran.notes.contains("Told once"), "{}", ran.notes);
+    assert!(ran.notes.contains("F001") && ran.notes.contains("Shown once"), "{}", ran.notes);
     assert_eq!(folder.text("src/a.f90"), KERNEL);
 }
 
@@ -456,7 +456,7 @@ fn statistics_tell_the_share_of_computations_of_which_all_is_said() {
     let folder = Folder::with(&[("a.f90", &text)]);
     let ran = folder.run(&["infer", "--report", "--statistics", "a.f90"]);
     insta::assert_snapshot!(ran.notes, @r"
-    1 array computation with a specification for every array that has a shape to state:
+    1 array computation with a specification for every array that has a stencil shape:
         33.3 % of all 3
         50.0 % of the 2 without an indirect or non-linear index
     2 arrays without a specification:
@@ -474,7 +474,7 @@ fn the_report_says_that_a_border_is_left_out() {
     a.f90:5:5  step
        5 | b(i) = a(i) + a(min(i+1, n))
          = stencil readOnce, forward(depth=1, dim=1) :: a
-         = away from the border: the other value of 'min(i+1, n)' is left out for 'a'
+         = interior only: the boundary value of 'min(i+1, n)' is ignored for 'a'
     ");
 }
 
@@ -544,13 +544,13 @@ fn only_regular_files_are_read() {
     assert_eq!(ran.output.matches("F003").count(), 2, "{}", ran.output);
     for path in ["/dev/zero", "c.f90"] {
         let ran = folder.run(&["check", "--format", "concise", path]);
-        assert!(ran.status == 2 && ran.output.contains("it is no regular file"), "{}{}", ran.output, ran.notes);
+        assert!(ran.status == 2 && ran.output.contains("not a regular file"), "{}{}", ran.output, ran.notes);
     }
     // In a directory it is passed over as it always was.
     assert_eq!(folder.run(&["infer", "--report", "--list", "."]).status, 0);
     for arguments in [&["survey", "merge", "/dev/zero"][..], &["survey", "--partial", "pipe", "a.F90"]] {
         let ran = folder.run(arguments);
-        assert!(ran.status == 2 && ran.notes.contains("it is no regular file"), "{arguments:?}: {}", ran.notes);
+        assert!(ran.status == 2 && ran.notes.contains("not a regular file"), "{arguments:?}: {}", ran.notes);
     }
 }
 

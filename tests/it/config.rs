@@ -99,7 +99,7 @@ fn the_manifest_of_a_package_may_hold_the_configuration() {
     assert_eq!(complaint, "error: 'x/fpm.toml' has no table [extra.camfort]\n");
     fs::write(folder.path("camfort.toml"), "").unwrap();
     let complaint = complaint_in(&folder, &["src"]);
-    assert!(complaint.contains("keep one of them"), "{complaint}");
+    assert!(complaint.contains("remove one of them"), "{complaint}");
     fs::remove_file(folder.path("camfort.toml")).unwrap();
     fs::write(folder.path("fpm.toml"), manifest.replace("marker", "markre")).unwrap();
     assert_eq!(complaint_in(&folder, &["src"]), "error: fpm.toml:3:1: unknown key 'markre'; did you mean 'marker'?\n");
@@ -114,37 +114,40 @@ fn what_is_wrong_with_a_file_is_said_with_its_place() {
     };
     let cases: [(&str, &str); 17] = [
         ("# mine\nfrom = \"free\"\n", "2:1: unknown key 'from'; did you mean 'form'?"),
-        ("colour = true\n", "1:1: unknown key 'colour'; there are form, fixed-line-length, files, include-paths, "),
+        (
+            "colour = true\n",
+            "1:1: unknown key 'colour'; expected one of form, fixed-line-length, files, include-paths, ",
+        ),
         ("form = \"fre\"\n", "1:8: unknown value 'fre'; did you mean 'free'?"),
         ("form = 3\n", "1:8: invalid type: integer '3', expected \"auto\" or \"fixed\" or \"free\""),
         ("fixed-line-length = 5\n", "1:21: '5' is not a number of columns above 6, none, or auto"),
-        ("[rules]\nS010 = \"error\"\nS01O = \"error\"\n", "3:1: there is no rule 'S01O'; did you mean 'S010'?"),
-        ("[rules]\nregion-difers = \"off\"\n", "2:1: there is no rule 'region-difers'; did you mean 'region-differs'?"),
-        ("[rules]\nnothing-like-it = \"off\"\n", "2:1: there is no rule 'nothing-like-it'; `camfort-rs explain` lists"),
-        ("[rules]\nS010 = \"off\"\nregion-differs = \"off\"\n", "3:1: rule S010 (region-differs) is here twice"),
+        ("[rules]\nS010 = \"error\"\nS01O = \"error\"\n", "3:1: unknown rule 'S01O'; did you mean 'S010'?"),
+        ("[rules]\nregion-difers = \"off\"\n", "2:1: unknown rule 'region-difers'; did you mean 'region-differs'?"),
+        ("[rules]\nnothing-like-it = \"off\"\n", "2:1: unknown rule 'nothing-like-it'; `camfort-rs explain` lists"),
+        ("[rules]\nS010 = \"off\"\nregion-differs = \"off\"\n", "3:1: rule S010 (region-differs) is configured twice"),
         ("[[files]]\nglob = \"*.f\"\nfrom = \"free\"\n", "3:1: unknown key 'from'; did you mean 'form'?"),
         ("[[files]]\nglob = \"[\"\nform = \"free\"\n", "2:8: error parsing glob '['"),
         (
             "[[files]]\nglob = \"*.f\"\n",
-            "2:8: this says nothing of the files: form, fixed-line-length, types, define, rules or preprocess",
+            "2:8: this table sets nothing: add form, fixed-line-length, types, define, rules or preprocess",
         ),
         ("exclude = [\"a\", \"{\"]\n", "1:17: error parsing glob '{'"),
         ("form = \n", "1:8: "),
         (
             "exclude = \"foo\"\n",
-            "1:11: invalid type: string \"foo\", expected a list of texts, such as [\"one\", \"two\"]",
+            "1:11: invalid type: string \"foo\", expected a list of strings, such as [\"one\", \"two\"]",
         ),
-        ("defines = 3\n", "1:11: invalid type: integer '3', expected a list of texts"),
-        ("include-paths = { a = 1 }\n", "1:17: invalid type: map, expected a list of texts"),
+        ("defines = 3\n", "1:11: invalid type: integer '3', expected a list of strings"),
+        ("include-paths = { a = 1 }\n", "1:17: invalid type: map, expected a list of strings"),
     ];
     for (text, expected) in cases {
         let said = complaint(text.as_bytes());
         assert!(said.starts_with(&format!("error: camfort.toml:{expected}")), "{text}\n{said}");
         assert_eq!(said.lines().count(), 1, "{said}");
     }
-    assert_eq!(complaint(b"# \xff\n"), "error: camfort.toml:1:3: this is not UTF-8\n");
+    assert_eq!(complaint(b"# \xff\n"), "error: camfort.toml:1:3: the file is not valid UTF-8\n");
     let missing = complaint_in(&folder, &["a.f90", "--config", "none.toml"]);
-    assert_eq!(missing, "error: 'none.toml' can't be read: No such file or directory\n");
+    assert_eq!(missing, "error: cannot read 'none.toml': No such file or directory\n");
 }
 
 #[test]
@@ -236,7 +239,7 @@ fn the_command_line_wins() {
 fn a_directory_by_the_name_of_a_configuration_is_an_error() {
     let folder = Folder::with(&[("a.f90", KERNEL), ("camfort.toml/inside", "")]);
     let ran = folder.run(&["check", "a.f90"]);
-    assert_eq!((ran.status, ran.notes.as_str()), (2, "error: 'camfort.toml' can't be read: it is no regular file\n"));
+    assert_eq!((ran.status, ran.notes.as_str()), (2, "error: cannot read 'camfort.toml': not a regular file\n"));
 }
 
 #[test]
@@ -266,18 +269,16 @@ fn too_many_globs_are_told_with_their_key() {
     let globs: Vec<String> = (0..1000).map(|number| format!("\"{number}{}\"", "*x".repeat(100))).collect();
     let folder = Folder::with(&[("a.f90", KERNEL), ("camfort.toml", &format!("exclude = [{}]\n", globs.join(",")))]);
     let said = complaint_in(&folder, &["a.f90"]);
-    assert!(said.starts_with("error: exclude: these are too many globs"), "{said}");
+    assert!(said.starts_with("error: exclude: too many globs"), "{said}");
 }
 
 #[cfg(unix)]
 #[test]
 fn a_configuration_that_is_a_device_or_gone_is_an_error() {
-    for (target, expected) in
-        [("/dev/null", "can't be read: it is no regular file"), ("gone", "can't be read: No such file or directory")]
-    {
+    for (target, expected) in [("/dev/null", "not a regular file"), ("gone", "No such file or directory")] {
         let folder = Folder::with(&[("a.f90", KERNEL)]);
         std::os::unix::fs::symlink(target, folder.path("camfort.toml")).unwrap();
-        assert_eq!(complaint_in(&folder, &["a.f90"]), format!("error: 'camfort.toml' {expected}\n"));
+        assert_eq!(complaint_in(&folder, &["a.f90"]), format!("error: cannot read 'camfort.toml': {expected}\n"));
     }
 }
 

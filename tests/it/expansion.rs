@@ -46,11 +46,11 @@ fn the_commands_of_a_configuration_that_was_found_are_not_run() {
         let folder = folder();
         let path = if command[0] == "debug" { "src/a.fypp" } else { "src" };
         let ran = folder.run(&[command, &[path]].concat());
-        assert!(ran.notes.contains("camfort.toml:3: 'awk -f ../expand.awk' is not run"), "{command:?}: {}", ran.notes);
+        assert!(ran.notes.contains("camfort.toml:3: 'awk -f ../expand.awk' was not run"), "{command:?}: {}", ran.notes);
         assert!(!folder.path("src/was_run").exists(), "{command:?}");
         for allowing in [&["--allow-commands"][..], &["--config", "camfort.toml"]] {
             let ran = folder.run(&[command, &[path], allowing].concat());
-            assert!(!ran.notes.contains("is not run"), "{command:?}: {}", ran.notes);
+            assert!(!ran.notes.contains("was not run"), "{command:?}: {}", ran.notes);
             assert!(folder.path("src/was_run").exists(), "{command:?}");
             std::fs::remove_file(folder.path("src/was_run")).unwrap();
         }

@@ -39,7 +39,7 @@ fn location(path: &Path, line: u32, columns: (u32, u32)) -> Location {
 
 /// A finding with all that one can have.
 fn full_finding(path: &Path) -> Finding {
-    let message = "The specification of 'a' and the code differ";
+    let message = "The reads of 'a' do not match its specification";
     let mut finding = Finding::new(&REGION_DIFFERS, location(path, 6, (5, 46)), message);
     finding.marks = vec![
         Mark {
@@ -50,7 +50,7 @@ fn full_finding(path: &Path) -> Finding {
         Mark { location: location(path, 5, (8, 70)), label: "allows offsets (-1..1, 0)".into(), is_primary: false },
     ];
     finding.notes = vec![
-        Note::Remark("Never read though specified: offset (1, 0), that is 'a(i+1, j)'".into()),
+        Note::Remark("Specified but never read: offset (1, 0), that is 'a(i+1, j)'".into()),
         Note::Inferred("stencil readOnce, pointed(dim=1)*forward(depth=1, dim=2) :: a".into()),
     ];
     let witness = r#"{"offset":[0,1],"isRead":true,"reference":"a(i, j+1)"}"#.to_owned();
@@ -172,13 +172,13 @@ fn people_are_told_once_of_what_is_missing_elsewhere() {
     assert_eq!(count(&full, "[F004]"), 1, "{full}");
     assert_eq!(count(&full, "[F003]"), 1, "{full}");
     let end = "\
-Told once, but found in more places (--format concise tells each):
+Shown once, but found in more places (--format concise lists them all):
        3  Module 'lost' is in none of the files
 ";
     assert!(full.contains("--> one.f90:1:1") && full.ends_with(end), "{full}");
     // Those that are not selected are neither told nor counted.
     let errors = document(Format::Full, Severity::Error, &elsewhere());
-    assert_eq!((count(&errors, "F004"), count(&errors, "Told once")), (0, 0), "{errors}");
+    assert_eq!((count(&errors, "F004"), count(&errors, "Shown once")), (0, 0), "{errors}");
     for format in [Format::Concise, Format::Github, Format::Sarif] {
         let text = document(format, Severity::Note, &elsewhere());
         assert_eq!(count(&text, "Module 'lost'"), 3, "{text}");
@@ -365,7 +365,7 @@ fn sarif_knows_every_rule_and_refers_to_it() {
     for result in run["results"].as_array().unwrap() {
         let rule = &rules[result["ruleIndex"].as_u64().unwrap() as usize];
         assert_eq!(rule["id"], result["ruleId"]);
-        assert!(rule["help"]["text"].as_str().unwrap().contains("This breaks it"));
+        assert!(rule["help"]["text"].as_str().unwrap().contains("**Why it matters.**"));
     }
 }
 
@@ -375,7 +375,7 @@ fn services_get_what_a_person_sees_and_json_gets_everything() {
         let text = document(format, Severity::Error, &ordinary()).replace("&#x27;", "'");
         let has_note = text.contains("Module 'lost'");
         assert_eq!(has_note, matches!(format, Format::Json | Format::Jsonl), "{format:?}:\n{text}");
-        assert!(text.contains("The specification of 'a' and the code differ") || format == Format::Junit, "{text}");
+        assert!(text.contains("The reads of 'a' do not match its specification") || format == Format::Junit, "{text}");
     }
 }
 

@@ -48,7 +48,7 @@ fn a_revision_a_directory_and_a_lock_file_give_the_same() {
         by_revision.notes
     );
     assert!(by_revision.output.contains("src/heat.f90:4:3: G002"), "{}", by_revision.output);
-    assert!(by_revision.notes.contains("1 file is unchanged and not concerned"), "{}", by_revision.notes);
+    assert!(by_revision.notes.contains("1 file is unchanged and unaffected"), "{}", by_revision.notes);
     // The use is concerned by a change of another file, from below too.
     let from_below = folder.run_in("src", &["guard", "--base", "v1", "--format", "concise"]);
     assert!(from_below.output.contains("heat.f90:4:3: G002"), "{}", from_below.output);
@@ -91,9 +91,9 @@ fn what_can_t_be_compared_is_said() {
         let ran = folder.run(arguments);
         assert!(ran.status == 2 && ran.notes.contains(words), "{arguments:?}: {} {}", ran.status, ran.notes);
     };
-    fails(&["guard", "--base", "v9", "."], "no revision of the repository");
+    fails(&["guard", "--base", "v9", "."], "not a revision of the repository");
     fails(&["guard", "."], "--base");
-    fails(&["guard", "--base", "src/heat.f90", "."], "no lock file");
+    fails(&["guard", "--base", "src/heat.f90", "."], "not a camfort-rs lock file");
     fails(&["guard", "--save", "x.lock", "nowhere"], "not written");
     assert!(!folder.path("x.lock").exists());
     fs::create_dir(folder.path("empty")).expect("writable");
@@ -121,7 +121,7 @@ fn files_that_came_and_went_are_compared() {
     fs::remove_file(folder.path("src/warmth.f90")).expect("it is there");
     let ran = folder.run(&["guard", "--base", "v1", "--format", "concise", "."]);
     assert_eq!(ran.status, 0, "{}", ran.output);
-    assert!(ran.output.contains("2 are gone"), "{}", ran.output);
+    assert!(ran.output.contains("2 were removed"), "{}", ran.output);
 }
 
 #[test]
@@ -205,7 +205,7 @@ fn a_comment_allows_what_guard_finds_and_each_command_judges_its_own_rules() {
     };
     let guard = || folder.run(&["guard", "--base", "v1", "--format", "concise", "."]);
     let check = || folder.run(&["check", "--format", "concise", "."]);
-    for word in ["G002", "use-still-old"] {
+    for word in ["G002", "stale-array-use", "use-still-old"] {
         with("", &format!("  ! camfort: allow({word})\n"));
         let (guarded, checked) = (guard(), check());
         assert_eq!((guarded.status, codes(&guarded)), (0, vec![]), "{}", guarded.output);
@@ -215,7 +215,15 @@ fn a_comment_allows_what_guard_finds_and_each_command_judges_its_own_rules() {
     with("  ! camfort: allow(G003, S010)\n", "");
     let (guarded, checked) = (guard(), check());
     assert_eq!(codes(&guarded), ["G002", "F007"], "{}", guarded.output);
-    assert!(guarded.output.contains("Nothing here breaks rule G003"), "{}", guarded.output);
+    assert!(
+        guarded.output.contains("This comment suppresses nothing: rule G003 reports no finding here"),
+        "{}",
+        guarded.output
+    );
     assert_eq!(codes(&checked), ["F007"], "{}", checked.output);
-    assert!(checked.output.contains("Nothing here breaks rule S010"), "{}", checked.output);
+    assert!(
+        checked.output.contains("This comment suppresses nothing: rule S010 reports no finding here"),
+        "{}",
+        checked.output
+    );
 }

@@ -291,7 +291,7 @@ fn a_region_variable_of_which_nothing_is_left_is_told() {
     let now = program("t(nx)", region, named, "b(i,j) = t(i)");
     let refactoring = Refactoring::of(&[("a.f90", &before, &now)]);
     let told = refactoring.told(&[]);
-    assert!(told.iter().any(|line| line.contains("nothing is left of region variable 'r'")), "{told:?}");
+    assert!(told.iter().any(|line| line.contains("'r' describes only the dimension that was removed")), "{told:?}");
     assert_eq!(
         lines_changed(&refactoring.guard(&["--fix"]).output),
         "-!= stencil readOnce, r*pointed(dim=1) :: t\n+!= stencil readOnce, pointed(dim=1) :: t\n"
@@ -306,7 +306,7 @@ fn a_specification_that_has_nothing_left_to_say_is_told_and_not_edited() {
     let now = program("t(nx)", "", comments, "b(i,j) = t(1)");
     let refactoring = Refactoring::of(&[("a.f90", &before, &now)]);
     assert_eq!(refactoring.told(&["--fix"]).len(), 1);
-    assert!(refactoring.guard(&["--format", "full"]).output.contains("no specification can say what is read now"));
+    assert!(refactoring.guard(&["--format", "full"]).output.contains("no specification can describe the new reads"));
     assert_eq!(refactoring.0.text("now/a.f90"), now);
 }
 

@@ -114,7 +114,7 @@ subroutine one
 end subroutine
 ";
     let output = versions(&[("a.f90", text)]).run(&["guard", "--base", "before", "now", "--format", "concise"]).output;
-    for words in ["'one::flux' was", "'FLUX(1,2)' would be", "'flux(2,3)' would be"] {
+    for words in ["'one::flux' changed", "'FLUX(1,2)' was not updated", "'flux(2,3)' was not updated"] {
         assert!(output.contains(words), "{output}");
     }
 }
@@ -123,5 +123,5 @@ end subroutine
 fn the_name_of_a_macro_is_no_spelling_of_the_name_that_it_gives() {
     let text = "#define THE_Q q\nsubroutine one\n  real :: q({4,5|5,4})\n  THE_Q(2,3) = 0\nend subroutine\n";
     let output = versions(&[("a.F90", text)]).run(&["guard", "--base", "before", "now", "--format", "concise"]).output;
-    assert!(output.contains("'q(2,3)' would be"), "{output}");
+    assert!(output.contains("'q(2,3)' was not updated"), "{output}");
 }

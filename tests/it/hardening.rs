@@ -292,6 +292,6 @@ fn a_baseline_is_a_regular_file() {
     for baseline in ["pipe", "/dev/zero"] {
         let ran = after(&folder, "mkfifo pipe", &format!("check --baseline {baseline} a.f90")).output().unwrap();
         assert_eq!(ran.status.code(), Some(2));
-        assert!(String::from_utf8_lossy(&ran.stderr).contains("no regular file"), "{baseline}");
+        assert!(String::from_utf8_lossy(&ran.stderr).contains("not a regular file"), "{baseline}");
     }
 }

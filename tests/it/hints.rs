@@ -19,7 +19,7 @@ fn checked(body: &str, right: &str, wrong: &str) -> String {
 #[track_caller]
 fn is_undone(body: &str, right: &str, wrong: &str) {
     let output = checked(body, right, wrong);
-    assert!(output.contains(&format!("conforms if '{wrong}' is made '{right}'\n")), "{output}");
+    assert!(output.contains(&format!("matches the specification if '{wrong}' is changed to '{right}'\n")), "{output}");
 }
 
 #[test]
@@ -63,9 +63,16 @@ fn the_left_side_is_trusted_if_it_is_subscripted_as_elsewhere() {
 #[test]
 fn of_equally_good_changes_that_comes_first_which_leaves_less() {
     let left = checked("y(i) = x(i)", "y(i)", "y(i+1)");
-    assert!(left.contains("conforms if 'y(i+1)' is made 'y(i)', or 'x(i)' is made 'x(i+1)'\n"), "{left}");
+    assert!(
+        left.contains("matches the specification if 'y(i+1)' is changed to 'y(i)', or 'x(i)' is changed to 'x(i+1)'\n"),
+        "{left}"
+    );
     let right = checked("y(i) = x(i)", "x(i)", "x(i+1)");
-    assert!(right.contains("conforms if 'x(i+1)' is made 'x(i)', or 'y(i)' is made 'y(i+1)'\n"), "{right}");
+    assert!(
+        right
+            .contains("matches the specification if 'x(i+1)' is changed to 'x(i)', or 'y(i)' is changed to 'y(i+1)'\n"),
+        "{right}"
+    );
 }
 
 #[test]
@@ -88,7 +95,7 @@ fn nothing_is_hinted_after_which_the_code_would_not_conform() {
         ("b(:,j) = w(1:,j) + a(:,j)", "w(1:,j)", "w(j,:)"),
     ] {
         let output = checked(body, right, wrong);
-        assert!(output.contains("error") && !output.contains("conforms if"), "{output}");
+        assert!(output.contains("error") && !output.contains("matches the specification if"), "{output}");
     }
 }
 
@@ -117,11 +124,16 @@ fn what_another_statement_confirms_is_not_changed() {
 #[test]
 fn one_finding_does_not_blame_the_left_side_alone() {
     let output = checked("m = i-1\ny(i) = x(i) - x(m)", "i-1", "i+1");
-    assert!(output.contains("conforms if 'i+1' in line 7 is made 'i-1'\n"), "{output}");
+    assert!(output.contains("matches the specification if 'i+1' in line 7 is changed to 'i-1'\n"), "{output}");
     let output = checked("y(i) = x(i) - x(max(i-1,1))", "max(i-1,1)", "min(i+1,n)");
-    assert!(output.contains("S010") && !output.contains("conforms if"), "{output}");
+    assert!(output.contains("S010") && !output.contains("matches the specification if"), "{output}");
     let output = checked("y(i+1) = x(i+1) - x(i)", "x(i)", "x(i+2)");
-    assert!(output.contains("conforms if 'x(i+2)' is made 'x(i)', or 'y(i+1)' is made 'y(i+2)'\n"), "{output}");
+    assert!(
+        output.contains(
+            "matches the specification if 'x(i+2)' is changed to 'x(i)', or 'y(i+1)' is changed to 'y(i+2)'\n"
+        ),
+        "{output}"
+    );
 }
 
 #[test]
@@ -132,7 +144,7 @@ fn nor_where_a_read_is_of_a_form_that_no_change_is_tried_in() {
         ("t = x(i+1)\ny(i) = t\nz(i) = t", "forward(depth=1, dim=1, nonpointed) :: x\ny", "pointed(dim=1) :: x\ny"),
     ] {
         let output = checked(body, right, wrong);
-        assert!(output.contains("S010") && !output.contains("conforms if"), "{output}");
+        assert!(output.contains("S010") && !output.contains("matches the specification if"), "{output}");
     }
 }
 
@@ -150,7 +162,7 @@ fn a_repair_that_breaks_another_statement_is_not_made_and_others_are() {
 #[test]
 fn a_section_in_a_constructor_is_not_taken_for_the_whole_operand() {
     let output = checked("y(1:n-1) = [x(2:n-1), 0.0] + x(1:n-1)", "x(2:n-1)", "x(3:n)");
-    assert!(output.contains("is made 'x(2:n-1)'"), "{output}");
+    assert!(output.contains("is changed to 'x(2:n-1)'"), "{output}");
 }
 
 #[test]
@@ -167,7 +179,7 @@ fn the_code_is_not_repaired_where_repeated_reads_leave_a_choice() {
         );
         let folder = Folder::with(&[("a.f90", &text)]);
         let ran = folder.run(&["check", "--fix", "--fix-code", "a.f90"]);
-        assert!(ran.status == 1 && ran.output.contains("conforms if"), "{}", ran.output);
+        assert!(ran.status == 1 && ran.output.contains("matches the specification if"), "{}", ran.output);
         assert_eq!(folder.text("a.f90"), text);
     }
 }

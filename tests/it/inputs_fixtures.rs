@@ -54,7 +54,7 @@ fn data_that_no_program_reads_is_an_error() {
     let ran = command(&["inputs", &check], &[program.display().to_string()]);
     assert_eq!(ran.status.code(), Some(2));
     let notes = String::from_utf8_lossy(&ran.stderr);
-    assert!(notes.contains("nothing was checked") && !notes.contains("nothing found"), "{notes}");
+    assert!(notes.contains("nothing was checked") && !notes.contains("no problems found"), "{notes}");
 }
 
 /// Initial values, DATA, constant arrays, COMMON and short integers: gfortran says of each of these data what is here.
@@ -200,7 +200,7 @@ fn of_two_procedures_of_one_name_none_is_taken() {
     assert!(followed.contains("b.f90:3") && followed.contains("needs n >= 1"), "{followed}");
     file("d.f90", reads);
     let lost = plan(&["a.f90", "b.f90", "c.f90", "d.f90"]);
-    assert!(lost.contains("what is read is not known"), "{lost}");
+    assert!(lost.contains("the input is unknown"), "{lost}");
 }
 
 /// What is not as a line `NAME=TEXT ; … -> CODE NAME:LINE:COLUMN …` says.

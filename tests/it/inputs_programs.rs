@@ -13,7 +13,7 @@ fn checked(source: &str, data: &str, arguments: &[&str]) -> String {
 fn groups_and_defaults_come_from_other_files() {
     let model = root().join("tests/fixtures/inputs/model").display().to_string();
     for (data, expected) in [
-        ("&run halo = 5 /\n", "nothing found in the data"),
+        ("&run halo = 5 /\n", "no problems found in the data"),
         ("&run halo = 6 /\n", "run.nml:1:13: I002 error"),
         ("&run hallo = 1 /\n", "run.nml:1:6: I005 error"),
     ] {

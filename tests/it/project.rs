@@ -79,7 +79,7 @@ fn a_run_may_be_isolated() {
     assert_ne!(inferred(&folder, &["--isolated", "step.f90"]), inferred(&folder, &["step.f90"]));
     // What is excluded is passed over, and what is given comes first.
     let excluded = folder.run(&["infer", "--report", "--exclude", "sizes.f90", "step.f90", "grid.f90"]);
-    assert!(excluded.output.contains("Module 'sizes' is in none"), "{}", excluded.output);
+    assert!(excluded.output.contains("Module 'sizes' was not found"), "{}", excluded.output);
     let without_project = Folder::with(&[("grid.f90", GRID), ("step.f90", STEP)]);
     assert!(without_project.run(&["infer", "--report", "step.f90"]).output.contains("F004"));
 }

@@ -74,7 +74,7 @@ fn includes_that_double() {
     }
     write("f40.inc".to_owned(), "x = 1\n".repeat(20_000));
     write("main.f90".to_owned(), "include 'f0.inc'\nend\n".to_owned());
-    assert!(run(&folder.path().join("main.f90")).contains("more than 8 MB of text are included"));
+    assert!(run(&folder.path().join("main.f90")).contains("8 MB of included text"));
 }
 
 #[cfg(unix)]

@@ -41,7 +41,7 @@ fn shapes_names_what_does_not_fit() {
     for (statement, told) in [
         ("print *, 0.5*b*c", "'b' and 'c' have different extents"),
         ("print *, min(x, b, x, c)", "'b' and 'c' have different extents"),
-        ("print *, cshift(a, [1, 2], dim=1)", "Dimension 2 of 'a' has the extent 3"),
+        ("print *, cshift(a, [1, 2], dim=1)", "Dimension 2 of 'a' has extent 3"),
         ("d(3*(n/2) + 1) = 0", "subscript 1 is 3*(n/2)+1"),
         ("w(1, 1) = 0\nx = c(n) - c(n - 3)", ""),
     ] {

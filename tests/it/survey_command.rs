@@ -167,13 +167,13 @@ fn a_file_in_two_partial_results_is_said_and_counted_once() {
     folder.run(&["survey", "--partial", "b", "one"]);
     let merged = folder.run(&["survey", "merge", "a", "b"]);
     assert_eq!(merged.output, single);
-    assert_eq!(merged.notes, "note: 2 files met again in another partial result, counted once\n");
+    assert_eq!(merged.notes, "note: 2 files found in several partial results, counted once\n");
     // Another text under the same name is another matter.
     fs::write(folder.path("one/kernel.f90"), SUM).unwrap();
     folder.run(&["survey", "--partial", "c", "one"]);
     let merged = folder.run(&["survey", "merge", "a", "c"]);
     assert_eq!((merged.status, merged.output.as_str()), (2, ""));
-    assert!(merged.notes.contains("the texts of 'kernel.f90' in package 'one' differ"), "{}", merged.notes);
+    assert!(merged.notes.contains("'kernel.f90' in package 'one' differs"), "{}", merged.notes);
 }
 
 #[test]
@@ -190,8 +190,8 @@ fn an_interrupted_run_goes_on() {
         let done = noted[..length].lines().count().saturating_sub(2);
         let note = match done {
             0 => String::new(),
-            1 => "1 file had been done before\n".to_owned(),
-            _ => format!("{done} files had been done before\n"),
+            1 => "1 file already done\n".to_owned(),
+            _ => format!("{done} files already done\n"),
         };
         assert_eq!(again.notes, note, "cut at {length}");
         let mut lines: Vec<String> = folder.text("cut").lines().map(str::to_owned).collect();
@@ -211,7 +211,7 @@ fn what_is_no_partial_result_is_left_alone() {
         let before = folder.text(file);
         let ran = folder.run(&["survey", "--partial", file, "one"]);
         assert_eq!((ran.status, ran.output.as_str()), (2, ""), "{file}");
-        assert!(ran.notes.contains("it is no partial result of `camfort-rs survey`"), "{}", ran.notes);
+        assert!(ran.notes.contains("not a partial results file of `camfort-rs survey`"), "{}", ran.notes);
         assert_eq!(folder.text(file), before);
         assert_eq!(folder.run(&["survey", "merge", file]).status, 2);
     }
@@ -221,7 +221,7 @@ fn what_is_no_partial_result_is_left_alone() {
     lines[1] = "{}\n".to_owned();
     fs::write(folder.path("a"), lines.concat()).unwrap();
     let ran = folder.run(&["survey", "merge", "a"]);
-    assert!(ran.status == 2 && ran.notes.contains("line 2 is no record"), "{}", ran.notes);
+    assert!(ran.status == 2 && ran.notes.contains("line 2 is not a valid record"), "{}", ran.notes);
 }
 
 #[test]
@@ -249,7 +249,7 @@ fn a_changed_file_asks_for_a_new_partial_result() {
     fs::write(folder.path("one/kernel.f90"), SUM).unwrap();
     let ran = folder.run(&["survey", "--partial", "a", "one"]);
     assert_eq!(ran.status, 2);
-    assert!(ran.notes.contains("'kernel.f90' in package 'one' is not the file any more"), "{}", ran.notes);
+    assert!(ran.notes.contains("'kernel.f90' in package 'one' has changed since"), "{}", ran.notes);
 }
 
 #[test]
@@ -330,7 +330,7 @@ fn every_number_of_the_page_leads_to_code() {
 fn a_summary_is_a_few_lines() {
     let folder = two_packages();
     let text = folder.run(&["survey", "--summary", "one", "two"]).output;
-    assert!(text.starts_with("one: 100.00 % can be specified\n  2 files (2 understood)"), "{text}");
+    assert!(text.starts_with("one: 100.00 % can be specified\n  2 files (2 fully parsed)"), "{text}");
     assert!(text.contains("\nall packages: 100.00 % can be specified\n") && text.lines().count() < 25, "{text}");
 }
 

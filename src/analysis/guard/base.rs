@@ -40,17 +40,17 @@ pub fn open(
         return Ok((Base::Program(Box::new(before)), now));
     }
     if path.is_file() {
-        let text = files::read_text(path).with_context(|| format!("'{name}' can't be read"))?;
+        let text = files::read_text(path).with_context(|| format!("cannot read '{name}'"))?;
         if !lock::is_lock(&text) {
-            bail!("'{name}' is no lock file of camfort-rs (`guard --save FILE` writes one)");
+            bail!("'{name}' is not a camfort-rs lock file (create one with `guard --save FILE`)");
         }
         let snapshot = lock::read(&text).with_context(|| format!("'{name}'"))?;
         if snapshot.units.is_empty() {
-            bail!("'{name}' holds no unit: there is nothing to compare with");
+            bail!("'{name}' contains no program unit, so there is nothing to compare with");
         }
         return Ok((Base::Lock(snapshot), Program::beside(files, options, path)));
     }
     let Versions { before, now } = program::with_revision(name, named, files, options, exclusions)
-        .with_context(|| format!("'{name}' is no directory and no file"))?;
+        .with_context(|| format!("'{name}' is neither a directory nor a file"))?;
     Ok((Base::Program(Box::new(before)), now))
 }

@@ -63,7 +63,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
             let layout = self.changes.layout(&changed, rank);
             if self.changes.is_changed(&changed) && self.changes.layout(&own, declared.bounds.len()) != layout {
                 let why = format!(
-                    "'{of_body}{}' of this interface body is not what '{dummy}' of '{name}' has become",
+                    "'{of_body}{}' in this interface body does not match the new layout of '{dummy}' in '{name}'",
                     list(Some(&declared.bounds))
                 );
                 found.push((declared, why));
@@ -104,12 +104,12 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         let shown = |declaration: &ArrayDeclaration| list(Some(&declaration.bounds));
         if actual_now != now.bounds.len() && now.bounds.iter().any(|bound| matches!(bound, SymbolicSubscript::Star(_)))
         {
-            let why = format!("'{}' goes to '{procedure}' as a row of elements now", new.text());
+            let why = format!("'{}' is now passed to '{procedure}' by sequence association", new.text());
             return Some(UseVerdict::new(UseClass::NotCompared, why));
         }
         if actual_now != now.bounds.len() {
             let why = format!(
-                "'{}' has rank {actual_now} here, and the dummy argument '{}{}' of '{procedure}' has rank {}",
+                "'{}' has rank {actual_now}, but the dummy argument '{}{}' of '{procedure}' has rank {}",
                 new.text(),
                 own_name(&now.array),
                 shown(now),
@@ -124,7 +124,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         let of_dummy = self.changes.layout(&now.array, now.bounds.len());
         if of_actual.from != of_dummy.from {
             let why = format!(
-                "The dimensions of '{}' and of the dummy argument '{}{}' of '{procedure}' don't correspond any more",
+                "The dimensions of '{}' no longer match the dummy argument '{}{}' of '{procedure}'",
                 new.name,
                 own_name(&now.array),
                 shown(now)

@@ -137,16 +137,16 @@ fn headline(array: &ArrayReport) -> String {
     let shape = |declared: &ArrayDeclaration| list(Some(&declared.bounds));
     let mut what = Vec::new();
     if before.array != now.array {
-        what.push(format!("'{name}' is what '{}' was", before.array));
+        what.push(format!("'{name}' replaces '{}'", before.array));
     }
     if before.bounds != now.bounds {
-        what.push(format!("'{name}' was {}, and is {} now", shape(before), shape(now)));
+        what.push(format!("'{name}' changed from {} to {}", shape(before), shape(now)));
     }
     if before.kind != now.kind {
-        what.push(format!("'{name}' was {}, and is {} now", before.kind, now.kind));
+        what.push(format!("'{name}' changed from {} to {}", before.kind, now.kind));
     }
     if before.type_ != now.type_ {
-        what.push(format!("'{name}' was {}, and is {} now", before.type_, now.type_));
+        what.push(format!("'{name}' changed from {} to {}", before.type_, now.type_));
     }
     if array.is_changed() {
         let words = array.layout.words();
@@ -165,15 +165,11 @@ fn counts_in_words(count: impl Fn(UseClass) -> usize) -> String {
         number => Some(format!("{number} {several}")),
     };
     let parts = [
-        of(UseClass::DiffersOtherwise, "differs otherwise", "differ otherwise"),
-        of(UseClass::StillOld, "is still old", "are still old"),
-        of(
-            UseClass::Argument,
-            "has another shape than the dummy argument",
-            "have another shape than the dummy argument",
-        ),
+        of(UseClass::DiffersOtherwise, "changed unexpectedly", "changed unexpectedly"),
+        of(UseClass::StillOld, "is stale", "are stale"),
+        of(UseClass::Argument, "does not match its dummy argument", "do not match their dummy arguments"),
         of(UseClass::NotCompared, "could not be compared", "could not be compared"),
-        of(UseClass::Follows, "follows", "follow"),
+        of(UseClass::Follows, "is up to date", "are up to date"),
     ];
     parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
 }
@@ -181,28 +177,28 @@ fn counts_in_words(count: impl Fn(UseClass) -> usize) -> String {
 fn counts(array: &ArrayReport) -> String {
     let mut parts = counts_in_words(|class| array.count(class));
     if array.gone > 0 {
-        let gone = if array.gone == 1 { "is gone" } else { "are gone" };
+        let gone = if array.gone == 1 { "was removed" } else { "were removed" };
         let separator = if parts.is_empty() { "" } else { ", " };
         parts.push_str(&format!("{separator}{} {gone}", array.gone));
     }
     match (parts.is_empty(), array.is_changed()) {
-        (false, _) => format!("of its uses {parts}"),
-        (true, true) => "it is not used".to_owned(),
+        (false, _) => format!("uses: {parts}"),
+        (true, true) => "the array is not used".to_owned(),
         (true, false) => "its uses need not change".to_owned(),
     }
 }
 
 fn finding(array: &ArrayReport, used: &ComparedUse, speller: Speller<'_>) -> Option<Finding> {
     let rule: &'static Rule = match used.class {
-        UseClass::DiffersOtherwise => &rules::USE_DIFFERS_OTHERWISE,
-        UseClass::StillOld => &rules::USE_STILL_OLD,
+        UseClass::DiffersOtherwise => &rules::UNEXPLAINED_USE_CHANGE,
+        UseClass::StillOld => &rules::STALE_ARRAY_USE,
         UseClass::Argument => &rules::ARGUMENT_SHAPE_DIFFERS,
         UseClass::NotCompared => &rules::USE_NOT_COMPARED,
         UseClass::Follows => &rules::USE_FOLLOWS,
     };
     let location = used.place.location()?;
     let message = match used.class {
-        UseClass::Follows => format!("This use of '{}' follows", array.array),
+        UseClass::Follows => format!("This use of '{}' matches the new layout", array.array),
         _ => used.why.clone(),
     };
     let spelt = |sentence: &str| speller.sentence(sentence, &location);
@@ -223,20 +219,20 @@ pub fn closing(comparison: &ProgramComparison) -> String {
     let units = counted(comparison.units, "unit");
     let words = counts_in_words(count);
     let text = match (changed, words.as_str()) {
-        (0, "") => format!("{units} compared, no array has another layout"),
-        (0, _) => format!("{units} compared, no array has another layout, and yet {words}"),
-        (1, "") => format!("{units} compared, 1 array has another layout and is not used"),
-        (_, "") => format!("{units} compared, {changed} arrays have another layout and are not used"),
-        (1, _) => format!("{units} compared, 1 array has another layout: of the uses {words}"),
-        _ => format!("{units} compared, {changed} arrays have another layout: of the uses {words}"),
+        (0, "") => format!("{units} compared, no array changed its layout"),
+        (0, _) => format!("{units} compared, no array changed its layout; uses: {words}"),
+        (1, "") => format!("{units} compared, 1 array changed its layout and is not used"),
+        (_, "") => format!("{units} compared, {changed} arrays changed their layout and are not used"),
+        (1, _) => format!("{units} compared, 1 array changed its layout; uses: {words}"),
+        _ => format!("{units} compared, {changed} arrays changed their layout; uses: {words}"),
     };
     let text = match comparison.not_understood {
         0 => text,
-        count => format!("{text}\n{} not understood: `infer --report -v` tells why", counted(count, "statement")),
+        count => format!("{text}\n{} could not be parsed (`infer --report -v` shows why)", counted(count, "statement")),
     };
     match comparison.arrays.iter().filter(|array| array.is_harmless()).count() {
         0 => text,
-        1 => format!("{text}\n1 array is declared otherwise with the same layout (told by --verbose)"),
-        several => format!("{text}\n{several} arrays are declared otherwise with the same layout (told by --verbose)"),
+        1 => format!("{text}\n1 array has a new declaration but the same layout (--verbose lists it)"),
+        several => format!("{text}\n{several} arrays have new declarations but the same layout (--verbose lists them)"),
     }
 }

@@ -176,7 +176,7 @@ impl Comments<'_> {
 }
 
 const NOT_EDITABLE: &str =
-    "It is not edited: it stands in an included file, or above code that comes from one or from a macro";
+    "No automatic fix: the comment is in an included file, or above code from an included file or a macro";
 
 /// The findings on what changes with a region variable. If a part of it can't be edited, nothing is.
 fn of_renewal(renewal: &Renewal) -> Vec<Finding> {
@@ -185,7 +185,7 @@ fn of_renewal(renewal: &Renewal) -> Vec<Finding> {
     let of_text = |text: &NewText| {
         let message = match &text.declared {
             Some(name) => format!(
-                "All uses that region variable '{name}' speaks of follow the change of their arrays, and it is still the old one"
+                "Region variable '{name}' is out of date: all the array uses that it describes have the new layout"
             ),
             None => OLD.to_owned(),
         };
@@ -197,7 +197,7 @@ fn of_renewal(renewal: &Renewal) -> Vec<Finding> {
                     SPECIFICATION_OUT_OF_DATE.fix.map(|description| Fix { description, changes, safe_changes: None });
             }
             _ if is_editable(text) => {
-                stale.remark("It is not edited, as something else that must change with it can't be");
+                stale.remark("No automatic fix: another comment would have to change too, and cannot be edited");
             }
             _ => stale.remark(NOT_EDITABLE),
         }
@@ -210,17 +210,15 @@ fn of_renewal(renewal: &Renewal) -> Vec<Finding> {
 /// The findings on region variables of which nothing would be left.
 fn vanishing(renewal: &Renewal) -> Vec<Finding> {
     let stale = |(place, name): &(CommentPlace, String)| {
-        let message = format!(
-            "Without the dimension that is gone nothing is left of region variable '{name}' that could be written"
-        );
+        let message = format!("Region variable '{name}' describes only the dimension that was removed");
         let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, place.location.clone(), message);
-        stale.remark("It stays as it is; the specifications that name it get the inferred region");
+        stale.remark("The fix leaves it unchanged, and writes the inferred region into the specifications that use it");
         stale
     };
     renewal.vanishing.iter().map(stale).collect()
 }
 
-const OLD: &str = "The uses follow the change of their array, and the specification is still the old one";
+const OLD: &str = "The specification is out of date: the array and its uses have a new layout";
 
 /// The findings on specifications of a file that give way to the inferred ones.
 fn expanded(
@@ -271,7 +269,7 @@ fn out_of_date(finding: &Finding) -> Finding {
     let inferred = inferred(finding);
     stale.fix.clone_from(&finding.fix);
     if inferred.is_empty() {
-        stale.remark("It is not edited, as no specification can say what is read now");
+        stale.remark("No automatic fix: no specification can describe the new reads");
     } else if stale.fix.is_none() {
         stale.remark(NOT_EDITABLE);
     }
@@ -289,7 +287,7 @@ pub fn rewrite(project: &Project, path: &Path, changes: &[LineChange], only_show
     let original = view.bytes();
     let fixed = edit::change(original, changes);
     if !edit::is_change_of(&fixed, original, changes) || !view.is_same_program(&fixed) {
-        anyhow::bail!("'{}' is left as it is: fixing would change the program (please report this)", path.display());
+        anyhow::bail!("'{}' was not modified: the fix would change the program (please report this)", path.display());
     }
     if !only_show {
         edit::write_atomically(path, original, &fixed)?;

@@ -82,21 +82,21 @@ impl Layout {
     pub fn words(&self) -> String {
         let mut words = Vec::new();
         if self.rank() != self.old_rank {
-            words.push(format!("rank {}, now {}", self.old_rank, self.rank()));
+            words.push(format!("rank changed from {} to {}", self.old_rank, self.rank()));
         }
         if !self.is_known {
-            words.push("and which dimension is which can't be told".to_owned());
+            words.push("and the old dimensions cannot be matched to the new ones".to_owned());
             return words.join(", ");
         }
         words.extend(self.added().iter().map(|new| format!("dimension {} is new", new + 1)));
-        words.extend(self.dropped().iter().map(|old| format!("dimension {} is gone", old + 1)));
+        words.extend(self.dropped().iter().map(|old| format!("dimension {} was removed", old + 1)));
         let kept = self.kept();
         let moved: Vec<&(usize, usize)> = kept.iter().filter(|(old, new)| old != new).collect();
         if let (true, [(old, new), _]) = (self.rank() == self.old_rank, moved.as_slice()) {
-            words.push(format!("dimensions {} and {} have changed places", old.min(new) + 1, old.max(new) + 1));
+            words.push(format!("dimensions {} and {} were swapped", old.min(new) + 1, old.max(new) + 1));
         } else if !kept.is_sorted() {
             let moved = kept.iter().filter(|(old, new)| old != new);
-            words.extend(moved.map(|(old, new)| format!("dimension {} was {}", new + 1, old + 1)));
+            words.extend(moved.map(|(old, new)| format!("dimension {} was dimension {}", new + 1, old + 1)));
         }
         for (new, &shift) in self.shift.iter().enumerate().filter(|(_, shift)| **shift != 0) {
             words.push(format!(
@@ -109,7 +109,7 @@ impl Layout {
         for (new, &grown) in self.grown.iter().enumerate().filter(|(_, grown)| **grown != 0) {
             let word = if grown > 0 { "more" } else { "fewer" };
             let number = grown.unsigned_abs();
-            words.push(format!("dimension {} has {number} {word} at its lower end, indices stay as they are", new + 1));
+            words.push(format!("dimension {} has {number} {word} at its lower end (indices are unchanged)", new + 1));
         }
         words.join(", ")
     }

@@ -15,10 +15,10 @@ const VERSION: u32 = 1;
 #[derive(Debug, thiserror::Error)]
 pub enum LockError {
     /// It is no JSON of the right form, or a reference in it can't be read.
-    #[error("it is no lock file of camfort-rs: {0}")]
+    #[error("not a camfort-rs lock file: {0}")]
     Form(#[from] serde_json::Error),
     /// Another version wrote it.
-    #[error("it is a lock file of version {0}, and this program reads version {VERSION}: save it again")]
+    #[error("the lock file has version {0}, but this program reads version {VERSION}; save it again")]
     Version(u32),
 }
 

@@ -5,8 +5,8 @@ use crate::diagnostics::{Example, Level, Rule};
 /// The rules of guard, by code.
 pub const ALL: &[&Rule] = &[
     &LAYOUT_CHANGED,
-    &USE_STILL_OLD,
-    &USE_DIFFERS_OTHERWISE,
+    &STALE_ARRAY_USE,
+    &UNEXPLAINED_USE_CHANGE,
     &USE_NOT_COMPARED,
     &USE_FOLLOWS,
     &ARGUMENT_SHAPE_DIFFERS,
@@ -75,9 +75,12 @@ pub static LAYOUT_CHANGED: Rule = Rule {
     code: "G001",
     name: "layout-changed",
     level: Level::Note,
-    explanation: "The layout of an array is another than before: its rank, the order of its dimensions, a bound, or the \
-        kind of its declaration. The findings below it are about its uses. Which dimension is which is told by \
-        the extents, and where those are equal by what most uses say.",
+    explanation: "\
+**What it does.** Reports an array whose layout has changed: its rank, the order of its dimensions, a bound, or the
+kind of its declaration. The findings about the array's uses follow this note. Old and new dimensions are matched by
+their extents. If the extents are equal, they are matched by the majority of the uses.
+
+**Why it matters.** Every use of the array must be updated to the new layout. The note itself is not a fault.",
     bad_example: FOLLOWED,
     good_example: Example::Versions { before: BEFORE, now: BEFORE },
     commands: &["guard"],
@@ -85,13 +88,17 @@ pub static LAYOUT_CHANGED: Rule = Rule {
 };
 
 /// G002.
-pub static USE_STILL_OLD: Rule = Rule {
+pub static STALE_ARRAY_USE: Rule = Rule {
     code: "G002",
-    name: "use-still-old",
+    name: "stale-array-use",
+    aliases: &["use-still-old"],
     level: Level::Error,
-    explanation: "The array has another layout now, and this use is as it was: a subscript is missing or stands in the \
-        place where its dimension was, or a dimension is named by its old number. Compilers find wrong ranks \
-        where interfaces are explicit; they don't find swapped dimensions.",
+    explanation: "\
+**What it does.** Reports a use of an array that was not updated when the array's layout changed. A subscript is
+missing or is still in its old position, or an intrinsic such as SIZE still has the old dimension number.
+
+**Why it matters.** The use accesses the wrong element. Compilers catch a wrong rank if the declaration is visible,
+but they do not catch swapped dimensions or shifted bounds.",
     bad_example: Example::Versions { before: BEFORE, now: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j)") },
     good_example: FOLLOWED,
     commands: &["guard"],
@@ -99,13 +106,17 @@ pub static USE_STILL_OLD: Rule = Rule {
 };
 
 /// G003.
-pub static USE_DIFFERS_OTHERWISE: Rule = Rule {
+pub static UNEXPLAINED_USE_CHANGE: Rule = Rule {
     code: "G003",
-    name: "use-differs-otherwise",
+    name: "unexplained-use-change",
+    aliases: &["use-differs-otherwise"],
     level: Level::Error,
-    explanation: "The use changed, but not, or not only, in the way in which the layout of its array did: another element \
-        is read or written than before. In a refactoring that is a slip; where it is meant, make it a change of \
-        its own.",
+    explanation: "\
+**What it does.** Reports a use of an array that changed in a way that the change of layout does not explain. It now
+reads or writes a different element.
+
+**Why it matters.** In a refactoring, this is a mistake that changes the results. If the change is intended, make it
+in a separate commit.",
     bad_example: Example::Versions { before: BEFORE, now: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i+1,j,1)") },
     good_example: FOLLOWED,
     commands: &["guard"],
@@ -117,9 +128,12 @@ pub static USE_NOT_COMPARED: Rule = Rule {
     code: "G004",
     name: "use-not-compared",
     level: Level::Warning,
-    explanation: "The array has another layout now, and whether this use follows can't be said: there was none like it \
-        before, or the array is used as a whole where the order or the number of its elements matters. A person \
-        should look.",
+    explanation: "\
+**What it does.** Reports a use that cannot be compared with the old version, although the array's layout has
+changed. Either the use is new, or it involves the whole array in a context where the order or number of elements
+matters.
+
+**Why it matters.** The use may depend on the old layout, so review it by hand.",
     bad_example: Example::Versions {
         before: step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)", "", "  write (*,*) temp\n"),
         now: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j,1)", "", "  write (*,*) temp\n"),
@@ -134,7 +148,12 @@ pub static USE_FOLLOWS: Rule = Rule {
     code: "G005",
     name: "use-follows",
     level: Level::Note,
-    explanation: "The use is what the old one becomes by the change of its array. Such uses are listed by `--verbose` only.",
+    explanation: "\
+**What it does.** Reports a use that was updated correctly for the new layout of its array.
+
+**Why it matters.** This is not a fault. The list shows which uses were verified.
+
+**Options.** These notes are shown only with `--verbose`.",
     bad_example: FOLLOWED,
     good_example: Example::Versions { before: BEFORE, now: BEFORE },
     commands: &["guard"],
@@ -146,8 +165,12 @@ pub static ARGUMENT_SHAPE_DIFFERS: Rule = Rule {
     code: "G006",
     name: "argument-shape-differs",
     level: Level::Error,
-    explanation: "An argument had the shape of its dummy argument, and has it no more: the layout of one of the two changed \
-        and that of the other did not, or not in the same way. Without an explicit interface no compiler tells.",
+    explanation: "\
+**What it does.** Reports an actual argument that used to have the shape of its dummy argument and no longer does.
+Only one of the two changed its layout, or they changed in different ways.
+
+**Why it matters.** The procedure accesses the wrong elements. Without an explicit interface, the compiler cannot
+detect this.",
     bad_example: Example::Versions {
         before: call!("(nx,ny)", "(nx,ny)", "(1,1)"),
         now: call!("(nx,ny,nz)", "(nx,ny)", "(1,1)"),
@@ -165,10 +188,15 @@ pub static SPECIFICATION_OUT_OF_DATE: Rule = Rule {
     code: "G007",
     name: "specification-out-of-date",
     level: Level::Warning,
-    explanation: "The uses follow the change of their array, and the specification in the comment, or the region variable \
-        that it mentions, is still the old one. `--fix` writes the new one. A region variable is renumbered if everything \
-        that names it, in whatever file, follows the same change and holds then; else the specifications of what \
-        changed are written out. What stands in an included file, or above code that a macro makes, is told and not edited.",
+    explanation: "\
+**What it does.** Reports a specification, or a region variable that it uses, that still describes the old layout
+although the code was updated.
+
+**Why it matters.** The comment no longer describes the code, so `camfort-rs check` will reject it.
+
+**Options.** `--fix` writes the new specification. It renumbers a region variable if every specification that uses
+it, in any file, needs the same change and then holds. Otherwise it writes the affected specifications out in full.
+Comments in included files, or above code from a macro, are reported but not edited.",
     bad_example: Example::Versions {
         before: step!(
             "temp(nx,ny)",

@@ -135,7 +135,7 @@ impl TryFrom<String> for LoopBounds {
     type Error = String;
 
     fn try_from(text: String) -> Result<Self, String> {
-        let (variable, bounds) = text.split_once('=').ok_or_else(|| format!("'{text}' is no loop"))?;
+        let (variable, bounds) = text.split_once('=').ok_or_else(|| format!("'{text}' is not a loop"))?;
         Ok(LoopBounds { variable: variable.into(), bounds: SymbolicSubscript::parse(bounds).into() })
     }
 }
@@ -298,7 +298,7 @@ impl TryFrom<String> for ArrayUse {
     type Error = String;
 
     fn try_from(text: String) -> Result<Self, String> {
-        ArrayUse::parse(&text).ok_or_else(|| format!("'{text}' is no reference to an array"))
+        ArrayUse::parse(&text).ok_or_else(|| format!("'{text}' is not an array reference"))
     }
 }
 
@@ -344,7 +344,7 @@ mod bounds {
     pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Arc<[SymbolicSubscript]>, D::Error> {
         let text = LockedBounds::deserialize(deserializer)?.bounds;
         let bounds = parse_list(&text).map(Arc::from);
-        bounds.ok_or_else(|| D::Error::custom(format!("'{text}' is no list of bounds")))
+        bounds.ok_or_else(|| D::Error::custom(format!("'{text}' is not a list of bounds")))
     }
 }
 

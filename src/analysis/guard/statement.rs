@@ -171,7 +171,10 @@ impl<'s> ComparedStatement<'_, 's> {
             Some(subscripts) if self.changes.is_changed(&used.array) && subscripts.len() != layout.rank() => {
                 UseVerdict::new(UseClass::StillOld, verdict::wrong_number(used, subscripts.len(), &layout))
             }
-            _ => UseVerdict::new(UseClass::NotCompared, format!("'{}' is new here", used.text())),
+            _ => UseVerdict::new(
+                UseClass::NotCompared,
+                format!("'{}' is a new use, so it cannot be compared", used.text()),
+            ),
         }
     }
 
@@ -185,13 +188,13 @@ impl<'s> ComparedStatement<'_, 's> {
         let name = &new.name;
         let why = match &new.role {
             UseKind::InputOutput => {
-                format!("'{name}' is transferred as a whole: number or order of its elements is another now")
+                format!("Whole-array I/O of '{name}' now transfers a different number or order of elements")
             }
             UseKind::Data => {
-                format!("'{name}' gets its values as a whole: number or order of its elements is another now")
+                format!("Whole-array initialisation of '{name}' now fills a different number or order of elements")
             }
             UseKind::Argument(..) => return self.handed_on(new),
-            UseKind::NotUnderstood => format!("This statement names '{name}' and was not understood"),
+            UseKind::NotUnderstood => format!("This statement mentions '{name}' but could not be parsed"),
             _ => return UseVerdict::follows(),
         };
         UseVerdict::new(UseClass::NotCompared, why)
@@ -207,7 +210,7 @@ impl<'s> ComparedStatement<'_, 's> {
             Some(_) => procedure.to_uppercase(),
             None => format!("'{}'", procedure.trim_start_matches('%')),
         };
-        let why = format!("'{}' is given to {name}, and what becomes of its dimensions there is not known", new.text());
+        let why = format!("'{}' is passed to {name}, which may depend on the old layout", new.text());
         UseVerdict::new(UseClass::NotCompared, why)
     }
 
@@ -237,9 +240,9 @@ impl<'s> ComparedStatement<'_, 's> {
             let changed = if self.changes.is_changed(&uses[*at].array) { *at } else { *first };
             if verdicts[changed].class >= UseClass::NotCompared {
                 let what =
-                    if run.now == expected.now { "extents are not the same" } else { "dimensions don't correspond" };
+                    if run.now == expected.now { "extents no longer match" } else { "dimensions no longer correspond" };
                 let why = format!(
-                    "'{}' and '{}' are combined element by element, and their {what} any more",
+                    "'{}' and '{}' are combined element by element, but their {what}",
                     uses[*first].text(),
                     uses[*at].text()
                 );
@@ -313,11 +316,11 @@ impl<'s> ComparedStatement<'_, 's> {
     /// What to report when the specification of an array is not the old one transformed: the uses whose index in a new
     /// dimension is another than that of most uses in the unit, else the whole statement at one of its uses.
     fn suspicion(&self, used: &ArrayUse, before: &Specified, now: &Specified, layout: &Layout) -> Suspicion {
-        let notes = vec![format!("it was '{}'", before.text), format!("it is '{}'", now.text)];
+        let notes = vec![format!("old specification: '{}'", before.text), format!("new specification: '{}'", now.text)];
         let mut reported: Vec<ComparedUse> = Vec::new();
         for (odd, dimension) in self.odd_ones(&used.array, layout) {
             let name = odd.text();
-            let why = format!("'{name}' differs from most uses in dimension {}, which is new", dimension + 1);
+            let why = format!("'{name}' differs from most other uses in the new dimension {}", dimension + 1);
             let place = odd.places.get(dimension).cloned().unwrap_or_default();
             let subscripts = vec![(place, String::new())];
             reported.push(ComparedUse {
@@ -327,7 +330,10 @@ impl<'s> ComparedStatement<'_, 's> {
             });
         }
         if reported.is_empty() {
-            let why = format!("Every use of '{}' follows, and yet another shape of it is read here", used.name);
+            let why = format!(
+                "Each use of '{}' matches the new layout, but together they read a different stencil",
+                used.name
+            );
             reported.push(ComparedUse { notes, ..self.compared(used, UseClass::DiffersOtherwise, why) });
         }
         Suspicion { used: used.clone(), unit: self.unit.name.clone(), reported }

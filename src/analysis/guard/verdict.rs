@@ -111,7 +111,7 @@ impl Pair<'_> {
             return self.asked(*old, *now);
         }
         let Some(now) = &new.subscripts else {
-            let why = format!("'{}' is used as a whole now, and was not before", new.name);
+            let why = format!("'{}' is now used as a whole array, but had subscripts before", new.name);
             return UseVerdict::new(UseClass::NotCompared, why);
         };
         if now.len() != layout.rank() {
@@ -120,7 +120,7 @@ impl Pair<'_> {
             return UseVerdict::new(if is_old { UseClass::StillOld } else { UseClass::DiffersOtherwise }, why);
         }
         if !layout.is_known {
-            let why = format!("Which dimension of '{}' is which now can't be told", new.name);
+            let why = format!("The old dimensions of '{}' cannot be matched to the new ones", new.name);
             return UseVerdict::new(UseClass::NotCompared, why);
         }
         let whole = vec![SymbolicSubscript::Section(None, None, None); layout.old_rank];
@@ -186,12 +186,14 @@ impl Pair<'_> {
             !self.layout.is_same() && differing.iter().all(|&at| self.layout.shift[at] != 0 && unmoved(at));
         let is_old = is_old && !self.layout.is_same() || is_unmoved;
         let text = self.new.text();
-        let subscripts = differing.into_iter().map(|at| (at, format!("'{}' by the change", shown[at]))).collect();
+        let subscripts = differing.into_iter().map(|at| (at, format!("expected '{}'", shown[at]))).collect();
         let (class, why) = match is_old {
-            true => (UseClass::StillOld, format!("'{text}' would be '{expected_text}' by the change")),
+            true => {
+                (UseClass::StillOld, format!("'{text}' was not updated: the new layout requires '{expected_text}'"))
+            }
             false => {
                 let was = self.old.text();
-                let why = format!("'{text}' was '{was}', which the change makes '{expected_text}'");
+                let why = format!("'{text}' was '{was}', so the new layout requires '{expected_text}'");
                 (UseClass::DiffersOtherwise, why)
             }
         };
@@ -206,12 +208,15 @@ impl Pair<'_> {
             Some(expected) if expected == now => return UseVerdict::follows(),
             Some(expected) if old == now => (
                 UseClass::StillOld,
-                format!("Dimension {old} of '{name}', which is named here, is dimension {expected} now"),
+                format!("This refers to dimension {old} of '{name}', which is now dimension {expected}"),
             ),
             None if old as usize <= self.layout.old_rank && old == now => {
-                (UseClass::StillOld, format!("Dimension {old} of '{name}', which is named here, is gone"))
+                (UseClass::StillOld, format!("This refers to dimension {old} of '{name}', which was removed"))
             }
-            _ => (UseClass::DiffersOtherwise, format!("Dimension {now} of '{name}' is named, and was dimension {old}")),
+            _ => (
+                UseClass::DiffersOtherwise,
+                format!("This refers to dimension {now} of '{name}', but referred to dimension {old} before"),
+            ),
         };
         UseVerdict::new(class, why)
     }
@@ -255,5 +260,5 @@ fn moved_bounds(old: &SymbolicSubscript, shift: i64) -> SymbolicSubscript {
 /// What is said of a use with another number of subscripts than its array has dimensions.
 pub fn wrong_number(used: &ArrayUse, subscripts: usize, layout: &Layout) -> String {
     let number = counted(subscripts, "subscript");
-    format!("'{}' has {number}, and the array has rank {} now", used.text(), layout.rank())
+    format!("'{}' has {number}, but the array now has rank {}", used.text(), layout.rank())
 }

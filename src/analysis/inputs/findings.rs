@@ -16,55 +16,58 @@ fn finding(plan: &Plan, data: &DataPath, fact: &DataFault) -> Finding {
     let found = &fact.found;
     let (rule, message) = match &fact.kind {
         FactKind::NotAValue(name, Some(of)) => {
-            (&rules::NOT_A_VALUE_OF_ITS_TYPE, format!("'{found}' is no {} value for '{name}'", type_name(*of)))
+            (&rules::NOT_A_VALUE_OF_ITS_TYPE, format!("'{found}' is not a valid {} value for '{name}'", type_name(*of)))
         }
-        FactKind::NotAValue(_, None) => {
-            (&rules::NOT_A_VALUE_OF_ITS_TYPE, format!("'{found}' is neither a name of the group nor a value"))
-        }
+        FactKind::NotAValue(_, None) => (
+            &rules::NOT_A_VALUE_OF_ITS_TYPE,
+            format!("'{found}' is neither a variable of the namelist group nor a value"),
+        ),
         FactKind::Breaks(condition) => {
-            (&rules::BREAKS_CONDITION, format!("{} breaks the condition '{condition}'", quoted(found)))
+            (&rules::BREAKS_CONDITION, format!("{} violates the condition '{condition}'", quoted(found)))
         }
-        FactKind::EndsEarly(wanted) => (&rules::DATA_ENDS_EARLY, format!("The file ends where {wanted} is read")),
-        FactKind::LeftOver => (&rules::DATA_LEFT_OVER, "The program ends without having read this".to_owned()),
+        FactKind::EndsEarly(wanted) => (&rules::DATA_ENDS_EARLY, format!("The file ends before {wanted} can be read")),
+        FactKind::LeftOver => (&rules::DATA_LEFT_OVER, "The program ends without reading this data".to_owned()),
         FactKind::UnknownName(group, _) => {
-            (&rules::UNKNOWN_NAMELIST_VARIABLE, format!("'{found}' is no variable of the namelist group '{group}'"))
+            (&rules::UNKNOWN_NAMELIST_VARIABLE, format!("'{found}' is not a variable of the namelist group '{group}'"))
         }
         FactKind::Subscript(name, true) => {
-            (&rules::NAMELIST_SUBSCRIPT, format!("'{found}' is one value more than '{name}' has elements"))
+            (&rules::NAMELIST_SUBSCRIPT, format!("Too many values for '{name}': '{found}' is the first extra one"))
         }
         FactKind::Subscript(name, false) if found == "(" => {
-            (&rules::NAMELIST_SUBSCRIPT, format!("'{name}' has no such subscripts"))
+            (&rules::NAMELIST_SUBSCRIPT, format!("Invalid subscripts for '{name}'"))
         }
         FactKind::Subscript(name, false) => {
-            (&rules::NAMELIST_SUBSCRIPT, format!("The subscript {found} is outside of the bounds of '{name}'"))
+            (&rules::NAMELIST_SUBSCRIPT, format!("The subscript {found} is outside the bounds of '{name}'"))
         }
         FactKind::Overflows(name, Some(of @ DataType::Integer(_)), _) => {
             (&rules::VALUE_OVERFLOWS, format!("{found} does not fit into '{name}', which is {of}"))
         }
         FactKind::Overflows(name, Some(of @ DataType::Character(_)), _) => {
-            (&rules::VALUE_OVERFLOWS, format!("The text is cut: '{name}' is {of}"))
+            (&rules::VALUE_OVERFLOWS, format!("The string is truncated: '{name}' is {of}"))
         }
-        FactKind::Overflows(name, ..) => (&rules::VALUE_OVERFLOWS, format!("The value of '{name}' becomes infinite")),
+        FactKind::Overflows(name, ..) => {
+            (&rules::VALUE_OVERFLOWS, format!("The value of '{name}' overflows to infinity"))
+        }
     };
     let start = LineColumn { line: fact.place.line, column: fact.place.column };
     let length = u32::try_from(found.len()).unwrap_or(u32::MAX);
     let end = LineColumn { line: start.line, column: start.column.saturating_add(length) };
     let mut finding = Finding::new(rule, Location { path: data.path.clone(), start, end }, message);
     if let FactKind::UnknownName(_, Some(nearest)) = &fact.kind {
-        finding.remark(format!("The nearest name is '{nearest}'"));
+        finding.remark(format!("Did you mean '{nearest}'?"));
     }
     if let Some(failure) = &fact.failure {
         finding.remark(fails(plan, failure, fact.read));
     }
     if fact.is_approximate {
-        finding.remark("Whether the program comes there depends on what is not known");
+        finding.remark("Whether the program reaches this point depends on an unknown value");
         finding.severity = Severity::Warning;
     }
     if fact.catches != Catches::Not {
         finding.remark(match fact.catches {
-            Catches::Ends => "The program catches that and ends",
-            Catches::Perhaps => "The program catches that; whether it goes on is not known",
-            Catches::GoesOn | Catches::Not => "The program catches that and goes on",
+            Catches::Ends => "The program handles this error and ends",
+            Catches::Perhaps => "The program handles this error, and may or may not continue",
+            Catches::GoesOn | Catches::Not => "The program handles this error and continues",
         });
         finding.severity = Severity::Note;
     } else if matches!(fact.kind, FactKind::Overflows(.., false)) {
@@ -102,5 +105,5 @@ fn fails(plan: &Plan, failure: &FailurePoint, read: PlanSite) -> String {
         return format!("The READ at {} fails", place(plan, read));
     }
     let message = if failure.message.is_empty() { String::new() } else { format!(" (\"{}\")", failure.message) };
-    format!("The program stops at {}{message}; read at {}", place(plan, failure.at), place(plan, read))
+    format!("The program stops at {}{message}; the value is read at {}", place(plan, failure.at), place(plan, read))
 }

@@ -37,7 +37,7 @@ pub fn plan_text(plan: &Plan) -> String {
     }
     if out.is_empty() {
         out = match first_lost(&plan.steps) {
-            Some(at) => format!("what is read is not known: {} is not followed\n", place(plan, at)),
+            Some(at) => format!("the input is unknown: cannot analyse {}\n", place(plan, at)),
             None => "nothing is read\n".to_owned(),
         };
         not_given(plan, &mut out);
@@ -55,7 +55,7 @@ fn not_given(plan: &Plan, out: &mut String) {
         return;
     }
     let more = if count > MAX_NAMED { format!(" and {} more", count - MAX_NAMED) } else { String::new() };
-    let _ = writeln!(out, "  not among the files: {}{more}", names[..count.min(MAX_NAMED)].join(", "));
+    let _ = writeln!(out, "  procedures without source: {}{more}", names[..count.min(MAX_NAMED)].join(", "));
 }
 
 /// Whether one of steps, or of their parts, is so.
@@ -187,7 +187,7 @@ impl PlanWriter<'_> {
                 if count > MAX_ENDS {
                     let goes_on = |step: &Step| matches!(step, Step::Exit(_, 1..) | Step::Cycle(..));
                     let word = if any(&steps[index..looked_at], &goes_on) { "jump" } else { "end" };
-                    self.line(&format!("may {word} ({count} conditions on other things)"));
+                    self.line(&format!("may {word} ({count} conditions on other values)"));
                     passed_over = looked_at;
                 }
             }
@@ -197,12 +197,12 @@ impl PlanWriter<'_> {
             let concerns = self.concerns(std::slice::from_ref(step));
             match step {
                 Step::Lost(at) => {
-                    self.line(&format!("what follows is not known: {} is not followed", place(self.plan, *at)))
+                    self.line(&format!("further input is unknown: cannot analyse {}", place(self.plan, *at)))
                 }
                 // Where it is not the file that is read, that something is lost is all that matters.
-                step if !concerns && has_lost(std::slice::from_ref(step)) => self.once("what follows may not be known"),
+                step if !concerns && has_lost(std::slice::from_ref(step)) => self.once("further input may be unknown"),
                 Step::Either(_) | Step::Block(_) | Step::Repeat(_) if self.only_moves(step) => {
-                    self.once("may not be followed from here")
+                    self.once("file position may be unknown from here")
                 }
                 Step::Read(read) if read.file == self.file => self.read(read, is_followed),
                 Step::Read(read) if self.concerns(&read.then) => self.steps(&read.then, is_followed),
@@ -221,7 +221,7 @@ impl PlanWriter<'_> {
                     self.line("open")
                 }
                 Step::Rewind(file) if *file == self.file && self.is_begun => self.line("rewind"),
-                Step::Move(file) if *file == self.file => self.line("not followed from here"),
+                Step::Move(file) if *file == self.file => self.line("file position is unknown from here"),
                 Step::Back(file) if *file == self.file => self.line("backspace"),
                 _ => {}
             }
@@ -307,7 +307,7 @@ impl PlanWriter<'_> {
             PlannedForm::List => "list".to_owned(),
             PlannedForm::Format(format) => format.clone(),
             PlannedForm::Namelist(group, _) => format!("&{group}"),
-            PlannedForm::Other(why) => format!("not followed: {why} "),
+            PlannedForm::Other(why) => format!("not analysed: {why} "),
         };
         let mut head = format!("{form:<8} {}", place(self.plan, read.at));
         for (word, caught) in [("end", &read.end), ("error", &read.error)] {

@@ -20,11 +20,14 @@ const OF_INPUTS: Rule = Rule { commands: &["inputs"], is_silenceable: false, ..R
 pub static NOT_A_VALUE_OF_ITS_TYPE: Rule = Rule {
     code: "I001",
     name: "not-a-value-of-its-type",
-    explanation: "Where the program reads a variable, something stands that the Fortran runtime does not take for a \
-        value of its type: the READ fails. Where the program catches that (IOSTAT, ERR) and stops, its STOP is named; \
-        where it goes on, it is a note.",
-    bad_example: Example::Sketch("camfort-rs inputs --check '*=speed.txt' cars.f90   # speed.txt: 6..5"),
-    good_example: Example::Sketch("camfort-rs inputs --check '*=speed.txt' cars.f90   # speed.txt: 6.5"),
+    explanation: "\
+**What it does.** Reports data that the Fortran runtime cannot convert to the type of the variable being read. If
+the program handles the error (with IOSTAT or ERR) and stops, the finding shows the STOP statement. If the program
+continues, the finding is a note.
+
+**Why it matters.** The READ statement fails, often long after the job has started.",
+    bad_example: Example::Sketch("$ camfort-rs inputs --check '*=speed.txt' cars.f90   # speed.txt: 6..5\n"),
+    good_example: Example::Sketch("$ camfort-rs inputs --check '*=speed.txt' cars.f90   # speed.txt: 6.5\n"),
     ..OF_INPUTS
 };
 
@@ -32,11 +35,16 @@ pub static NOT_A_VALUE_OF_ITS_TYPE: Rule = Rule {
 pub static BREAKS_CONDITION: Rule = Rule {
     code: "I002",
     name: "breaks-condition",
-    explanation: "The program tests what it has read and stops: with this value it comes to a STOP with a code or a \
-        text, to ERROR STOP, or to a procedure that always ends with one. A condition on several values stands at the \
-        one that was read last.",
-    bad_example: Example::Sketch("camfort-rs inputs --check 10=grades.txt grades.f90   # a grade of -9"),
-    good_example: Example::Sketch("camfort-rs inputs --check 10=grades.txt grades.f90   # a grade of 9"),
+    explanation: "\
+**What it does.** Reports a value that fails one of the program's own checks. The value leads to ERROR STOP, to a
+STOP with a code or message, or to a procedure that always ends in one. A condition on several values is reported at
+the value that is read last.
+
+**Why it matters.** The run would stop with an error.
+
+**Options.** With `--approximate`, partly known conditions are also checked, and reported as warnings.",
+    bad_example: Example::Sketch("$ camfort-rs inputs --check 10=grades.txt grades.f90   # a grade of -9\n"),
+    good_example: Example::Sketch("$ camfort-rs inputs --check 10=grades.txt grades.f90   # a grade of 9\n"),
     ..OF_INPUTS
 };
 
@@ -44,10 +52,14 @@ pub static BREAKS_CONDITION: Rule = Rule {
 pub static DATA_ENDS_EARLY: Rule = Rule {
     code: "I003",
     name: "data-ends-early",
-    explanation: "The file ends where the program reads on and does not catch the end; or a namelist group is missing, \
-        or not closed. It stands behind the last character.",
-    bad_example: Example::Sketch("camfort-rs inputs --check run.nml model.f90   # run.nml has no group &physics"),
-    good_example: Example::Sketch("camfort-rs inputs --check run.nml model.f90   # run.nml ends with &physics /"),
+    explanation: "\
+**What it does.** Reports a file that ends while the program is still reading it, if the program does not handle the
+end of file. It also reports a namelist group that is missing or not terminated. The finding points to the end of
+the file.
+
+**Why it matters.** The READ statement fails and the run stops.",
+    bad_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # run.nml has no group &physics\n"),
+    good_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # run.nml ends with &physics /\n"),
     ..OF_INPUTS
 };
 
@@ -56,12 +68,18 @@ pub static DATA_LEFT_OVER: Rule = Rule {
     code: "I004",
     name: "data-left-over",
     level: Level::Note,
-    explanation: "The program ends without having read the whole file: a count that is too small, a value that ends a \
-        loop too early, or records that nobody needs. It stands on the first record left over, once in a file.",
+    explanation: "\
+**What it does.** Reports data that the program never reads. The finding points to the first unread record, once per
+file.
+
+**Why it matters.** The records may be unnecessary. But a count may also be too small, or a value may end a loop too
+early, and then the program silently ignores part of its input.",
     bad_example: Example::Sketch(
-        "camfort-rs inputs --check 10=grades.txt grades.f90   # three students are announced, four follow",
+        "$ camfort-rs inputs --check 10=grades.txt grades.f90   # three students are announced, four follow\n",
     ),
-    good_example: Example::Sketch("camfort-rs inputs --check 10=grades.txt grades.f90   # four students are announced"),
+    good_example: Example::Sketch(
+        "$ camfort-rs inputs --check 10=grades.txt grades.f90   # four students are announced\n",
+    ),
     ..OF_INPUTS
 };
 
@@ -69,10 +87,13 @@ pub static DATA_LEFT_OVER: Rule = Rule {
 pub static UNKNOWN_NAMELIST_VARIABLE: Rule = Rule {
     code: "I005",
     name: "unknown-namelist-variable",
-    explanation: "A name in a namelist group is not one of its variables, or a component that its variable does not \
-        have. The READ fails, after twenty minutes in the queue as a rule. The nearest name is told.",
-    bad_example: Example::Sketch("camfort-rs inputs --check run.nml model.f90   # &run stesp = 100 /"),
-    good_example: Example::Sketch("camfort-rs inputs --check run.nml model.f90   # &run steps = 100 /"),
+    explanation: "\
+**What it does.** Reports a name in a namelist group that is not a variable of the group, or not a component of its
+variable. The finding suggests the most similar name.
+
+**Why it matters.** The READ statement fails, often after the job has waited in a queue.",
+    bad_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # &run stesp = 100 /\n"),
+    good_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # &run steps = 100 /\n"),
     ..OF_INPUTS
 };
 
@@ -80,10 +101,15 @@ pub static UNKNOWN_NAMELIST_VARIABLE: Rule = Rule {
 pub static NAMELIST_SUBSCRIPT: Rule = Rule {
     code: "I006",
     name: "namelist-subscript",
-    explanation: "A subscript in a namelist is outside of the declared bounds, a scalar gets a subscript, or more \
-        values follow than the variable has elements. The READ fails.",
-    bad_example: Example::Sketch("camfort-rs inputs --check run.nml model.f90   # depth(7) = 10.0 of real :: depth(6)"),
-    good_example: Example::Sketch("camfort-rs inputs --check run.nml model.f90   # depth(6) = 10.0"),
+    explanation: "\
+**What it does.** Reports a namelist entry with a subscript outside the declared bounds, a subscript on a scalar, or
+more values than the variable has elements.
+
+**Why it matters.** The READ statement fails.",
+    bad_example: Example::Sketch(
+        "$ camfort-rs inputs --check run.nml model.f90   # depth(7) = 10.0 of real :: depth(6)\n",
+    ),
+    good_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # depth(6) = 10.0\n"),
     ..OF_INPUTS
 };
 
@@ -91,12 +117,15 @@ pub static NAMELIST_SUBSCRIPT: Rule = Rule {
 pub static VALUE_OVERFLOWS: Rule = Rule {
     code: "I007",
     name: "value-overflows",
-    explanation: "A value is too large for its variable. An integer makes the READ fail, and is an error. A text that \
-        is longer than its variable is cut, and a real number beyond the largest becomes infinite: the program runs with \
-        something else than what is written, which is a warning.",
+    explanation: "\
+**What it does.** Reports a value that is too large for its variable. The finding is an error for an integer, and a
+warning for a string or a real number.
+
+**Why it matters.** An integer overflow makes the READ statement fail. A long string is truncated and a large real
+number becomes infinite, so the program runs with a different value from the one in the file.",
     bad_example: Example::Sketch(
-        "camfort-rs inputs --check '*=probes.txt' probes.f90   # 200 where an integer(1) is read",
+        "$ camfort-rs inputs --check '*=probes.txt' probes.f90   # 200 where an integer(1) is read\n",
     ),
-    good_example: Example::Sketch("camfort-rs inputs --check '*=probes.txt' probes.f90   # 100"),
+    good_example: Example::Sketch("$ camfort-rs inputs --check '*=probes.txt' probes.f90   # 100\n"),
     ..OF_INPUTS
 };

@@ -120,7 +120,7 @@ impl Structure<'_, '_> {
         match &read.form {
             ReadForm::UsedNamelist(group) => PlannedForm::Other(format!("&{}", group.name)),
             ReadForm::Other(why) => PlannedForm::Other((*why).to_owned()),
-            _ if !is_text => PlannedForm::Other("not from a text's beginning".to_owned()),
+            _ if !is_text => PlannedForm::Other("not read from the start of a string".to_owned()),
             ReadForm::List => PlannedForm::List,
             ReadForm::Formatted(format) if FormatSpecification::parse(format).is_none() => {
                 PlannedForm::Other("a format".to_owned())

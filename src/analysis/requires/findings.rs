@@ -17,7 +17,7 @@ pub fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Fin
         let location = Location::from_span(texts, tree.statements[call.statement].span);
         let mut finding =
             Finding::new(&rules::CALL_ALWAYS_FAILS, location.clone(), "The call always stops the program");
-        finding.marks.push(Mark { location, label: "can't return".to_owned(), is_primary: true });
+        finding.marks.push(Mark { location, label: "never returns".to_owned(), is_primary: true });
         finding.notes.extend(call.requirements.iter().map(|requirement| Note::Remark(needed(requirement))));
         findings.push(finding);
     }
@@ -26,12 +26,12 @@ pub fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Fin
     if outcome.never_returns && !outcome.procedure.only_reports && outcome.failing_calls.is_empty() {
         let name = &outcome.procedure.name;
         let message = if name.is_empty() {
-            "The program fails whatever it is given".to_owned()
+            "The program fails for every input".to_owned()
         } else {
-            format!("'{name}' never returns: it stops the program whatever it is given")
+            format!("'{name}' never returns: it stops the program for every input")
         };
         let mut finding = Finding::new(&rules::NEVER_RETURNS, location.clone(), message);
-        finding.marks.push(Mark { location, label: "can't return".to_owned(), is_primary: true });
+        finding.marks.push(Mark { location, label: "never returns".to_owned(), is_primary: true });
         finding.notes.extend(outcome.procedure.requirements.iter().map(|one| Note::Remark(needed(one))));
         findings.push(finding);
     }
@@ -45,7 +45,7 @@ fn needed(requirement: &Requirement) -> String {
     let message = requirement.message.as_ref().map(|message| format!(" \"{message}\"")).unwrap_or_default();
     let need = match requirement.condition.kind() {
         Kind::Logical(false) => "stops".to_owned(),
-        _ => format!("needs {text}, or stops"),
+        _ => format!("requires {text}, or stops"),
     };
     format!("{need} at {}{message}", place(&requirement.at))
 }
@@ -74,7 +74,7 @@ fn undocumented(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Fi
             continue;
         }
         let location = Location::from_span(&tree.source.texts, tree.statements[opening].span);
-        let message = format!("No comment says what '{}' must be", dummy.name);
+        let message = format!("No comment documents the requirement on '{}'", dummy.name);
         let mut finding = Finding::new(&rules::REQUIREMENT_UNDOCUMENTED, location, message);
         finding.severity = Severity::Note;
         finding.notes.push(Note::Remark(needed(requirement)));

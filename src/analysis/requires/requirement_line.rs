@@ -85,12 +85,12 @@ impl<'p> RequirementLine<'p> {
         let mut text = format!("{exactness:7} {}", failing_place(at, message.as_deref(), via));
         match self.requirements.len() - 1 {
             0 => {}
-            1 => text += " and one other way",
-            others => text += &format!(" and {others} other ways"),
+            1 => text += " and one other path",
+            others => text += &format!(" and {others} other paths"),
         }
         if let Some(unknown) = unknown {
             let what = match unknown.shown.is_empty() {
-                true => "decides the way".to_owned(),
+                true => "decides the path".to_owned(),
                 false => format!("may change '{}'", unknown.shown),
             };
             let line = unknown.place.line;

@@ -13,18 +13,40 @@ pub static CALL_ALWAYS_FAILS: Rule = Rule {
     code: "R001",
     name: "call-always-fails",
     commands: &["requires", "lint"],
-    explanation: "Whenever this call is reached, the procedure that is called stops the program: what it needs of its \
-        arguments and of variables of modules and COMMON blocks can't be true together, by what is assigned and asked \
-        before. A call under a condition of a procedure that only checks and reports is meant to fail, and is not \
-        reported. Such a procedure has no result. Either it changes nothing that outlives it, or it is an abort routine: \
-        it takes a message, and changes other variables only through the procedures that it calls.",
+    explanation: "\
+**What it does.** Reports a call that stops the program whenever it is reached. Earlier assignments and conditions
+contradict the procedure's requirements on its arguments, module variables or COMMON variables. The rule does not
+report a conditional call to an error handler, because that call is meant to stop. An error handler is a procedure
+without a result that either has no lasting side effects, or takes a message and changes variables only through
+other procedures.
+
+**Why it matters.** The program cannot get past this call. If the branch is rarely taken, tests may never show the
+failure.",
     bad_example: Example::File(
-        "subroutine start(n)\n  integer, intent(out) :: n\n  n = 0\n  call reserve(n)\nend subroutine\n\
-         subroutine reserve(count)\n  integer, intent(in) :: count\n  if (count < 1) error stop 'count'\nend subroutine\n",
+        "\
+subroutine start(n)
+  integer, intent(out) :: n
+  n = 0
+  call reserve(n)
+end subroutine
+subroutine reserve(count)
+  integer, intent(in) :: count
+  if (count < 1) error stop 'count'
+end subroutine
+",
     ),
     good_example: Example::File(
-        "subroutine start(n)\n  integer, intent(out) :: n\n  n = 1\n  call reserve(n)\nend subroutine\n\
-         subroutine reserve(count)\n  integer, intent(in) :: count\n  if (count < 1) error stop 'count'\nend subroutine\n",
+        "\
+subroutine start(n)
+  integer, intent(out) :: n
+  n = 1
+  call reserve(n)
+end subroutine
+subroutine reserve(count)
+  integer, intent(in) :: count
+  if (count < 1) error stop 'count'
+end subroutine
+",
     ),
     ..OF_REQUIREMENTS
 };
@@ -34,17 +56,34 @@ pub static NEVER_RETURNS: Rule = Rule {
     code: "R002",
     name: "never-returns",
     level: Level::Warning,
-    explanation: "The procedure stops the program whatever it is given, though it has a result, or changes an argument \
-        or a variable that outlives it: its checks contradict each other, or it is not written yet. A subroutine that \
-        changes no argument and stops on every path is an abort routine, and is not reported. Where a call in it is reported as R001, that is the \
-        cause, and this is not reported.",
+    explanation: "\
+**What it does.** Reports a procedure that stops the program for every input, although it has a result, or changes
+an argument or a non-local variable. It does not report an abort routine: a subroutine that changes no argument and
+stops on every path. If the cause is a call inside the procedure, R001 is reported instead.
+
+**Why it matters.** The procedure can never deliver its result. Either its checks contradict each other, or it is
+not implemented yet.",
     bad_example: Example::File(
-        "subroutine half(n, m)\n  integer, intent(in) :: n\n  integer, intent(out) :: m\n  \
-         if (n < 5) error stop 'too small'\n  if (n > 3) error stop 'too large'\n  m = n/2\nend subroutine\n",
+        "\
+subroutine half(n, m)
+  integer, intent(in) :: n
+  integer, intent(out) :: m
+  if (n < 5) error stop 'too small'
+  if (n > 3) error stop 'too large'
+  m = n/2
+end subroutine
+",
     ),
     good_example: Example::File(
-        "subroutine half(n, m)\n  integer, intent(in) :: n\n  integer, intent(out) :: m\n  \
-         if (n < 3) error stop 'too small'\n  if (n > 5) error stop 'too large'\n  m = n/2\nend subroutine\n",
+        "\
+subroutine half(n, m)
+  integer, intent(in) :: n
+  integer, intent(out) :: m
+  if (n < 3) error stop 'too small'
+  if (n > 5) error stop 'too large'
+  m = n/2
+end subroutine
+",
     ),
     ..OF_REQUIREMENTS
 };
@@ -55,14 +94,31 @@ pub static REQUIREMENT_UNDOCUMENTED: Rule = Rule {
     name: "requirement-undocumented",
     level: Level::Off,
     options: &["--undocumented"],
-    explanation: "With `--undocumented`, or a severity in the configuration: the procedure stops the program unless a dummy argument has certain values, and no comment in it, or \
-        directly above it, mentions the argument by name. It says where the program stops, and what is needed.",
+    explanation: "\
+**What it does.** Reports a dummy argument that must have certain values for the program not to stop, if no comment
+in the procedure or directly above it mentions the argument. The finding shows the requirement and the location of
+the stop.
+
+**Why it matters.** Without documentation, callers discover the requirement only when the program stops.
+
+**Options.** This rule is off by default. Enable it with `--undocumented`, or give it a severity in the
+configuration.",
     bad_example: Example::File(
-        "subroutine reserve(count)\n  integer, intent(in) :: count\n  if (count < 1) error stop 'count'\nend subroutine\n",
+        "\
+subroutine reserve(count)
+  integer, intent(in) :: count
+  if (count < 1) error stop 'count'
+end subroutine
+",
     ),
     good_example: Example::File(
-        "! Reserves memory; count is positive.\nsubroutine reserve(count)\n  integer, intent(in) :: count\n  \
-         if (count < 1) error stop 'count'\nend subroutine\n",
+        "\
+! Reserves memory; count is positive.
+subroutine reserve(count)
+  integer, intent(in) :: count
+  if (count < 1) error stop 'count'
+end subroutine
+",
     ),
     ..OF_REQUIREMENTS
 };

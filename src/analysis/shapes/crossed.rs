@@ -173,7 +173,7 @@ fn finding(tree: &Tree, crossing: &Crossing) -> Finding {
     let mut finding = Finding::new(rule, at(tree.statements[crossing.statement].span), message);
     finding.marks.extend([
         Mark { location: at(crossing.reference), label: "here".to_owned(), is_primary: true },
-        Mark { location: witness, label: "the other way round".to_owned(), is_primary: false },
+        Mark { location: witness, label: "opposite order".to_owned(), is_primary: false },
     ]);
     finding
 }

@@ -338,7 +338,7 @@ impl UnitAnalysis<'_> {
         let Some(&first) = self.context.linked.own.statements(unit).first() else { return UnitShapes::default() };
         let undecided = UndecidedStatement {
             line: tree.source.texts.locate(tree.statements[first].span).1.line,
-            demands: vec![(&rules::OUT_OF_BOUNDS, "all that its statements demand".to_owned())],
+            demands: vec![(&rules::OUT_OF_BOUNDS, "all the checks of this unit".to_owned())],
             why: why.to_string(),
         };
         let counts = VerdictCounts { demands: 1, undecided: 1, ..VerdictCounts::default() };

@@ -82,7 +82,7 @@ impl DemandCollector {
     ) {
         let text = |at: usize, dimension: usize| {
             let text = arguments.text_at(point, at);
-            format!("dimension {dimension} of '{text}' has the extent")
+            format!("dimension {dimension} of '{text}' has extent")
         };
         let condition = Condition::equal(&left_extent, &right_extent);
         self.found.operands.extend([left_extent.clone(), right_extent.clone()]);
@@ -190,8 +190,7 @@ impl DemandCollector {
         };
         for extent in &extents {
             let Some(meant) = Condition::at_most(&constant(0), extent) else { continue };
-            let message =
-                format!("RESHAPE makes an array with the extent {}, which is negative", point.unit.places.text(extent));
+            let message = format!("The result of RESHAPE has a negative extent ({})", point.unit.places.text(extent));
             self.oddity(&rules::EXTENT_NEGATIVE, span, meant, message);
         }
         if arguments.expression("pad").is_none()
@@ -204,7 +203,7 @@ impl DemandCollector {
                 let condition = Condition::at_most(&needed, &there);
                 let subject = Subject::Sizes {
                     there: Amount::of_elements(format!("'{text}' has"), there),
-                    needed: Amount::new("SHAPE asks for", needed),
+                    needed: Amount::new("SHAPE needs", needed),
                 };
                 let not_negative = extents.iter().filter_map(|extent| Condition::at_most(&constant(0), extent));
                 self.under(Condition::all(not_negative), |collector| {

@@ -27,18 +27,33 @@ const OF_SHAPES: Rule = Rule { commands: &["shapes", "lint"], ..Rule::DEFAULT };
 pub static SHAPES_DIFFER: Rule = Rule {
     code: "A001",
     name: "shapes-differ",
-    explanation: "The operands of an operation that works element by element, the two sides of an assignment, or a mask \
-        and what it masks have different extents, whatever the values of the variables, whenever the statement is \
-        reached and its operands are not empty. The compiler checks that where the extents are constants; elsewhere \
-        what lies behind the shorter array is read or overwritten. An allocatable array on the left takes the shape \
-        of the right side, so nothing is demanded there.",
+    explanation: "\
+**What it does.** Reports arrays with different extents in an element-wise operation, on the two sides of an
+assignment, or between a mask and the masked array. The extents differ for all values of the variables, unless the
+arrays are empty. It does not report an assignment to a whole allocatable array, which takes the shape of the right
+side.
+
+**Why it matters.** Compilers catch the mismatch only if the extents are constants. Otherwise the program reads or
+overwrites memory beyond the shorter array.",
     bad_example: Example::File(
-        "subroutine centre(u, p, n)\n  integer, intent(in) :: n\n  real, intent(in) :: u(0:n)\n  \
-         real, intent(out) :: p(n)\n  p = abs(u)\nend subroutine\n",
+        "\
+subroutine centre(u, p, n)
+  integer, intent(in) :: n
+  real, intent(in) :: u(0:n)
+  real, intent(out) :: p(n)
+  p = abs(u)
+end subroutine
+",
     ),
     good_example: Example::File(
-        "subroutine centre(u, p, n)\n  integer, intent(in) :: n\n  real, intent(in) :: u(0:n)\n  \
-         real, intent(out) :: p(n)\n  p = abs(u(1:n))\nend subroutine\n",
+        "\
+subroutine centre(u, p, n)
+  integer, intent(in) :: n
+  real, intent(in) :: u(0:n)
+  real, intent(out) :: p(n)
+  p = abs(u(1:n))
+end subroutine
+",
     ),
     ..OF_SHAPES
 };
@@ -47,16 +62,32 @@ pub static SHAPES_DIFFER: Rule = Rule {
 pub static INTRINSIC_ARGUMENTS_DIFFER: Rule = Rule {
     code: "A002",
     name: "intrinsic-arguments-differ",
-    explanation: "The arguments of an array intrinsic do not fit together, whatever the values of the variables: the \
-        inner extents of MATMUL, the vectors of DOT_PRODUCT, the elements that RESHAPE needs without PAD, a DIM that \
-        is beyond the rank, a mask of another shape.",
+    explanation: "\
+**What it does.** Reports arguments of an array intrinsic that are incompatible for all values of the variables. It
+checks the inner extents of MATMUL, the vectors of DOT_PRODUCT, the size of the source of RESHAPE without PAD, DIM
+against the rank, and the shape of a mask.
+
+**Why it matters.** The intrinsic fails at run time, or reads beyond the end of an argument and returns a wrong
+result.",
     bad_example: Example::File(
-        "subroutine apply(a, x, y, n)\n  integer, intent(in) :: n\n  real, intent(in) :: a(n,n+2), x(n)\n  \
-         real, intent(out) :: y(n)\n  y = matmul(a, x)\nend subroutine\n",
+        "\
+subroutine apply(a, x, y, n)
+  integer, intent(in) :: n
+  real, intent(in) :: a(n,n+2), x(n)
+  real, intent(out) :: y(n)
+  y = matmul(a, x)
+end subroutine
+",
     ),
     good_example: Example::File(
-        "subroutine apply(a, x, y, n)\n  integer, intent(in) :: n\n  real, intent(in) :: a(n,n+2), x(n+2)\n  \
-         real, intent(out) :: y(n)\n  y = matmul(a, x)\nend subroutine\n",
+        "\
+subroutine apply(a, x, y, n)
+  integer, intent(in) :: n
+  real, intent(in) :: a(n,n+2), x(n+2)
+  real, intent(out) :: y(n)
+  y = matmul(a, x)
+end subroutine
+",
     ),
     ..OF_SHAPES
 };
@@ -65,22 +96,47 @@ pub static INTRINSIC_ARGUMENTS_DIFFER: Rule = Rule {
 pub static ARGUMENT_TOO_SMALL: Rule = Rule {
     code: "A003",
     name: "argument-too-small",
-    explanation: "An actual argument has fewer elements than the dummy argument of explicit shape that it is for, \
-        whatever the values of the variables. An array element hands over what follows it in the order of elements. \
-        No compiler checks that at run time; the procedure reads and overwrites what lies behind the array. The same \
-        goes for the target of a pointer that gets bounds of its own. The finding is a note if the procedure is not known \
-        to access the missing elements.",
+    explanation: "\
+**What it does.** Reports an actual argument that has fewer elements than its explicit-shape dummy argument, for all
+values of the variables. If the argument is an array element, the elements from there to the end of the array are
+counted. The rule also checks the target of a pointer assignment that remaps bounds. The finding is a note if the
+procedure is not known to access the missing elements.
+
+**Why it matters.** The procedure reads or overwrites memory beyond the array. Run-time bounds checks miss this,
+because they trust the declaration of the dummy argument.",
     bad_example: Example::File(
-        "subroutine solve(x, w, n)\n  integer, intent(in) :: n\n  real, intent(inout) :: x(n), w(2*n)\n  \
-         w(n+1:) = x\nend subroutine\n\nsubroutine run(x, n)\n  integer, intent(in) :: n\n  \
-         real, intent(inout) :: x(n)\n  real :: work(2*n - 1)\n  if (n < 1) return\n  call solve(x, work, n)\n\
-         end subroutine\n",
+        "\
+subroutine solve(x, w, n)
+  integer, intent(in) :: n
+  real, intent(inout) :: x(n), w(2*n)
+  w(n+1:) = x
+end subroutine
+
+subroutine run(x, n)
+  integer, intent(in) :: n
+  real, intent(inout) :: x(n)
+  real :: work(2*n - 1)
+  if (n < 1) return
+  call solve(x, work, n)
+end subroutine
+",
     ),
     good_example: Example::File(
-        "subroutine solve(x, w, n)\n  integer, intent(in) :: n\n  real, intent(inout) :: x(n), w(2*n)\n  \
-         w(n+1:) = x\nend subroutine\n\nsubroutine run(x, n)\n  integer, intent(in) :: n\n  \
-         real, intent(inout) :: x(n)\n  real :: work(2*n)\n  if (n < 1) return\n  call solve(x, work, n)\n\
-         end subroutine\n",
+        "\
+subroutine solve(x, w, n)
+  integer, intent(in) :: n
+  real, intent(inout) :: x(n), w(2*n)
+  w(n+1:) = x
+end subroutine
+
+subroutine run(x, n)
+  integer, intent(in) :: n
+  real, intent(inout) :: x(n)
+  real :: work(2*n)
+  if (n < 1) return
+  call solve(x, work, n)
+end subroutine
+",
     ),
     ..OF_SHAPES
 };
@@ -89,22 +145,44 @@ pub static ARGUMENT_TOO_SMALL: Rule = Rule {
 pub static OUT_OF_BOUNDS: Rule = Rule {
     code: "A004",
     name: "out-of-bounds",
-    explanation: "A subscript leaves the bounds of its dimension, in some iteration of the loops around it and whatever \
-        the values of the variables, whenever the statement is reached. The text names the iteration, the value and \
-        the bound. The last dimension of an assumed-size dummy argument has no upper bound, nor has one that is \
-        declared `a(1)`, as FORTRAN 66 did, also of an array in EQUIVALENCE or behind a Cray pointer. A subscript \
-        that leaves its dimension but not the array is reported too; if that is deliberate, put `! camfort: allow(A004)` \
-        above the statement. The finding is a note if the subscript runs through whole columns, if the branch is probably \
-        dead, or if the array is a dummy argument and every call in the file passes enough elements.",
+    explanation: "\
+**What it does.** Reports a subscript that is outside the bounds of its dimension in some loop iteration, for all
+values of the variables. The message gives the iteration, the value and the bounds. No upper bound is checked for
+the last dimension of an assumed-size array, or of an array declared `a(1)` in the FORTRAN 66 style (a dummy
+argument, an array in EQUIVALENCE or a Cray pointee). The finding is a note if the subscript runs through whole
+columns, if the branch is probably dead, or if the array is a dummy argument and every call in the file passes
+enough elements.
+
+**Why it matters.** The program reads or overwrites another element or another variable, usually without any error
+message.
+
+**Options.** A subscript is reported even if the element is still inside the array's storage. If that is deliberate,
+put `! camfort: allow(A004)` above the statement.",
     bad_example: Example::File(
-        "subroutine upwind(q, f, n)\n  integer, intent(in) :: n\n  real, intent(in) :: q(n)\n  \
-         real, intent(out) :: f(n)\n  integer :: i\n  do i = 1, n\n    f(i) = q(i) - q(i-1)\n  end do\n\
-         end subroutine\n",
+        "\
+subroutine upwind(q, f, n)
+  integer, intent(in) :: n
+  real, intent(in) :: q(n)
+  real, intent(out) :: f(n)
+  integer :: i
+  do i = 1, n
+    f(i) = q(i) - q(i-1)
+  end do
+end subroutine
+",
     ),
     good_example: Example::File(
-        "subroutine upwind(q, f, n)\n  integer, intent(in) :: n\n  real, intent(in) :: q(0:n)\n  \
-         real, intent(out) :: f(n)\n  integer :: i\n  do i = 1, n\n    f(i) = q(i) - q(i-1)\n  end do\n\
-         end subroutine\n",
+        "\
+subroutine upwind(q, f, n)
+  integer, intent(in) :: n
+  real, intent(in) :: q(0:n)
+  real, intent(out) :: f(n)
+  integer :: i
+  do i = 1, n
+    f(i) = q(i) - q(i-1)
+  end do
+end subroutine
+",
     ),
     ..OF_SHAPES
 };
@@ -113,15 +191,28 @@ pub static OUT_OF_BOUNDS: Rule = Rule {
 pub static SECTION_OUT_OF_BOUNDS: Rule = Rule {
     code: "A005",
     name: "section-out-of-bounds",
-    explanation: "A section that has elements begins or ends outside of the bounds of its dimension, whatever the values \
-        of the variables, whenever the statement is reached. An empty section may have any bounds.",
+    explanation: "\
+**What it does.** Reports a non-empty array section that begins or ends outside the bounds of its dimension, for all
+values of the variables. An empty section may have any bounds.
+
+**Why it matters.** The program reads or overwrites elements that do not belong to that dimension of the array.",
     bad_example: Example::File(
-        "subroutine shift(x, n)\n  integer, intent(in) :: n\n  real, intent(inout) :: x(n)\n  \
-         x(1:n) = x(2:n+1)\nend subroutine\n",
+        "\
+subroutine shift(x, n)
+  integer, intent(in) :: n
+  real, intent(inout) :: x(n)
+  x(1:n) = x(2:n+1)
+end subroutine
+",
     ),
     good_example: Example::File(
-        "subroutine shift(x, n)\n  integer, intent(in) :: n\n  real, intent(inout) :: x(n)\n  \
-         x(1:n-1) = x(2:n)\nend subroutine\n",
+        "\
+subroutine shift(x, n)
+  integer, intent(in) :: n
+  real, intent(inout) :: x(n)
+  x(1:n-1) = x(2:n)
+end subroutine
+",
     ),
     ..OF_SHAPES
 };
@@ -131,16 +222,29 @@ pub static EXTENT_NEGATIVE: Rule = Rule {
     code: "A006",
     name: "extent-negative",
     level: Level::Warning,
-    explanation: "An array is allocated with bounds of which the upper one is by more than 1 below the lower one, \
-        whatever the values of the variables. That is an array without elements, which is legal and hardly meant; \
-        mostly two sizes were exchanged. In the SHAPE of RESHAPE a negative extent is an error.",
+    explanation: "\
+**What it does.** Reports an ALLOCATE statement whose upper bound is more than 1 below the lower bound, for all
+values of the variables. A negative extent in the SHAPE argument of RESHAPE is reported as an error.
+
+**Why it matters.** The allocation is legal, but creates an empty array, which is rarely intended. Usually two sizes
+were swapped.",
     bad_example: Example::File(
-        "subroutine fill(n, m)\n  integer, intent(in) :: n, m\n  real, allocatable :: gap(:)\n  \
-         if (n < m) allocate (gap(n - m))\nend subroutine\n",
+        "\
+subroutine fill(n, m)
+  integer, intent(in) :: n, m
+  real, allocatable :: gap(:)
+  if (n < m) allocate (gap(n - m))
+end subroutine
+",
     ),
     good_example: Example::File(
-        "subroutine fill(n, m)\n  integer, intent(in) :: n, m\n  real, allocatable :: gap(:)\n  \
-         if (n < m) allocate (gap(m - n))\nend subroutine\n",
+        "\
+subroutine fill(n, m)
+  integer, intent(in) :: n, m
+  real, allocatable :: gap(:)
+  if (n < m) allocate (gap(m - n))
+end subroutine
+",
     ),
     ..OF_SHAPES
 };
@@ -150,19 +254,42 @@ pub static ONLY_WHEN_SQUARE: Rule = Rule {
     code: "A010",
     name: "only-when-square",
     level: Level::Warning,
-    explanation: "The statement is right only if two extents of one array are equal, and nothing says that they are: a \
-        loop over the second dimension runs to the size of the first, a product is taken in the wrong order. On a \
-        square grid it works. Where loops leave out a border, the extents need only be nearly equal: the message says \
-        by how much they may differ. It is not told where all calls in the file give such extents.",
+    explanation: "\
+**What it does.** Reports a statement that is correct only if two extents of an array are equal, when nothing in the
+code guarantees this. Typical causes are a loop over the second dimension that runs to the size of the first, or a
+matrix product in the wrong order. If the loops skip a border, the extents need only be nearly equal, and the
+message gives the allowed difference. The rule is silent if every call in the file passes suitable extents.
+
+**Why it matters.** The code passes its tests on a square grid, and fails on any other grid.",
     bad_example: Example::File(
-        "subroutine add(h, rain, nx, ny)\n  integer, intent(in) :: nx, ny\n  real, intent(inout) :: h(nx,ny)\n  \
-         real, intent(in) :: rain\n  integer :: i, j\n  do j = 1, nx\n    do i = 1, ny\n      \
-         h(i,j) = h(i,j) + rain\n    end do\n  end do\nend subroutine\n",
+        "\
+subroutine add(h, rain, nx, ny)
+  integer, intent(in) :: nx, ny
+  real, intent(inout) :: h(nx,ny)
+  real, intent(in) :: rain
+  integer :: i, j
+  do j = 1, nx
+    do i = 1, ny
+      h(i,j) = h(i,j) + rain
+    end do
+  end do
+end subroutine
+",
     ),
     good_example: Example::File(
-        "subroutine add(h, rain, nx, ny)\n  integer, intent(in) :: nx, ny\n  real, intent(inout) :: h(nx,ny)\n  \
-         real, intent(in) :: rain\n  integer :: i, j\n  do j = 1, ny\n    do i = 1, nx\n      \
-         h(i,j) = h(i,j) + rain\n    end do\n  end do\nend subroutine\n",
+        "\
+subroutine add(h, rain, nx, ny)
+  integer, intent(in) :: nx, ny
+  real, intent(inout) :: h(nx,ny)
+  real, intent(in) :: rain
+  integer :: i, j
+  do j = 1, ny
+    do i = 1, nx
+      h(i,j) = h(i,j) + rain
+    end do
+  end do
+end subroutine
+",
     ),
     ..OF_SHAPES
 };
@@ -172,16 +299,34 @@ pub static ONLY_WHEN_ONE: Rule = Rule {
     code: "A011",
     name: "only-when-one",
     level: Level::Warning,
-    explanation: "The statement is right only if an extent is 1, and nothing says that it is. Fortran does not stretch an \
-        extent of 1, as other languages do: use SPREAD, or a scalar. The finding is a note if the extent may be 1 by \
-        design: it is not given by an argument, or the 1 is a named constant.",
+    explanation: "\
+**What it does.** Reports a statement that is correct only if an extent is 1, when nothing in the code guarantees
+this. The finding is a note if the extent may be 1 by design: it does not come from an argument, or the 1 is a named
+constant.
+
+**Why it matters.** Unlike NumPy or MATLAB, Fortran does not broadcast an extent of 1, so the program accesses
+memory beyond the shorter array. Use SPREAD or a scalar instead.",
     bad_example: Example::File(
-        "subroutine shift(y, n)\n  integer, intent(in) :: n\n  real, intent(inout) :: y(n)\n  real :: bias(1)\n  \
-         bias = 0.5\n  y = y - bias\nend subroutine\n",
+        "\
+subroutine shift(y, n)
+  integer, intent(in) :: n
+  real, intent(inout) :: y(n)
+  real :: bias(1)
+  bias = 0.5
+  y = y - bias
+end subroutine
+",
     ),
     good_example: Example::File(
-        "subroutine shift(y, n)\n  integer, intent(in) :: n\n  real, intent(inout) :: y(n)\n  real :: bias(1)\n  \
-         bias = 0.5\n  y = y - bias(1)\nend subroutine\n",
+        "\
+subroutine shift(y, n)
+  integer, intent(in) :: n
+  real, intent(inout) :: y(n)
+  real :: bias(1)
+  bias = 0.5
+  y = y - bias(1)
+end subroutine
+",
     ),
     ..OF_SHAPES
 };
@@ -190,15 +335,32 @@ pub static ONLY_WHEN_ONE: Rule = Rule {
 pub static CONTRADICTORY_SIZES: Rule = Rule {
     code: "A012",
     name: "contradictory-sizes",
-    explanation: "What the statement demands of sizes can be, but not together with what statements before it demand: \
-        whatever the values of the variables, one of them fails.",
+    explanation: "\
+**What it does.** Reports a statement whose requirements on array sizes contradict each other, or contradict the
+requirements of earlier statements. Each requirement could hold on its own.
+
+**Why it matters.** Whatever the sizes are, at least one of the statements accesses an array incorrectly.",
     bad_example: Example::File(
-        "subroutine blend(a, b, n, m)\n  integer, intent(in) :: n, m\n  real, intent(inout) :: a(n), b(m)\n  \
-         if (n < 2) return\n  a(2:n) = b\n  b = 2.0*a\nend subroutine\n",
+        "\
+subroutine blend(a, b, n, m)
+  integer, intent(in) :: n, m
+  real, intent(inout) :: a(n), b(m)
+  if (n < 2) return
+  a(2:n) = b
+  b = 2.0*a
+end subroutine
+",
     ),
     good_example: Example::File(
-        "subroutine blend(a, b, n, m)\n  integer, intent(in) :: n, m\n  real, intent(inout) :: a(n), b(m)\n  \
-         if (n < 2) return\n  a(2:n) = b\n  b = 2.0*a(2:n)\nend subroutine\n",
+        "\
+subroutine blend(a, b, n, m)
+  integer, intent(in) :: n, m
+  real, intent(inout) :: a(n), b(m)
+  if (n < 2) return
+  a(2:n) = b
+  b = 2.0*a(2:n)
+end subroutine
+",
     ),
     ..OF_SHAPES
 };
@@ -208,18 +370,41 @@ pub static PERMUTED_EXTENTS: Rule = Rule {
     code: "A013",
     name: "permuted-extents",
     level: Level::Warning,
-    explanation: "A whole array goes to a dummy argument of explicit shape and the same rank whose extents are those of \
-        the array in another order. The elements are as many, so nothing fails, but each stands elsewhere: the procedure \
-        sees the array as if it were folded anew, right only if the extents are equal. Mostly two arguments are swapped.",
+    explanation: "\
+**What it does.** Reports a whole array that is passed to an explicit-shape dummy argument with the same extents in
+a different order.
+
+**Why it matters.** The number of elements matches, so no run-time check fails. But the procedure finds the elements
+at the wrong subscripts, unless the extents are equal. Usually two size arguments were swapped.",
     bad_example: Example::File(
-        "subroutine warm(t, nx, ny)\n  integer, intent(in) :: nx, ny\n  real, intent(inout) :: t(nx,ny)\n  \
-         call smooth(t, ny, nx)\ncontains\n  subroutine smooth(a, n, m)\n    integer, intent(in) :: n, m\n    \
-         real, intent(inout) :: a(n,m)\n    a(:,1) = 0.5*a(:,1)\n  end subroutine\nend subroutine\n",
+        "\
+subroutine warm(t, nx, ny)
+  integer, intent(in) :: nx, ny
+  real, intent(inout) :: t(nx,ny)
+  call smooth(t, ny, nx)
+contains
+  subroutine smooth(a, n, m)
+    integer, intent(in) :: n, m
+    real, intent(inout) :: a(n,m)
+    a(:,1) = 0.5*a(:,1)
+  end subroutine
+end subroutine
+",
     ),
     good_example: Example::File(
-        "subroutine warm(t, nx, ny)\n  integer, intent(in) :: nx, ny\n  real, intent(inout) :: t(nx,ny)\n  \
-         call smooth(t, nx, ny)\ncontains\n  subroutine smooth(a, n, m)\n    integer, intent(in) :: n, m\n    \
-         real, intent(inout) :: a(n,m)\n    a(:,1) = 0.5*a(:,1)\n  end subroutine\nend subroutine\n",
+        "\
+subroutine warm(t, nx, ny)
+  integer, intent(in) :: nx, ny
+  real, intent(inout) :: t(nx,ny)
+  call smooth(t, nx, ny)
+contains
+  subroutine smooth(a, n, m)
+    integer, intent(in) :: n, m
+    real, intent(inout) :: a(n,m)
+    a(:,1) = 0.5*a(:,1)
+  end subroutine
+end subroutine
+",
     ),
     ..OF_SHAPES
 };
@@ -229,19 +414,43 @@ pub static CROSSED_SUBSCRIPTS: Rule = Rule {
     code: "A014",
     name: "crossed-subscripts",
     level: Level::Note,
-    explanation: "A subscript runs over the bounds that another dimension of the array is declared or allocated with, \
-        and the subscript of that dimension belongs in its place. Usually the two are swapped. Unlike A010 this is \
-        not certain: a test may keep the subscripts small, or the extents may be equal wherever the statement is \
-        reached. Nearly all its findings in real models were deliberate, so it is a note.",
+    explanation: "\
+**What it does.** Reports a subscript that runs over the bounds of another dimension of the array, while the
+subscript of that dimension would fit in its position. Unlike A010, the finding is not certain: a condition may keep
+the subscripts small, or the extents may always be equal. It is a note because nearly all its findings in real
+models were deliberate.
+
+**Why it matters.** If the two subscripts are swapped, the statement accesses the transposed element, or memory
+outside the array.",
     bad_example: Example::File(
-        "subroutine melt(ice, warm, nx, ny)\n  integer, intent(in) :: nx, ny\n  real, intent(inout) :: ice(nx,ny)\n  \
-         logical, intent(in) :: warm(nx,ny)\n  integer :: i, j\n  do j = 1, ny\n    do i = 1, nx\n      \
-         if (warm(i,j)) ice(j,i) = 0.0\n    end do\n  end do\nend subroutine\n",
+        "\
+subroutine melt(ice, warm, nx, ny)
+  integer, intent(in) :: nx, ny
+  real, intent(inout) :: ice(nx,ny)
+  logical, intent(in) :: warm(nx,ny)
+  integer :: i, j
+  do j = 1, ny
+    do i = 1, nx
+      if (warm(i,j)) ice(j,i) = 0.0
+    end do
+  end do
+end subroutine
+",
     ),
     good_example: Example::File(
-        "subroutine melt(ice, warm, nx, ny)\n  integer, intent(in) :: nx, ny\n  real, intent(inout) :: ice(nx,ny)\n  \
-         logical, intent(in) :: warm(nx,ny)\n  integer :: i, j\n  do j = 1, ny\n    do i = 1, nx\n      \
-         if (warm(i,j)) ice(i,j) = 0.0\n    end do\n  end do\nend subroutine\n",
+        "\
+subroutine melt(ice, warm, nx, ny)
+  integer, intent(in) :: nx, ny
+  real, intent(inout) :: ice(nx,ny)
+  logical, intent(in) :: warm(nx,ny)
+  integer :: i, j
+  do j = 1, ny
+    do i = 1, nx
+      if (warm(i,j)) ice(i,j) = 0.0
+    end do
+  end do
+end subroutine
+",
     ),
     ..OF_SHAPES
 };
@@ -251,17 +460,29 @@ pub static UNUSUAL_SUBSCRIPTS: Rule = Rule {
     code: "A015",
     name: "unusual-subscripts",
     level: Level::Note,
-    explanation: "What stands in one dimension of an array here stands in another one in its bounds or elsewhere in the \
-        procedure, and nothing says that the array is square; but the evidence is weaker than for A014. Most swapped \
-        subscripts look like this, and so does a transpose that is meant: hence a note, reported once for an array in \
-        a procedure.",
+    explanation: "\
+**What it does.** Reports a subscript that appears in one dimension of an array here, and in another dimension in
+the array's bounds or elsewhere in the procedure. The rule is silent if the array is known to be square. The
+evidence is weaker than for A014, so the finding is a note, reported once per array and procedure.
+
+**Why it matters.** Most swapped subscripts look like this. So does a deliberate transpose, so review the statement.",
     bad_example: Example::File(
-        "real function slope(h, i, j)\n  real, intent(in) :: h(:,:)\n  integer, intent(in) :: i, j\n  \
-         slope = hypot(h(i+1,j) - h(i,j), h(j+1,i) - h(i,j))\nend function\n",
+        "\
+real function slope(h, i, j)
+  real, intent(in) :: h(:,:)
+  integer, intent(in) :: i, j
+  slope = hypot(h(i+1,j) - h(i,j), h(j+1,i) - h(i,j))
+end function
+",
     ),
     good_example: Example::File(
-        "real function slope(h, i, j)\n  real, intent(in) :: h(:,:)\n  integer, intent(in) :: i, j\n  \
-         slope = hypot(h(i+1,j) - h(i,j), h(i,j+1) - h(i,j))\nend function\n",
+        "\
+real function slope(h, i, j)
+  real, intent(in) :: h(:,:)
+  integer, intent(in) :: i, j
+  slope = hypot(h(i+1,j) - h(i,j), h(i,j+1) - h(i,j))
+end function
+",
     ),
     ..OF_SHAPES
 };
@@ -272,16 +493,40 @@ pub static MAY_FAIL: Rule = Rule {
     name: "may-fail",
     level: Level::Warning,
     options: &["--possible"],
-    explanation: "With `--possible`: the statement is right for some values and wrong for others, in a main program or a \
-        procedure that nothing in the file calls. The text gives values for which it fails. A test of the values \
-        before it, or a declaration that follows them, makes it right for all.",
+    explanation: "\
+**What it does.** Reports a statement that is correct for some values and fails for others. It applies to main
+programs, and to procedures that have no caller in their file. The message gives an example of failing values.
+
+**Why it matters.** Nothing protects the statement from those values. Test the values before the statement, or size
+the array from them.
+
+**Options.** This rule runs only with `--possible`.",
     bad_example: Example::File(
-        "program log\n  integer :: n, i\n  real :: level(50)\n  read *, n\n  do i = 1, n\n    level(i) = 0.1*i\n  \
-         end do\n  print *, level(1)\nend program\n",
+        "\
+program log
+  integer :: n, i
+  real :: level(50)
+  read *, n
+  do i = 1, n
+    level(i) = 0.1*i
+  end do
+  print *, level(1)
+end program
+",
     ),
     good_example: Example::File(
-        "program log\n  integer :: n, i\n  real :: level(50)\n  read *, n\n  if (n > 50) stop 'too many'\n  \
-         do i = 1, n\n    level(i) = 0.1*i\n  end do\n  print *, level(1)\nend program\n",
+        "\
+program log
+  integer :: n, i
+  real :: level(50)
+  read *, n
+  if (n > 50) stop 'too many'
+  do i = 1, n
+    level(i) = 0.1*i
+  end do
+  print *, level(1)
+end program
+",
     ),
     ..OF_SHAPES
 };
@@ -290,18 +535,46 @@ pub static MAY_FAIL: Rule = Rule {
 pub static CALL_BREAKS_ASSUMPTION: Rule = Rule {
     code: "A021",
     name: "call-breaks-assumption",
-    explanation: "The arguments of a call are such that a statement of the procedure certainly fails once it is reached, \
-        and the call takes the branches that lead to it. The text names that statement. Where it fails unless two extents of an array are equal, or one is 1, this is \
-        a warning.",
+    explanation: "\
+**What it does.** Reports a call whose arguments make a statement of the called procedure fail. The call must take
+the branches that lead to that statement, and the message gives its location. The finding is a warning if the
+statement still works when two extents are equal, or when an extent is 1.
+
+**Why it matters.** The procedure is correct for other arguments, so the bug is not visible in the caller or in the
+callee alone.",
     bad_example: Example::File(
-        "real function knot(t, n, k)\n  integer, intent(in) :: n, k\n  real, intent(in) :: t(n)\n  knot = t(k)\n\
-         end function\n\nsubroutine ends(t, n, s)\n  integer, intent(in) :: n\n  real, intent(in) :: t(n)\n  \
-         real, intent(out) :: s\n  real, external :: knot\n  s = knot(t, n, n + 1)\nend subroutine\n",
+        "\
+real function knot(t, n, k)
+  integer, intent(in) :: n, k
+  real, intent(in) :: t(n)
+  knot = t(k)
+end function
+
+subroutine ends(t, n, s)
+  integer, intent(in) :: n
+  real, intent(in) :: t(n)
+  real, intent(out) :: s
+  real, external :: knot
+  s = knot(t, n, n + 1)
+end subroutine
+",
     ),
     good_example: Example::File(
-        "real function knot(t, n, k)\n  integer, intent(in) :: n, k\n  real, intent(in) :: t(n)\n  knot = t(k)\n\
-         end function\n\nsubroutine ends(t, n, s)\n  integer, intent(in) :: n\n  real, intent(in) :: t(n)\n  \
-         real, intent(out) :: s\n  real, external :: knot\n  s = knot(t, n, n)\nend subroutine\n",
+        "\
+real function knot(t, n, k)
+  integer, intent(in) :: n, k
+  real, intent(in) :: t(n)
+  knot = t(k)
+end function
+
+subroutine ends(t, n, s)
+  integer, intent(in) :: n
+  real, intent(in) :: t(n)
+  real, intent(out) :: s
+  real, external :: knot
+  s = knot(t, n, n)
+end subroutine
+",
     ),
     ..OF_SHAPES
 };

@@ -259,8 +259,8 @@ impl DemandCollector {
             let tolerance = unused_surplus(&extents, &needed, &accessed, &available);
             let text = point.text(actual.span);
             let subject = Subject::Sizes {
-                there: Amount::of_elements(format!("'{text}' hands over"), available),
-                needed: Amount::new(format!("the dummy argument '{dummy}' has"), needed),
+                there: Amount::of_elements(format!("'{text}' has"), available),
+                needed: Amount::new(format!("the dummy argument '{dummy}' needs"), needed),
             };
             self.under(guard, |collector| {
                 collector.tolerant_demand(&rules::ARGUMENT_TOO_SMALL, actual.span, condition, subject, tolerance);
@@ -305,8 +305,7 @@ impl DemandCollector {
         let name = object.parts.last().map_or("", |part| point.unit.tree.names.text(part.name.name));
         let places = &point.unit.places;
         let bounds = format!("{}:{}", places.text(&lower), places.text(&upper));
-        let message =
-            format!("'{name}' is allocated with the bounds {bounds}, between which there is less than nothing");
+        let message = format!("'{name}' is allocated with a negative extent (bounds {bounds})");
         self.oddity(&rules::EXTENT_NEGATIVE, item.span, meant, message);
     }
 
@@ -329,7 +328,7 @@ impl DemandCollector {
         let text = point.text(value.span);
         let subject = Subject::Sizes {
             there: Amount::of_elements(format!("'{text}' has"), there),
-            needed: Amount::new("the pointer's bounds want", needed),
+            needed: Amount::new("the pointer's bounds need", needed),
         };
         self.demand(&rules::ARGUMENT_TOO_SMALL, value.span, condition, subject);
     }
@@ -409,7 +408,7 @@ fn permuted(
     };
     let text = point.text(actual.span);
     Some(format!(
-        "'{text}' has the extents ({}), and the dummy argument '{dummy}' the same in another order: ({})",
+        "'{text}' has extents ({}), but the dummy argument '{dummy}' has them in a different order: ({})",
         list(&own),
         list(wanted)
     ))

@@ -71,7 +71,7 @@ fn failing(
     let texts = &unit.tree.source.texts;
     let message = described(unit, demand, instance);
     let mut finding = Finding::new(demand.rule, location(unit, judged), message);
-    finding.marks.push(mark(texts, demand.span, "demanded here"));
+    finding.marks.push(mark(texts, demand.span, "fails here"));
     if let Some(instance) = instance {
         iteration_notes(unit, instance, demand, &mut finding);
     }
@@ -104,7 +104,7 @@ fn known_values(
         if term.as_constant().is_none()
             && let Some(value) = unit.only_value(&reached, &term)
         {
-            finding.remark(format!("{} is {value} there", unit.places.text(&term)));
+            finding.remark(format!("{} is {value} here", unit.places.text(&term)));
         }
     }
 }
@@ -117,7 +117,7 @@ fn described(unit: &SymbolicUnit<'_>, demand: &Obligation, instance: Option<&Ins
         Subject::Subscript(of) => {
             let value = in_iteration(unit, &of.value, instance);
             format!(
-                "'{}' leaves the bounds of '{}': subscript {} is {}{at}, and the bounds are {}",
+                "'{}' is outside the bounds of '{}': subscript {} is {}{at}, but the bounds are {}",
                 of.reference,
                 of.array,
                 of.dimension.0,
@@ -133,7 +133,7 @@ fn described(unit: &SymbolicUnit<'_>, demand: &Obligation, instance: Option<&Ins
             places.text(&in_iteration(unit, &right.1, instance))
         ),
         Subject::Sizes { there, needed } => format!(
-            "{}{at}, and {}",
+            "{}{at}, but {}",
             capitalised(&there.text(&places.text(&in_iteration(unit, &there.number, instance)))),
             needed.text(&places.text(&in_iteration(unit, &needed.number, instance)))
         ),
@@ -142,7 +142,7 @@ fn described(unit: &SymbolicUnit<'_>, demand: &Obligation, instance: Option<&Ins
                 Some(file) => format!("{}:{line}", file.display()),
                 None => format!("line {line}"),
             };
-            format!("The call of '{procedure}'{at} breaks what it takes for granted ({place}): {text}")
+            format!("Call to '{procedure}'{at} violates its precondition: {text} (required at {place})")
         }
     }
 }
@@ -220,18 +220,18 @@ fn hint(
     let side = if below.is_some() { "lower" } else { "upper" };
     let wider = unit.places.text(&value);
     let better = unit.places.text(&better);
-    Some(format!("{word} {better} it stays within the bounds; with the {side} bound {wider} it would, too"))
+    Some(format!("to stay within the bounds, run the loop {word} {better}, or make the {side} bound {wider}"))
 }
 
 fn contradiction(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, with_earlier: bool) -> Finding {
     let message = match with_earlier {
-        true => "What this statement demands of sizes contradicts what statements before it demand",
-        false => "What this statement demands of sizes can't all be",
+        true => "The array sizes that this statement requires contradict those of earlier statements",
+        false => "The array sizes that this statement requires contradict each other",
     };
     let mut finding = Finding::new(&rules::CONTRADICTORY_SIZES, location(unit, judged), message);
     for &number in &judged.open {
         let demand = &judged.demands[number];
-        finding.remark(format!("it demands: {}", demand_text(unit, demand)));
+        finding.remark(format!("the statement requires: {}", demand_text(unit, demand)));
     }
     finding
 }
@@ -245,7 +245,7 @@ pub fn demand_text(unit: &SymbolicUnit<'_>, demand: &Obligation) -> String {
         }
         Subject::Shapes { left, right, dimension } => {
             let (one, other) = (places.extent_text(&left.1), places.extent_text(&right.1));
-            format!("'{}' and '{}' alike in dimension {dimension}: {one} = {other}", left.0, right.0)
+            format!("'{}' and '{}' have equal extents in dimension {dimension}: {one} = {other}", left.0, right.0)
         }
         Subject::Sizes { there, needed } => {
             format!("{}, {}", there.text(&places.text(&there.number)), needed.text(&places.text(&needed.number)))
@@ -262,16 +262,18 @@ fn only_if(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equali
         Some(right) => {
             let (one, other) = (places.extent_text(&left.1), places.extent_text(&right.1));
             let relation = match slack {
+                // Two different values can have the same name, for example before and after an assignment.
+                0 if one == other => format!("are equal: they come from two different values of {one}"),
                 0 => format!("are equal: {one} = {other}"),
                 _ => format!("differ by at most {slack}: they are {one} and {other}"),
             };
             let message =
-                format!("Right only if the extents of '{array}' in dimensions {} and {} {relation}", left.0, right.0);
+                format!("Correct only if the extents of '{array}' in dimensions {} and {} {relation}", left.0, right.0);
             (&rules::ONLY_WHEN_SQUARE, message)
         }
         None => {
             let message = format!(
-                "Right only if the extent of '{array}' in dimension {} is 1: {} = 1",
+                "Correct only if the extent of '{array}' in dimension {} is 1: {} = 1",
                 left.0,
                 places.extent_text(&left.1)
             );
@@ -285,7 +287,7 @@ fn only_if(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equali
     }
     for &number in &judged.open {
         let demand = &judged.demands[number];
-        finding.remark(format!("it demands: {}", demand_text(unit, demand)));
+        finding.remark(format!("the statement requires: {}", demand_text(unit, demand)));
     }
     finding
 }
@@ -310,19 +312,19 @@ fn may_fail(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, number: usize, m
         Subject::Subscript(of) => {
             let upper = of.upper.as_ref().map_or("*".to_owned(), &number_of);
             let (index, lower) = (number_of(&of.value), number_of(&of.lower));
-            format!("subscript {} of '{}' is {index}, and the bounds are {lower}:{upper}", of.dimension.0, of.reference)
+            format!("subscript {} of '{}' is {index}, but the bounds are {lower}:{upper}", of.dimension.0, of.reference)
         }
         Subject::Shapes { left, right, dimension } => {
             let (one, other) = (number_of(&left.1), number_of(&right.1));
-            format!("'{}' and '{}' have the extents {one} and {other} in dimension {dimension}", left.0, right.0)
+            format!("'{}' and '{}' have extents {one} and {other} in dimension {dimension}", left.0, right.0)
         }
         Subject::Sizes { there, needed } => {
-            format!("{}, and {}", there.text(&number_of(&there.number)), needed.text(&number_of(&needed.number)))
+            format!("{}, but {}", there.text(&number_of(&there.number)), needed.text(&number_of(&needed.number)))
         }
         Subject::Callee { .. } => demand_text(unit, demand),
     };
     let with = if values.is_empty() { String::new() } else { format!(" for {}", values.join(", ")) };
     let mut finding = Finding::new(&rules::MAY_FAIL, location(unit, judged), format!("May fail{with}: {what}"));
-    finding.marks.push(mark(&unit.tree.source.texts, demand.span, "demanded here"));
+    finding.marks.push(mark(&unit.tree.source.texts, demand.span, "fails here"));
     finding
 }

@@ -105,8 +105,7 @@ impl InferenceCounts {
         match self.computations {
             0 => String::new(),
             all => format!(
-                "{} with a specification for every array that has a shape to state:\n{:>8.1} % of all {all}\n\
-                 {:>8.1} % of the {} without an indirect or non-linear index\n",
+                "{} with a specification for every array that has a stencil shape:\n{:>8.1} % of all {all}\n{:>8.1} % of the {} without an indirect or non-linear index\n",
                 counted(self.fully_specified, "array computation"),
                 share(all),
                 share(self.linear_computations),

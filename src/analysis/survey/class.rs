@@ -112,7 +112,7 @@ classes! {
 classes! {
     /// How a specification relates to the code (paper, section 4.3).
     Bound {
-        Exact = "exact": "what is read and what is said are the same",
+        Exact = "exact": "the specification describes exactly the reads",
         AtMost = "atMost": "the code reads no more",
         AtLeast = "atLeast": "the code reads no less",
     }

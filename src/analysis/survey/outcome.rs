@@ -50,7 +50,7 @@ impl SpecificationOutcome {
     /// What it means, for a person.
     pub fn phrase(self) -> &'static str {
         match self {
-            SpecificationOutcome::Exact => "a specification says exactly what is read",
+            SpecificationOutcome::Exact => "a specification describes the reads exactly",
             SpecificationOutcome::AtMost => "an upper bound can be stated",
             SpecificationOutcome::AtLeast => "a lower bound can be stated",
             SpecificationOutcome::Both => "a lower and an upper bound can be stated",
@@ -69,9 +69,7 @@ impl TryFrom<String> for SpecificationOutcome {
     type Error = String;
 
     fn try_from(name: String) -> Result<Self, String> {
-        SpecificationOutcome::all()
-            .find(|outcome| outcome.name() == name)
-            .ok_or(format!("no outcome is called '{name}'"))
+        SpecificationOutcome::all().find(|outcome| outcome.name() == name).ok_or(format!("unknown outcome '{name}'"))
     }
 }
 

@@ -85,19 +85,19 @@ impl TryFrom<String> for Digest {
 #[derive(Debug, Error)]
 #[allow(missing_docs, reason = "the messages say it")]
 pub enum PartialError {
-    #[error("it can't be read: {0}")]
+    #[error("cannot be read: {0}")]
     Io(#[from] io::Error),
-    #[error("it is no partial result of `camfort-rs survey`")]
+    #[error("not a partial results file of `camfort-rs survey`")]
     NoHeader,
-    #[error("line {0} is no record: {1}")]
+    #[error("line {0} is not a valid record: {1}")]
     Line(usize, String),
     #[error(
-        "it was made by version {} with options '{}', not by version {} with options '{}'",
+        "written by version {} with options '{}', but this is version {} with options '{}'",
         .0.program, .0.options, .1.program, .1.options
     )]
     OtherHeader(Box<PartialHeader>, Box<PartialHeader>),
     #[error(
-        "the texts of '{}' in package '{}' differ: two versions of one package can't be added up",
+        "'{}' in package '{}' differs between the results: two versions of a package cannot be merged",
         .0.path, .0.package
     )]
     OtherText(FileName),

@@ -48,7 +48,7 @@ impl PartialFile {
     pub fn is_done(&self, file: &FileName, digest: Digest) -> anyhow::Result<bool> {
         match self.before.known().get(file) {
             Some(known) if *known != digest => Err(anyhow!(
-                "'{}' in package '{}' is not the file any more that '{}' has a result for: begin a new one",
+                "'{}' in package '{}' has changed since '{}' was written; start a new partial results file",
                 file.path,
                 file.package,
                 self.path.display()
@@ -102,9 +102,12 @@ pub fn merge(paths: &[PathBuf], into: Option<&Path>) -> anyhow::Result<(PartialM
         };
         let size = file.metadata()?.len();
         match read(BufReader::new(file), &mut merged, add).with_context(about)? {
-            0 => notes.push(format!("'{}' holds no result yet", path.display())),
+            0 => notes.push(format!("'{}' contains no results yet", path.display())),
             whole if whole < size => {
-                notes.push(format!("the last line of '{}' is cut off: that file is missing", path.display()));
+                notes.push(format!(
+                    "the last line of '{}' is truncated, so the result for one file is missing",
+                    path.display()
+                ));
             }
             _ => {}
         }

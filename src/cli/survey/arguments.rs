@@ -10,10 +10,10 @@ use crate::cli::arguments::{ExcludeArguments, SourceArguments};
 /// Closes the help of `survey`.
 pub const SURVEY_EXAMPLES: &str = "\
 Examples:
-  camfort-rs survey src/                           the tables of one package
-  camfort-rs survey --packages --format json all/  those of each directory in all/, and their sum
-  camfort-rs survey --partial a.jsonl src/         note each file when done; run again to go on
-  camfort-rs survey merge a.jsonl b.jsonl          add up what was noted on several machines
+  camfort-rs survey src/                           print the tables for one package
+  camfort-rs survey --packages --format json all/  survey each directory in all/, and add the totals
+  camfort-rs survey --partial a.jsonl src/         save progress after each file; rerun to resume
+  camfort-rs survey merge a.jsonl b.jsonl          merge the results of several machines
 
 Exit status: 0 done, 2 the run failed or a path could not be read.";
 
@@ -23,28 +23,26 @@ pub struct SurveyArguments {
     /// What to do instead.
     #[command(subcommand)]
     pub command: Option<SurveyCommand>,
-    /// Directories, each a package; files by themselves make the package of their directory
+    /// The packages, one directory each; a single file belongs to the package of its directory
     #[arg(default_value = ".", value_name = "PATH")]
     pub paths: Vec<PathBuf>,
-    /// Take each directory in a PATH as a package, not the PATH itself
+    /// Treat each subdirectory of a PATH as a package
     #[arg(long, help_heading = "Files")]
     pub packages: bool,
     #[command(flatten)]
     pub exclude: ExcludeArguments,
-    /// Of the files of each package classify every N-th only, beginning with the K-th: the shares 1/N to N/N are the
-    /// whole
+    /// Classify only every N-th file of each package, starting with the K-th; the shares 1/N to N/N cover all files
     #[arg(long, value_name = "K/N", help_heading = "Files", value_parser = share)]
     pub share: Option<Share>,
-    /// Note the result of each file in FILE when it is done, skip files that are noted there, and print what FILE holds
-    /// at the end
+    /// Save the result of each file to FILE, skip the files that it already contains, and print its totals at the end
     #[arg(long, value_name = "FILE")]
     pub partial: Option<PathBuf>,
     #[command(flatten)]
     pub output: SurveyOutput,
-    /// No progress, no notes
+    /// Do not print progress or notes
     #[arg(short, long)]
     pub quiet: bool,
-    /// Number of threads; by default one for each core
+    /// Use N threads [default: one per core]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
     #[command(flatten)]
@@ -54,17 +52,17 @@ pub struct SurveyArguments {
 /// What `survey` can do instead.
 #[derive(Subcommand, Debug)]
 pub enum SurveyCommand {
-    /// Add up partial results; the same file in two of them is counted once
+    /// Merge partial results; a file that appears in several of them is counted once
     Merge(MergeArguments),
 }
 
 /// Arguments of `survey merge`.
 #[derive(Args, Debug)]
 pub struct MergeArguments {
-    /// Partial results
+    /// The partial results files
     #[arg(required = true, value_name = "FILE")]
     pub files: Vec<PathBuf>,
-    /// Also write the sum as a partial result
+    /// Also write the merged result as a partial results file
     #[arg(long, value_name = "FILE")]
     pub partial: Option<PathBuf>,
     #[command(flatten)]
@@ -75,9 +73,8 @@ pub struct MergeArguments {
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Output")]
 pub struct SurveyOutput {
-    /// How the tables are printed: as text, for programs, as lines for spreadsheets, as a page with charts and
-    /// pictures; or `rows`: no tables but one line of CSV for each array computation (with the feature `parquet`,
-    /// `parquet` writes the same as Apache Parquet)
+    /// Set the output format: tables as text, JSON, CSV or an HTML page with charts; or `rows` for one CSV line per
+    /// array computation (`parquet` writes the rows as Apache Parquet, in builds with the feature `parquet`)
     #[arg(
         long,
         value_enum,
@@ -86,14 +83,14 @@ pub struct SurveyOutput {
         value_name = "full|json|csv|html|rows"
     )]
     pub format: SurveyFormat,
-    /// Write to FILE, not to standard output
+    /// Write to FILE instead of standard output
     #[arg(short, long, value_name = "FILE")]
     pub output: Option<PathBuf>,
-    /// With the format `full`, print the tables of each package too, not only those of the sum
+    /// With the format `full`, print the tables of each package as well as the totals
     #[arg(long)]
     pub each: bool,
-    /// With the format `full`, print a few lines for each package and the sum: the share that can be specified, the
-    /// hypotheses, the most frequent shapes
+    /// With the format `full`, print a short summary of each package and of the totals: the share that can be
+    /// specified, the hypotheses and the most frequent shapes
     #[arg(long, conflicts_with = "each")]
     pub summary: bool,
 }
@@ -112,6 +109,6 @@ fn share(text: &str) -> Result<Share, String> {
     let numbers = text.split_once('/').and_then(|(number, of)| Some((number.parse::<usize>().ok()?, of.parse().ok()?)));
     match numbers {
         Some((number, of)) if (1..=of).contains(&number) => Ok(Share { number: number - 1, of }),
-        _ => Err("two numbers such as 1/4".into()),
+        _ => Err("expected two numbers, such as 1/4".into()),
     }
 }

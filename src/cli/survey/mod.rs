@@ -99,7 +99,7 @@ pub fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyhow::Resu
         _ => results.study,
     };
     if !arguments.quiet && results.skipped > 0 {
-        terminal.note(&format!("{} had been done before", counted(results.skipped as usize, "file")));
+        terminal.note(&format!("{} already done", counted(results.skipped as usize, "file")));
     }
     if !arguments.output.format.is_rows() {
         let places = arguments.partial.is_none().then_some(&run.places);
@@ -125,7 +125,7 @@ fn rows(
         return Ok(None);
     }
     if has_partial {
-        bail!("--partial holds counts: rows can't be made from it");
+        bail!("--partial stores only counts, so it cannot produce rows");
     }
     let file = file.map(NewFile::handle).transpose()?;
     Ok(Some(match (output.format, file) {
@@ -141,13 +141,13 @@ fn rows(
 /// Adds up partial results.
 fn merge(arguments: &MergeArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     if arguments.output.format.is_rows() {
-        bail!("partial results hold counts: rows can't be made from them");
+        bail!("partial results contain only counts, so they cannot produce rows");
     }
     let (merged, notes) = partial_file::merge(&arguments.files, arguments.partial.as_deref())?;
     notes.iter().for_each(|note| terminal.note(&format!("note: {note}")));
     if merged.met_again > 0 {
         let files = counted(merged.met_again as usize, "file");
-        terminal.note(&format!("note: {files} met again in another partial result, counted once"));
+        terminal.note(&format!("note: {files} found in several partial results, counted once"));
     }
     print(&merged.study, &arguments.output, None, terminal)?;
     Ok(Exit::Clean)

@@ -27,7 +27,8 @@ pub fn refuse_escaping_links(path: &Path) -> io::Result<()> {
             Ok(_) => continue,
         };
         let (link, destination) = (link.display(), destination.display());
-        let message = format!("the symbolic link '{link}' leads {fault}; to write there, name '{destination}' itself");
+        let message =
+            format!("the symbolic link '{link}' leads {fault}; to write there, pass '{destination}' directly");
         return Err(io::Error::new(io::ErrorKind::PermissionDenied, message));
     }
     Ok(())

@@ -16,13 +16,13 @@ pub enum WriteError {
     #[error("'{}' is read-only", .0.display())]
     ReadOnly(PathBuf),
     /// The file isn't what was read: somebody else has written to it since.
-    #[error("'{}' was changed by another program meanwhile", .0.display())]
+    #[error("'{}' was changed by another program during this run", .0.display())]
     ChangedMeanwhile(PathBuf),
     /// A directory, a device, a pipe.
     #[error("'{}' is not a regular file", .0.display())]
     NotARegularFile(PathBuf),
     /// The file belongs to another user or group, and whoever runs this can't give files away.
-    #[error("'{}' would lose its owner or group, as another user runs this", .0.display())]
+    #[error("'{}' would lose its owner or group, because camfort-rs runs as a different user", .0.display())]
     OwnerLost(PathBuf),
     /// The system doesn't let the new file have an extended attribute of the old one.
     #[error("'{}' would lose its attribute '{}'", .path.display(), .attribute.display())]

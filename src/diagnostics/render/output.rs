@@ -117,7 +117,7 @@ impl Causes {
         again.sort_by(|(left, _), (right, _)| right.cmp(left));
         let mut text = String::new();
         if !again.is_empty() {
-            text.push_str("Told once, but found in more places (--format concise tells each):\n");
+            text.push_str("Shown once, but found in more places (--format concise lists them all):\n");
         }
         for (count, message) in again.iter().take(MAX_CAUSES) {
             let _ = writeln!(text, "{count:8}  {}", printable(message));

@@ -38,7 +38,7 @@ impl FatalProcedure {
         };
         let name = name.to_ascii_lowercase();
         if !is_name(&name) {
-            return Err(format!("'{text}' is no procedure name"));
+            return Err(format!("'{text}' is not a procedure name"));
         }
         let Some(rest) = rest else { return Ok(FatalProcedure { name, only_if: None }) };
         let inside = rest.trim().strip_suffix(')').and_then(|inside| inside.split_once('='));

@@ -155,7 +155,7 @@ impl GivenUp {
         match self {
             GivenUp::TooLarge => "too large",
             GivenUp::JumpIntoLoop => "control jumps into a loop",
-            GivenUp::NothingKnown => "nothing is known of the condition",
+            GivenUp::NothingKnown => "the condition is unknown",
             GivenUp::CallsItself => "the procedure calls itself",
             GivenUp::TooDeep => "too many nested calls",
         }

@@ -46,7 +46,7 @@ impl VerdictCounts {
         }
     }
 
-    /// `12 obligations: 9 hold, 1 fails, 2 assumed`.
+    /// `12 checks: 9 hold, 1 fails, 2 assumed`.
     pub fn sentence(&self) -> String {
         let named = [
             (self.hold, "hold"),
@@ -57,7 +57,7 @@ impl VerdictCounts {
         ];
         let parts: Vec<String> =
             named.iter().filter(|(count, _)| *count > 0).map(|(count, word)| format!("{count} {word}")).collect();
-        let all = crate::diagnostics::counts::counted(self.demands, "obligation");
+        let all = crate::diagnostics::counts::counted(self.demands, "check");
         if parts.is_empty() { all } else { format!("{all}: {}", parts.join(", ")) }
     }
 }

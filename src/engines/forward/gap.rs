@@ -23,9 +23,9 @@ impl Gap {
     /// As a clause.
     pub fn text(self, places: &Places) -> String {
         match self {
-            Gap::Limit => "more would have to be asked about the procedure than is".to_owned(),
-            Gap::Opaque(place) => format!("depends on '{}', which is not followed", places.info(place).text),
-            Gap::Unreached => "no values are known that lead to it".to_owned(),
+            Gap::Limit => "the limit on solver queries for this procedure was reached".to_owned(),
+            Gap::Opaque(place) => format!("depends on '{}', whose value is unknown", places.info(place).text),
+            Gap::Unreached => "no input is known to reach the statement".to_owned(),
         }
     }
 }

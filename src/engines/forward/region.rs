@@ -160,7 +160,7 @@ pub enum NotAnalysed {
     #[error("control jumps into a DO loop")]
     JumpIntoLoop,
     /// It is beyond the limits.
-    #[error("it has too many loops within each other")]
+    #[error("it has too many nested loops")]
     TooManyLoops,
 }
 

@@ -89,8 +89,8 @@ impl Prescanner<'_> {
         }
         let said = String::from_utf8_lossy(text).into_owned();
         let reason = match self.missing_name(conditional) {
-            Some(name) => format!("The compiler is stopped unless '{name}' is defined (-D {name}): {said}"),
-            None => format!("The compiler is stopped: {said}"),
+            Some(name) => format!("Compilation fails unless '{name}' is defined (-D {name}): {said}"),
+            None => format!("Compilation fails here: {said}"),
         };
         let start = offset + column as u32;
         self.preprocessor_note(Span::new(start, start + text.len() as u32), reason);
@@ -147,7 +147,7 @@ impl Prescanner<'_> {
         let Some(last) = self.preprocessor.conditionals.last() else { return };
         let (has_else, may_be_active) = (last.has_else, last.parent_active && !last.taken);
         if has_else {
-            self.unbalanced(span, "Branch behind #else");
+            self.unbalanced(span, "Branch after #else");
         }
         let holds = may_be_active && !has_else && (name == b"else" || self.condition_holds(b"if", rest, span));
         if let Some(last) = self.preprocessor.conditionals.last_mut() {

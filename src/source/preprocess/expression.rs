@@ -154,7 +154,7 @@ impl ConditionParser<'_> {
         }
         if rest.first() == Some(&b'"') {
             // Strings are compared by some sources; as in C they have no value.
-            return Err("Condition holds a character constant".to_owned());
+            return Err("Condition contains a character constant".to_owned());
         }
         let (word, behind) = split_word(rest);
         let length = rest.len() - behind.len();

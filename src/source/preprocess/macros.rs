@@ -47,7 +47,7 @@ impl Macro {
         let Some(list) = rest.strip_prefix(b"(") else {
             return Ok(Macro::object(name, rest));
         };
-        let close = memchr::memchr(b')', list).ok_or("#define whose parameter list is not closed")?;
+        let close = memchr::memchr(b')', list).ok_or("#define has an unclosed parameter list")?;
         let mut names: Vec<&[u8]> = list[..close].split(|&byte| byte == b',').map(trim).collect();
         if names == [b""] {
             names.clear();
@@ -60,7 +60,7 @@ impl Macro {
             *last = if named.is_empty() { b"__VA_ARGS__" } else { trim(named) };
         }
         if !names.iter().all(|name| !name.is_empty() && name.iter().all(|&byte| is_word_byte(byte))) {
-            return Err("#define whose parameters are not names");
+            return Err("#define has parameters that are not names");
         }
         let body = parse_body(&list[close + 1..], &names);
         Ok(Macro { name: name.to_vec(), parameters: Some(names.len()), variadic, body })

@@ -116,7 +116,7 @@ fn open_constant_is_noted_at_its_quote() {
 fn floods_are_summarised() {
     let notes = notes(&options(Free), &"a = 'x\n".repeat(1000));
     assert_eq!(notes.len(), 21);
-    let reason = "980 more statements from here on are not understood".to_owned();
+    let reason = "980 more statements after this one could not be parsed".to_owned();
     assert_eq!(notes[20], SourceNote::NotUnderstood { reason });
 }
 

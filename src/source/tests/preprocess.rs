@@ -69,7 +69,7 @@ fn unbalanced_conditionals_are_noted() {
     };
     assert_eq!(reasons("#if 1\na\n"), ["#if without #endif"]);
     assert_eq!(reasons("#endif\n#else\n#elif 1\n"), ["#endif without #if", "#else without #if", "#elif without #if"]);
-    assert_eq!(reasons("#if 1\n#else\n#else\n#endif\n"), ["Branch behind #else"]);
+    assert_eq!(reasons("#if 1\n#else\n#else\n#endif\n"), ["Branch after #else"]);
 }
 
 #[test]
@@ -349,19 +349,18 @@ fn reasons(form: FormChoice, defines: &[&str], text: &str) -> Vec<String> {
 #[test]
 fn a_branch_of_words_stops_the_compiler() {
     let free = |text: &str| reasons(Free, &[], text);
-    let asked = |name: &str| {
-        vec![format!("\"Use it\": The compiler is stopped unless '{name}' is defined (-D {name}): \"Use it\"")]
-    };
+    let asked =
+        |name: &str| vec![format!("\"Use it\": Compilation fails unless '{name}' is defined (-D {name}): \"Use it\"")];
     assert_eq!(free("x = 1\n#if !defined(_OPENMP)\n  \"Use it\"\n#endif\n"), asked("_OPENMP"));
     assert_eq!(free("#if ! defined ( A )\n\"Use it\"\n#endif\n"), asked("A"));
     assert_eq!(free("#ifndef A\n\"Use it\"\n#endif\n"), asked("A"));
     assert_eq!(free("#ifdef A\nx = 1\n#else\n\"Use it\"\n#endif\n"), asked("A"));
     assert_eq!(reasons(Fixed, &[], "      x = 1\n#ifndef A\n      \"Use it\"\n#endif\n"), asked("A"));
-    assert_eq!(free("#if A < 3\n'No'\n#endif\n"), ["'No': The compiler is stopped: 'No'"]);
+    assert_eq!(free("#if A < 3\n'No'\n#endif\n"), ["'No': Compilation fails here: 'No'"]);
     assert_eq!(free("#ifndef A\n#elif 1\n\"Use it\"\n#endif\n").len(), 0, "A is not defined");
     assert_eq!(reasons(Free, &["A"], "#ifndef A\n\"Use it\"\n#endif\n").len(), 0);
     // What belongs to a statement is none.
     assert_eq!(free("#ifndef A\nprint *, &\n'No'\n#endif\n").len(), 0);
     let continued = reasons(Fixed, &[], "      print *,\n#ifndef A\n     'x'\n#endif\n");
-    assert!(continued.iter().all(|reason| !reason.contains("stopped")), "{continued:?}");
+    assert!(continued.iter().all(|reason| !reason.contains("Compilation fails")), "{continued:?}");
 }

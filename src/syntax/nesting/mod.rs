@@ -174,7 +174,7 @@ impl Builder {
         let in_block = self.innermost().is_some_and(|construct| self.kind(construct) == ConstructKind::Block);
         let logical = self.tree.source.statements.get(id.index());
         if executes && !in_block && logical.is_some_and(|logical| !has_double_colon(self.tree.source.text(logical))) {
-            let text = format!("Expected a statement at '{}', which is no keyword", self.tree.names.text(name.name));
+            let text = format!("Expected a statement at '{}', which is not a keyword", self.tree.names.text(name.name));
             self.tree.statements[id].kind = StatementKind::Unparsed(text);
         }
     }

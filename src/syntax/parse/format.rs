@@ -8,7 +8,7 @@ use crate::syntax::ast::statement::StatementKind;
 pub fn format<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (inner, ()) = symbol("(", input)?;
     let Some(length) = closing_bracket(inner) else {
-        return fail(&input[input.len()..], "the closing bracket of the format");
+        return fail(&input[input.len()..], "the closing parenthesis of the format");
     };
     let text = cx.intern(&inner[..length]);
     Ok((&inner[length + 1..], StatementKind::Format(text)))

@@ -193,7 +193,10 @@ impl<'a> ParseContext<'a> {
     /// Enters one nesting level, or fails when that is too deep. The next enclosing [`ParseContext::nested`] leaves it.
     pub fn descend(&self, input: Input<'_>) -> Result<(), Err<ParserError>> {
         if self.depth.get() >= NESTING_LIMIT {
-            return Err(Err::Failure(ParserError { remaining: input.len(), expected: "at most 200 nested brackets" }));
+            return Err(Err::Failure(ParserError {
+                remaining: input.len(),
+                expected: "at most 200 nested parentheses",
+            }));
         }
         self.depth.set(self.depth.get() + 1);
         Ok(())

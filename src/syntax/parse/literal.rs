@@ -88,7 +88,7 @@ fn hollerith<'i>(cx: &ParseContext<'_>, input: Input<'i>, digits: usize, text: I
     let length = std::str::from_utf8(&input[..digits]).ok().and_then(|digits| digits.parse::<usize>().ok());
     match length {
         Some(length) if length <= text.len() => literal(cx, input, &text[length..], LiteralKind::Hollerith),
-        _ => fail(text, "as many characters as the Hollerith constant counts"),
+        _ => fail(text, "as many characters as the Hollerith constant declares"),
     }
 }
 

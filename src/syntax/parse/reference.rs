@@ -196,7 +196,7 @@ pub fn star<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expressio
         None | Some(b',' | b')' | b']') => {
             Ok((rest, Expression { kind: ExpressionKind::Star, span: cx.span(input, rest) }))
         }
-        _ => fail(rest, "nothing behind a lone *"),
+        _ => fail(rest, "nothing after a lone *"),
     }
 }
 

@@ -130,7 +130,7 @@ fn of_dump(dump: &str) -> BTreeMap<usize, Verdict> {
 
 /// The condition under which the equality of a message does not hold.
 fn unequal(message: &str) -> Option<String> {
-    let rest = message.strip_prefix("Right only if the extent")?;
+    let rest = message.strip_prefix("Correct only if the extent")?;
     let (_, rest) = rest.split_once('\'')?;
     let (array, rest) = rest.split_once('\'')?;
     let numbers: Vec<&str> =

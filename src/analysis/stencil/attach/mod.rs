@@ -76,7 +76,7 @@ pub fn specifications(tree: &Tree, resolved: &Resolved, modules: ModuleRegions<'
     found.findings.extend(comments.iter().filter(|comment| comment.own_line).filter_map(|comment| {
         let (word, meant) = misspelt_keyword(comment.text)?;
         let span = Span::new(comment.start + word.start as u32, comment.start + word.end as u32);
-        let message = format!("This comment is no specification: perhaps '{meant}' is meant");
+        let message = format!("This comment is not a specification: did you mean '{meant}'?");
         Some(finding(tree, &rules::MISSPELT_SPECIFICATION, span, message))
     }));
     found
@@ -94,7 +94,7 @@ fn read(
 ) {
     let unit = unit_at(tree, next);
     if !text.own_line {
-        let message = "A specification must stand on a line of its own, above its statement";
+        let message = "A specification must be on its own line, above its statement";
         found.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
         return;
     }
@@ -131,12 +131,12 @@ fn read(
 /// What a specification in front of a statement can be attached to: an assignment (`None`), or a DO, FORALL or WHERE
 /// construct, given by its last statement; else what is wrong.
 fn target(tree: &Tree, next: StatementId) -> Result<Option<StatementId>, &'static str> {
-    let Some(statement) = tree.statements.get(next) else { return Err("No statement follows") };
+    let Some(statement) = tree.statements.get(next) else { return Err("No statement follows this specification") };
     if crate::flow::assignment_of(&statement.kind).is_some() {
         return Ok(None);
     }
     if let StatementKind::Unparsed(_) = statement.kind {
-        return Err("The next statement was not understood, so that the specification can't be checked");
+        return Err("The specification cannot be checked, because the next statement could not be parsed");
     }
     let construct = tree.construct_of[next].map(|construct| &tree.constructs[construct]);
     match construct {
@@ -146,6 +146,6 @@ fn target(tree: &Tree, next: StatementId) -> Result<Option<StatementId>, &'stati
         {
             Ok(Some(construct.last))
         }
-        _ => Err("The next statement holds no array computation"),
+        _ => Err("The next statement contains no array computation"),
     }
 }

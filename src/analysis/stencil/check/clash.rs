@@ -26,7 +26,7 @@ pub fn clash(
         let span = span_of(&claim.claim.attached.text, variable.offset, variable.text.len());
         let mut finding = finding(tree, rule, span, format!("'{}' {message}", variable.text));
         let location = Location::from_span(&tree.source.texts, whole_span(&other.claim.attached.text));
-        finding.marks.push(Mark { location, label: "specified here first".to_owned(), is_primary: false });
+        finding.marks.push(Mark { location, label: "first specified here".to_owned(), is_primary: false });
         Some((finding, at))
     })
 }
@@ -60,5 +60,5 @@ fn relation(first: &DenotedClaim<'_>, second: &DenotedClaim<'_>, solver: &mut dy
         (AtMost, _) | (Exact, AtLeast) => (&right, &left),
     };
     let is_inside = !matches!(solver.difference(smaller, larger), Answer::Witness(_));
-    (!is_inside).then_some(Clash::Contradiction("has a lower bound that is not inside the upper one"))
+    (!is_inside).then_some(Clash::Contradiction("has an 'atLeast' region that is not contained in its 'atMost' region"))
 }

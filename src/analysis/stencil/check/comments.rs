@@ -48,7 +48,7 @@ pub fn findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
 
 /// S009, and how many of the findings are on stencil and access specifications.
 pub fn in_inactive_branches(tree: &Tree, request: CheckRequest<'_>) -> (Vec<AttributedFinding>, usize) {
-    let message = "A specification in a branch of the preprocessor that is not compiled is not checked";
+    let message = "The specification is not checked, because it is in an inactive preprocessor branch";
     let texts = &tree.source.texts;
     let is_checked_here = |span: &Span| {
         let path = &texts.text_at(span.start).path;
@@ -67,14 +67,14 @@ fn old_words<'t>(
 ) -> impl Iterator<Item = Finding> + 't {
     words.iter().map(|word| {
         let span = span_of(text, word.offset, word.old.len());
-        finding(tree, &rules::OLD_SPELLING, span, format!("'{}' is called '{}' now", word.old, word.new))
+        finding(tree, &rules::OLD_SPELLING, span, format!("'{}' has been renamed to '{}'", word.old, word.new))
     })
 }
 
 /// S021, and the shorter region.
 pub fn overlong(input: CheckInput<'_>, claim: &DenotedClaim<'_>) -> Option<(Finding, Region)> {
     let region = shorter(&claim.meaning)?;
-    let message = format!("The specification is longer than need be: '{region}' means the same");
+    let message = format!("The specification can be shortened to '{region}'");
     let span = whole_span(&claim.claim.attached.text);
     Some((finding(input.scopes.tree, &rules::OVERLONG_SPECIFICATION, span, message), region))
 }

@@ -68,10 +68,10 @@ fn sentence(doubt: Doubt) -> String {
     let Doubt { subject, modules } = doubt;
     let quoted: Vec<String> = modules.iter().map(|module| format!("'{module}'")).collect();
     match quoted.split_last() {
-        None => format!("{subject} is unknown: nothing that was found declares it"),
-        Some((only, [])) => format!("{subject} is unknown, module {only} is in none of the files"),
+        None => format!("{subject} is unknown: no declaration was found"),
+        Some((only, [])) => format!("{subject} is unknown, because module {only} was not found"),
         Some((last, others)) => {
-            format!("{subject} is unknown, modules {} and {last} are in none of the files", others.join(", "))
+            format!("{subject} is unknown, because modules {} and {last} were not found", others.join(", "))
         }
     }
 }

@@ -55,22 +55,23 @@ pub fn violation_finding(
     let (rule, message): (&'static Rule, String) = match wrong {
         Violation::Kind => {
             let (is, says) = (access.kind, said.kind);
-            (&rules::KIND_DIFFERS, format!("The computation is {}, the specification of '{name}' says {says}", a(is)))
+            (
+                &rules::KIND_DIFFERS,
+                format!("The computation is {}, but the specification of '{name}' says {says}", a(is)),
+            )
         }
-        Violation::Repeated => (&rules::REPEATED_READ, format!("'{name}' is read more than once at the same place")),
+        Violation::Repeated => (&rules::REPEATED_READ, format!("The same element of '{name}' is read more than once")),
         Violation::Region { .. } => {
-            (&rules::REGION_DIFFERS, format!("The specification of '{name}' and the code differ"))
+            (&rules::REGION_DIFFERS, format!("The reads of '{name}' do not match its specification"))
         }
-        Violation::Direction { .. } => (
-            &rules::OTHER_LOOP_VARIABLE,
-            format!("'{name}' is read along other loop variables than the specification says"),
-        ),
-        Violation::FixedIndex { .. } => (
-            &rules::FIXED_INDEX_DIFFERS,
-            format!("'{name}' is read at another fixed index than the specification says"),
-        ),
+        Violation::Direction { .. } => {
+            (&rules::OTHER_LOOP_VARIABLE, format!("'{name}' is read along different loop variables than specified"))
+        }
+        Violation::FixedIndex { .. } => {
+            (&rules::FIXED_INDEX_DIFFERS, format!("'{name}' is read at a different fixed index than specified"))
+        }
         Violation::Undecided(reason) => {
-            (&rules::UNDECIDED, format!("Whether the specification of '{name}' holds was not decided: {reason}"))
+            (&rules::UNDECIDED, format!("The specification of '{name}' could not be decided: {reason}"))
         }
         Violation::NotReadOnce => (
             &rules::MISSING_READ_ONCE,
@@ -115,8 +116,8 @@ fn a(kind: ComputationKind) -> String {
 
 fn why_kind(kind: ComputationKind) -> &'static str {
     match kind {
-        ComputationKind::Stencil => "The left side has an index that moves with the loop",
-        ComputationKind::Access => "The left side has no index that moves with the loop",
+        ComputationKind::Stencil => "The left side has a subscript that varies with the loop",
+        ComputationKind::Access => "The left side has no subscript that varies with the loop",
     }
 }
 
@@ -145,8 +146,8 @@ fn explain_region(
     let sets = ComparedSets::new(&access.reads, &claim.meaning.union);
     let set = notation::set(&sets.specified);
     let verb = match claim.claim.attached.specification.approximation {
-        Approximation::AtLeast => "asks for",
-        Approximation::Exact if not_allowed.is_none() => "asks for",
+        Approximation::AtLeast => "requires",
+        Approximation::Exact if not_allowed.is_none() => "requires",
         Approximation::Exact | Approximation::AtMost => "allows",
     };
     let indices = |at: &[i64]| {
@@ -159,11 +160,13 @@ fn explain_region(
         let record = WitnessRecord { offset: indices(at), is_read: true, reference: reference(at) };
         finding.record(DataRecord::WITNESS, &record);
     }
-    mark_specification(input, finding, &claim.claim, &format!("{verb} offset{} {set}", plural(&sets.specified)));
+    let specified = notation::with_noun(&format!("offset{}", plural(&sets.specified)), &set);
+    mark_specification(input, finding, &claim.claim, &format!("{verb} {specified}"));
     if let Some(at) = not_read {
         let reference = reference(at);
         let in_source = if reference.is_empty() { String::new() } else { format!(", that is '{reference}'") };
-        finding.remark(format!("Never read though specified: offset {}{in_source}", notation::vector(at)));
+        let unread = notation::with_noun("offset", &notation::vector(at));
+        finding.remark(format!("Specified but never read: {unread}{in_source}"));
         finding.record(DataRecord::WITNESS, &WitnessRecord { offset: indices(at), is_read: false, reference });
     }
 }
@@ -219,7 +222,7 @@ fn direction_text(
 ) -> String {
     let of_left = |dimension: usize| left.subscripts.get(dimension - 1).copied().flatten();
     let along = match direction {
-        Direction::Free => return "a variable that the left side has not (free)".to_owned(),
+        Direction::Free => return "a variable that is not on the left side (free)".to_owned(),
         Direction::Along(of) => Some(of),
         Direction::Usual => access.usual.get(dimension).copied().flatten(),
     };
@@ -228,9 +231,9 @@ fn direction_text(
             let variable = notation::over_axis(input, axis, left.written.as_ref().map(|written| written.span), 0);
             format!("'{variable}', as dimension {of} of the left side does")
         }
-        Some((of, Axis::Section(_))) => format!("what dimension {of} of the left side runs over"),
+        Some((of, Axis::Section(_))) => format!("the range of dimension {of} of the left side"),
         None => match along {
-            Some(of) => format!("what dimension {of} of the left side runs over"),
+            Some(of) => format!("the range of dimension {of} of the left side"),
             None => "the next variable of the left side in order".to_owned(),
         },
     }
@@ -247,7 +250,7 @@ fn mark_not_allowed(input: CheckInput<'_>, finding: &mut Finding, claim: &Denote
     let guilty: Vec<(&RelativeRead, &Offsets)> =
         sets.outside().into_iter().map(|at| (&access.reads[at], &sets.spoken[at])).collect();
     for (read, offsets) in guilty.iter().take(MAX_MARKED) {
-        let label = format!("reads offset {}, which the specification does not allow", notation::offsets(offsets));
+        let label = format!("reads {}, which the specification does not allow", notation::read(access, offsets));
         mark(input, finding, read.span, &label, true);
     }
     if guilty.len() > MAX_MARKED {
@@ -279,7 +282,7 @@ fn mark_repeated(input: CheckInput<'_>, finding: &mut Finding, access: &ArrayAcc
 pub fn not_checked(input: CheckInput<'_>, claim: &Claim<'_>, doubt: &str) -> Finding {
     let message = format!("The specification of '{}' is not checked: {doubt}", claim.variable.text);
     let mut finding = at_computation(input, claim.computation, &rules::NOT_CHECKED, message);
-    mark_specification(input, &mut finding, claim, "can't be verified");
+    mark_specification(input, &mut finding, claim, "cannot be verified");
     finding
 }
 
@@ -290,10 +293,14 @@ pub fn not_specifiable(input: CheckInput<'_>, claim: Claim<'_>, undescribed: &Un
         mark(input, &mut finding, undescribed.span, undescribed.reason.name(), true);
         return finding;
     }
-    let message = format!("'{}' can't be specified here: {}", claim.variable.text, undescribed.reason.explanation());
+    let message = format!(
+        "No specification can describe the reads of '{}': {}",
+        claim.variable.text,
+        undescribed.reason.explanation()
+    );
     let mut finding = at_computation(input, claim.computation, &rules::NOT_SPECIFIABLE, message);
     mark(input, &mut finding, undescribed.span, undescribed.reason.name(), true);
-    mark_specification(input, &mut finding, &claim, "can't be verified");
+    mark_specification(input, &mut finding, &claim, "cannot be verified");
     finding
 }
 
@@ -314,7 +321,13 @@ pub fn not_read(
     };
     let mut finding = finding(tree, rule, input.statement_span(attached.statement), message);
     let span = span_of(&attached.text, variable.offset, variable.text.len());
-    mark(input, &mut finding, span, if doubt.is_some() { "can't be verified" } else { "not read below" }, false);
+    mark(
+        input,
+        &mut finding,
+        span,
+        if doubt.is_some() { "cannot be verified" } else { "not read by the next statement" },
+        false,
+    );
     if let Some(computation) = computation {
         let read: Vec<String> = arrays(computation).map(|array| format!("'{}'", array.spelling())).collect();
         finding.remark(match read.as_slice() {

@@ -42,7 +42,7 @@ fn above_assignment<'s>(
         None | Some((_, [])) => Err(Box::new(not_read(input, attached, variable, computation))),
         Some((_, several)) => {
             let names: Vec<String> = several.iter().map(|array| format!("'{}'", array.spelling())).collect();
-            let message = format!("'{}' may be any of {}: write the whole name", variable.text, names.join(", "));
+            let message = format!("'{}' is ambiguous between {}: write the full name", variable.text, names.join(", "));
             Err(unattached(input, attached, variable, message))
         }
     }
@@ -83,7 +83,7 @@ fn above_construct<'s>(
                 format!("'{}' in line {line}", array.spelling())
             };
             let places: Vec<String> = several.iter().map(place).collect();
-            format!("'{name}' may be several arrays in this construct: {}", places.join(", "))
+            format!("'{name}' is ambiguous in this construct: {}", places.join(", "))
         }
     };
     Err(unattached(input, attached, variable, message))

@@ -382,7 +382,7 @@ impl<'s> Checking<'s, '_> {
             return;
         }
         let how = if is_exact { "exactly" } else { "by a tighter bound" };
-        let message = format!("What is read of '{}' can be specified {how}", first.claim.variable.text);
+        let message = format!("The reads of '{}' can be specified {how}", first.claim.variable.text);
         let span = whole_span(&first.claim.attached.text);
         let mut finding = finding_at(self.input.scopes.tree, &rules::BOUND_NOT_TIGHT, span, message);
         let inferred = specifications_of(access, language);

@@ -11,6 +11,36 @@ use crate::syntax::Tree;
 /// Boxes of a set that are written out.
 const MAX_BOXES: usize = 4;
 
+/// The words that introduce an index that is not an offset.
+const FIXED_INDEX: &str = "fixed index";
+
+/// The words for a fixed index whose value is unknown.
+const SOME_FIXED_INDEX: &str = "some fixed index";
+
+/// Puts `noun` ("offset" or "offsets") before the text of an index or a set, unless the text has its own noun.
+pub fn with_noun(noun: &str, text: &str) -> String {
+    if text.starts_with(SOME_FIXED_INDEX) {
+        text.to_owned()
+    } else if text.starts_with(FIXED_INDEX) {
+        format!("the {text}")
+    } else {
+        format!("{noun} {text}")
+    }
+}
+
+/// Describes the indices of a read, with the names of its constants: `offset (0, 1)`, `the fixed index 'np' (32)`.
+pub fn read(access: &ArrayAccess, offsets: &[Option<i64>]) -> String {
+    let component = |(dimension, offset): (usize, &Option<i64>)| {
+        let Some(code) = *offset else { return "any".to_owned() };
+        match (access.constant_names.get(&(dimension, code)), DecodedIndex::decode(code)) {
+            (Some(name), DecodedIndex::Fixed(value)) => format!("{FIXED_INDEX} '{name}' ({value})"),
+            (Some(name), DecodedIndex::Named(_)) => format!("{FIXED_INDEX} '{name}'"),
+            _ => index(code),
+        }
+    };
+    with_noun("offset", &tuple(offsets.iter().enumerate().map(component)))
+}
+
 /// A set of indices: `(-1..1, 0) and (0, -1..1)`; `any` where a dimension is unconstrained.
 pub fn set(union: &Unf<IntegerSet>) -> String {
     let boxes: Vec<String> = union.schemes().iter().take(MAX_BOXES).map(box_text).collect();
@@ -63,9 +93,9 @@ fn range_text(first: i64, last: i64) -> String {
 pub fn index(code: i64) -> String {
     match DecodedIndex::decode(code) {
         DecodedIndex::Offset(direction, offset) => format!("{offset}{}", along(direction)),
-        DecodedIndex::Fixed(value) => format!("at {value}"),
-        DecodedIndex::Named(_) => "at a named constant".to_owned(),
-        DecodedIndex::SomeFixed => "at some fixed index".to_owned(),
+        DecodedIndex::Fixed(value) => format!("{FIXED_INDEX} {value}"),
+        DecodedIndex::Named(_) => format!("{FIXED_INDEX} of a named constant"),
+        DecodedIndex::SomeFixed => SOME_FIXED_INDEX.to_owned(),
     }
 }
 

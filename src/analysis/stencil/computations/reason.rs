@@ -85,26 +85,26 @@ impl Reason {
     /// One sentence for a person.
     pub fn explanation(self) -> &'static str {
         match self {
-            Reason::AbsoluteOnly => "a read has absolute indices only, so there is no shape to state",
+            Reason::AbsoluteOnly => "a read has only absolute indices, so it has no stencil shape",
             Reason::NonNeighbourIndex => "an index is neither i + c nor fixed in the loop",
             Reason::SymbolicOffset => "an offset is not known at compile time",
             Reason::IndirectIndex => "an index is itself read from an array or computed by a function",
             Reason::InconsistentInductionVariables => {
                 "the induction variables of the reads and of the left side do not agree"
             }
-            Reason::SeveralOffsetsOnLeft => "one induction variable stands on the left side with two different offsets",
+            Reason::SeveralOffsetsOnLeft => "an induction variable appears on the left side with two different offsets",
             Reason::LeftSideNotNeighbour => "an index on the left side is not of the form i + c",
             Reason::LoopVaryingIndex => "an index without an induction variable changes inside the loop",
             Reason::UndeclaredArray => "it is not known whether this is an array or a function",
-            Reason::UnparsedStatementInFlow => "a statement on the way to this one was not understood",
-            Reason::ProcedureInFlow => "a procedure on the way may read other elements than the one that it is handed",
+            Reason::UnparsedStatementInFlow => "a statement that may affect this one could not be parsed",
+            Reason::ProcedureInFlow => "a called procedure may read other elements than the one passed to it",
             Reason::StridedSection => "an array section has a stride",
             Reason::SeveralStatementsOnLine => "the statement shares its line with another one",
             Reason::InsideMacro => "the statement begins in a macro",
             Reason::InsideInclude => {
-                "the statement stands in an included file that is not given, or is read differently by another one"
+                "the statement is in an included file that is not an input, or whose includers read it differently"
             }
-            Reason::SearchLimit => "more assignments flow to this one than are followed",
+            Reason::SearchLimit => "too many assignments flow into this one",
         }
     }
 }

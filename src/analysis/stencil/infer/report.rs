@@ -92,7 +92,7 @@ impl Entry for ListedComputation<'_> {
 /// What is left out of the specification of an array.
 fn border_text(texts: &SourceTexts, border: &Border) -> String {
     let index = quoted(texts.bytes(border.span)).unwrap_or_else(|| "its index".to_owned());
-    format!("away from the border: the other value of {index} is left out for '{}'", border.variable)
+    format!("interior only: the boundary value of {index} is ignored for '{}'", border.variable)
 }
 
 /// The arrays that get no specification, those with one reason and one place to blame together, in order.

@@ -9,9 +9,13 @@ pub static REGION_DIFFERS: Rule = Rule {
     code: "S010",
     name: "region-differs",
     level: Level::Error,
-    explanation: "The code reads the array at other offsets than the specification says: an exact one must give the very \
-        set, `atMost` may say more, `atLeast` less. A wrong sign or two swapped indices look like this. Either the \
-        code or the specification is wrong, and only a person can say which.",
+    explanation: "\
+**What it does.** Reports an array that is read at different offsets from those in its specification. An exact
+specification must describe exactly the offsets that are read. An `atMost` specification may describe more, and an
+`atLeast` specification fewer.
+
+**Why it matters.** A wrong sign or two swapped subscripts cause this finding. Either the code or the specification
+is wrong, and you must decide which.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -45,9 +49,12 @@ pub static MISSING_READ_ONCE: Rule = Rule {
     code: "S011",
     name: "missing-read-once",
     level: Level::Error,
-    explanation: "The region is right and every element is read only once, but the specification lacks `readOnce`. Without \
-        it a specification says that some element is read twice. The fix is unsafe, because the code may be at fault: \
-        a wrong subscript can make two reads differ that were meant to be the same.",
+    explanation: "\
+**What it does.** Reports a specification that has the right region but lacks `readOnce`, although every element is
+read only once. A specification without `readOnce` states that some element is read twice.
+
+**Why it matters.** The code may be at fault: a wrong subscript can separate two reads that were meant to be the
+same. For this reason the fix is unsafe.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -70,8 +77,11 @@ pub static REPEATED_READ: Rule = Rule {
     code: "S012",
     name: "repeated-read",
     level: Level::Error,
-    explanation: "The specification says `readOnce`, and the code reads one element twice. Reads are counted as written, \
-        over every statement that flows to this one. A term copied and not adapted looks like this.",
+    explanation: "\
+**What it does.** Reports an element that is read twice although the specification says `readOnce`. Reads are
+counted as they are written, in this statement and in all statements whose values flow into it.
+
+**Why it matters.** A term was probably copied without adapting its subscript.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -94,8 +104,11 @@ pub static KIND_DIFFERS: Rule = Rule {
     code: "S013",
     name: "kind-differs",
     level: Level::Error,
-    explanation: "The specification says `stencil` and the left side has no index that moves with the loop, or it says \
-        `access` and the left side has one.",
+    explanation: "\
+**What it does.** Reports a `stencil` specification on an assignment whose left side has no subscript that varies
+with the loop. It also reports an `access` specification on an assignment whose left side has such a subscript.
+
+**Why it matters.** Either the keyword is wrong, or the left side has lost or gained a subscript by mistake.",
     bad_example: Example::File(
         "\
 subroutine total(a, s, n)
@@ -129,8 +142,11 @@ pub static ARRAY_NOT_READ: Rule = Rule {
     code: "S014",
     name: "array-not-read",
     level: Level::Error,
-    explanation: "The specification names a variable that the computation below it does not read, neither in its own right \
-        side nor through the scalars that flow into it. The name may be misspelt, or the statement may have changed.",
+    explanation: "\
+**What it does.** Reports a specification for an array that the next statement does not read, either directly or
+through the scalars that flow into it.
+
+**Why it matters.** The name may be misspelt, or the statement may now read the wrong array.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -152,8 +168,11 @@ pub static NOT_SPECIFIABLE: Rule = Rule {
     code: "S015",
     name: "not-specifiable",
     level: Level::Error,
-    explanation: "The array is read in a way that specifications can't describe here, such as `a(2*i)` or `a(idx(i))`; the \
-        message says which. A specification that can't be checked must not look like one that holds.",
+    explanation: "\
+**What it does.** Reports a specification for an array whose reads the specification language cannot describe, such
+as `a(2*i)` or `a(idx(i))`. The message gives the reason.
+
+**Why it matters.** The specification cannot be checked, but a reader would assume that it holds.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -185,9 +204,14 @@ pub static UNDECIDED: Rule = Rule {
     code: "S016",
     name: "undecided",
     level: Level::Error,
-    explanation: "The solver gave no answer within its limit, or (with `--solver both`) the two procedures disagree. What is not \
-        decided does not count as right. A specification that needs more than a few regions can often be put simpler: \
-        `camfort-rs infer --report` shows how.",
+    explanation: "\
+**What it does.** Reports a specification that the solver could not decide within its limit. With `--solver both`,
+it also reports a disagreement between the two solvers.
+
+**Why it matters.** An undecided specification is not verified. A specification with many regions can often be
+simplified: `camfort-rs infer --report` shows the inferred form.
+
+**Options.** `--solver` selects the solver.",
     // Nothing that fits on a page makes the solver give up.
     bad_example: Example::Sketch("$ camfort-rs check generated.f90   # hundreds of regions in a dozen dimensions\n"),
     good_example: Example::Sketch("$ camfort-rs check step.f90\n"),
@@ -199,8 +223,12 @@ pub static OLD_SPELLING: Rule = Rule {
     code: "S017",
     name: "old-spelling",
     level: Level::Warning,
-    explanation: "`reflexive` and `irreflexive` are words of an earlier version of the language: they are called `pointed` and \
-        `nonpointed` now.",
+    explanation: "\
+**What it does.** Reports the keywords `reflexive` and `irreflexive`, which come from an earlier version of the
+specification language.
+
+**Why it matters.** They are now called `pointed` and `nonpointed`. The meaning is unchanged, but the documentation
+and `infer` use only the new names.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -225,7 +253,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
-    fix: Some("Use the word of today"),
+    fix: Some("Use the current keyword"),
     is_fix_safe: true,
     ..Rule::DEFAULT
 };
@@ -235,10 +263,14 @@ pub static NOT_CHECKED: Rule = Rule {
     code: "S018",
     name: "not-checked",
     level: Level::Error,
-    explanation: "What the specification or its statement rests on is not known: a module is in none of the files, or nothing \
-        declares a name. Nothing is called wrong then, and nothing right. Name the files with the modules too, or run in \
-        their project: modules are looked for below the nearest directory upward that holds `camfort.toml`, `fpm.toml` or \
-        `.git`.",
+    explanation: "\
+**What it does.** Reports a specification that depends on an unknown name, because a module was not found or a name
+has no declaration.
+
+**Why it matters.** The specification is neither verified nor refuted.
+
+**Options.** Add the missing module's file to the command line, or run inside its project. Modules are searched for
+below the nearest enclosing directory with a `camfort.toml`, `fpm.toml` or `.git`.",
     bad_example: Example::File(
         "\
 subroutine step(g, b, n)
@@ -282,9 +314,14 @@ pub static MISSING_SPECIFICATION: Rule = Rule {
     code: "S020",
     name: "missing-specification",
     level: Level::Off,
-    explanation: "An array computation reads arrays that could have a specification and have none. Reported only if that is \
-        asked for, and an error then: `--require all` wants one for every such array, `--require nontrivial` only where it would \
-        say more than `pointed`. `camfort-rs infer` writes them.",
+    explanation: "\
+**What it does.** Reports an array computation that could have a specification but has none. `camfort-rs infer`
+writes the missing specifications.
+
+**Why it matters.** Without a specification, a later mistake in the subscripts goes unnoticed.
+
+**Options.** This rule is off by default. `--require all` reports every such array as an error. `--require
+nontrivial` reports only arrays whose specification would say more than `pointed`.",
     bad_example: Example::File(PLAIN_LOOP),
     good_example: Example::File(SPECIFIED_LOOP),
     fix: Some("Insert the inferred specification"),
@@ -299,8 +336,11 @@ pub static OVERLONG_SPECIFICATION: Rule = Rule {
     code: "S021",
     name: "overlong-specification",
     level: Level::Warning,
-    explanation: "Written out as a sum of products, the specification has more products than the shortest one that means the \
-        same. The shorter one is offered as a fix.",
+    explanation: "\
+**What it does.** Reports a specification that, written as a sum of products, has more products than the shortest
+equivalent specification.
+
+**Why it matters.** The shorter form is easier to read and to compare with the code.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -335,8 +375,11 @@ pub static MISSPELT_SPECIFICATION: Rule = Rule {
     code: "S022",
     name: "misspelt-specification",
     level: Level::Warning,
-    explanation: "Behind the marker `=` stands a word that is almost `stencil`, `access` or `region`. It makes an ordinary comment, which \
-        nothing is held against.",
+    explanation: "\
+**What it does.** Reports a comment whose first word after the marker `=` is a near miss for `stencil`, `access` or
+`region`.
+
+**Why it matters.** The line is treated as an ordinary comment, so nothing is checked.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)

@@ -8,10 +8,14 @@ pub static OTHER_LOOP_VARIABLE: Rule = Rule {
     code: "S024",
     name: "other-loop-variable",
     level: Level::Error,
-    explanation: "A read follows another dimension of the left side than the specification says by `along` (or by saying \
-        nothing, which means the order of the left side), or it runs over a variable that the left side has not where \
-        `free` is not said, or the reverse. `x(i)` for `x(j)` and `a(j,i)` for `a(i,j)` look like this. Not told with \
-        `--paper`.",
+    explanation: "\
+**What it does.** Reports a subscript that follows a different dimension of the left side than the specification
+states with `along`. Without `along`, subscripts must follow the order of the left side. The rule also reports a
+missing or superfluous `free`, which marks a loop variable that is not on the left side.
+
+**Why it matters.** Mistakes such as `x(i)` for `x(j)`, or `a(j,i)` for `a(i,j)`, cause this finding.
+
+**Options.** This rule does not run with `--paper`.",
     bad_example: Example::File(
         "\
 subroutine scale(x, b, n)
@@ -49,8 +53,12 @@ pub static FIXED_INDEX_DIFFERS: Rule = Rule {
     code: "S025",
     name: "fixed-index-differs",
     level: Level::Error,
-    explanation: "The code reads another fixed index than `fixed(at=…)` says, and with all fixed indices taken for equal \
-        there is no difference. An old time level that is read for the new one looks like this.",
+    explanation: "\
+**What it does.** Reports a read at a different fixed index from the one in `fixed(at=…)`, if the code and the
+specification agree in everything else.
+
+**Why it matters.** The code may read the wrong level or component, such as the old time level instead of the new
+one.",
     bad_example: Example::File(
         "\
 subroutine drop(x, y, n)
@@ -84,8 +92,13 @@ pub static BOUND_NOT_TIGHT: Rule = Rule {
     code: "S026",
     name: "bound-not-tight",
     level: Level::Warning,
-    explanation: "An `atMost` or `atLeast` specification holds, but what the code reads can be said exactly, or by a \
-        tighter bound. A bound lets pass what an exact specification catches. Not told with `--paper`.",
+    explanation: "\
+**What it does.** Reports an `atMost` or `atLeast` specification that holds, but could be replaced by an exact
+specification or a tighter bound.
+
+**Why it matters.** A loose bound accepts mistakes that an exact specification would catch.
+
+**Options.** This rule does not run with `--paper`.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)

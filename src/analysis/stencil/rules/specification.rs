@@ -8,9 +8,11 @@ pub static MALFORMED_SPECIFICATION: Rule = Rule {
     code: "S001",
     name: "malformed-specification",
     level: Level::Error,
-    explanation: "A comment begins like a specification (`!= stencil`, `!= access`, `!= region`) and breaks the grammar. \
-        The finding stands at the exact column and says what could have stood there. A specification that can't be read \
-        is not checked, which must never look like a pass.",
+    explanation: "\
+**What it does.** Reports a comment that begins like a specification (`!= stencil`, `!= access` or `!= region`) but
+has a syntax error. The finding points to the exact column and lists the expected tokens.
+
+**Why it matters.** A specification that cannot be parsed is not checked, so it protects nothing.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -32,9 +34,12 @@ pub static UNKNOWN_REGION_VARIABLE: Rule = Rule {
     code: "S002",
     name: "unknown-region-variable",
     level: Level::Error,
-    explanation: "A specification names a region variable that is not in scope. A region variable is known from its `region` \
-        line to the end of the program unit, contained procedures included, and wherever a module that declares it is \
-        used, unless modules that are used declare different ones under that name.",
+    explanation: "\
+**What it does.** Reports a region variable that is not in scope. A region variable is visible from its `region`
+comment to the end of the program unit, including contained procedures. It is also visible wherever its module is
+used, unless two used modules declare different regions with that name.
+
+**Why it matters.** The specification has no meaning without the region, so it cannot be checked.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -68,8 +73,11 @@ pub static REGION_VARIABLE_REDEFINED: Rule = Rule {
     code: "S003",
     name: "region-variable-redefined",
     level: Level::Error,
-    explanation: "A region variable is declared a second time in one scope, or in terms of itself. The first declaration \
-        stands. An inner scope may declare a name anew.",
+    explanation: "\
+**What it does.** Reports a region variable that is declared twice in one scope, or in terms of itself. The first
+declaration remains in effect. An inner scope may redeclare the name.
+
+**Why it matters.** Specifications that use the name may not mean what their author intended.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -105,8 +113,11 @@ pub static UNUSED_REGION_VARIABLE: Rule = Rule {
     code: "S004",
     name: "unused-region-variable",
     level: Level::Warning,
-    explanation: "A region variable is declared and no specification uses it. Those that a module declares are exported with \
-        it and may be used elsewhere, so they are never reported.",
+    explanation: "\
+**What it does.** Reports a region variable that no specification uses. It does not report the region variables of a
+module, because other files may use them.
+
+**Why it matters.** The declaration is a leftover, or a specification uses the wrong region.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -141,8 +152,12 @@ pub static INVALID_DIMENSION: Rule = Rule {
     code: "S005",
     name: "invalid-dimension",
     level: Level::Error,
-    explanation: "A specification speaks of a dimension that the array doesn't have. Dimensions count from 1, in the order \
-        of the subscripts.",
+    explanation: "\
+**What it does.** Reports a specification that refers to a dimension that the array does not have. Dimensions are
+numbered from 1, in the order of the subscripts.
+
+**Why it matters.** The specification cannot describe this array. The dimension number or the array name is wrong,
+or the array's rank has changed.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -165,10 +180,14 @@ pub static UNATTACHED_SPECIFICATION: Rule = Rule {
     code: "S006",
     name: "unattached-specification",
     level: Level::Error,
-    explanation: "A specification belongs to the next statement, and that statement holds no array computation, or holds \
-        several (a loop with two assignments that read the array); or a name fits several arrays (`y` where `p%y` and \
-        `q%y` are read); or the comment follows code on its line. Put it on a line of its own directly above the \
-        assignment, with the whole names of arrays.",
+    explanation: "\
+**What it does.** Reports a specification that cannot be matched to exactly one array computation. A specification
+applies to the next statement. That statement may contain no array computation, or several (such as a loop with two
+assignments that read the array). The rule also reports an ambiguous name (`y` where both `p%y` and `q%y` are read),
+and a specification that follows code on the same line.
+
+**Why it matters.** The specification is not checked. Put it on its own line directly above the assignment, and use
+the full names of the arrays.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -189,8 +208,11 @@ pub static DUPLICATE_SPECIFICATION: Rule = Rule {
     code: "S007",
     name: "duplicate-specification",
     level: Level::Warning,
-    explanation: "Two specifications above one statement say the same of one array, perhaps in other words. One is enough: \
-        `--fix` removes the later.",
+    explanation: "\
+**What it does.** Reports two specifications above one statement that mean the same for one array, even if they are
+written differently.
+
+**Why it matters.** The second one adds nothing, and must be maintained along with the first.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -215,10 +237,15 @@ pub static CONTRADICTORY_SPECIFICATIONS: Rule = Rule {
     code: "S008",
     name: "contradictory-specifications",
     level: Level::Error,
-    explanation: "Two specifications above one statement can't both hold for one array: they give different sets, a lower \
-        bound that is not inside the upper one, `stencil` and `access`, or only one of them says `readOnce`. The later one \
-        is not held against the code; `--unsafe-fixes` removes that which the code contradicts, and where it contradicts both, what \
-        is inferred takes their place.",
+    explanation: "\
+**What it does.** Reports two specifications above one statement that cannot both hold for an array. They describe
+different regions, or the `atLeast` region is not inside the `atMost` region, or one says `stencil` and the other
+`access`, or only one says `readOnce`. The later specification is not checked against the code.
+
+**Why it matters.** At least one of the two specifications is wrong.
+
+**Options.** `--fix --unsafe-fixes` removes the specification that contradicts the code. If both do, it replaces
+them with the inferred one.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -242,9 +269,14 @@ pub static INACTIVE_SPECIFICATION: Rule = Rule {
     code: "S009",
     name: "inactive-specification",
     level: Level::Error,
-    explanation: "A specification stands in a branch of the preprocessor (`#ifdef`) that is not compiled with the macros given, \
-        so nothing is known of the code it speaks of. Check the file once more with the macros that choose that branch \
-        (`-D NAME`); if every branch is checked by some run, this rule can be turned off in the configuration.",
+    explanation: "\
+**What it does.** Reports a specification in a preprocessor branch (`#ifdef`) that is inactive with the current
+macros.
+
+**Why it matters.** The code in that branch is not analysed, so the specification is not checked.
+
+**Options.** Check the file again with the macros that select the branch (`-D NAME`). If your runs together cover
+every branch, turn this rule off in the configuration.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)

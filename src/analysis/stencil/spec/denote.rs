@@ -68,7 +68,7 @@ pub enum DenoteError {
         offset: usize,
     },
     /// Written out, the expression has too many products.
-    #[error("The region is too large: written out it has more than {MAX_PRODUCTS} products")]
+    #[error("The region is too large: it expands to more than {MAX_PRODUCTS} products")]
     TooLarge,
 }
 

@@ -174,7 +174,7 @@ impl SpecificationParser {
         let (start, ()) = blanks(input)?;
         let (input, name) = expect(word, "a name for the region", start)?;
         if is_reserved(name) {
-            return stop(start, "a name for the region that is no keyword");
+            return stop(start, "a name for the region that is not a keyword");
         }
         let name = self.name(start, name);
         let (input, ()) = expect(sign("="), "'='", input)?;
@@ -244,7 +244,7 @@ impl SpecificationParser {
         let (start, ()) = blanks(input)?;
         if start.first() == Some(&b'(') {
             if place.depth == MAX_NESTING {
-                return stop(start, &format!("a region with at most {MAX_NESTING} nested brackets"));
+                return stop(start, &format!("a region with at most {MAX_NESTING} nested parentheses"));
             }
             let inner = RegionPlace { depth: place.depth + 1, ..place };
             let close = |input| expect(sign(")"), "'+', '*' or ')'", input);
@@ -416,7 +416,7 @@ fn modifiers(mut input: Remaining<'_>) -> Parse<'_, (bool, Approximation)> {
             Some(b"atmost") if approximation == Approximation::Exact => approximation = Approximation::AtMost,
             Some(b"atleast") if approximation == Approximation::Exact => approximation = Approximation::AtLeast,
             Some(b"readonce" | b"atmost" | b"atleast") => {
-                return stop(start, "a region (such a modifier is given already)");
+                return stop(start, "a region (this kind of modifier is already present)");
             }
             _ => return Ok((start, (read_once, approximation))),
         }

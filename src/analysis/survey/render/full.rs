@@ -40,7 +40,7 @@ fn summary(name: &str, tables: &StudyTables) -> String {
     let sizes = &tables.sizes;
     let _ = writeln!(
         text,
-        "  {} files ({} understood), {} physical lines, {} array computations",
+        "  {} files ({} fully parsed), {} physical lines, {} array computations",
         grouped(sizes.files),
         grouped(sizes.understood_files),
         grouped(sizes.physical_lines),
@@ -63,7 +63,7 @@ fn sizes(parts: &[(&str, StudyTables)]) -> String {
         let numbers = part.sizes.named().into_iter().take(6).map(|(_, number)| grouped(number));
         grid.rows.push([(*name).to_owned()].into_iter().chain(numbers).collect());
     }
-    format!("What was read (the columns 'understood': in files of which everything was)\n\n{}", grid.text(1))
+    format!("Size of the input (the 'understood' columns count only files that were fully parsed)\n\n{}", grid.text(1))
 }
 
 fn hypotheses(parts: &[(&str, StudyTables)]) -> String {

@@ -370,7 +370,7 @@ fn shapes(counts: &Counts) -> Table {
     let rare: u64 = rarer.iter().map(|row| row.count).sum();
     let rest = TableRow::new(&[&format!("{} {REST_OF_SHAPES}", rarer.len())], "", rare);
     rows.push(TableRow { is_rest: true, ..rest });
-    let phrase = "no neighbourhood pattern, or its reads don't agree";
+    let phrase = "no neighbourhood pattern, or inconsistent reads";
     rows.push(TableRow::new(&["no shape"], phrase, counts.computations() - counts.shapes.values().sum::<u64>()));
     let title = "Most frequent shapes (offsets that are read; * is everything)";
     table(SHAPES, title, TableTotal::Computations, &["shape"], rows)
@@ -382,7 +382,7 @@ fn outcomes(counts: &Counts) -> Table {
     };
     let keyed = SpecificationOutcome::all().map(|outcome| ([group(outcome), outcome.name()], outcome.phrase()));
     let rows = rows(&counts.outcomes, keyed, |&outcome| [group(outcome), outcome.name()]);
-    let title = "What can be specified, and why nothing";
+    let title = "Specification outcomes, and reasons for no specification";
     table(OUTCOMES, title, TableTotal::Computations, &["specification", "which"], rows)
 }
 

@@ -112,7 +112,7 @@ fn constants_of_all_kinds() {
         ("a<>b", "(a /= b)"),
         ("5Habc d+1", "(hollerith:5Habc d + 1)"),
         ("4hX(\")", "hollerith:4hX(\")"),
-        ("9hab", "expected as many characters as the Hollerith constant counts at 2"),
+        ("9hab", "expected as many characters as the Hollerith constant declares at 2"),
         ("'open", "expected a closing quote at 0"),
     ]);
 }
@@ -184,9 +184,9 @@ fn spans_leave_out_the_blank_behind_a_name() {
 #[test]
 fn depth_is_bounded_and_length_is_not() {
     let deep = format!("{}a{}", "(".repeat(20_000), ")".repeat(20_000));
-    assert_eq!(understood(&deep), "expected at most 200 nested brackets at 201");
-    assert_eq!(understood(&"-".repeat(20_000)), "expected at most 200 nested brackets at 200");
-    assert_eq!(understood(&".not.".repeat(20_000)), "expected at most 200 nested brackets at 1000");
+    assert_eq!(understood(&deep), "expected at most 200 nested parentheses at 201");
+    assert_eq!(understood(&"-".repeat(20_000)), "expected at most 200 nested parentheses at 200");
+    assert_eq!(understood(&".not.".repeat(20_000)), "expected at most 200 nested parentheses at 1000");
     let climbing = "x.o.a.eqv.b.or.c.and.d==e//f+g*h**(".repeat(300);
     assert!(understood(&climbing).starts_with("expected at most 200"));
     let long = format!("a{}", "+b*c".repeat(150_000));

@@ -146,7 +146,7 @@ pub fn add(input: CheckInput<'_>, hints: &[&Change], finding: &mut Finding) {
         let is_here = location.start.line == finding.location.start.line && location.path == finding.location.path;
         let place = if is_here { String::new() } else { format!(" in line {}", location.start.line) };
         let Some(now) = notation::compact(input.scopes.tree, change.span) else { continue };
-        let way = format!("'{now}'{place} is made '{}'", change.replacement);
+        let way = format!("'{now}'{place} is changed to '{}'", change.replacement);
         // Of two references that are the same either may be the one.
         if !ways.contains(&way) {
             ways.push(way);
@@ -154,7 +154,7 @@ pub fn add(input: CheckInput<'_>, hints: &[&Change], finding: &mut Finding) {
         finding.suggestions.push(Suggestion { location, replacement: change.replacement.clone() });
     }
     if !ways.is_empty() {
-        finding.notes.push(Note::Remark(format!("The code conforms if {}", ways.join(", or "))));
+        finding.notes.push(Note::Remark(format!("The code matches the specification if {}", ways.join(", or "))));
     }
 }
 

@@ -73,7 +73,7 @@ fn every_rule_of_the_grammar_says_what_it_expects() {
     assert_error("!= stencil pointed(dim=0) :: a", 24, "Expected a positive integer but found '0'");
     let large = "Expected an integer of at most 9223372036854775807 but found '99999999999999999999'";
     assert_error("!= stencil pointed(dim=99999999999999999999) :: a", 24, large);
-    let twice = "Expected a region (such a modifier is given already) but found";
+    let twice = "Expected a region (this kind of modifier is already present) but found";
     assert_error("!= stencil atMost, atLeast, pointed(dim=1) :: a", 20, &format!("{twice} 'atLeast'"));
     assert_error("!= stencil readOnce readonce pointed(dim=1) :: a", 21, &format!("{twice} 'readonce'"));
     assert_error("!= stencil pointed(dim=1) * atMost :: a", 29, "Expected a region but found 'atMost'");
@@ -95,7 +95,7 @@ fn every_rule_of_the_grammar_says_what_it_expects() {
     assert_error("!= stencil é :: a", 12, "Expected a region but found 'é'");
     assert_error("!= region r = pointed(dim=1)", 11, "Expected '::' but found 'r'");
     assert_error("!= region :: = pointed(dim=1)", 14, "Expected a name for the region but found '='");
-    let keyword = "Expected a name for the region that is no keyword but found 'Pointed'";
+    let keyword = "Expected a name for the region that is not a keyword but found 'Pointed'";
     assert_error("!= region :: Pointed = pointed(dim=1)", 14, keyword);
     assert_error("!= region :: r pointed(dim=1)", 16, "Expected '=' but found 'pointed'");
     assert_error("!= region :: r = pointed(dim=1) :: a", 33, "Expected '+', '*' or the end of the line but found '::'");
@@ -142,7 +142,7 @@ fn shifts_and_fixed_indices_say_by_and_at_what() {
     assert_error(
         "!= region :: Shifted = pointed(dim=1)",
         14,
-        "Expected a name for the region that is no keyword but found 'Shifted'",
+        "Expected a name for the region that is not a keyword but found 'Shifted'",
     );
 }
 
