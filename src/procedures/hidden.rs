@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 
 use rustc_hash::FxHashMap;
 
-use crate::source::{SourceNote, Span, is_name_byte};
+use crate::source::{SourceNote, Span, is_conditional_line, is_name_byte};
 use crate::syntax::{Name, StatementId, StatementKind, Tree};
 
 /// The missing include files, undefined macros, unparsed statements and inactive preprocessor branches of a file.
@@ -52,7 +52,7 @@ fn inactive_names(tree: &Tree) -> FxHashMap<Name, Vec<u32>> {
     let comments = tree.source.comments.iter().map(|comment| comment.span);
     let lines = comments.chain(tree.source.directives.iter().map(|directive| directive.span));
     // A line that begins with `!$` is a statement when OpenMP is enabled.
-    let is_conditional = |span: &Span| matches!(tree.source.texts.bytes(*span), [_, b'$', b' ' | b'\t' | b'&', ..]);
+    let is_conditional = |span: &Span| is_conditional_line(tree.source.texts.bytes(*span));
     for span in tree.source.inactive.iter().copied().chain(lines.filter(is_conditional)) {
         let text = tree.source.texts.bytes(span).to_ascii_lowercase();
         let words = text.split(|&byte| !is_name_byte(byte)).filter_map(|word| std::str::from_utf8(word).ok());

@@ -20,6 +20,6 @@ pub(super) fn is_directive(comment: &[u8]) -> bool {
 
 /// Whether a comment, given from its sign on, is a line of conditional compilation: `!$` and a blank, or in fixed form
 /// what can stand in columns 3 to 6.
-pub(super) fn is_conditional_line(comment: &[u8]) -> bool {
+pub fn is_conditional_line(comment: &[u8]) -> bool {
     comment.get(1) == Some(&b'$') && matches!(comment.get(2), None | Some(b' ' | b'\t' | b'&' | b'0'..=b'9'))
 }

@@ -22,6 +22,7 @@ pub mod span;
 mod tests;
 
 pub use classes::indentation;
+pub use comments::is_conditional_line;
 pub use dump::dump;
 pub use lookback::hollerith_length;
 pub use preprocess::{HIDDEN_STATEMENT, is_preprocessed, paths_of_included};

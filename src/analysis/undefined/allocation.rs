@@ -4,6 +4,7 @@ use super::rules::NOT_ALLOCATED;
 use super::variable::{TrackedVariable, UndefinedUse};
 use crate::diagnostics::{Finding, Severity};
 use crate::limits;
+use crate::solve::conditions::ConditionSolver;
 use crate::syntax::StatementKind;
 use crate::values::accesses::{AccessKind, DataAccess};
 
@@ -20,7 +21,7 @@ enum AllocationStatus<'a> {
 }
 
 /// Returns a finding on the first access that contradicts the allocation status.
-pub fn finding(variable: &TrackedVariable<'_>) -> Option<Finding> {
+pub fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> Option<Finding> {
     if !variable.symbol.is_allocatable {
         return None;
     }
@@ -47,7 +48,9 @@ pub fn finding(variable: &TrackedVariable<'_>) -> Option<Finding> {
             AllocationStatus::SetBy(cause) if (cause.kind == AccessKind::Deallocate) == needs_allocation => Some(cause),
             AllocationStatus::Never | AllocationStatus::SetBy(_) | AllocationStatus::Unknown => return None,
         };
-        Some(report(variable, access, cause))
+        // The guard of dead code implies any other guard.
+        let is_dead = solver.is_impossible(std::slice::from_ref(&access.guard));
+        (!is_dead).then(|| report(variable, access, cause))
     })
 }
 
@@ -66,10 +69,9 @@ fn is_protected(variable: &TrackedVariable<'_>, access: &DataAccess) -> bool {
     let has_stat = matches!(tree.statements[access.statement].kind.executed(),
         StatementKind::Allocate { options, .. } | StatementKind::Deallocate { options, .. }
             if options.iter().any(|(keyword, _)| tree.names.text(keyword.name) == "stat"));
-    let mut is_about_variable = |value| unit.value(value).operands.iter().any(|key| key.symbol == variable.id);
     access.is_masked
         || has_stat && matches!(access.kind, AccessKind::Allocate | AccessKind::Deallocate)
-        || access.guard.any_place(&mut is_about_variable)
+        || unit.is_tested(&access.guard, variable.id)
 }
 
 fn status<'a>(variable: &TrackedVariable<'a>, changes: &[usize], position: usize) -> AllocationStatus<'a> {

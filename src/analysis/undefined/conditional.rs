@@ -68,8 +68,11 @@ fn is_independent(unit: &UnitAccesses, test: &Condition, write: &DataAccess, rea
     let is_related = |condition: &Condition| {
         condition.any_place(&mut |variable| unit.value(variable).operands.iter().any(|key| operands.contains(&key)))
     };
-    let is_on_data = |&variable: &SymbolicVariable| {
-        !matches!(unit.value(variable).origin, ValueOrigin::Counter | ValueOrigin::Control)
+    // A flag that a loop changes typically selects the first iteration.
+    let is_on_data = |&variable: &SymbolicVariable| match unit.value(variable).origin {
+        ValueOrigin::Entry(_) | ValueOrigin::Expression => true,
+        ValueOrigin::Changed => unit.value(variable).scope.is_none(),
+        ValueOrigin::Counter | ValueOrigin::Control => false,
     };
     // Any value that the unit computes may record the outcome of the test.
     let is_on_inputs = |own: &Condition| {

@@ -44,7 +44,7 @@ pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
 
 /// Returns the most certain finding about a variable.
 fn check(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> Option<Finding> {
-    let not_allocated = allocation::finding(variable);
+    let not_allocated = allocation::finding(variable, solver);
     if not_allocated.is_some() || !variable.is_undefined_on_entry {
         return not_allocated;
     }

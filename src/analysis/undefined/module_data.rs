@@ -40,7 +40,11 @@ fn module_findings(file: &FileAccesses<'_>, module: UnitId) -> Vec<Finding> {
         let is_read = |access: &&DataAccess| access.kind == AccessKind::Read && access.guard != Condition::False;
         for read in file.unit(unit).accesses.iter().filter(is_read) {
             let (id, symbol) = (read.variable.symbol, resolved.symbol(read.variable.symbol));
-            if !unset.remove(&id) || file.hidden.may_hide(symbol.name, first, last) {
+            // A read under a test such as ALLOCATED is never executed.
+            if !unset.remove(&id)
+                || file.unit(unit).is_tested(&read.guard, id)
+                || file.hidden.may_hide(symbol.name, first, last)
+            {
                 continue;
             }
             let variable = TrackedVariable::new(file, unit, id);

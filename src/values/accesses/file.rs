@@ -9,9 +9,13 @@ use rustc_hash::FxHashSet;
 use super::model::UnitAccesses;
 use super::summary::{AccessSummary, DummySections, SummarisedDummy, entry_values};
 use super::{uses, walk};
+use crate::limits;
 use crate::names::{BaseType, Resolved, SymbolId};
 use crate::procedures::{Dependencies, FileProcedures, HiddenText, ProcedureLocation, Summaries};
 use crate::syntax::{DimensionSpec, DummyArgument, Identifier, Intent, Tree, UnitId, UnitKind};
+
+/// The maximum depth of the constructs in a unit that is analysed. The work grows with its square.
+const MAX_DEPTH: usize = 100;
 
 /// The accesses of the units of a file.
 pub struct FileAccesses<'t> {
@@ -43,11 +47,25 @@ impl<'t> FileAccesses<'t> {
         }
     }
 
-    /// Returns the accesses of a unit.
+    /// Returns the accesses of a unit. If its constructs are nested too deeply, it has none and all its variables have
+    /// [escaped](UnitAccesses::escaped).
     pub fn unit(&self, id: UnitId) -> &UnitAccesses {
         self.units[id].get_or_init(|| {
             let uses = uses::collect(&self.procedures, id, &|symbol| self.summary_of(symbol));
+            if limits::reached!(MAX_DEPTH, self.is_too_deep(id)) {
+                let escaped = uses.uses.iter().map(|used| used.symbol).chain(uses.escaped).collect();
+                return UnitAccesses { escaped, ..UnitAccesses::default() };
+            }
             walk::walk(&self.procedures, id, &uses, &self.changed_inside(id))
+        })
+    }
+
+    fn is_too_deep(&self, id: UnitId) -> bool {
+        let tree = self.procedures.tree;
+        self.procedures.statements(id).iter().any(|&statement| {
+            let mut around =
+                std::iter::successors(tree.construct_of[statement], |&inner| tree.constructs[inner].parent);
+            around.nth(MAX_DEPTH).is_some()
         })
     }
 

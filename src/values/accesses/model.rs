@@ -213,7 +213,10 @@ impl UnitAccesses {
 
     /// Tests whether `inner` is `outer` or lies inside it. `None` stands for the whole unit.
     pub fn is_inside(&self, inner: Option<AccessLoopId>, outer: Option<AccessLoopId>) -> bool {
-        outer.is_none_or(|outer| self.chain(inner).any(|id| id == outer))
+        let encloses = |outer: AccessLoopId, inner: AccessLoopId| {
+            outer <= inner && self.loops[inner].header <= self.loops[outer].last
+        };
+        outer.is_none_or(|outer| inner.is_some_and(|inner| encloses(outer, inner)))
     }
 
     /// Returns the innermost loop that is or encloses each of two loops.
@@ -234,6 +237,11 @@ impl UnitAccesses {
     /// Tests whether a symbolic variable has one value throughout an iteration of a loop, or throughout the unit.
     pub fn is_fixed_in(&self, variable: SymbolicVariable, iteration: Option<AccessLoopId>) -> bool {
         self.is_inside(iteration, self.value(variable).scope)
+    }
+
+    /// Tests whether a condition depends on a variable of the program.
+    pub fn is_tested(&self, condition: &Condition, symbol: SymbolId) -> bool {
+        condition.any_place(&mut |variable| self.value(variable).operands.iter().any(|key| key.symbol == symbol))
     }
 
     /// Returns a second copy of a symbolic variable, which stands for its value in another iteration.

@@ -65,7 +65,7 @@ impl DummySections {
                     && reads.len() < MAX_SECTIONS
                     && !own[index..].iter().any(is_carried)
             };
-            if access.kind == AccessKind::Read && is_entry_read() && !reads.contains(&section) {
+            if access.kind == AccessKind::Read && !reads.contains(&section) && is_entry_read() {
                 reads.push(section);
             } else if access.kind.may_write() && writes.len() <= MAX_SECTIONS && !writes.contains(&section) {
                 writes.push(section);

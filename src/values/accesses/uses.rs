@@ -351,7 +351,8 @@ impl<'t> VariableUseCollector<'_, 't> {
         let sections = used.callee.as_ref().and_then(SummarisedCall::sections);
         let is_scalar = sections.map_or(dummy.is_some_and(|dummy| dummy.shape.is_none()), |one| one.bounds.is_empty());
         let (reads, may_read) = sections.map_or((false, true), |one| (!one.reads.is_empty(), one.may_read));
-        let may_write = sections.is_none_or(|one| !one.writes.is_empty());
+        // A callee that ignores an argument is often a stub for another configuration.
+        let may_write = sections.is_none_or(|one| !one.writes.is_empty() || !one.may_read);
         // By sequence association, an element gives access to all the elements after it.
         let subscripts = used.parts.last().and_then(|last| last.lists.first());
         used.is_anywhere |=

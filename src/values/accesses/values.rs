@@ -58,6 +58,8 @@ pub(super) struct ScalarState<'a, 't> {
     trail: Vec<(ChangedStorage, usize)>,
     /// All changes so far, including those that were undone.
     log: Vec<ChangedStorage>,
+    /// The position in `log` of the last change of each variable.
+    last_changes: FxHashMap<ChangedStorage, usize>,
     scalars: FxHashMap<(ArrayKey, usize), SymbolicVariable>,
     /// The variable for each expression that is not modelled, by its text and the versions of its operands.
     expressions: FxHashMap<(String, Vec<(SymbolId, usize)>), SymbolicVariable>,
@@ -77,6 +79,7 @@ impl<'a, 't> ScalarState<'a, 't> {
             current: FxHashMap::default(),
             trail: Vec::new(),
             log: Vec::new(),
+            last_changes: FxHashMap::default(),
             scalars: FxHashMap::default(),
             expressions: FxHashMap::default(),
         }
@@ -98,7 +101,14 @@ impl<'a, 't> ScalarState<'a, 't> {
 
     /// Gives an unknown value to each variable that was changed on any path since a mark.
     pub fn forget_since(&mut self, mark: ChangeMark) {
-        let changed = self.log[mark.log..].to_vec();
+        // After many jumps over the same statements, the log names each variable many times.
+        let changed: Vec<ChangedStorage> = if self.log.len() - mark.log > self.last_changes.len() {
+            let mut positions: Vec<usize> = self.last_changes.values().copied().filter(|&at| at >= mark.log).collect();
+            positions.sort_unstable();
+            positions.into_iter().map(|position| self.log[position]).collect()
+        } else {
+            self.log[mark.log..].to_vec()
+        };
         self.forget(&changed);
     }
 
@@ -118,6 +128,7 @@ impl<'a, 't> ScalarState<'a, 't> {
         let replaced = self.current.insert(storage, self.versions.len()).unwrap_or(0);
         self.versions.push((self.scope, value));
         self.trail.push((storage, replaced));
+        self.last_changes.insert(storage, self.log.len());
         self.log.push(storage);
     }
 

@@ -394,14 +394,14 @@ impl<'a, 't> AccessWalker<'a, 't> {
         self.perform(id, uses);
         let targets = self.labels.targets(self.tree, kind);
         for (index, &target) in targets.iter().enumerate() {
-            let mut rest = Condition::False;
-            if may_continue || index + 1 < targets.len() {
-                let is_taken = self.control.scalars.unknown_condition();
-                rest = Condition::all([self.control.guard.clone(), is_taken.not()]);
-                self.control.assume(is_taken);
+            if !may_continue && index + 1 == targets.len() {
+                return self.control.jump(id, Some(target));
             }
+            let (guard, is_taken) = (self.control.guard.clone(), self.control.scalars.unknown_condition());
+            self.control.assume(is_taken.clone());
             self.control.jump(id, Some(target));
-            self.control.guard = rest;
+            self.control.guard = guard;
+            self.control.assume(is_taken.not());
         }
     }
 }
