@@ -1,5 +1,7 @@
 //! What the analyses have in common, and how one is run over the files of a project.
 
+use std::path::PathBuf;
+
 use crate::diagnostics::Rule;
 use crate::program::Collector;
 use crate::workspace::{FileDependencies, FileSummaries, FileView, Project, SummaryLookup};
@@ -10,9 +12,9 @@ pub trait Analysis: Sync {
     const NAME: &'static str;
     /// The rules of its findings, those of the source itself apart.
     const RULES: &'static [&'static Rule];
-    /// Gives the files that a file asks for, if what others must know of a file takes more than to read it once more:
-    /// then it is found out once, after what it needs itself.
-    const DEPENDENCIES: Option<FileDependencies> = None;
+    /// Whether summaries depend on those of other files, which [`Analysis::dependencies`] lists. Each file is then
+    /// summarised once, after its dependencies.
+    const HAS_DEPENDENCIES: bool = false;
     /// Whether [`Analysis::prepare`] collects facts from all files of the project, including those that were not named.
     const NEEDS_WHOLE_PROGRAM: bool = false;
     /// What can be asked of it.
@@ -27,6 +29,11 @@ pub trait Analysis: Sync {
 
     /// Runs the whole-program phases, *collect* and *solve*, before any file is summarised or analysed.
     fn prepare(&mut self, _collector: &mut Collector<'_, '_>) {}
+
+    /// Returns the files whose summaries the summary of a file may need.
+    fn dependencies(&self, _view: &FileView<'_>) -> Vec<PathBuf> {
+        Vec::new()
+    }
 
     /// What others must know of a file. It is asked for only when one of them needs it.
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, Self::Summary>) -> Self::Summary;
@@ -56,6 +63,11 @@ impl<A: Analysis> AnalysisState<A> {
         AnalysisState { analysis: A::new(options), summaries: FileSummaries::default() }
     }
 
+    /// Returns the analysis.
+    pub fn analysis(&self) -> &A {
+        &self.analysis
+    }
+
     /// Returns the analysis, so that it can be prepared before its first use.
     pub fn analysis_mut(&mut self) -> &mut A {
         &mut self.analysis
@@ -74,7 +86,9 @@ impl<A: Analysis> AnalysisState<A> {
     fn ask<R>(&self, project: &Project, ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
         let summarise =
             |view: &FileView<'_>, others: &SummaryLookup<'_, A::Summary>| self.analysis.summarise(view, others);
-        let summaries = SummaryLookup::new(project, &self.summaries, &summarise, A::DEPENDENCIES);
+        let dependencies: FileDependencies<'_> = &|view| self.analysis.dependencies(view);
+        let dependencies = A::HAS_DEPENDENCIES.then_some(dependencies);
+        let summaries = SummaryLookup::new(project, &self.summaries, &summarise, dependencies);
         ask(&self.analysis, &Context { project, summaries })
     }
 }

@@ -12,7 +12,7 @@ use super::config;
 use super::settings::Settings;
 use super::terminal::Terminal;
 use crate::analysis::Session;
-use crate::analysis::shapes::{self, Shapes};
+use crate::analysis::shapes::Shapes;
 use crate::analysis::stencil::computations;
 use crate::syntax::print::{tree_text, unparse};
 use crate::workspace::discovery::{self, Exclusions};
@@ -80,7 +80,7 @@ fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: 
         }
         Phase::Obligations => {
             let session = Session::<Shapes>::new(project, settings.shape_options());
-            session.ask(|_, context| shapes::dump(&view, &context.summaries, settings.stencils.solver))
+            session.ask(|shapes, context| shapes.dump(&view, &context.summaries, settings.stencils.solver))
         }
     };
     text.into_bytes()

@@ -200,8 +200,7 @@ pub fn run<T: Task>(
     let known = KnownFindings::new(&task.narrowing(), paths)?;
     terminal.write_to(options.output_file.as_deref())?;
     settings.report_refused(terminal);
-    let driver =
-        Driver::new(options.jobs.or_else(|| T::Analysis::DEPENDENCIES.and_then(|_| Driver::with_spare_thread())))?;
+    let driver = Driver::new(options.jobs.or_else(|| T::Analysis::HAS_DEPENDENCIES.then(Driver::with_spare_thread)?))?;
     let roots = settings.source.roots.clone();
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, task.output_directory(), roots)?;
     let from_stdin = paths.reads_stdin()?;

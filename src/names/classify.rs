@@ -256,7 +256,11 @@ impl Resolution<'_> {
                 TypeGuard::TypeIs(spec) | TypeGuard::ClassIs(spec) => {
                     let type_ = type_of(spec, None, &tree.names);
                     self.enter_unseen_type(outer, &type_);
-                    Some(resolve_type(&type_, &self.view(outer)))
+                    let mut type_ = resolve_type(&type_, &self.view(outer));
+                    if let (TypeGuard::ClassIs(_), BaseType::Derived(id)) = (guard, type_.base) {
+                        type_.base = BaseType::Class(id);
+                    }
+                    Some(type_)
                 }
                 TypeGuard::Default => None,
             };

@@ -93,6 +93,7 @@ impl DeclarationCollector<'_> {
                 let bindings = bindings.iter().map(|binding| DeclaredBinding {
                     name: binding.name.name,
                     target: interface.is_none().then(|| binding.target.unwrap_or(binding.name).name),
+                    specifics: Vec::new(),
                     passed: passed.clone(),
                 });
                 self.scopes.get_mut(scope).bindings.extend(bindings);
@@ -233,7 +234,7 @@ impl DeclarationCollector<'_> {
     /// Declares a contained procedure or interface body in its host; a generic of the same name keeps the name.
     fn declare_procedure(&mut self, host: ScopeId, name: Identifier, is_function: bool) {
         let outer = self.touch(host, name);
-        if !matches!(outer.kind, DeclaredKind::Generic(_) | DeclaredKind::DerivedType(_)) {
+        if !matches!(outer.kind, DeclaredKind::Generic(..) | DeclaredKind::DerivedType(_)) {
             outer.kind = procedure_kind(is_function);
         }
     }
@@ -276,7 +277,7 @@ impl DeclarationCollector<'_> {
     fn add_specifics(&mut self, scope: ScopeId, generic: Name, names: impl Iterator<Item = Name>) {
         let declared = self.scopes.get_mut(scope).declare(generic, None);
         match &mut declared.kind {
-            DeclaredKind::Generic(specifics) => specifics.extend(names),
+            DeclaredKind::Generic(specifics, _) => specifics.extend(names),
             DeclaredKind::DerivedType(_) => {}
             kind @ (DeclaredKind::Data
             | DeclaredKind::Parameter(_)
@@ -287,15 +288,12 @@ impl DeclarationCollector<'_> {
             | DeclaredKind::Intrinsic
             | DeclaredKind::Module
             | DeclaredKind::Namelist
-            | DeclaredKind::ConstructName) => *kind = DeclaredKind::Generic(names.collect()),
+            | DeclaredKind::ConstructName) => *kind = DeclaredKind::Generic(names.collect(), None),
         }
     }
 
     fn interface(&mut self, scope: ScopeId, generic: Option<&GenericSpec>) {
-        let name = match generic {
-            Some(GenericSpec::Name(name)) => Some(*name),
-            _ => None,
-        };
+        let name = generic.and_then(GenericSpec::identifier);
         if let Some(name) = name {
             self.touch(scope, name);
             self.add_specifics(scope, name.name, std::iter::empty());
@@ -309,13 +307,14 @@ impl DeclarationCollector<'_> {
     }
 
     fn generic(&mut self, scope: ScopeId, attributes: &[Attribute], spec: &GenericSpec, targets: &[Identifier]) {
-        let GenericSpec::Name(name) = spec else { return };
+        let Some(name) = spec.identifier() else { return };
         if matches!(self.scopes.get(scope).kind, ScopeKind::Type(_)) {
-            let binding = DeclaredBinding { name: name.name, target: None, passed: PassedObject::First };
+            let specifics = targets.iter().map(|target| target.name).collect();
+            let binding = DeclaredBinding { name: name.name, target: None, specifics, passed: PassedObject::First };
             self.scopes.get_mut(scope).bindings.push(binding);
             return;
         }
-        self.touch(scope, *name);
+        self.touch(scope, name);
         self.add_specifics(scope, name.name, targets.iter().map(|target| target.name));
         self.access_attributes(scope, name.name, attributes);
     }
@@ -329,13 +328,13 @@ impl DeclarationCollector<'_> {
             place: (id, module.span),
         };
         for item in items {
-            let GenericSpec::Name(local) = &item.local else { continue };
-            match &item.remote {
-                Some(GenericSpec::Name(remote)) => {
+            let Some(local) = item.local.identifier() else { continue };
+            match item.remote.as_ref().and_then(GenericSpec::identifier) {
+                Some(remote) => {
                     declared.remote_of.insert(local.name, remote.name);
                     declared.renamed.insert(remote.name);
                 }
-                _ => {
+                None => {
                     declared.remote_of.insert(local.name, local.name);
                 }
             }

@@ -126,10 +126,8 @@ impl DeclarationCollector<'_> {
             if entities.is_empty() && generics.is_empty() {
                 self.scopes.get_mut(scope).access.default_private = *attribute == Attribute::Private;
             }
-            for generic in generics {
-                if let GenericSpec::Name(name) = generic {
-                    self.access_attributes(scope, name.name, std::slice::from_ref(attribute));
-                }
+            for name in generics.iter().filter_map(GenericSpec::identifier) {
+                self.access_attributes(scope, name.name, std::slice::from_ref(attribute));
             }
         }
         for entity in entities {

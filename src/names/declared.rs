@@ -48,8 +48,8 @@ pub enum DeclaredKind<N> {
     Intrinsic,
     /// `procedure(…), pointer`.
     ProcedurePointer,
-    /// A generic name with its specific procedures.
-    Generic(Vec<N>),
+    /// A generic name with its specific procedures, and the interface of a specific procedure of the same name.
+    Generic(Vec<N>, Option<Box<DeclaredInterface<N>>>),
     /// A derived type: index into the types of the file or summary.
     DerivedType(u32),
     /// A namelist group.
@@ -145,6 +145,8 @@ pub struct DeclaredBinding<N> {
     pub name: N,
     /// The procedure that it is bound to; `None` for a generic or deferred one.
     pub target: Option<N>,
+    /// The specific bindings of a generic binding; otherwise empty.
+    pub specifics: Vec<N>,
     /// Which dummy argument the object is passed to.
     pub passed: PassedObject<N>,
 }
@@ -168,7 +170,8 @@ impl<N> DeclaredBinding<N> {
             PassedObject::Named(name) => PassedObject::Named(to(name)?),
             PassedObject::Nowhere => PassedObject::Nowhere,
         };
-        Some(DeclaredBinding { name: to(&self.name)?, target: self.target.as_ref().and_then(to), passed })
+        let specifics = self.specifics.iter().filter_map(to).collect();
+        Some(DeclaredBinding { name: to(&self.name)?, target: self.target.as_ref().and_then(to), specifics, passed })
     }
 }
 
@@ -315,7 +318,10 @@ impl<N: Clone> Declared<N> {
             DeclaredKind::External => DeclaredKind::External,
             DeclaredKind::Intrinsic => DeclaredKind::Intrinsic,
             DeclaredKind::ProcedurePointer => DeclaredKind::ProcedurePointer,
-            DeclaredKind::Generic(specifics) => DeclaredKind::Generic(specifics.iter().filter_map(to).collect()),
+            DeclaredKind::Generic(specifics, namesake) => DeclaredKind::Generic(
+                specifics.iter().filter_map(to).collect(),
+                namesake.as_ref().map(|interface| Box::new(interface.map(to))),
+            ),
             DeclaredKind::DerivedType(index) => DeclaredKind::DerivedType(*index),
             DeclaredKind::Namelist => DeclaredKind::Namelist,
             DeclaredKind::Module => DeclaredKind::Module,

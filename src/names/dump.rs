@@ -44,7 +44,7 @@ impl Resolved {
             SymbolKind::Intrinsic => "intrinsic".into(),
             SymbolKind::ExternalProcedure => "external procedure".into(),
             SymbolKind::ProcedurePointer => "procedure pointer".into(),
-            SymbolKind::Generic { specifics } => format!("generic {}", specifics.join(" ")),
+            SymbolKind::Generic { specifics, .. } => format!("generic {}", specifics.join(" ")),
             SymbolKind::Module => "module".into(),
             SymbolKind::DerivedType => "type".into(),
             SymbolKind::Namelist => "namelist".into(),

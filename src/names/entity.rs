@@ -134,7 +134,10 @@ pub fn facts<N: Clone + Eq + Hash>(declared: &Declared<N>, resolver: &impl Resol
         DeclaredKind::External => SymbolKind::ExternalProcedure,
         DeclaredKind::Intrinsic => SymbolKind::Intrinsic,
         DeclaredKind::ProcedurePointer => SymbolKind::ProcedurePointer,
-        DeclaredKind::Generic(specifics) => SymbolKind::Generic { specifics: specifics.iter().map(text).collect() },
+        DeclaredKind::Generic(specifics, namesake) => SymbolKind::Generic {
+            specifics: specifics.iter().map(text).collect(),
+            namesake: namesake.as_ref().map(|it| Arc::new(resolve_interface(it, resolver))),
+        },
         DeclaredKind::DerivedType(index) => {
             type_ = Some(SymbolType::plain(BaseType::Derived(resolver.own_type(*index))));
             SymbolKind::DerivedType

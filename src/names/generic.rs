@@ -1,103 +1,147 @@
-//! All specific procedures that a generic name may mean: interfaces of one name that come by several ways are one
-//! (15.4.3.4.1, 19.5.1.4).
+//! The specific procedures of a generic name, a defined operator or defined assignment. Generic interfaces of one name
+//! that are visible through several modules and hosts form one interface (15.4.3.4.1, 19.5.1.4).
 
 use std::ops::ControlFlow;
 
-use rustc_hash::FxHashSet;
-
-use super::index::{LookUp, ModuleIndex, NameSource, UseTarget};
+use super::index::{LookUp, NameSource, UseTarget};
 use super::resolved::{ImportOrigin, Resolved};
 use super::scopes::Unseen;
-use super::symbol::{SymbolId, SymbolKind};
-use crate::syntax::{Name, StatementId, Tree};
+use super::symbol::{ProcedureInterface, ScopeId, SymbolId, SymbolKind};
+use crate::syntax::Tree;
 
-/// A specific procedure of a generic name.
+/// The name by which a specific procedure is known.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Specific<'a> {
-    /// This symbol of the file.
+    /// A symbol of this file.
     Symbol(SymbolId),
-    /// A name of a module of the project.
+    /// A name in a module of the project.
     OfModule(ImportOrigin<'a>),
-    /// An external procedure of which a module has an interface body.
-    External {
-        /// Its name.
-        name: &'a str,
-        /// Whether it is a function.
-        is_function: bool,
-    },
+    /// The name of an external procedure for which a module has an interface body.
+    External(&'a str),
 }
 
-impl Resolved {
-    /// The specific procedures that a generic name may mean in a statement; `None` if there may be others, in a module
-    /// that is not there.
-    pub fn specifics<'a>(&'a self, tree: &'a Tree, statement: StatementId, name: Name) -> Option<Vec<Specific<'a>>> {
-        let text = tree.names.text(name);
-        let mut found = Vec::new();
-        let mut at = Some(self.scope_of(statement));
-        while let Some(scope) = at {
-            let current = self.scopes.all.get(scope)?;
-            let hides = |unseen: &Unseen| match unseen {
-                Unseen::Anything => true,
-                Unseen::Library(external) => external.may_declare(text),
-            };
-            if current.unseen.iter().any(hides) {
-                return None;
-            }
-            let own = self.maps[scope].get(&name).map(|&symbol| self.symbol(symbol));
-            if let Some(own) = own.filter(|own| own.declared.is_some())
-                && let SymbolKind::Generic { specifics } = &own.kind
-            {
-                for specific in specifics.iter() {
-                    found.push(Specific::Symbol(self.find(scope, tree.names.get(specific)?)?));
-                }
-            }
-            let uses = current.uses.iter().zip(&self.targets[scope]);
-            let used = uses.filter_map(|(declared, target)| {
-                declared.remote(&name).map(|remote| (tree.names.text(*remote), *target, false))
-            });
-            let host = self.hosts.get(scope).copied().flatten().map(|host| (text, UseTarget::Module(host), true));
-            for (text, target, host_view) in used.chain(host) {
-                match target {
-                    UseTarget::Module(id) => add_specifics(&self.index, (id, text, host_view), &mut found)?,
-                    UseTarget::External(external) if external.may_declare(text) => return None,
-                    UseTarget::External(_) => {}
-                    UseTarget::Missing => return None,
-                }
-            }
-            at = current.parent;
-        }
+/// A specific procedure with its interface.
+#[derive(Clone, Copy, Debug)]
+pub struct SpecificProcedure<'a> {
+    /// The name by which it is known.
+    pub name: Specific<'a>,
+    /// Its interface, if that is explicit.
+    pub interface: Option<&'a ProcedureInterface>,
+}
+
+/// The specific procedures of a generic interface.
+#[derive(Clone, Debug)]
+pub struct Specifics<'a> {
+    /// The procedures that were found, each once.
+    pub procedures: Vec<SpecificProcedure<'a>>,
+    /// False if a missing module or include file may add others.
+    pub is_complete: bool,
+}
+
+impl<'a> Specifics<'a> {
+    fn add(&mut self, procedure: Option<SpecificProcedure<'a>>) {
+        self.is_complete &= procedure.is_some();
         // One module may be reached by several USE statements.
-        let mut met = FxHashSet::default();
-        found.retain(|&specific| met.insert(specific));
-        Some(found)
+        let is_new = |new: &SpecificProcedure<'_>| self.procedures.iter().all(|known| known.name != new.name);
+        let new = procedure.filter(is_new);
+        self.procedures.extend(new);
     }
 }
 
-/// Adds the specific procedures of a generic name of a module, and of what it uses; `None` if not all are there. The
-/// flag says whether private names are seen, too.
-fn add_specifics<'a>(
-    index: &'a ModuleIndex,
-    (module, name, host_view): (u32, &'a str, bool),
-    found: &mut Vec<Specific<'a>>,
-) -> Option<()> {
-    let all = index.tables().visit_sources(module, name, host_view, |source| match source {
-        NameSource::Module { is_open: true, .. } | NameSource::Missing(_) => ControlFlow::Break(()),
-        NameSource::External(external, remote, _) if external.may_declare(remote) => ControlFlow::Break(()),
-        NameSource::Module { id, own: Some(own), .. } => {
-            let SymbolKind::Generic { specifics } = &own.facts.kind else { return ControlFlow::Continue(()) };
-            for specific in specifics.iter() {
-                let LookUp::Symbol(id, symbol) = index.find(id, specific, true) else { return ControlFlow::Break(()) };
-                let Some((module, file)) = index.module(id) else { return ControlFlow::Break(()) };
-                let name = symbol.name.as_str();
-                let kind = &symbol.facts.kind;
-                found.push(match kind.interface().is_some_and(|interface| interface.is_external) {
-                    true => Specific::External { name, is_function: matches!(kind, SymbolKind::Function { .. }) },
-                    false => Specific::OfModule(ImportOrigin { module, file, name }),
-                });
+impl Resolved {
+    /// Returns the specific procedures that a generic name may mean in a scope. The name of an operator is its text,
+    /// such as `+` or `.dot.`; the name of defined assignment is `=`.
+    pub fn specifics<'a>(&'a self, tree: &'a Tree, scope: ScopeId, text: &str) -> Specifics<'a> {
+        let name = tree.names.get(text);
+        let mut found = Specifics { procedures: Vec::new(), is_complete: true };
+        for scope in std::iter::successors(Some(scope), |&scope| self.parent_scope(scope)) {
+            let Some(current) = self.scopes.all.get(scope) else { break };
+            found.is_complete &= current.unseen.iter().all(|unseen| match unseen {
+                Unseen::Anything => false,
+                Unseen::Library(external) => !external.may_declare(text),
+            });
+            let own = name.and_then(|name| self.own_symbol(scope, name)).map(|symbol| self.symbol(symbol));
+            if let Some(own) = own.filter(|own| own.declared.is_some())
+                && let SymbolKind::Generic { specifics, .. } = &own.kind
+            {
+                specifics.iter().for_each(|specific| found.add(self.procedure_in_scope(tree, scope, specific)));
+            }
+            for (declared, target) in current.uses.iter().zip(&self.targets[scope]) {
+                // A name that occurs nowhere in the file is in no ONLY list and is not renamed.
+                let remote = match &name {
+                    Some(name) => declared.remote(name).map(|remote| tree.names.text(*remote)),
+                    None => (!declared.only).then_some(text),
+                };
+                let Some(remote) = remote else { continue };
+                match target {
+                    UseTarget::Module(module) => self.add_specifics(*module, remote, false, &mut found),
+                    UseTarget::External(external) => found.is_complete &= !external.may_declare(remote),
+                    UseTarget::Missing => found.is_complete = false,
+                }
+            }
+            if let Some(host) = self.hosts.get(scope).copied().flatten() {
+                self.add_specifics(host, text, true, &mut found);
+            }
+        }
+        found
+    }
+
+    /// Returns the procedure that a name means inside a module, private or not. Both names are in lower case.
+    pub fn procedure_in_module<'a>(&'a self, module: &str, name: &'a str) -> Option<SpecificProcedure<'a>> {
+        let UseTarget::Module(module) = self.index.target(module) else { return None };
+        self.shared_procedure(self.index.find(module, name, true))
+    }
+
+    /// Returns the procedure that a name means in a scope of this file.
+    pub fn procedure_in_scope<'a>(
+        &'a self,
+        tree: &'a Tree,
+        scope: ScopeId,
+        name: &str,
+    ) -> Option<SpecificProcedure<'a>> {
+        let name = tree.names.get(name)?;
+        let Some(symbol) = self.find(scope, name) else {
+            // An imported name has no symbol unless a statement refers to it.
+            return self.shared_procedure(self.find_used(scope, name, &tree.names));
+        };
+        Some(SpecificProcedure { name: Specific::Symbol(symbol), interface: interface(&self.symbol(symbol).kind) })
+    }
+
+    /// Adds the specific procedures of a generic name of a module and of the modules that it uses. `host_view` includes
+    /// private names.
+    fn add_specifics<'a>(&'a self, module: u32, name: &str, host_view: bool, found: &mut Specifics<'a>) {
+        let _: ControlFlow<()> = self.index.tables().visit_sources(module, name, host_view, |source| {
+            match source {
+                NameSource::Missing(_) => found.is_complete = false,
+                NameSource::External(external, remote, _) => found.is_complete &= !external.may_declare(remote),
+                NameSource::Module { id, own, is_open } => {
+                    found.is_complete &= !is_open;
+                    let own = own.and_then(|own| self.index.own_symbol(id, &own.name));
+                    if let Some(SymbolKind::Generic { specifics, .. }) = own.map(|own| &own.facts.kind) {
+                        for specific in specifics.iter() {
+                            found.add(self.shared_procedure(self.index.find(id, specific, true)));
+                        }
+                    }
+                }
             }
             ControlFlow::Continue(())
-        }
-        NameSource::Module { own: None, .. } | NameSource::External(..) => ControlFlow::Continue(()),
-    });
-    all.is_continue().then_some(())
+        });
+    }
+
+    fn shared_procedure<'a>(&'a self, found: LookUp<'a>) -> Option<SpecificProcedure<'a>> {
+        let LookUp::Symbol(id, symbol) = found else { return None };
+        let (module, file) = self.index.module(id)?;
+        let interface = interface(&symbol.facts.kind);
+        let name = if interface.is_some_and(|interface| interface.is_external) {
+            Specific::External(&symbol.name)
+        } else {
+            Specific::OfModule(ImportOrigin { module, file, name: &symbol.name })
+        };
+        Some(SpecificProcedure { name, interface })
+    }
+}
+
+/// Returns the interface of a specific procedure, which may share its symbol with a generic name.
+fn interface(kind: &SymbolKind) -> Option<&ProcedureInterface> {
+    if let SymbolKind::Generic { namesake, .. } = kind { namesake.as_deref() } else { kind.interface().map(|it| &**it) }
 }

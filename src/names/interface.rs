@@ -32,7 +32,9 @@ fn attach(scopes: &mut Scopes, host: ScopeId, name: Name, interface: DeclaredInt
     if let DeclaredKind::Function(_) = declared.kind {
         declared.type_ = interface.result.as_ref().and_then(|result| result.type_.clone());
     }
-    if let DeclaredKind::Function(slot) | DeclaredKind::Subroutine(slot) = &mut declared.kind {
+    if let DeclaredKind::Function(slot) | DeclaredKind::Subroutine(slot) | DeclaredKind::Generic(_, slot) =
+        &mut declared.kind
+    {
         *slot = Some(Box::new(interface));
     }
 }

@@ -12,7 +12,8 @@
 //!
 //! Steps, one file each: `scopes` (which statement stands in which scope), `declare` (specification statements to
 //! declarations), `summary`, `index` and `namesakes` (modules), `resolve` and `evidence` (symbols), `components` (of
-//! types that were not found), `classify` (references), `doubt` (what rests on something that was not found).
+//! types that were not found), `classify` (references), `doubt` (what rests on something that was not found), `generic`
+//! and `dispatch` (the procedures of generic names and of bindings).
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -25,6 +26,7 @@ mod constant;
 mod declare;
 mod declare_entities;
 pub mod declared;
+mod dispatch;
 mod doubt;
 mod dump;
 mod entity;
@@ -47,12 +49,14 @@ mod tests;
 
 pub use classify::PartClasses;
 pub use declared::{DeclaredBinding, ModuleSummary, PassedObject, Properties};
+pub use dispatch::SpecificBinding;
 pub use doubt::Doubt;
-pub use generic::Specific;
+pub use generic::{Specific, SpecificProcedure, Specifics};
 pub use index::ModuleIndex;
+pub use namesakes::nearest_files;
 pub use resolved::{BoundProcedure, ImportOrigin, Resolved};
 pub use scopes::ScopeKind;
-pub use summary::external_subroutines;
+pub use summary::fingerprint;
 pub use symbol::*;
 
 use crate::syntax::Tree;

@@ -52,7 +52,8 @@ impl ModuleNames {
             let meaning = if candidates.len() == 1 {
                 ModuleMeaning::Unique(id_of(candidates))
             } else {
-                let nearest = nearest_candidates(modules, &candidates).into_iter();
+                let files = candidates.iter().map(|&index| (index, modules[index].file.as_path()));
+                let nearest = nearest_candidates(files.collect()).into_iter();
                 ModuleMeaning::Nearest(nearest.map(|(path, members)| (path, id_of(members))).collect())
             };
             meanings.insert(name.to_owned(), meaning);
@@ -69,11 +70,17 @@ impl ModuleNames {
     }
 }
 
+/// Returns the indices of the files that are nearest to the file `user`, by the rule for modules.
+pub fn nearest_files(files: &[&Path], user: &Path) -> Vec<usize> {
+    let mut nearest = nearest_candidates(files.iter().copied().enumerate().collect());
+    enclosing_paths(user).iter().find_map(|path| nearest.remove(path)).unwrap_or_default()
+}
+
 /// Returns, for each file and directory that holds a candidate, the candidates that lie least deep in it.
-fn nearest_candidates(modules: &[ModuleSummary], candidates: &[usize]) -> BTreeMap<PathBuf, Vec<usize>> {
+fn nearest_candidates(candidates: Vec<(usize, &Path)>) -> BTreeMap<PathBuf, Vec<usize>> {
     let mut nearest: BTreeMap<PathBuf, (usize, Vec<usize>)> = BTreeMap::new();
-    for &candidate in candidates {
-        for (depth, path) in enclosing_paths(&modules[candidate].file).into_iter().enumerate() {
+    for (candidate, file) in candidates {
+        for (depth, path) in enclosing_paths(file).into_iter().enumerate() {
             let (least_depth, members) = nearest.entry(path).or_insert((depth, Vec::new()));
             if depth < *least_depth {
                 *least_depth = depth;

@@ -57,18 +57,8 @@ fn external_functions(tree: &Tree) -> Vec<ExternalFunction> {
     described.collect()
 }
 
-/// The external subroutines of a file by their lower-case names, with what depends on their statements only.
-pub fn external_subroutines(tree: &Tree) -> HashMap<String, u64> {
-    let subroutines = tree.units.iter().filter(|unit| unit.parent.is_none() && unit.kind == UnitKind::Subroutine);
-    let named = subroutines.filter_map(|unit| {
-        let StatementKind::Subroutine(of) = &tree.statements.get(unit.opening?)?.kind else { return None };
-        Some((tree.names.text(of.name.name).to_owned(), fingerprint(tree, unit)))
-    });
-    named.collect()
-}
-
 /// Depends on the statements of a unit, its internal procedures among them, and not on how they are laid out.
-fn fingerprint(tree: &Tree, unit: &Unit) -> u64 {
+pub fn fingerprint(tree: &Tree, unit: &Unit) -> u64 {
     let mut hasher = FxHasher::default();
     for logical in &tree.source.statements[unit.first.index()..=unit.last.index()] {
         hasher.write_u32(logical.label.unwrap_or(u32::MAX));

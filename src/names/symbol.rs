@@ -118,6 +118,8 @@ pub enum SymbolKind {
     Generic {
         /// The specific procedures' names, in order.
         specifics: Arc<[String]>,
+        /// The interface of the specific procedure that has the generic name itself, if there is one.
+        namesake: Option<Arc<ProcedureInterface>>,
     },
     /// The name of a module or submodule in its own scope.
     Module,

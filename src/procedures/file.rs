@@ -15,7 +15,7 @@ use crate::syntax::visit::{Access, walk_references};
 use crate::syntax::{DummyArgument, Name, Part, Reference, StatementId, Subprogram, Tree, Unit, UnitId, UnitKind};
 
 /// Where a procedure is.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ProcedureLocation<'a> {
     /// In this file.
     Here(UnitId),
@@ -32,7 +32,7 @@ pub enum ProcedureLocation<'a> {
 
 impl ProcedureLocation<'_> {
     /// Its unit, if it is in this file.
-    fn own_unit(self) -> Option<UnitId> {
+    pub fn own_unit(self) -> Option<UnitId> {
         match self {
             ProcedureLocation::Here(unit) => Some(unit),
             ProcedureLocation::OtherFile { .. } => None,
@@ -143,16 +143,6 @@ impl<'t> FileProcedures<'t> {
         self.by_symbol.get(&symbol).copied()
     }
 
-    /// Whether the file has an external procedure of a name, or several.
-    pub fn has_external(&self, name: Name) -> bool {
-        self.by_name.contains_key(&(None, name))
-    }
-
-    /// Whether the file has several external procedures of a name.
-    pub fn has_several(&self, name: Name) -> bool {
-        self.by_name.get(&(None, name)).is_some_and(Option::is_none)
-    }
-
     /// Where the procedure is that a symbol stands for.
     pub fn location(&self, symbol: SymbolId) -> Option<ProcedureLocation<'_>> {
         if let Some(unit) = self.inner(symbol) {
@@ -176,7 +166,7 @@ impl<'t> FileProcedures<'t> {
     }
 
     /// The name of the external procedure that a symbol of a procedure stands for, if it is none of a module.
-    pub fn external_name(&self, symbol: SymbolId) -> Option<&str> {
+    pub fn external_name(&self, symbol: SymbolId) -> Option<&'t str> {
         let of = self.resolved.symbol(symbol);
         let own = Some(self.tree.names.text(of.name));
         if !of.use_associated {
@@ -189,10 +179,14 @@ impl<'t> FileProcedures<'t> {
         }
     }
 
+    /// Returns the external procedure of a name in this file; `Some(None)` if the file has several.
+    pub fn own_external(&self, name: &str) -> Option<Option<UnitId>> {
+        self.by_name.get(&(None, self.tree.names.get(name)?)).copied()
+    }
+
     /// Where an external procedure is: in this file, or a function in another one.
-    pub fn external<'a>(&'a self, name: &'a str, is_function: bool) -> Option<ProcedureLocation<'a>> {
-        let own = self.tree.names.get(name).and_then(|name| self.by_name.get(&(None, name)));
-        if let Some(&unit) = own {
+    fn external(&self, name: &'t str, is_function: bool) -> Option<ProcedureLocation<'t>> {
+        if let Some(unit) = self.own_external(name) {
             return unit.map(ProcedureLocation::Here);
         }
         // What is called is no function.
@@ -201,12 +195,7 @@ impl<'t> FileProcedures<'t> {
     }
 
     /// Where a procedure of a module is, all names in lower case; the file is that of the module.
-    pub fn location_in<'a>(
-        &'a self,
-        module: &'a str,
-        file: Option<&'a Path>,
-        name: &'a str,
-    ) -> Option<ProcedureLocation<'a>> {
+    pub fn location_in(&self, module: &'t str, file: Option<&'t Path>, name: &'t str) -> Option<ProcedureLocation<'t>> {
         if let (Some(of), Some(name)) = (self.tree.names.get(module), self.tree.names.get(name))
             && let Some(&unit) = self.by_name.get(&(Some(of), name))
         {
@@ -245,7 +234,7 @@ impl<'t> FileProcedures<'t> {
         };
         let Some(symbol) = resolved.symbol_at(statement, part.name.name) else { return Vec::new() };
         let generic = resolved.symbol(symbol);
-        let SymbolKind::Generic { specifics } = &generic.kind else {
+        let SymbolKind::Generic { specifics, .. } = &generic.kind else {
             return self.location(symbol).and_then(ProcedureLocation::own_unit).into_iter().collect();
         };
         let origin = resolved.origin(tree, symbol);

@@ -56,18 +56,6 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
         references: impl Fn(K) -> Dependencies<K, V>,
         summarise: impl Fn(K, &[K]) -> V,
     ) -> V {
-        self.get_with_cycle_handler(key, conservative, references, summarise, |_| {})
-    }
-
-    /// The same; `on_ring` gets the keys of each ring, when all others that they reference are summarised.
-    pub fn get_with_cycle_handler(
-        &self,
-        key: K,
-        conservative: &V,
-        references: impl Fn(K) -> Dependencies<K, V>,
-        summarise: impl Fn(K, &[K]) -> V,
-        on_ring: impl Fn(&[K]),
-    ) -> V {
         if let Some(known) = self.known(key) {
             return known;
         }
@@ -118,8 +106,6 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
             if ring.len() == 1 && !done.is_in_ring {
                 let summary = summarise(done.key, &done.references);
                 self.note(done.key, summary);
-            } else {
-                on_ring(&ring);
             }
         }
         self.known(key).unwrap_or_else(|| conservative.clone())

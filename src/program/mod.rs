@@ -4,6 +4,7 @@
 //! combines the data of all files ([`ProgramModel`]). An analysis then reports on each file with the result.
 //! [`Collector`] runs the first phase, for this model and for any analysis that has facts of its own.
 
+pub mod calls;
 mod collector;
 mod model;
 

@@ -4,33 +4,40 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
+use super::calls::{FileLinkage, ProgramCalls};
 use super::collector::Collector;
-use crate::workspace::FileView;
+use crate::workspace::{FileView, Project};
 
 /// The contribution of one file to the [`ProgramModel`].
 #[derive(Debug, Default, Serialize, Deserialize)]
-pub struct FileModel {}
+pub struct FileModel {
+    calls: FileLinkage,
+}
 
 impl FileModel {
     /// Extracts the facts of a file.
-    pub fn collect(_view: &FileView<'_>) -> Self {
-        FileModel {}
+    pub fn collect(view: &FileView<'_>) -> Self {
+        FileModel { calls: FileLinkage::collect(view) }
     }
 }
 
 /// The facts that hold in the whole program. The default value knows nothing.
 #[derive(Debug, Default)]
-pub struct ProgramModel {}
+pub struct ProgramModel {
+    /// External procedures, and the targets of procedure pointers and dummy procedures.
+    pub calls: ProgramCalls,
+}
 
 impl ProgramModel {
     /// Collects the facts of all files of a project and combines them.
     pub fn new(collector: &mut Collector<'_, '_>) -> Self {
         let files = collector.collect(&FileModel::collect);
-        ProgramModel::solve(&files.parts(|model| model))
+        ProgramModel::solve(&files.parts(|model| model), collector.project())
     }
 
-    /// Combines the facts of all files.
-    pub fn solve(_files: &[(&Path, &FileModel)]) -> Self {
-        ProgramModel {}
+    /// Combines the facts of all files of a project.
+    pub fn solve(files: &[(&Path, &FileModel)], project: &Project) -> Self {
+        let calls: Vec<_> = files.iter().map(|&(path, model)| (path, &model.calls)).collect();
+        ProgramModel { calls: ProgramCalls::solve(&calls, project.paths()) }
     }
 }

@@ -10,7 +10,7 @@ use std::sync::{Mutex, PoisonError};
 use super::{FileView, Project};
 
 /// Gives the files that a file may ask for.
-pub type FileDependencies = fn(&FileView<'_>) -> Vec<PathBuf>;
+pub type FileDependencies<'f> = &'f (dyn Fn(&FileView<'_>) -> Vec<PathBuf> + Sync);
 
 /// A ring, by a number that says nothing. Most are a file alone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -32,7 +32,7 @@ struct SearchPath {
 /// What is looked at, and how.
 struct Exploration<'e> {
     project: &'e Project,
-    asks: FileDependencies,
+    asks: FileDependencies<'e>,
     /// Is given each file that is a ring alone, after all that it needs.
     alone: &'e dyn Fn(&FileView<'_>, SccId),
 }
@@ -48,7 +48,7 @@ impl Order {
     pub fn explore(
         &self,
         project: &Project,
-        asks: FileDependencies,
+        asks: FileDependencies<'_>,
         file: &Path,
         view: Option<&FileView<'_>>,
         alone: &dyn Fn(&FileView<'_>, SccId),

@@ -4,17 +4,16 @@ use std::collections::{HashMap, HashSet};
 use std::hash::Hasher;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Mutex, OnceLock, PoisonError};
 
 use rayon::prelude::*;
 use rustc_hash::FxHasher;
 
 use super::discovery::RealPaths;
-use super::external::ExternalSubroutines;
 use super::module_search::{FileModules, ModuleSearch};
 use super::options::SourceOptions;
 use super::reading::{self, prescan_like};
-use crate::names::{ModuleIndex, ModuleSummary, external_subroutines};
+use crate::names::{ModuleIndex, ModuleSummary};
 use crate::source::{Prescanned, SourceForm};
 use crate::syntax::Tree;
 
@@ -33,31 +32,6 @@ pub struct Project {
     inclusions: Vec<(PathBuf, HashSet<PathBuf>)>,
     /// For each included file, links resolved, the files that include it, once that was asked for.
     includers: OnceLock<HashMap<PathBuf, Vec<PathBuf>>>,
-    /// Its external subroutines, once they were asked for.
-    external_subroutines: OnceLock<ExternalSubroutines>,
-    /// Of files with a subroutine of which there are several, what determines which of them is meant.
-    described: Mutex<HashMap<PathBuf, Arc<DescribedFile>>>,
-}
-
-/// What a file says of its external subroutines.
-#[derive(Debug, Default)]
-struct DescribedFile {
-    /// By lower-case name, what distinguishes copies from others.
-    subroutines: HashMap<String, u64>,
-    has_program: bool,
-}
-
-/// One of several definitions of an external subroutine.
-struct ExternalDefinition<'p> {
-    file: &'p Path,
-    fingerprint: u64,
-    /// Whether it stands beside a main program.
-    is_private: bool,
-}
-
-/// Whether all definitions have the same statements.
-fn are_copies(definitions: &[ExternalDefinition<'_>]) -> bool {
-    definitions.windows(2).all(|pair| pair[0].fingerprint == pair[1].fingerprint)
 }
 
 impl Project {
@@ -87,8 +61,6 @@ impl Project {
             resolver: Mutex::default(),
             inclusions: Vec::new(),
             includers: OnceLock::new(),
-            external_subroutines: OnceLock::new(),
-            described: Mutex::default(),
         }
     }
 
@@ -155,50 +127,6 @@ impl Project {
     /// The modules of its files.
     pub fn index(&self) -> &ModuleIndex {
         &self.index
-    }
-
-    /// The external subroutines of its files, looked for when they are asked for first.
-    pub fn external_subroutines(&self) -> &ExternalSubroutines {
-        self.external_subroutines.get_or_init(|| ExternalSubroutines::new(&self.paths, &self.options))
-    }
-
-    /// The file of the external subroutine of this lower-case name. Of several files it is the first if all have the
-    /// same statements; else that of the only definition that stands beside no main program, as one beside it is that
-    /// program's own: what follows is true of the other programs. None if it is not known which is meant.
-    pub fn file_of_external_subroutine(&self, name: &str) -> Option<&Path> {
-        let files = self.external_subroutines().files(name);
-        if let [only] = files {
-            return Some(only);
-        }
-        let definition = |file| {
-            let described = self.described(file);
-            Some(ExternalDefinition {
-                file,
-                fingerprint: *described.subroutines.get(name)?,
-                is_private: described.has_program,
-            })
-        };
-        let mut definitions: Vec<_> = files.iter().map(PathBuf::as_path).filter_map(definition).collect();
-        if !are_copies(&definitions) {
-            definitions.retain(|definition| !definition.is_private);
-        }
-        let first = definitions.first()?;
-        are_copies(&definitions).then_some(first.file)
-    }
-
-    /// What distinguishes the external subroutines of a file from others of their names.
-    fn described(&self, file: &Path) -> Arc<DescribedFile> {
-        let lock = || self.described.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(known) = lock().get(file).cloned() {
-            return known;
-        }
-        let describe = |tree: Tree| DescribedFile {
-            subroutines: external_subroutines(&tree),
-            has_program: tree.has_main_program(),
-        };
-        let found = Arc::new(self.declarations(file).map(describe).unwrap_or_default());
-        lock().insert(file.to_path_buf(), Arc::clone(&found));
-        found
     }
 
     /// Whether a file is one of the project's.

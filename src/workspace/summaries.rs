@@ -91,14 +91,14 @@ pub type Summarise<'f, S> = dyn Fn(&FileView<'_>, &SummaryLookup<'_, S>) -> S + 
 
 /// The summaries of a project's files, as one of them sees them.
 ///
-/// Where it is known which files a file may ask for ([`FileDependencies`]), each is looked at once, after those: chains need no
-/// limit. Files that need each other in a ring see each other's summaries through a few files, as all files do where
-/// it is not known whom they ask.
+/// Where it is known which files a file may ask for ([`FileDependencies`]), each is looked at once, after those:
+/// chains need no limit. Files that need each other in a ring see each other's summaries through a few files, as all
+/// files do where it is not known whom they ask.
 pub struct SummaryLookup<'s, S> {
     project: &'s Project,
     known: &'s FileSummaries<S>,
     summarise: &'s Summarise<'s, S>,
-    asks: Option<FileDependencies>,
+    asks: Option<FileDependencies<'s>>,
     /// The ring of the file that asks, once it is looked at.
     ring: Option<SccId>,
     /// Further files that may be asked, of those in a ring with the one that asks.
@@ -113,7 +113,7 @@ impl<'s, S> SummaryLookup<'s, S> {
         project: &'s Project,
         known: &'s FileSummaries<S>,
         summarise: &'s Summarise<'s, S>,
-        asks: Option<FileDependencies>,
+        asks: Option<FileDependencies<'s>>,
     ) -> Self {
         SummaryLookup {
             project,
@@ -160,7 +160,7 @@ impl<'s, S> SummaryLookup<'s, S> {
     }
 
     /// Looks at all that a file needs that is in no ring with others, and at itself.
-    fn explore(&self, asks: FileDependencies, file: &Path, view: Option<&FileView<'_>>) {
+    fn explore(&self, asks: FileDependencies<'_>, file: &Path, view: Option<&FileView<'_>>) {
         self.known.order.explore(self.project, asks, file, view, &|view, ring| {
             self.whole(view.path(), ring, Some(view));
         });

@@ -199,6 +199,8 @@ fn of_two_procedures_of_one_name_none_is_taken() {
     let followed = plan(&["a.f90", "b.f90", "c.f90"]);
     assert!(followed.contains("b.f90:3") && followed.contains("needs n >= 1"), "{followed}");
     file("d.f90", reads);
+    assert_eq!(plan(&["a.f90", "b.f90", "c.f90", "d.f90"]), followed, "a copy changes nothing");
+    file("d.f90", &reads.replace("(*, *)", "(*, '(i3)')"));
     let lost = plan(&["a.f90", "b.f90", "c.f90", "d.f90"]);
     assert!(lost.contains("the input is unknown"), "{lost}");
 }

@@ -7,6 +7,7 @@ mod common;
 
 mod adoption;
 mod bounds;
+mod call_forms;
 mod check_command;
 mod cli;
 mod config;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
 
-use super::code::{FileCode, ProcedureCode};
+use super::code::FileCode;
 use super::conditions::Flow;
 use super::lower::lower_file;
 use super::plan::Plan;
@@ -15,6 +15,9 @@ use super::{rules, statuses, structure};
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::Rule;
 use crate::engines::backward::FailureOptions;
+use crate::program::Collector;
+use crate::program::calls::{ExternalProcedures, ProgramCalls};
+use crate::syntax::Tree;
 use crate::workspace::{FileView, SummaryLookup};
 
 /// What `inputs` can be asked.
@@ -37,6 +40,7 @@ pub struct InputsOutcome {
 #[derive(Debug)]
 pub struct Inputs {
     options: InputOptions,
+    program: ProgramCalls,
 }
 
 impl Analysis for Inputs {
@@ -47,19 +51,30 @@ impl Analysis for Inputs {
     type Outcome = InputsOutcome;
 
     fn new(options: InputOptions) -> Self {
-        Inputs { options }
+        Inputs { options, program: ProgramCalls::default() }
+    }
+
+    fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
+        self.program = ProgramCalls::new(collector);
     }
 
     fn summarise(&self, view: &FileView<'_>, _: &SummaryLookup<'_, FileCode>) -> FileCode {
-        lower_file(view, &self.options.failures)
+        lower_file(view, &self.program, &self.options.failures)
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileCode>) -> InputsOutcome {
         if !view.tree().has_main_program() {
             return InputsOutcome { plans: Vec::new() };
         }
-        let own = Arc::new(lower_file(view, &self.options.failures));
-        let sources = ProjectCode { context, own: &own, by_path: RefCell::default(), by_external: RefCell::default() };
+        let own = Arc::new(lower_file(view, &self.program, &self.options.failures));
+        let sources = ProjectCode {
+            context,
+            externals: &self.program.externals,
+            tree: view.tree(),
+            own: &own,
+            by_path: RefCell::default(),
+            by_external: RefCell::default(),
+        };
         let mains = own.procedures.iter().filter(|procedure| procedure.is_main);
         let plans = mains.map(|main| {
             let mut program = assemble(main, &sources);
@@ -75,6 +90,9 @@ impl Analysis for Inputs {
 /// The code of a project as the main programs of one file see it.
 struct ProjectCode<'c> {
     context: &'c Context<'c, FileCode>,
+    externals: &'c ExternalProcedures,
+    /// The file of the main programs.
+    tree: &'c Tree,
     own: &'c Arc<FileCode>,
     by_path: RefCell<FxHashMap<String, Option<Arc<FileCode>>>>,
     by_external: RefCell<FxHashMap<String, Vec<Arc<FileCode>>>>,
@@ -89,24 +107,10 @@ impl Sources for ProjectCode<'_> {
         self.by_path.borrow_mut().entry(path.to_owned()).or_insert_with(find).clone()
     }
 
-    /// One in a file of another program is not meant if there are others, and one in the folder of the program is meant
-    /// rather than those in other folders.
+    /// A program is linked with one procedure of each name, so the choice depends on the program and not on the caller.
     fn of_external(&self, name: &str) -> Vec<Arc<FileCode>> {
-        let find = || {
-            let is_named = |it: &ProcedureCode| it.name == name || it.entries.iter().any(|entry| entry == name);
-            let paths = self.context.project.external_subroutines().files(name).iter();
-            let mut found: Vec<_> = paths.filter_map(|path| self.of_path(&path.to_string_lossy())).collect();
-            found.retain(|code| code.procedures.iter().any(|it| it.is_external && !it.is_main && is_named(it)));
-            let is_program = |code: &Arc<FileCode>| code.procedures.iter().any(|it| it.is_main);
-            if found.iter().any(|code| !is_program(code)) {
-                found.retain(|code| !is_program(code) || Arc::ptr_eq(code, self.own));
-            }
-            let is_beside = |code: &Arc<FileCode>| Path::new(&code.path).parent() == Path::new(&self.own.path).parent();
-            if found.iter().any(is_beside) {
-                found.retain(is_beside);
-            }
-            found
-        };
+        let files = || self.externals.files(name, self.tree).into_iter();
+        let find = || files().filter_map(|path| self.of_path(&path.to_string_lossy())).collect();
         self.by_external.borrow_mut().entry(name.to_owned()).or_insert_with(find).clone()
     }
 }

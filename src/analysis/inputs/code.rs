@@ -300,15 +300,21 @@ pub struct Open {
 /// How a statement has to do with a procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CallKind {
-    /// A CALL, or a function whose result is assigned as it is: it may be followed.
+    /// A call that may be inlined.
     Call,
-    /// A reference that is not followed: to a function, an ENTRY, a procedure that is bound to a type or has a generic
-    /// name.
+    /// A call that is not inlined: of a function inside an expression, of an ENTRY, or of one of several procedures.
     Reference,
     /// It is only named, so that others can call it.
     Passed,
     /// What is called is a dummy procedure or a pointer: one of those that are named somewhere.
     Indirect,
+}
+
+impl CallKind {
+    /// Returns the kind of the same call where it cannot be inlined.
+    pub fn not_inlined(self) -> CallKind {
+        if self == CallKind::Call { CallKind::Reference } else { self }
+    }
 }
 
 /// A call of a procedure, or another reference to it.

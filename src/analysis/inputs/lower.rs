@@ -19,34 +19,32 @@ use crate::engines::forward::InitialValues;
 use crate::flow::{Effects, FlowPosition, is_statement_function};
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::{FileProcedures, KnownProcedures};
+use crate::program::calls::{FileCalls, ProgramCalls};
 use crate::syntax::{
     ArgumentValue, Construct, DummyArgument, Expression as Syntax, ExpressionKind, Identifier, Intent, IoOperation,
     LiteralKind, Name, Prefix, Reference, Statement, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind,
 };
-use crate::workspace::{FileView, Project};
+use crate::workspace::FileView;
 
 /// The code of a file; `failures`: what ends a program beside what the language says.
-pub fn lower_file(view: &FileView<'_>, failures: &FailureOptions) -> FileCode {
+pub fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: &FailureOptions) -> FileCode {
     let (tree, resolved) = (view.tree(), view.names());
-    let procedures = FileProcedures::new(tree, resolved);
+    let calls = FileCalls::new(view, program);
     let (initial, blocks) = (InitialValues::new(tree, resolved), CommonBlocks::new(tree, resolved));
     let path = view.path().display().to_string();
     let paths = tree.source.texts.all().iter().map(|text| text.path.display().to_string()).collect::<Vec<_>>();
     let paths: Arc<[String]> = paths.into();
     let known = KnownProcedures { changes_nothing: &|_| false, arguments: &|_| None };
     let entries = entries(tree);
-    let mut operations = None;
     let mut code = FileCode { path: path.clone(), separate: separate(tree), ..FileCode::default() };
     for (unit, of) in tree.units.iter_enumerated() {
         if matches!(of.kind, UnitKind::MainProgram | UnitKind::Subroutine | UnitKind::Function) {
-            let effects = procedures.effects_knowing(unit, &known);
-            let mut lower = Lower::new(&procedures, (&initial, &blocks, &entries), failures, unit, effects, view);
-            lower.operations = operations.get_or_insert_with(|| lower.defined_operations()).clone();
+            let effects = calls.procedures.effects_knowing(unit, &known);
+            let mut lower = Lower::new(&calls, (&initial, &blocks, &entries), failures, unit, effects, view);
             lower.body();
             code.procedures.push(lower.procedure(unit, &path, Arc::clone(&paths)));
         } else if of.kind == UnitKind::Module {
-            let lower =
-                Lower::new(&procedures, (&initial, &blocks, &entries), failures, unit, Effects::default(), view);
+            let lower = Lower::new(&calls, (&initial, &blocks, &entries), failures, unit, Effects::default(), view);
             code.modules.insert(tree.unit_path(unit), lower.module());
         }
     }
@@ -97,15 +95,13 @@ pub struct Lower<'t> {
     effects: Effects,
     pub(super) own: &'t [StatementId],
     pub(super) path: String,
-    pub(super) project: &'t Project,
+    pub(super) calls: &'t FileCalls<'t>,
     labels: FxHashMap<u32, CodeNodeId>,
     pub(super) enclosing: Vec<Enclosing>,
     /// What nodes forget, by symbols: their variables may be met later.
     pub(super) forgotten: Vec<(CodeNodeId, Vec<SymbolId>)>,
     /// What calls are given as a whole.
     pub(super) wholes: FxHashMap<CodeNodeId, Vec<SymbolId>>,
-    /// The procedures of the file that define operations and assignments.
-    pub(super) operations: Vec<[String; 3]>,
     /// The ENTRYs of the file.
     pub(super) entries: &'t FxHashMap<Name, UnitId>,
     /// The nodes of STOPs with a text.
@@ -116,13 +112,14 @@ pub struct Lower<'t> {
 
 impl<'t> Lower<'t> {
     fn new(
-        procedures: &'t FileProcedures<'t>,
+        calls: &'t FileCalls<'t>,
         (initial, blocks, entries): OfFile<'t>,
         failures: &'t FailureOptions,
         unit: UnitId,
         effects: Effects,
         view: &'t FileView<'_>,
     ) -> Self {
+        let procedures = &calls.procedures;
         let (tree, resolved) = (procedures.tree, procedures.resolved);
         let own = procedures.statements(unit);
         let key = own.last().map_or(String::new(), |&last| format!("{:?}", resolved.scope_of(last)));
@@ -146,12 +143,11 @@ impl<'t> Lower<'t> {
             effects,
             own,
             path: view.path().display().to_string(),
-            project: view.project(),
+            calls,
             labels: FxHashMap::default(),
             enclosing: Vec::new(),
             forgotten: Vec::new(),
             wholes: FxHashMap::default(),
-            operations: Vec::new(),
             entries,
             text_stops: Vec::new(),
             entry: 0,
@@ -455,9 +451,10 @@ impl<'t> Lower<'t> {
             StatementKind::Exit(name) => self.jump(name.map(|name| name.name), false, next),
             StatementKind::Return(_) => self.add(site, NodeKind::Return),
             StatementKind::Stop { error, code, .. } => self.stop(id, *error, code.as_deref()),
-            StatementKind::Call { procedure } => self.call(id, at, procedure, next),
-            StatementKind::Assignment { .. } if let Some((_, function)) = self.assigned_function(id) => {
-                self.call(id, at, function, next)
+            StatementKind::Call { .. } | StatementKind::Assignment { .. }
+                if let Some(call) = self.principal_call(id) =>
+            {
+                self.call(at, call, next)
             }
             StatementKind::Assignment { target, value } => {
                 if is_statement_function(self.resolved(), id, target) {

@@ -1,6 +1,7 @@
 //! The analysis `lint`, file by file.
 
 use std::collections::BTreeSet;
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use super::{flood, local};
@@ -10,7 +11,7 @@ use crate::analysis::stencil::{Check, CheckOptions};
 use crate::analysis::{Analysis, AnalysisState, Context};
 use crate::diagnostics::{Finding, Levels, Registry, Rule};
 use crate::program::{Collector, ProgramModel};
-use crate::workspace::{FileDependencies, FileView, SummaryLookup};
+use crate::workspace::{FileView, SummaryLookup};
 
 /// The options of the analyses that `lint` combines.
 #[derive(Clone, Debug)]
@@ -45,7 +46,7 @@ impl Analysis for Lint {
     const NAME: &'static str = "lint";
     /// Each family registers its own rules.
     const RULES: &'static [&'static Rule] = &[];
-    const DEPENDENCIES: Option<FileDependencies> = Shapes::DEPENDENCIES;
+    const HAS_DEPENDENCIES: bool = true;
     const NEEDS_WHOLE_PROGRAM: bool = true;
     type Options = LintOptions;
     /// The combined analyses store their own summaries.
@@ -68,6 +69,10 @@ impl Analysis for Lint {
         let program = Arc::new(ProgramModel::new(collector));
         self.shapes.analysis_mut().set_program(Arc::clone(&program));
         self.requires.analysis_mut().set_program(program);
+    }
+
+    fn dependencies(&self, view: &FileView<'_>) -> Vec<PathBuf> {
+        self.shapes.analysis().dependencies(view)
     }
 
     /// Computes both interprocedural summaries from one syntax tree. Otherwise each analysis would parse the file of a

@@ -1,6 +1,7 @@
 //! The analysis `requires` file by file.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use super::data_type::SchemaType;
@@ -9,13 +10,14 @@ use super::{findings, rules};
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::{Allowances, Finding, Levels, Registry, Rule};
 use crate::engines::backward::{
-    CalleeDummy, FailureOptions, FileConditions, Options, PreconditionSummary, UnitRequirements, asks,
+    CalleeDummy, FailureOptions, FileConditions, Options, PreconditionSummary, UnitRequirements,
 };
 use crate::procedures::{namelist_read, namelist_symbols};
+use crate::program::calls::FileCalls;
 use crate::program::{Collector, ProgramModel};
 use crate::solve::DecisionProcedure;
 use crate::syntax::{Intent, StatementKind, UnitId};
-use crate::workspace::{FileDependencies, FileView, SummaryLookup};
+use crate::workspace::{FileView, SummaryLookup};
 
 /// What `requires` can be asked.
 #[derive(Clone, Debug)]
@@ -60,7 +62,7 @@ impl Requires {
 impl Analysis for Requires {
     const NAME: &'static str = "requires";
     const RULES: &'static [&'static Rule] = rules::ALL;
-    const DEPENDENCIES: Option<FileDependencies> = Some(asks);
+    const HAS_DEPENDENCIES: bool = true;
     const NEEDS_WHOLE_PROGRAM: bool = true;
     type Options = RequireOptions;
     type Summary = PreconditionSummary;
@@ -76,18 +78,21 @@ impl Analysis for Requires {
         self.set_program(Arc::new(ProgramModel::new(collector)));
     }
 
+    fn dependencies(&self, view: &FileView<'_>) -> Vec<PathBuf> {
+        FileCalls::new(view, &self.program.calls).dependencies()
+    }
+
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, PreconditionSummary>) -> PreconditionSummary {
-        FileConditions::new(view, others, &self.conditions, None).summary()
+        FileConditions::new(view, &self.program.calls, others, &self.conditions, None).summary()
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, PreconditionSummary>) -> RequiresOutcome {
         let known = context.summaries.of_view(view);
-        let conditions = FileConditions::new(view, &context.summaries, &self.conditions, Some(&known));
-        let (units, calls) = (conditions.units(), &conditions.calls);
-        let called: BTreeSet<UnitId> = calls
-            .iter()
-            .flat_map(|(unit, callees)| callees.iter().copied().filter(move |callee| callee != unit))
-            .collect();
+        let conditions =
+            FileConditions::new(view, &self.program.calls, &context.summaries, &self.conditions, Some(&known));
+        let units = conditions.units();
+        let callees = |&unit: &UnitId| conditions.calls.callees(unit).into_iter().filter(move |&callee| callee != unit);
+        let called: BTreeSet<UnitId> = units.iter().flat_map(callees).collect();
         let mut findings = view.front_end_findings();
         let mut procedures = Vec::new();
         for unit in units {
@@ -105,7 +110,7 @@ impl Analysis for Requires {
                 requirements: outcome.procedure.requirements.clone(),
                 undecided: outcome.procedure.undecided.clone(),
                 arguments: if needs_types { arguments(&conditions, unit, &outcome) } else { Vec::new() },
-                groups: if needs_types { groups(&conditions, calls, unit) } else { Vec::new() },
+                groups: if needs_types { groups(&conditions, unit) } else { Vec::new() },
             });
         }
         let RequireOptions { rules, levels, .. } = &self.options;
@@ -119,8 +124,8 @@ impl Analysis for Requires {
 
 /// The arguments that a procedure is given: all but those that it only gives back.
 fn arguments(conditions: &FileConditions<'_>, unit: UnitId, outcome: &UnitRequirements) -> Vec<ArgumentRecord> {
-    let (tree, resolved) = (conditions.called.linked.own.tree, conditions.called.linked.own.resolved);
-    let Some(&last) = conditions.called.linked.own.statements(unit).last() else { return Vec::new() };
+    let (tree, resolved) = (conditions.calls.procedures.tree, conditions.calls.procedures.resolved);
+    let Some(&last) = conditions.calls.procedures.statements(unit).last() else { return Vec::new() };
     let given = outcome.procedure.dummies.iter().filter(|dummy| dummy.intent != Some(Intent::Out));
     let argument = |dummy: &CalleeDummy| {
         let symbol = resolved.symbol_at(last, tree.names.get(&dummy.name)?)?;
@@ -134,13 +139,13 @@ fn arguments(conditions: &FileConditions<'_>, unit: UnitId, outcome: &UnitRequir
 type Group = (String, Vec<(String, SchemaType)>);
 
 /// The namelist groups that a unit reads, or a procedure of the file that it calls.
-fn groups(conditions: &FileConditions<'_>, calls: &BTreeMap<UnitId, Vec<UnitId>>, unit: UnitId) -> Vec<Group> {
-    let (tree, resolved) = (conditions.called.linked.own.tree, conditions.called.linked.own.resolved);
+fn groups(conditions: &FileConditions<'_>, unit: UnitId) -> Vec<Group> {
+    let (tree, resolved) = (conditions.calls.procedures.tree, conditions.calls.procedures.resolved);
     let mut found: Vec<Group> = Vec::new();
     let mut met = BTreeSet::from([unit]);
     let mut pending = vec![unit];
     while let Some(unit) = pending.pop() {
-        for &id in conditions.called.linked.own.statements(unit) {
+        for &id in conditions.calls.procedures.statements(unit) {
             let StatementKind::InputOutput(transfer) = &tree.statements[id].kind else { continue };
             if !transfer.operation.is_input() {
                 continue;
@@ -155,7 +160,7 @@ fn groups(conditions: &FileConditions<'_>, calls: &BTreeMap<UnitId, Vec<UnitId>>
                 found.push((name, namelist_symbols(tree, resolved, id, group).into_iter().map(variable).collect()));
             }
         }
-        pending.extend(calls.get(&unit).into_iter().flatten().copied().filter(|callee| met.insert(*callee)));
+        pending.extend(conditions.calls.callees(unit).into_iter().filter(|callee| met.insert(*callee)));
     }
     found
 }

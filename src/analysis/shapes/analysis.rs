@@ -1,18 +1,20 @@
 //! The analysis `shapes` file by file.
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
-use super::file::{FileRequest, FileShapes, asks};
+use super::file::{FileRequest, FileShapes};
 use super::kept::ShapesOfFile;
 use super::listed::ListedProcedure;
 use super::rules;
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::{Allowances, Finding, Levels, Registry, Rule};
 use crate::engines::forward::VerdictCounts;
+use crate::program::calls::FileCalls;
 use crate::program::{Collector, ProgramModel};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::SharedAnswers;
-use crate::workspace::{FileDependencies, FileView, SummaryLookup};
+use crate::workspace::{FileView, SummaryLookup};
 
 /// What `shapes` can be asked.
 #[derive(Clone, Debug)]
@@ -51,12 +53,22 @@ impl Shapes {
     pub fn set_program(&mut self, program: Arc<ProgramModel>) {
         self.program = program;
     }
+
+    /// Returns the obligations of a file with their verdicts, as text.
+    pub fn dump(
+        &self,
+        view: &FileView<'_>,
+        others: &SummaryLookup<'_, ShapesOfFile>,
+        solver: DecisionProcedure,
+    ) -> String {
+        super::file::dump(view, &self.program, others, solver)
+    }
 }
 
 impl Analysis for Shapes {
     const NAME: &'static str = "shapes";
     const RULES: &'static [&'static Rule] = rules::ALL;
-    const DEPENDENCIES: Option<FileDependencies> = Some(asks);
+    const HAS_DEPENDENCIES: bool = true;
     const NEEDS_WHOLE_PROGRAM: bool = true;
     type Options = ShapeOptions;
     type Summary = ShapesOfFile;
@@ -70,10 +82,19 @@ impl Analysis for Shapes {
         self.set_program(Arc::new(ProgramModel::new(collector)));
     }
 
+    fn dependencies(&self, view: &FileView<'_>) -> Vec<PathBuf> {
+        FileCalls::new(view, &self.program.calls).dependencies()
+    }
+
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, ShapesOfFile>) -> ShapesOfFile {
         let ShapeOptions { solver, possible, .. } = self.options;
-        FileShapes::new(view, others, FileRequest { solver, answers: self.answers.clone(), possible, dump: false })
-            .kept()
+        FileShapes::new(
+            view,
+            &self.program,
+            others,
+            FileRequest { solver, answers: self.answers.clone(), possible, dump: false },
+        )
+        .kept()
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, ShapesOfFile>) -> ShapesOutcome {

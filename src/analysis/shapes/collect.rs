@@ -98,7 +98,9 @@ impl DemandCollector {
             ExpressionKind::Parenthesised(inner) => self.shape(point, inner),
             ExpressionKind::Unary(operator, inner) => {
                 let is_defined = matches!(operator, UnaryOperator::Defined(_)) || point.is_derived(inner);
-                self.shape(point, inner).filter(|_| !is_defined)
+                let shape = self.shape(point, inner);
+                self.defined_operation(point, inner);
+                shape.filter(|_| !is_defined)
             }
             ExpressionKind::Binary(operations) => self.operations(point, operations),
             ExpressionKind::Reference(reference) => self.reference(point, reference, expression.span),
@@ -180,6 +182,7 @@ impl DemandCollector {
                 | BinaryOperator::NotEquivalent
                 | BinaryOperator::Defined(_) => self.shape(point, operand),
             };
+            self.defined_operation(point, operand);
             if !is_defined {
                 (result, shaped) = self.with_operand(point, (result, shaped), (shape, operand.span));
             }
@@ -268,8 +271,12 @@ impl DemandCollector {
                     Some(Vec::new())
                 }
                 PartClass::Function if reference.parts.len() == 1 => self.function(point, reference, part),
+                PartClass::Function => {
+                    part.lists.iter().for_each(|list| self.list(point, list));
+                    self.procedure(point, reference);
+                    None
+                }
                 PartClass::Array { .. }
-                | PartClass::Function
                 | PartClass::StatementFunction
                 | PartClass::Intrinsic
                 | PartClass::StructureConstructor

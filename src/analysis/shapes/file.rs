@@ -2,26 +2,27 @@
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
 use crate::diagnostics::Finding;
 use crate::diagnostics::counts::Additive;
 use crate::engines::forward::{
     Callees, CheckedStatement, DeclaredArrays, DemandSource, Footprint, InitialValues, NotAnalysed, Point,
-    PointVisitor, ProcedureSummary, StatementObligations, SymbolicUnit, UnitParts, Verdict, VerdictCounts, may_mean,
+    PointVisitor, ProcedureSummary, StatementObligations, SymbolicUnit, UnitParts, Verdict, VerdictCounts,
     note_provisos, regions,
 };
 use crate::flow::{canonical, unit_flow};
 use crate::names::{Resolved, SymbolId};
-use crate::procedures::{Dependencies, ProcedureLocation, Summaries};
+use crate::procedures::ProcedureLocation;
+use crate::program::ProgramModel;
+use crate::program::calls::{CallSite, FileCalls, PublicProcedures};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::{ConditionSolver, SharedAnswers};
 use crate::symbolic::Term;
-use crate::syntax::visit::walk_references;
-use crate::syntax::{DummyArgument, Expression, Reference, StatementId, Tree, UnitId};
+use crate::syntax::{DummyArgument, Expression, StatementId, Tree, UnitId};
 use crate::values::ArrayKey;
-use crate::workspace::{FileView, LinkedProcedures, PublicProcedures, SummaryLookup};
+use crate::workspace::{FileView, SummaryLookup};
 
 use super::collect::DemandCollector;
 use super::crossed::{self, Crossing};
@@ -108,15 +109,13 @@ struct FileCallees<'v> {
     known: &'v RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
     /// Of each procedure that is called, which of its provisos hold at all calls.
     holding: &'v RefCell<BTreeMap<UnitId, Vec<bool>>>,
-    /// What names mean that are not generic, as far as that was asked.
-    meant: RefCell<BTreeMap<SymbolId, Vec<Option<Arc<ProcedureSummary>>>>>,
 }
 
 /// What the units of a file are analysed with.
 pub(super) struct FileContext<'v> {
     pub(super) tree: &'v Tree,
     pub(super) resolved: &'v Resolved,
-    pub(super) linked: &'v LinkedProcedures<'v>,
+    pub(super) calls: &'v FileCalls<'v>,
     others: &'v SummaryLookup<'v, ShapesOfFile>,
 }
 
@@ -132,30 +131,17 @@ impl FileCallees<'_> {
 }
 
 impl Callees for FileCallees<'_> {
-    fn callees(
-        &self,
-        statement: StatementId,
-        symbol: SymbolId,
-        reference: &Reference,
-    ) -> Vec<Option<Arc<ProcedureSummary>>> {
-        let procedure =
-            |location: &Option<ProcedureLocation<'_>>| location.as_ref().and_then(|location| self.procedure(location));
-        let Some(specifics) = self.file.linked.specifics(statement, symbol) else {
-            let find = || self.file.linked.meant(symbol).iter().map(procedure).collect();
-            return self.meant.borrow_mut().entry(symbol).or_insert_with(find).clone();
-        };
-        let all: Vec<_> = specifics.iter().map(procedure).collect();
-        let (tree, resolved) = (self.file.tree, self.file.resolved);
-        let is_meant = |specific: &&Option<Arc<ProcedureSummary>>| {
-            specific.as_ref().is_none_or(|specific| may_mean(tree, resolved, statement, reference, specific))
-        };
-        let meant: Vec<_> = all.iter().filter(is_meant).cloned().collect();
-        // Where none is left, what is known of types is not what the compiler knows.
-        if meant.is_empty() { all } else { meant }
+    fn sites(&self, statement: StatementId) -> &[CallSite<'_>] {
+        self.file.calls.sites(statement)
     }
 
-    fn note_call(&self, symbol: SymbolId, holding: &[bool]) {
-        if let Some(ProcedureLocation::Here(unit)) = self.file.linked.location(symbol) {
+    fn summaries(&self, site: &CallSite<'_>) -> Vec<Option<Arc<ProcedureSummary>>> {
+        let locations = self.file.calls.summarised(site);
+        if locations.is_empty() { vec![None] } else { locations.iter().map(|it| self.procedure(it)).collect() }
+    }
+
+    fn note_call(&self, site: &CallSite<'_>, holding: &[bool]) {
+        if let Some(ProcedureLocation::Here(unit)) = site.known() {
             let mut all = self.holding.borrow_mut();
             let known = all.entry(unit).or_insert_with(|| holding.to_vec());
             known.iter_mut().zip(holding).for_each(|(known, holds)| *known &= holds);
@@ -165,20 +151,24 @@ impl Callees for FileCallees<'_> {
 
 impl<'v> FileShapes<'v> {
     /// Analyses a file.
-    pub fn new(view: &'v FileView<'_>, others: &'v SummaryLookup<'v, ShapesOfFile>, asked: FileRequest) -> Self {
+    pub fn new(
+        view: &'v FileView<'_>,
+        program: &ProgramModel,
+        others: &'v SummaryLookup<'v, ShapesOfFile>,
+        asked: FileRequest,
+    ) -> Self {
         let (tree, resolved) = (view.tree(), view.names());
-        let linked = LinkedProcedures::new(view);
-        let procedures = &linked.own;
+        let calls = FileCalls::new(view, &program.calls);
+        let procedures = &calls.procedures;
         let declared = DeclaredArrays::new(tree, resolved);
         let internal = procedures.internal_effects();
         let changed_by_internal = procedures.changed_by_internal(&internal);
         let known = RefCell::new(BTreeMap::new());
-        let outcomes: RefCell<BTreeMap<UnitId, UnitShapes>> = RefCell::new(BTreeMap::new());
+        let mut outcomes: BTreeMap<UnitId, UnitShapes> = BTreeMap::new();
         let holding = RefCell::new(BTreeMap::new());
         let units = tree.executable_units();
-        let context = FileContext { tree, resolved, linked: &linked, others };
-        let called = calls(&linked, &units);
-        let callers: BTreeSet<UnitId> = called.values().flatten().copied().collect();
+        let context = FileContext { tree, resolved, calls: &calls, others };
+        let called: BTreeSet<UnitId> = units.iter().flat_map(|&unit| calls.callees(unit)).collect();
         let analysis = UnitAnalysis {
             context: &context,
             declared: &declared,
@@ -190,26 +180,20 @@ impl<'v> FileShapes<'v> {
             known: &known,
             holding: &holding,
         };
-        let order: Summaries<UnitId, ()> = Summaries::default();
-        let analyse = |unit: UnitId| {
-            let outcome = analysis.unit(unit, !callers.contains(&unit));
-            outcomes.borrow_mut().insert(unit, outcome);
-        };
-        let references = |unit: UnitId| Dependencies::To(called.get(&unit).cloned().unwrap_or_default());
-        let ring = |ring: &[UnitId]| {
-            analysis.seed_cycle(ring);
-            ring.iter().copied().for_each(analyse);
-        };
-        for &unit in &units {
-            order.get_with_cycle_handler(unit, &(), references, |unit, _| analyse(unit), ring);
+        for component in calls.components() {
+            if component.is_recursive {
+                analysis.seed_cycle(&component.units);
+            }
+            for unit in component.units {
+                outcomes.insert(unit, analysis.unit(unit, !called.contains(&unit)));
+            }
         }
-        let mut outcomes = outcomes.into_inner();
         let holding = holding.into_inner();
         for (unit, outcome) in &mut outcomes {
             outcome.settle(holding.get(unit).map_or(&[], Vec::as_slice));
         }
         let procedures = known.into_inner();
-        let public = PublicProcedures::new(&linked.own, |unit| procedures.get(&unit).cloned());
+        let public = PublicProcedures::new(&calls.procedures, |unit| procedures.get(&unit).cloned());
         FileShapes { tree, outcomes, procedures, public }
     }
 
@@ -229,55 +213,22 @@ impl<'v> FileShapes<'v> {
     }
 }
 
-/// The files that a file asks for: those of the procedures that it refers to.
-pub fn asks(view: &FileView<'_>) -> Vec<PathBuf> {
-    let linked = LinkedProcedures::new(view);
-    let mut files = BTreeSet::new();
-    for (_, location) in references(&linked, &view.tree().executable_units()) {
-        if let ProcedureLocation::OtherFile { file, .. } = location {
-            files.insert(file.to_path_buf());
-        }
-    }
-    files.into_iter().collect()
-}
-
 /// The demands of a file with their verdicts, as text.
-pub fn dump(view: &FileView<'_>, others: &SummaryLookup<'_, ShapesOfFile>, solver: DecisionProcedure) -> String {
-    let shapes =
-        FileShapes::new(view, others, FileRequest { solver, answers: Arc::default(), possible: false, dump: true });
+pub fn dump(
+    view: &FileView<'_>,
+    program: &ProgramModel,
+    others: &SummaryLookup<'_, ShapesOfFile>,
+    solver: DecisionProcedure,
+) -> String {
+    let shapes = FileShapes::new(
+        view,
+        program,
+        others,
+        FileRequest { solver, answers: Arc::default(), possible: false, dump: true },
+    );
     let texts =
         shapes.outcomes.iter().map(|(&unit, outcome)| format!("{}\n{}", shapes.tree.unit_path(unit), outcome.dump));
     texts.collect::<Vec<_>>().join("\n")
-}
-
-/// The procedures that units refer to.
-fn references<'a>(linked: &'a LinkedProcedures<'_>, units: &[UnitId]) -> Vec<(UnitId, ProcedureLocation<'a>)> {
-    let (tree, resolved) = (linked.own.tree, linked.own.resolved);
-    let mut found = Vec::new();
-    for &unit in units {
-        let mut met = BTreeSet::new();
-        for &id in linked.own.statements(unit) {
-            walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, _| {
-                let Some(first) = reference.parts.first() else { return };
-                let symbol = resolved.symbol_at(id, first.name.name).filter(|&symbol| met.insert(symbol));
-                let Some(symbol) = symbol else { return };
-                let meant = linked.specifics(id, symbol).unwrap_or_else(|| linked.meant(symbol));
-                found.extend(meant.into_iter().flatten().map(|location| (unit, location)));
-            });
-        }
-    }
-    found
-}
-
-/// The procedures of the file that each unit calls.
-fn calls(linked: &LinkedProcedures<'_>, units: &[UnitId]) -> BTreeMap<UnitId, Vec<UnitId>> {
-    let mut found: BTreeMap<UnitId, BTreeSet<UnitId>> = BTreeMap::new();
-    for (unit, location) in references(linked, units) {
-        if let ProcedureLocation::Here(callee) = location {
-            found.entry(unit).or_default().insert(callee);
-        }
-    }
-    found.into_iter().map(|(unit, called)| (unit, called.into_iter().collect())).collect()
 }
 
 /// What units are analysed with.
@@ -335,7 +286,7 @@ impl UnitAnalysis<'_> {
     /// What is said of a unit that can't be analysed: all that it demands is one obligation that is not decided.
     fn given_up(&self, unit: UnitId, why: NotAnalysed) -> UnitShapes {
         let tree = self.context.tree;
-        let Some(&first) = self.context.linked.own.statements(unit).first() else { return UnitShapes::default() };
+        let Some(&first) = self.context.calls.procedures.statements(unit).first() else { return UnitShapes::default() };
         let undecided = UndecidedStatement {
             line: tree.source.texts.locate(tree.statements[first].span).1.line,
             demands: vec![(&rules::OUT_OF_BOUNDS, "all the checks of this unit".to_owned())],
@@ -352,7 +303,7 @@ impl UnitAnalysis<'_> {
         act: impl FnOnce(&mut SymbolicUnit<'_>) -> R,
     ) -> Result<R, NotAnalysed> {
         let (tree, resolved) = (self.context.tree, self.context.resolved);
-        let procedures = &self.context.linked.own;
+        let procedures = &self.context.calls.procedures;
         let statements = procedures.statements(unit).to_vec();
         let &last = statements.last().ok_or(NotAnalysed::Empty)?;
         let effects = procedures.effects(unit);
@@ -370,8 +321,7 @@ impl UnitAnalysis<'_> {
                 subprogram.dummies.iter().map(symbol).collect()
             })
             .unwrap_or_default();
-        let callees =
-            FileCallees { file: self.context, known: self.known, holding: self.holding, meant: RefCell::default() };
+        let callees = FileCallees { file: self.context, known: self.known, holding: self.holding };
         let parts = UnitParts {
             tree,
             resolved,

@@ -9,8 +9,9 @@ use crate::analysis::stencil::infer::Inference;
 use crate::analysis::stencil::{Infer, InferOptions};
 use crate::diagnostics::{Finding, Note};
 use crate::engines::forward::{ProcedureSummary, VerdictCounts};
+use crate::program::calls::PublicProcedures;
 use crate::syntax::StatementId;
-use crate::workspace::{FileView, PublicProcedures};
+use crate::workspace::FileView;
 
 use super::listed::ListedProcedure;
 

@@ -25,6 +25,5 @@ mod tests;
 mod text;
 
 pub use analysis::{ShapeOptions, Shapes, ShapesOutcome};
-pub use file::dump;
 pub use kept::ShapesOfFile;
 pub use listed::{ListedProcedure, Shown};

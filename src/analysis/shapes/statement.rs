@@ -1,8 +1,8 @@
 //! What a statement demands.
 
 use crate::engines::forward::{
-    Amount, ExplicitArgument, Obligation, Point, StatementObligations, Subject, Tolerance, callee_demands, concurrent,
-    explicit_arguments, is_at_least, unclamped,
+    Amount, ExplicitArgument, Obligation, Point, ProcedureCall, StatementObligations, Subject, Tolerance,
+    callee_demands, concurrent, explicit_arguments, is_at_least, unclamped,
 };
 use crate::flow::{is_statement_function, may_be_scalar};
 use crate::names::{BaseType, PartClass};
@@ -175,6 +175,7 @@ impl DemandCollector {
         let right = self.shape(point, value);
         let left = self.shape(point, &target_expression);
         self.masked_by_construct(point, &left, &target_text, span);
+        self.defined_operation(point, value);
         if takes_shape(point, target) || point.is_defined_assignment(target, value) {
             return;
         }
@@ -238,13 +239,26 @@ impl DemandCollector {
     /// What a procedure takes for granted holds, and array arguments have the elements that dummy arguments of explicit
     /// shape want (15.5.2.12).
     pub fn procedure(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
+        if let Some(call) = point.unit.calls(point.statement).made_by(procedure) {
+            self.invocation(point, call);
+        }
+    }
+
+    /// Adds the same obligations for the defined operation or assignment whose last operand is an expression.
+    pub fn defined_operation(&mut self, point: &mut Point<'_, '_>, last_operand: &Expression) {
+        if let Some(call) = point.unit.calls(point.statement).ending_with(last_operand) {
+            self.invocation(point, call);
+        }
+    }
+
+    fn invocation(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
         for Obligation { rule, span, guard, condition, subject, .. } in
-            callee_demands(point, procedure, &rules::CALL_BREAKS_ASSUMPTION)
+            callee_demands(point, call, &rules::CALL_BREAKS_ASSUMPTION)
         {
             self.under(guard, |collector| collector.demand(rule, span, Some(condition), subject));
         }
-        self.record_passed_on(point, procedure);
-        for ExplicitArgument { dummy, actual, extents, accessed } in explicit_arguments(point, procedure) {
+        self.record_passed_on(point, call);
+        for ExplicitArgument { dummy, actual, extents, accessed } in explicit_arguments(point, call) {
             if let Some(message) = permuted(point, &self.guard(), &dummy, actual, &extents) {
                 self.oddity(&rules::PERMUTED_EXTENTS, actual.span, Condition::False, message);
             }

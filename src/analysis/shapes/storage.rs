@@ -2,7 +2,7 @@
 //! subscripts that deliberately run on into the next column.
 
 use crate::engines::forward::{
-    DimensionBounds, DummyAccess, LastAccess, LoopRegionId, Point, is_at_least, passed_footprint,
+    DimensionBounds, DummyAccess, LastAccess, LoopRegionId, Point, ProcedureCall, is_at_least, passed_footprint,
 };
 use crate::flow::canonical;
 use crate::names::SymbolId;
@@ -22,8 +22,8 @@ impl DemandCollector {
     }
 
     /// Replaces the accesses of the dummy arrays that a call passes on with those that the called procedure makes.
-    pub fn record_passed_on(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
-        for (position, argument) in procedure.arguments().enumerate() {
+    pub fn record_passed_on(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
+        for (position, argument) in call.site.arguments.iter().enumerate() {
             let Some(actual) = argument.expression() else { continue };
             let ExpressionKind::Reference(reference) = &actual.kind else { continue };
             let Some(access) = self.found.accesses.iter_mut().rfind(|access| access.span == actual.span) else {
@@ -33,7 +33,7 @@ impl DemandCollector {
             if subscripts.is_some_and(|items| items.iter().any(|item| item.expression().is_none())) {
                 continue;
             }
-            let Some(ends) = passed_footprint(point, procedure, position) else { continue };
+            let Some(ends) = passed_footprint(point, call, position) else { continue };
             let Some(own) = access.ends.pop() else { continue };
             let first = if subscripts.is_some() { own.position } else { constant(1) };
             let shifted = ends.iter().filter_map(|end| {

@@ -6,11 +6,9 @@ use std::sync::Arc;
 use crate::engines::forward::{
     CheckedStatement, DummySummary, Footprint, ProcedureSummary, SharedChanges, SummaryParts, SymbolicUnit, summarise,
 };
-use crate::names::{Symbol, SymbolId, SymbolKind};
+use crate::names::SymbolId;
 use crate::symbolic::Term;
-use crate::syntax::{
-    DummyArgument as SyntaxDummy, Intent, Prefix, StatementId, StatementKind, Subprogram, UnitId, UnitKind,
-};
+use crate::syntax::{DummyArgument as SyntaxDummy, Intent, StatementId, StatementKind, Subprogram, UnitId, UnitKind};
 use crate::values::ArrayKey;
 
 use super::file::UnitAnalysis;
@@ -26,7 +24,7 @@ impl UnitAnalysis<'_> {
         mut footprints: BTreeMap<SymbolId, Footprint>,
     ) -> Option<ProcedureSummary> {
         let tree = self.context.tree;
-        let subprogram = self.context.linked.own.subprogram(id)?;
+        let subprogram = self.context.calls.procedures.subprogram(id)?;
         let last = *unit.flow.statements.last()?;
         let mut parts = SummaryParts {
             result: result_extents(unit, last, subprogram),
@@ -69,7 +67,7 @@ impl UnitAnalysis<'_> {
 
     /// What is known of a procedure beforehand, apart from what it changes in addition to its arguments.
     fn expected(&self, id: UnitId) -> Option<ProcedureSummary> {
-        let subprogram = self.context.linked.own.subprogram(id)?;
+        let subprogram = self.context.calls.procedures.subprogram(id)?;
         let mut parts = self.with_unit(id, |unit| self.declared_parts(unit, subprogram, may_be_changed)).ok()?;
         for dummy in &mut parts.dummies {
             (dummy.is_explicit, dummy.dimensions) = (false, None);
@@ -87,7 +85,6 @@ impl UnitAnalysis<'_> {
         SummaryParts {
             name: self.context.tree.names.text(subprogram.name.name).to_owned(),
             file: self.path.to_path_buf(),
-            is_elemental: subprogram.prefixes.contains(&Prefix::Elemental),
             dummies: self.dummies(unit, subprogram, is_changed),
             result: None,
             shared_changes: SharedChanges::default(),
@@ -111,9 +108,6 @@ impl UnitAnalysis<'_> {
                     name: "*".to_owned(),
                     is_changed: true,
                     type_: None,
-                    is_structure: false,
-                    is_optional: false,
-                    rank: None,
                     is_explicit: false,
                     dimensions: None,
                     footprint: Footprint::default(),
@@ -128,19 +122,10 @@ impl UnitAnalysis<'_> {
             let is_changed = symbol.is_none_or(|symbol| is_changed(unit, symbol));
             let type_ = of.and_then(|of| of.type_);
             let is_structure = type_.is_some_and(|type_| type_.derived().is_some());
-            let is_data = |of: &&Symbol| matches!(of.kind, SymbolKind::Variable);
-            let rank = of.filter(is_data).and_then(|of| match &of.shape {
-                Some(shape) if shape.rank == 0 => None,
-                Some(shape) => Some(shape.rank),
-                None => Some(0),
-            });
             dummies.push(DummySummary {
                 name: names.text(name.name).to_owned(),
                 is_changed,
                 type_: type_.filter(|_| !is_structure),
-                is_structure,
-                is_optional: of.is_none_or(|of| of.is_optional),
-                rank,
                 is_explicit,
                 dimensions,
                 footprint: Footprint::default(),

@@ -7,7 +7,7 @@ use super::unit::{Callee, PreconditionContext};
 use crate::flow::canonical;
 use crate::names::SymbolId;
 use crate::syntax::visit::walk_references;
-use crate::syntax::{ExpressionKind, IoOperation, Reference, StatementId, StatementKind};
+use crate::syntax::{IoOperation, Reference, StatementId, StatementKind};
 
 /// The variables that are arguments in a statement, by what becomes of them.
 #[derive(Default)]
@@ -73,14 +73,15 @@ impl PreconditionContext<'_> {
         walk_references(&self.tree.names, kind, &mut |reference, _| {
             let callee = self.callees.callee(id, reference);
             if let Some(callee) = callee {
-                self.sort_arguments(id, reference, &callee, &mut arguments);
+                self.sort_arguments(id, &callee, &mut arguments);
             }
         });
         Some((own, arguments))
     }
 
     /// Sorts the variables that are arguments by whether the procedure may change them.
-    fn sort_arguments(&self, id: StatementId, reference: &Reference, callee: &Callee, sorted: &mut PassedVariables) {
+    fn sort_arguments(&self, id: StatementId, callee: &Callee<'_>, sorted: &mut PassedVariables) {
+        let external = callee.external();
         let mut sort = |of: &Reference, at: Option<usize>| {
             let Some(symbol) = of.parts.first().and_then(|part| self.resolved.symbol_at(id, part.name.name)) else {
                 return;
@@ -90,25 +91,16 @@ impl PreconditionContext<'_> {
             let is_open = dummy.map_or(callee.procedure.is_none(), |dummy| dummy.passed_to.is_some());
             if dummy.is_some_and(|dummy| !dummy.is_changed) {
                 sorted.kept.insert(symbol);
-            } else if let (true, Some(at), Some(name)) = (is_open, at, &callee.external) {
-                sorted.passed_to.push((symbol, (name.clone(), at)));
+            } else if let (true, Some(at), Some(name)) = (is_open, at, external) {
+                sorted.passed_to.push((symbol, (name.to_owned(), at)));
             } else {
                 sorted.changed.insert(symbol);
             }
         };
-        let passed = callee.passed.as_ref();
-        if let Some((at, object)) = passed {
-            sort(object, Some(*at));
-        }
-        for (position, argument) in reference.arguments().enumerate() {
-            let Some(ExpressionKind::Reference(of)) = argument.expression().map(|expression| &expression.kind) else {
-                continue;
-            };
-            let names =
-                callee.procedure.iter().flat_map(|procedure| &procedure.dummies).map(|dummy| dummy.name.as_str());
-            // The object takes a place in the order of the dummies.
-            let shift = usize::from(passed.is_some_and(|(at, _)| *at <= position));
-            sort(of, argument.dummy(position + shift, names, &self.tree.names));
+        for (argument, position) in callee.site.arguments.iter().zip(callee.positions()) {
+            if let Some(reference) = argument.reference() {
+                sort(reference, position);
+            }
         }
     }
 }

@@ -11,7 +11,7 @@ use super::procedure::{CalleeDummy, ProcedureContract};
 use super::substitute::substitute;
 use super::unit::{Callee, PreconditionContext};
 use crate::names::SymbolId;
-use crate::syntax::{ArgumentValue, Expression, ExpressionKind, Reference, StatementId};
+use crate::syntax::{Expression, ExpressionKind, StatementId};
 
 /// The actual arguments of one call.
 pub struct ArgumentAssociation<'c> {
@@ -26,40 +26,16 @@ pub struct ArgumentAssociation<'c> {
 }
 
 impl<'c> ArgumentAssociation<'c> {
-    /// The binding of a reference to a procedure.
-    pub fn new<'t>(
-        unit: &'c PreconditionContext<'t>,
-        statement: StatementId,
-        reference: &Reference,
-        callee: &Callee,
-        procedure: &'c ProcedureContract,
-    ) -> Self
+    /// Associates the arguments of a call with the dummy arguments of its procedure.
+    pub fn new<'t>(unit: &'c PreconditionContext<'t>, callee: &Callee<'_>, procedure: &'c ProcedureContract) -> Self
     where
         't: 'c,
     {
+        let statement = callee.site.statement;
         let mut actual: Vec<Option<Formula>> = vec![None; procedure.dummies.len()];
-        let passed = callee.passed.as_ref().map(|(at, object)| (*at, unit.lower_reference(statement, object)));
-        if let Some((at, Some(object))) = &passed
-            && let Some(slot) = actual.get_mut(*at)
-        {
-            *slot = Some(object.clone());
-        }
-        let list = reference.parts.last().and_then(|part| part.lists.first());
-        let items = list.map_or(&[][..], |list| list.items.as_slice());
-        // The object takes a place in the order of the dummies.
-        let others: Vec<usize> =
-            (0..procedure.dummies.len()).filter(|at| passed.as_ref().is_none_or(|(passed, _)| passed != at)).collect();
-        for (position, argument) in items.iter().enumerate() {
-            let at = match argument.keyword {
-                Some(keyword) => {
-                    let name = unit.tree.names.text(keyword.name);
-                    procedure.dummies.iter().position(|dummy| dummy.name == name)
-                }
-                None => others.get(position).copied(),
-            };
-            if let Some(at) = at
-                && let ArgumentValue::Expression(expression) = &argument.value
-                && let Some(slot) = actual.get_mut(at)
+        for (argument, position) in callee.site.arguments.iter().zip(callee.positions()) {
+            if let Some(slot) = position.and_then(|at| actual.get_mut(at))
+                && let Some(expression) = argument.expression()
                 && !matches!(expression.kind, ExpressionKind::Nil)
             {
                 *slot = Some(unit.lower(statement, expression));

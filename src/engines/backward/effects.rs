@@ -7,6 +7,7 @@ use super::inquiries::{substitute_values, with_subscripts};
 use super::lower::{converted, is_kept};
 use super::relation::RelationalOperator;
 use super::unit::{Callee, PreconditionContext};
+use crate::program::calls::CallSite;
 use crate::syntax::{Intent, Reference, StatementId};
 
 /// The variable that a designator is a part of.
@@ -143,14 +144,14 @@ impl PreconditionContext<'_> {
     }
 
     /// The formula before a call: with what the procedure gives back.
-    pub fn call(&self, formula: &Formula, statement: StatementId, reference: &Reference, callee: &Callee) -> Formula {
+    pub fn call(&self, formula: &Formula, callee: &Callee<'_>) -> Formula {
+        let statement = callee.site.statement;
         let place = self.place_of(statement);
         let Some(procedure) = &callee.procedure else {
-            return self.unknown_call(formula, statement, reference, callee, &place);
+            return self.unknown_call(formula, callee.site, &place);
         };
-        let formula = &self
-            .forget_allocations(formula, &place, &|object| self.call(object, statement, reference, callee) != *object);
-        let binding = ArgumentAssociation::new(self, statement, reference, callee, procedure);
+        let formula = &self.forget_allocations(formula, &place, &|object| self.call(object, callee) != *object);
+        let binding = ArgumentAssociation::new(self, callee, procedure);
         let targets = if binding.may_change_targets() { self.targets.as_slice() } else { &[] };
         let formula = &self.forget_all(formula, targets, &place);
         let mut forgotten = rustc_hash::FxHashMap::default();
@@ -258,25 +259,19 @@ impl PreconditionContext<'_> {
 
     /// The formula before a call of a procedure of which nothing is known: it may change its arguments, and whatever is
     /// not local.
-    fn unknown_call(
-        &self,
-        formula: &Formula,
-        statement: StatementId,
-        reference: &Reference,
-        callee: &Callee,
-        place: &SourceLocation,
-    ) -> Formula {
+    fn unknown_call(&self, formula: &Formula, site: &CallSite<'_>, place: &SourceLocation) -> Formula {
+        let statement = site.statement;
         let mut made = formula.clone();
         let Some(position) = self.flow.position(statement) else { return made };
         for &symbol in self.changed_at(position) {
             made = self.forget_unless_in(&made, symbol, place);
         }
-        if let Some((_, object)) = &callee.passed
+        if let Some(object) = site.object()
             && let Some(root) = self.lower_reference(statement, object).as_ref().and_then(base)
         {
             made = self.forget(&made, &root, place);
         }
-        if reference.parts.is_empty() { made } else { self.forget_shared(&made, place) }
+        self.forget_shared(&made, place)
     }
 
     /// The formula with a variable unknown, unless it is a dummy argument that may not be changed.

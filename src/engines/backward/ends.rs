@@ -74,7 +74,7 @@ fn of_callee(unit: &PreconditionContext<'_>, id: StatementId, reference: &Refere
         Ends::Never => None,
         Ends::Perhaps => Some(unit.unknown_truth(id)),
         Ends::Unless(condition) => {
-            let binding = ArgumentAssociation::new(unit, id, reference, &callee, procedure);
+            let binding = ArgumentAssociation::new(unit, &callee, procedure);
             let bound = binding.formula(condition);
             Some(if binding.speaks_of_absent(&bound) { unit.unknown_truth(id) } else { bound })
         }

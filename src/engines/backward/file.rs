@@ -4,10 +4,8 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use petgraph::graph::{DiGraph, NodeIndex};
 use rustc_hash::FxHashMap;
 
-use super::called::CallableProcedures;
 use super::decide::Decider;
 use super::options::FailureOptions;
 use super::passed::ExternalArgument;
@@ -17,12 +15,13 @@ use super::summary::{UnitRequirements, summarise};
 use super::unit::{Callee, CalleeLookup, PreconditionContext};
 use crate::engines::forward::{DeclaredArrays, InitialValues};
 use crate::flow::{FlowPosition, canonical, unit_flow};
-use crate::names::{PassedObject, SymbolId};
+use crate::names::SymbolId;
 use crate::procedures::ProcedureLocation;
+use crate::program::calls::{CallComponent, CallResolution, CallSite, FileCalls, ProgramCalls, PublicProcedures};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::SharedAnswers;
-use crate::syntax::{DummyArgument, Name, Reference, StatementId, UnitId};
-use crate::workspace::{FileView, PublicProcedures, SummaryLookup};
+use crate::syntax::{DummyArgument, Reference, StatementId, UnitId};
+use crate::workspace::{FileView, SummaryLookup};
 
 /// What a file exports to others.
 #[derive(Clone, Debug, Default)]
@@ -46,69 +45,52 @@ pub struct Options {
 
 /// A file under analysis.
 pub struct FileConditions<'v> {
-    /// The procedures of the file, and of the others that it calls.
-    pub called: CallableProcedures<'v>,
+    /// The procedures of the file and their calls.
+    pub calls: FileCalls<'v>,
     declared: DeclaredArrays<'v>,
     initial: InitialValues<'v>,
     changed_by_internal: BTreeSet<SymbolId>,
     others: &'v SummaryLookup<'v, PreconditionSummary>,
     options: &'v Options,
-    /// The procedures of the file that each unit calls.
-    pub calls: BTreeMap<UnitId, Vec<UnitId>>,
     outcomes: RefCell<BTreeMap<UnitId, Arc<UnitRequirements>>>,
-    /// What names in statements call that were met.
-    callees: RefCell<FxHashMap<(StatementId, Name), Option<Callee>>>,
+    /// The contracts that were looked up, by the address of the call site.
+    contracts: RefCell<FxHashMap<usize, Option<Arc<ProcedureContract>>>>,
 }
 
 impl<'v> FileConditions<'v> {
     /// Analyses the procedures of a file, unless they are known.
     pub fn new(
         view: &'v FileView<'_>,
+        program: &'v ProgramCalls,
         others: &'v SummaryLookup<'v, PreconditionSummary>,
         options: &'v Options,
         known: Option<&PreconditionSummary>,
     ) -> Self {
         let (tree, resolved) = (view.tree(), view.names());
         let mut made = FileConditions {
-            called: CallableProcedures::new(view),
+            calls: FileCalls::new(view, program),
             declared: DeclaredArrays::new(tree, resolved),
             initial: InitialValues::new(tree, resolved),
             changed_by_internal: BTreeSet::new(),
             others,
             options,
-            calls: BTreeMap::new(),
             outcomes: RefCell::default(),
-            callees: RefCell::default(),
+            contracts: RefCell::default(),
         };
-        let procedures = &made.called.linked.own;
+        let procedures = &made.calls.procedures;
         made.changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
-        let units = tree.executable_units();
-        made.calls = units.iter().map(|&unit| (unit, made.called.of_file(unit))).collect();
         match known {
             Some(known) => made.outcomes = RefCell::new(known.outcomes.clone()),
-            None => made.analyse_all(&units),
+            None => made.analyse_all(),
         }
         made
     }
 
     /// Analyses units, each after those that it calls.
-    fn analyse_all(&self, units: &[UnitId]) {
-        let mut graph: DiGraph<UnitId, ()> = DiGraph::new();
-        let nodes: BTreeMap<UnitId, NodeIndex> = units.iter().map(|&unit| (unit, graph.add_node(unit))).collect();
-        for (unit, callees) in &self.calls {
-            for callee in callees {
-                if let (Some(&from), Some(&to)) = (nodes.get(unit), nodes.get(callee)) {
-                    graph.add_edge(from, to, ());
-                }
-            }
-        }
-        // Those that are called come first.
-        for ring in petgraph::algo::tarjan_scc(&graph) {
-            let mut ring: Vec<UnitId> = ring.into_iter().map(|node| graph[node]).collect();
-            ring.sort_unstable();
-            let is_ring = ring.len() > 1 || self.calls[&ring[0]].contains(&ring[0]);
+    fn analyse_all(&self) {
+        for CallComponent { units, is_recursive } in self.calls.components() {
             let outcomes: Vec<(UnitId, Option<UnitRequirements>)> =
-                ring.iter().map(|&unit| (unit, self.analyse(unit, if is_ring { &ring } else { &[] }))).collect();
+                units.iter().map(|&unit| (unit, self.analyse(unit, if is_recursive { &units } else { &[] }))).collect();
             let found = outcomes.into_iter().filter_map(|(unit, outcome)| Some((unit, Arc::new(outcome?))));
             self.outcomes.borrow_mut().extend(found);
         }
@@ -120,7 +102,7 @@ impl<'v> FileConditions<'v> {
             ProcedureLocation::Here(unit) => self.outcome(unit).map(|outcome| outcome.procedure.clone()),
             ProcedureLocation::OtherFile { file, module, name } => {
                 let of_file = self.others.of_file(file)?;
-                let found = of_file.procedures.get(module, name, self.called.linked.own.tree)?;
+                let found = of_file.procedures.get(module, name, self.calls.procedures.tree)?;
                 Some(if found.leaves_open() { Arc::new(self.settled(found)) } else { found.clone() })
             }
         }
@@ -144,7 +126,7 @@ impl<'v> FileConditions<'v> {
     /// Whether one of these arguments may be changed, or one as which it is passed on; `None` if not all is known yet
     /// of those procedures.
     fn changes_one_of(&self, arguments: Vec<ExternalArgument>) -> Option<bool> {
-        let tree = self.called.linked.own.tree;
+        let tree = self.calls.procedures.tree;
         let mut met: BTreeSet<ExternalArgument> = BTreeSet::new();
         let mut pending = arguments;
         while let Some(argument) = pending.pop() {
@@ -152,7 +134,7 @@ impl<'v> FileConditions<'v> {
                 continue;
             }
             let (name, at) = &argument;
-            let files = self.called.linked.external_files(name);
+            let files = self.calls.externals().files(name, tree);
             if files.is_empty() {
                 return Some(true);
             }
@@ -186,18 +168,18 @@ impl<'v> FileConditions<'v> {
         let outcomes = self.outcomes.borrow();
         let known = |unit| outcomes.get(&unit).map(|outcome| outcome.procedure.clone());
         PreconditionSummary {
-            procedures: PublicProcedures::new(&self.called.linked.own, known),
+            procedures: PublicProcedures::new(&self.calls.procedures, known),
             outcomes: outcomes.clone(),
         }
     }
 
     /// Analyses a unit; `ring`: the units that need each other and of which it is one.
     fn analyse(&self, unit: UnitId, ring: &[UnitId]) -> Option<UnitRequirements> {
-        let (tree, resolved) = (self.called.linked.own.tree, self.called.linked.own.resolved);
-        let statements = self.called.linked.own.statements(unit).to_vec();
+        let (tree, resolved) = (self.calls.procedures.tree, self.calls.procedures.resolved);
+        let statements = self.calls.procedures.statements(unit).to_vec();
         let &last = statements.last()?;
-        let flow = unit_flow(tree, resolved, unit, statements, self.called.linked.own.effects(unit));
-        let subprogram = self.called.linked.own.subprogram(unit);
+        let flow = unit_flow(tree, resolved, unit, statements, self.calls.procedures.effects(unit));
+        let subprogram = self.calls.procedures.subprogram(unit);
         let symbol = |dummy: &DummyArgument| match dummy {
             DummyArgument::Name(name) => resolved.symbol_at(last, name.name).map(|symbol| canonical(resolved, symbol)),
             DummyArgument::Star => None,
@@ -205,7 +187,7 @@ impl<'v> FileConditions<'v> {
         let dummies: Vec<Option<SymbolId>> =
             subprogram.map(|subprogram| subprogram.dummies.iter().map(symbol).collect()).unwrap_or_default();
         let context = PreconditionContext::new(
-            &self.called.linked.own,
+            &self.calls.procedures,
             &flow,
             &self.declared,
             &self.initial,
@@ -217,7 +199,9 @@ impl<'v> FileConditions<'v> {
         let recursive: Vec<FlowPosition> = flow
             .statements
             .iter_enumerated()
-            .filter(|(_, id)| !ring.is_empty() && self.called.refers_to(**id, ring))
+            .filter(|(_, id)| {
+                !ring.is_empty() && self.calls.callees_of_statement(**id).iter().any(|it| ring.contains(it))
+            })
             .map(|(position, _)| position)
             .collect();
         Some(summarise(&context, &failures, &recursive, &Decider::new(self.options.solver, &self.options.answers)))
@@ -225,49 +209,39 @@ impl<'v> FileConditions<'v> {
 }
 
 impl CalleeLookup for FileConditions<'_> {
-    fn callee(&self, statement: StatementId, reference: &Reference) -> Option<Callee> {
-        let [part] = reference.parts.as_slice() else { return self.find_callee(statement, reference) };
-        let key = (statement, part.name.name);
-        if let Some(known) = self.callees.borrow().get(&key) {
-            return known.clone();
-        }
-        let found = self.find_callee(statement, reference);
-        self.callees.borrow_mut().insert(key, found.clone());
-        found
+    fn callee(&self, statement: StatementId, reference: &Reference) -> Option<Callee<'_>> {
+        let site = self.calls.site(statement, reference).filter(|site| site.resolution != CallResolution::Intrinsic)?;
+        Some(self.with_contract(site))
     }
 
-    fn is_one_of_several(&self, statement: StatementId, reference: &Reference) -> bool {
-        self.called.is_one_of_several(statement, reference)
+    fn operations(&self, statement: StatementId) -> Vec<Callee<'_>> {
+        let sites = self.calls.sites(statement).iter().filter(|site| site.reference.is_none());
+        sites.map(|site| self.with_contract(site)).collect()
+    }
+
+    fn has_namesakes(&self, name: &str) -> bool {
+        self.calls.externals().has_namesakes(name)
     }
 }
 
 impl FileConditions<'_> {
-    /// What is known of a procedure that is one of several.
-    fn one_of_several(&self, candidates: Vec<ProcedureLocation<'_>>) -> Option<Arc<ProcedureContract>> {
-        let known: Option<Vec<Arc<ProcedureContract>>> =
-            candidates.into_iter().map(|location| self.procedure(location)).collect();
-        ProcedureContract::one_of(&known?).map(Arc::new)
+    fn with_contract<'c>(&self, site: &'c CallSite<'c>) -> Callee<'c> {
+        let key = std::ptr::from_ref(site).addr();
+        let procedure = self.contracts.borrow_mut().entry(key).or_insert_with(|| self.contract(site)).clone();
+        Callee { site, procedure }
     }
 
-    fn find_callee(&self, statement: StatementId, reference: &Reference) -> Option<Callee> {
-        let (location, passed) = self.called.location(statement, reference)?;
-        let candidates = if location.is_none() { self.called.candidates(statement, reference) } else { Vec::new() };
-        let external = location.iter().chain(&candidates).find_map(|location| match location {
-            ProcedureLocation::OtherFile { module: None, name, .. } => Some((*name).to_owned()),
-            _ => None,
-        });
-        let procedure = match location {
-            Some(location) => self.procedure(location),
-            None => self.one_of_several(candidates),
-        };
-        let passed = passed.and_then(|(passed, object)| {
-            let at = match passed {
-                PassedObject::First => 0,
-                PassedObject::Named(name) => procedure.as_ref()?.dummies.iter().position(|dummy| dummy.name == name)?,
-                PassedObject::Nowhere => return None,
-            };
-            Some((at, object))
-        });
-        Some(Callee { procedure, external, passed })
+    /// Returns the contract of the procedure of a call, or one that covers all procedures that it may invoke.
+    fn contract(&self, site: &CallSite<'_>) -> Option<Arc<ProcedureContract>> {
+        let contracts = self.calls.summarised(site).into_iter().map(|location| self.procedure(location));
+        let contracts: Vec<Arc<ProcedureContract>> = contracts.collect::<Option<_>>()?;
+        if let [only] = contracts.as_slice() {
+            return Some(Arc::clone(only));
+        }
+        // Contracts are merged by position, so each argument must have the same position in all of them.
+        let positions =
+            |contract: &ProcedureContract| site.associate(contract.dummies.iter().map(|it| it.name.as_str()));
+        let is_aligned = contracts.windows(2).all(|pair| positions(&pair[0]) == positions(&pair[1]));
+        ProcedureContract::one_of(&contracts).filter(|_| is_aligned).map(Arc::new)
     }
 }

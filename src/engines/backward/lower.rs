@@ -397,11 +397,10 @@ impl PreconditionContext<'_> {
         let callee = self.callees.callee(statement, reference)?;
         let procedure = callee.procedure.clone()?;
         let result = procedure.result.as_ref()?;
-        let binding = super::bind::ArgumentAssociation::new(self, statement, reference, &callee, &procedure);
+        let binding = super::bind::ArgumentAssociation::new(self, &callee, &procedure);
         let made = binding.formula(result);
         // It speaks of the values before the call, and stands in a formula of those behind it.
-        let is_stable =
-            self.is_unchanging(statement, &callee) || self.call(&made, statement, reference, &callee) == made;
+        let is_stable = self.is_unchanging(statement, &callee) || self.call(&made, &callee) == made;
         let is_whole = made.rank() > 0 || !binding.is_elemental();
         (is_stable && is_whole && !matches!(made.kind(), Kind::Unknown(_))).then_some(made)
     }

@@ -10,7 +10,6 @@
 mod arguments;
 mod bind;
 pub mod build;
-mod called;
 mod characters;
 mod connect;
 mod context;
@@ -47,7 +46,6 @@ mod typing;
 mod unit;
 
 pub use bind::ArgumentAssociation;
-pub use called::asks;
 pub use connect::{all, any, equivalent, for_all, implies, not};
 pub use decide::Decider;
 pub use effects::base;

@@ -10,7 +10,7 @@ use super::options::{FailureOptions, FatalProcedure};
 use super::procedure::{GivenUp, Requirement};
 use super::propagate::BackwardAnalysis;
 use super::relation::RelationalOperator;
-use super::unit::PreconditionContext;
+use super::unit::{Callee, PreconditionContext};
 use crate::flow::FlowPosition;
 use crate::limits;
 use crate::names::SymbolKind;
@@ -168,7 +168,7 @@ impl FailingStatement<'_, '_> {
                 self.unless_zero(code, place, found);
             }
             "mpi_abort" | "xerbla" => {
-                let is_one_of_several = unit.callees.is_one_of_several(self.id, procedure);
+                let is_one_of_several = unit.callees.has_namesakes(name);
                 let failure = self.failure(build::logical(false), place, message());
                 found.add(Failure { is_one_of_several, ..failure });
             }
@@ -212,19 +212,14 @@ impl FailingStatement<'_, '_> {
 
     /// What the procedure of a reference needs.
     fn requirements(&self, reference: &Reference, place: SourceLocation, found: &mut Failures) {
-        for failure in self.needed(reference, &place, &mut found.too_deep) {
+        let Some(callee) = self.unit.callees.callee(self.id, reference) else { return };
+        for failure in self.needed(&callee, &place, &mut found.too_deep) {
             found.add(failure);
         }
     }
 
     /// Returns the failures that a call inherits from its callee. Adds the call to `too_deep` if some are omitted.
-    fn needed(
-        &self,
-        reference: &Reference,
-        place: &SourceLocation,
-        too_deep: &mut Vec<SourceLocation>,
-    ) -> Vec<Failure> {
-        let Some(callee) = self.unit.callees.callee(self.id, reference) else { return Vec::new() };
+    fn needed(&self, callee: &Callee<'_>, place: &SourceLocation, too_deep: &mut Vec<SourceLocation>) -> Vec<Failure> {
         let Some(procedure) = &callee.procedure else { return Vec::new() };
         let is_near = |requirement: &&Requirement| requirement.via.len() < MAX_CALL_DEPTH;
         if procedure.undecided.iter().any(|undecided| undecided.reason == GivenUp::TooDeep)
@@ -236,13 +231,13 @@ impl FailingStatement<'_, '_> {
         if procedure.requirements.is_empty() {
             return Vec::new();
         }
-        let binding = ArgumentAssociation::new(self.unit, self.id, reference, &callee, procedure);
+        let binding = ArgumentAssociation::new(self.unit, callee, procedure);
         // What is known in part only is passed on one call further, and not to all those who call the caller.
         let is_passed_on =
             |requirement: &&Requirement| requirement.via.is_empty() || !requirement.condition.has_unknown();
         let passed_on = procedure.requirements.iter().filter(is_near).filter(is_passed_on);
         // A STOP without a text says what the last call on the way to it is given.
-        let texts = || self.texts(reference);
+        let texts = || self.texts(callee.site.reference?);
         let bound = passed_on.map(|requirement| Failure {
             position: self.position,
             is_in_action: self.is_in_action,
@@ -257,7 +252,7 @@ impl FailingStatement<'_, '_> {
         bound.filter(is_relevant).collect()
     }
 
-    /// What the functions need to which a statement refers.
+    /// Adds the failures of the function references, defined operations and defined assignment of a statement.
     fn functions(&self, found: &mut Failures) {
         let unit = self.unit;
         let kind = &unit.tree.statements[self.id].kind;
@@ -269,25 +264,23 @@ impl FailingStatement<'_, '_> {
             StatementKind::Call { procedure } => Some(procedure),
             _ => None,
         };
+        let mut callees = Vec::new();
         unit.each_function(self.id, &mut |reference| {
-            if called.is_some_and(|called| std::ptr::eq(called, reference)) {
-                return;
+            if called.is_none_or(|called| !std::ptr::eq(called, reference)) {
+                callees.extend(unit.callees.callee(self.id, reference));
             }
-            let Some(part) = reference.parts.last() else { return };
-            let span = part.name.span;
+        });
+        for callee in callees.into_iter().chain(unit.callees.operations(self.id)) {
+            let span = callee.site.span;
             let place = unit.place(unit.tree.statements[self.id].span);
             let is_in_action = self.is_in_action && !in_condition.is_some_and(|condition| condition.encloses(span));
             let is_sure = is_evaluated(kind, span);
             let site = FailingStatement { is_in_action, ..*self };
-            let always = unit
-                .callees
-                .callee(self.id, reference)
-                .and_then(|callee| callee.procedure)
-                .is_some_and(|procedure| procedure.always_fails);
+            let always = callee.procedure.as_ref().is_some_and(|procedure| procedure.always_fails);
             let mut needed = if always {
                 vec![site.failure(build::logical(false), place, None)]
             } else {
-                site.needed(reference, &place, &mut found.too_deep)
+                site.needed(&callee, &place, &mut found.too_deep)
             };
             for failure in &mut needed {
                 if !is_sure {
@@ -295,7 +288,7 @@ impl FailingStatement<'_, '_> {
                 }
             }
             needed.into_iter().for_each(|failure| found.add(failure));
-        });
+        }
     }
 }
 

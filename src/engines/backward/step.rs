@@ -79,7 +79,7 @@ impl PreconditionContext<'_> {
             }
             StatementKind::Call { procedure: reference } => {
                 if let Some(callee) = self.callees.callee(id, reference) {
-                    return self.touched_by_call(position, reference, &callee);
+                    return self.touched_by_call(position, &callee);
                 }
             }
             StatementKind::InputOutput(transfer) if namelist_read(self.tree, self.resolved, id, transfer).is_some() => {
@@ -95,17 +95,17 @@ impl PreconditionContext<'_> {
         touched
     }
 
-    fn touched_by_call(&self, position: FlowPosition, reference: &Reference, callee: &Callee) -> Touched {
+    fn touched_by_call(&self, position: FlowPosition, callee: &Callee<'_>) -> Touched {
         let id = self.flow.statements[position];
         let mut touched = Touched::default();
         let Some(procedure) = &callee.procedure else {
-            let passed = callee.passed.as_ref().and_then(|(_, object)| self.lower_reference(id, object));
+            let passed = callee.site.object().and_then(|object| self.lower_reference(id, object));
             passed.iter().for_each(|object| touched.add(object));
             self.changed_at(position).iter().for_each(|&symbol| touched.add(&self.variable(symbol)));
             touched.add_shared(self);
             return touched;
         };
-        let binding = ArgumentAssociation::new(self, id, reference, callee, procedure);
+        let binding = ArgumentAssociation::new(self, callee, procedure);
         for at in (0..procedure.dummies.len()).filter(|&at| procedure.dummies[at].is_changed) {
             binding.actual(at).into_iter().for_each(|actual| touched.add(actual));
         }
@@ -140,7 +140,7 @@ impl PreconditionContext<'_> {
             }
             StatementKind::Call { procedure } => {
                 let made = match self.callees.callee(id, procedure) {
-                    Some(callee) => self.call(after, id, procedure, &callee),
+                    Some(callee) => self.call(after, &callee),
                     None => self.forget_changed(after, position),
                 };
                 self.before_functions_but(&made, id, Some(procedure))
@@ -213,14 +213,14 @@ impl PreconditionContext<'_> {
             }
             let Some(callee) = self.callees.callee(id, reference) else { return };
             if !self.is_unchanging(id, &callee) {
-                made = self.call(&made, id, reference, &callee);
+                made = self.call(&made, &callee);
             }
         });
         made
     }
 
     /// Whether a function to which a statement refers changes nothing.
-    pub fn is_unchanging(&self, id: StatementId, callee: &Callee) -> bool {
+    pub fn is_unchanging(&self, id: StatementId, callee: &Callee<'_>) -> bool {
         match &callee.procedure {
             Some(procedure) => {
                 !procedure.changes_anything

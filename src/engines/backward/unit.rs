@@ -15,7 +15,8 @@ use super::substitute::substitute;
 use crate::engines::forward::{DeclaredArrays, InitialValues};
 use crate::flow::{FlowPosition, UnitFlow, canonical};
 use crate::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolType};
-use crate::procedures::FileProcedures;
+use crate::procedures::{FileProcedures, ProcedureLocation};
+use crate::program::calls::CallSite;
 use crate::source::Span;
 use crate::syntax::{Expression, ExpressionKind, Reference, StatementId, StatementKind, Tree, UnitId};
 
@@ -67,24 +68,38 @@ pub(super) struct NamelistRead {
     pub others: Vec<SymbolId>,
 }
 
-/// The procedures that a unit calls.
+/// The calls of a unit, and the contracts of the procedures that they invoke.
 pub trait CalleeLookup {
-    /// What a reference of a statement calls; `None` if it calls none of the program's procedures.
-    fn callee(&self, statement: StatementId, reference: &Reference) -> Option<Callee>;
+    /// Returns the call that a reference in a statement makes, unless it calls an intrinsic procedure.
+    fn callee(&self, statement: StatementId, reference: &Reference) -> Option<Callee<'_>>;
 
-    /// Whether it calls a procedure of which the files have several that differ.
-    fn is_one_of_several(&self, statement: StatementId, reference: &Reference) -> bool;
+    /// Returns the defined operations and the defined assignment of a statement.
+    fn operations(&self, statement: StatementId) -> Vec<Callee<'_>>;
+
+    /// Returns whether the project has different external procedures of a name.
+    fn has_namesakes(&self, name: &str) -> bool;
 }
 
-/// A procedure that is called.
+/// A call site with the contract of its procedure.
 #[derive(Clone, Debug)]
-pub struct Callee {
-    /// What is known of it.
+pub struct Callee<'c> {
+    /// The call site.
+    pub site: &'c CallSite<'c>,
+    /// The contract, if one is known.
     pub procedure: Option<Arc<ProcedureContract>>,
-    /// Its name, lower case, if it is an external procedure of another file.
-    pub external: Option<String>,
-    /// The object that a type-bound procedure is passed, and the position of its dummy argument.
-    pub passed: Option<(usize, Reference)>,
+}
+
+impl Callee<'_> {
+    /// Returns the position of the dummy argument for each argument of the call.
+    pub fn positions(&self) -> Vec<Option<usize>> {
+        self.site.associate(self.procedure.iter().flat_map(|it| &it.dummies).map(|dummy| dummy.name.as_str()))
+    }
+
+    /// Returns the name of the procedure if it is an external procedure of another file.
+    pub fn external(&self) -> Option<&str> {
+        let is_elsewhere = |location: &Option<_>| matches!(location, Some(ProcedureLocation::OtherFile { .. }));
+        self.site.external.filter(|_| self.site.candidates().iter().all(is_elsewhere))
+    }
 }
 
 impl<'t> PreconditionContext<'t> {

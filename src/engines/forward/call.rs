@@ -5,10 +5,12 @@ use thin_vec::ThinVec;
 
 use crate::diagnostics::Rule;
 use crate::names::{BaseType, SymbolType};
+use crate::program::calls::CallSite;
 use crate::symbolic::{Condition, Relation, SymbolicVariable, Term, constant, place_term, substitute};
 use crate::syntax::{Expression, ExpressionKind, Reference};
 use crate::values::ArrayKey;
 
+use super::called::ProcedureCall;
 use super::footprint::{Footprint, LastAccess};
 use super::obligation::{Obligation, Subject};
 use super::place::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin};
@@ -26,14 +28,10 @@ pub struct CallSubstitution<'c> {
 
 impl<'c> CallSubstitution<'c> {
     /// The binding of a call's arguments.
-    pub fn new(point: &Point<'_, '_>, callee: &'c ProcedureSummary, reference: &'c Reference) -> Self {
-        let names = &point.unit.tree.names;
+    pub fn new(callee: &'c ProcedureSummary, site: &'c CallSite<'_>) -> Self {
         let mut actual = vec![None; callee.dummies.len()];
-        for (position, argument) in reference.arguments().enumerate() {
-            let dummies = callee.dummies.iter().map(|dummy| dummy.name.as_str());
-            if let Some(at) = argument.dummy(position, dummies, names)
-                && let Some(slot) = actual.get_mut(at)
-            {
+        for (argument, position) in site.arguments.iter().zip(callee.positions(site)) {
+            if let Some(slot) = position.and_then(|at| actual.get_mut(at)) {
                 *slot = argument.expression();
             }
         }
@@ -203,14 +201,11 @@ fn value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
 ///
 /// Its loops are assumed to run, as the caller's are. Its branches are not assumed to be taken: a statement in a branch
 /// demands something only of calls that take the branch.
-pub fn callee_demands(point: &mut Point<'_, '_>, reference: &Reference, rule: &'static Rule) -> Vec<Obligation> {
+pub fn callee_demands(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, rule: &'static Rule) -> Vec<Obligation> {
     let mut found = Vec::new();
-    let symbol = point.symbol(reference).filter(|_| reference.parts.len() == 1);
-    let Some(callee) = symbol.and_then(|symbol| point.unit.callees.callee(point.statement, symbol, reference)) else {
-        return found;
-    };
+    let Some(callee) = call.callee() else { return found };
     let here = &point.unit.tree.source.texts.root().path;
-    let mut binding = CallSubstitution::new(point, &callee, reference);
+    let mut binding = CallSubstitution::new(callee, call.site);
     for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact) {
         let is_counter = |place: SymbolicVariable| callee.places[place.0 as usize].origin == PlaceOrigin::Counted;
         let (loops, branches): (Vec<_>, Vec<_>) =
@@ -223,7 +218,7 @@ pub fn callee_demands(point: &mut Point<'_, '_>, reference: &Reference, rule: &'
         let (equalities, loops): (Vec<_>, Vec<_>) = loops.conjuncts().iter().cloned().partition(is_equality);
         let guard = Condition::implies(&branches, Condition::all(loops));
         let condition = Condition::implies(&Condition::all(equalities.into_iter().chain([branches])), condition);
-        let span = reference.parts[0].name.span;
+        let span = call.site.span;
         let file = (assumption.file != *here).then(|| assumption.file.clone());
         let procedure = callee.name.clone();
         let subject = Subject::Callee { procedure, file, line: assumption.line, text: assumption.all_texts() };
@@ -234,13 +229,13 @@ pub fn callee_demands(point: &mut Point<'_, '_>, reference: &Reference, rule: &'
 
 /// Records which provisos of the called procedures hold at the calls of a statement.
 pub fn note_provisos(point: &mut Point<'_, '_>) {
-    let statement = point.statement;
-    for call in &point.unit.calls(statement).all {
-        let (reference, Some(symbol), Some(callee)) = (call.reference, call.symbol, call.callee()) else { continue };
+    let calls = point.unit.calls(point.statement);
+    for call in calls.all.iter().chain(&calls.operations) {
+        let Some(callee) = call.callee() else { continue };
         if callee.provisos.is_empty() {
             continue;
         }
-        let mut binding = CallSubstitution::new(point, callee, reference);
+        let mut binding = CallSubstitution::new(callee, call.site);
         let mut holding = Vec::new();
         for proviso in &callee.provisos {
             let condition = binding.condition(point, proviso);
@@ -249,15 +244,16 @@ pub fn note_provisos(point: &mut Point<'_, '_>) {
                 point.unit.solver.is_impossible(&broken)
             }));
         }
-        point.unit.callees.note_call(symbol, &holding);
+        point.unit.callees.note_call(call.site, &holding);
     }
 }
 
 /// The extents of the result of a function that is called.
 pub fn result_shape(point: &mut Point<'_, '_>, reference: &Reference) -> Option<Vec<Term>> {
-    let symbol = point.symbol(reference)?;
-    let callee = point.unit.callees.callee(point.statement, symbol, reference)?;
-    let mut binding = CallSubstitution::new(point, &callee, reference);
+    let calls = point.unit.calls(point.statement);
+    let call = calls.made_by(reference)?;
+    let callee = call.callee()?;
+    let mut binding = CallSubstitution::new(callee, call.site);
     let extents = callee.result.as_ref()?;
     extents.iter().map(|extent| binding.term(point, extent)).collect()
 }
@@ -297,31 +293,24 @@ pub struct ExplicitArgument<'a> {
 /// Returns the ends of the [`Footprint`] of the argument at a position of a call, in the caller's
 /// terms. There are none if the procedure is unknown. Returns `None` if the argument is not passed by sequence
 /// association, so that the procedure sees all of it and no more.
-pub fn passed_footprint(point: &mut Point<'_, '_>, reference: &Reference, position: usize) -> Option<Vec<LastAccess>> {
-    let symbol = point.symbol(reference).filter(|_| reference.parts.len() == 1);
-    let Some(callee) = symbol.and_then(|symbol| point.unit.callees.callee(point.statement, symbol, reference)) else {
-        return Some(Vec::new());
-    };
-    let names = callee.dummies.iter().map(|dummy| dummy.name.as_str());
-    let at = reference.arguments().nth(position)?.dummy(position, names, &point.unit.tree.names)?;
+pub fn passed_footprint(
+    point: &mut Point<'_, '_>,
+    call: &ProcedureCall<'_>,
+    position: usize,
+) -> Option<Vec<LastAccess>> {
+    let Some(callee) = call.callee() else { return Some(Vec::new()) };
+    let at = (*callee.positions(call.site).get(position)?)?;
     let dummy = callee.dummies.get(at).filter(|dummy| dummy.is_explicit)?;
-    let mut binding = CallSubstitution::new(point, &callee, reference);
+    let mut binding = CallSubstitution::new(callee, call.site);
     Some(binding.accesses(point, &dummy.footprint))
 }
 
 /// Returns the arguments of a call whose dummy arguments have an explicit shape.
-pub fn explicit_arguments<'a>(point: &mut Point<'_, '_>, reference: &'a Reference) -> Vec<ExplicitArgument<'a>> {
+pub fn explicit_arguments<'a>(point: &mut Point<'_, '_>, call: &ProcedureCall<'a>) -> Vec<ExplicitArgument<'a>> {
     let mut found = Vec::new();
-    let Some(symbol) = (match reference.parts.as_slice() {
-        [_] => point.symbol(reference),
-        _ => None,
-    }) else {
-        return found;
-    };
-    let Some(callee) = point.unit.callees.callee(point.statement, symbol, reference) else { return found };
-    for (position, argument) in reference.arguments().enumerate() {
-        let names = callee.dummies.iter().map(|dummy| dummy.name.as_str());
-        let Some(at) = argument.dummy(position, names, &point.unit.tree.names) else { continue };
+    let Some(callee) = call.callee() else { return found };
+    for (argument, at) in call.site.arguments.iter().zip(callee.positions(call.site)) {
+        let Some(at) = at else { continue };
         let (Some(dummy), Some(actual)) = (callee.dummies.get(at), argument.expression()) else { continue };
         let Some(dimensions) = dummy.dimensions.as_ref().filter(|_| dummy.is_explicit) else { continue };
         // Without an upper bound the storage that is there is all that is wanted.
@@ -331,7 +320,7 @@ pub fn explicit_arguments<'a>(point: &mut Point<'_, '_>, reference: &'a Referenc
         if has_other_elements(point, dummy.type_, actual) || is_overlaid(point, actual) {
             continue;
         }
-        let mut binding = CallSubstitution::new(point, &callee, reference);
+        let mut binding = CallSubstitution::new(callee, call.site);
         let extents: Option<Vec<Term>> = distances.iter().map(|distance| binding.term(point, distance)).collect();
         let accessed = binding.accesses(point, &dummy.footprint).into_iter().map(|access| access.position).collect();
         found.extend(extents.map(|extents| ExplicitArgument { dummy: dummy.name.clone(), actual, extents, accessed }));

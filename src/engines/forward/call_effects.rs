@@ -4,28 +4,31 @@ use std::collections::BTreeSet;
 
 use crate::flow::canonical;
 use crate::intrinsics::{LibraryProcedure, library_procedure};
-use crate::names::{PartClass, SymbolId, SymbolKind};
-use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{Argument, DoControl, ExpressionKind, Intent, NameTable, Reference, StatementId, StatementKind};
+use crate::names::{SymbolId, SymbolKind};
+use crate::program::calls::{CallForm, CallResolution, CallSite};
+use crate::syntax::{Argument, DoControl, ExpressionKind, Intent, Reference, StatementId, StatementKind};
 use crate::values::ArrayKey;
 
-use super::called::{ProcedureReference, StatementCalls};
+use super::called::{ProcedureCall, StatementCalls};
 use super::summary::{ProcedureSummary, SharedChanges};
 use super::unit::SymbolicUnit;
 
 impl<'t> SymbolicUnit<'t> {
     /// The calls of a statement.
     pub(super) fn found_calls(&self, id: StatementId) -> StatementCalls<'t> {
-        let all = self.called(id);
+        let callees = self.callees;
+        let sites = callees.sites(id).iter().filter(|site| site.form != CallForm::Undeclared);
+        let calls = sites.map(|site| ProcedureCall { site, callees: callees.summaries(site) });
+        let (all, operations): (Vec<_>, Vec<_>) = calls.partition(|call| call.site.reference.is_some());
         let (mut kept, mut changed) = (BTreeSet::new(), BTreeSet::new());
         let mut shared_changes = SharedChanges::default();
         for call in &all {
-            let dummies = self.changed_by(call, &mut shared_changes);
+            let dummies = changed_by(call, &mut shared_changes);
             if dummies.is_none() {
                 shared_changes.add_all(&SharedChanges::any());
             }
-            for (position, argument) in call.reference.arguments().enumerate() {
-                let key = argument_reference(argument).and_then(|of| self.key_of(id, of));
+            for (position, argument) in call.site.arguments.iter().enumerate() {
+                let key = argument.reference().and_then(|of| self.key_of(id, of));
                 let may_change = dummies.as_ref().is_none_or(|dummies| dummies.iter().any(|changed| changed[position]));
                 if may_change { changed.extend(key) } else { kept.extend(key) }
             }
@@ -37,7 +40,7 @@ impl<'t> SymbolicUnit<'t> {
             shared_changes = SharedChanges::any();
         }
         let objects = all.iter().filter_map(|call| {
-            let (_, object) = call.reference.parts.split_last()?;
+            let (_, object) = call.site.reference?.parts.split_last()?;
             Some(ArrayKey::new(
                 canonical(self.resolved, self.resolved.symbol_at(id, object.first()?.name.name)?),
                 object,
@@ -47,7 +50,7 @@ impl<'t> SymbolicUnit<'t> {
             objects.filter(|key| self.resolved.symbol(key.symbol).intent != Some(Intent::In)).collect();
         let mut reshaped = self.reshaped_by_calls(id, &all, &kept);
         reshaped.extend(objects.iter().map(|key| key.symbol));
-        StatementCalls { reshaped, objects, all, kept, shared_changes }
+        StatementCalls { reshaped, objects, all, operations, kept, shared_changes }
     }
 
     /// Whether a function in the condition of a one-line IF, or in the bounds of a loop, may change something before
@@ -58,84 +61,10 @@ impl<'t> SymbolicUnit<'t> {
             StatementKind::Do { control: DoControl::Counted { .. }, .. } => u32::MAX,
             _ => return false,
         };
-        self.calls(id).all.iter().filter(|call| call.reference.parts[0].name.span.start < end).any(|call| {
+        self.calls(id).all.iter().filter(|call| call.site.span.start < end).any(|call| {
             let mut shared = SharedChanges::default();
-            self.changed_by(call, &mut shared).is_none_or(|changed| changed.concat().contains(&true))
-                || !shared.is_empty()
+            changed_by(call, &mut shared).is_none_or(|changed| changed.concat().contains(&true)) || !shared.is_empty()
         })
-    }
-
-    /// The references of a statement to procedures of the program.
-    fn called(&self, id: StatementId) -> Vec<ProcedureReference<'t>> {
-        let mut found = Vec::new();
-        walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, access| {
-            let is_function = reference.parts.iter().any(|part| !part.lists.is_empty())
-                && self.resolved.classify(self.tree, id, reference).contains(&PartClass::Function);
-            if access == Access::Called || is_function {
-                let symbol = match reference.parts.as_slice() {
-                    [part] => self.resolved.symbol_at(id, part.name.name),
-                    _ => None,
-                };
-                let callees = symbol.map_or_else(|| vec![None], |symbol| self.callees.callees(id, symbol, reference));
-                found.push(ProcedureReference { reference, symbol, callees });
-            }
-        });
-        found
-    }
-
-    /// Of each procedure that a call may mean, which of the arguments it may change; adds what
-    /// else it may. `None` if it is not known.
-    fn changed_by(&self, call: &ProcedureReference<'_>, shared: &mut SharedChanges) -> Option<Vec<Vec<bool>>> {
-        let (symbol, callees) = (call.symbol?, &call.callees);
-        let arguments: &[&Argument] = &call.reference.arguments().collect::<Vec<_>>();
-        if let [None] = callees.as_slice() {
-            let of_library = self.changed_by_library(symbol, arguments);
-            return Some(vec![of_library.or_else(|| self.changed_by_bound(symbol, arguments))?]);
-        }
-        let meant = callees.iter().filter_map(|callee| match callee {
-            Some(callee) => {
-                let changed = changed_arguments(callee, arguments, &self.tree.names)?;
-                shared.add_all(&callee.shared_changes);
-                Some(Some(changed))
-            }
-            None => Some(None),
-        });
-        meant.collect::<Option<Vec<_>>>().filter(|meant| !meant.is_empty())
-    }
-
-    /// Which of the arguments a procedure of a library may change; `None` if it is none.
-    fn changed_by_library(&self, symbol: SymbolId, arguments: &[&Argument]) -> Option<Vec<bool>> {
-        let of = self.resolved.symbol(symbol);
-        // Which arguments an intrinsic subroutine defines, the effects of the statement know.
-        if matches!(of.kind, SymbolKind::Intrinsic) {
-            return Some(vec![true; arguments.len()]);
-        }
-        let may_be_external = matches!(
-            of.kind,
-            SymbolKind::Subroutine { .. }
-                | SymbolKind::Function { .. }
-                | SymbolKind::ExternalProcedure
-                | SymbolKind::Unknown
-        );
-        let is_external = may_be_external && !of.is_dummy && !of.is_pointer;
-        let procedure = library_procedure(self.tree.names.text(of.name)).filter(|_| is_external)?;
-        let has_keyword = arguments.iter().any(|argument| argument.keyword.is_some());
-        let is_changed = |position: usize| match procedure {
-            LibraryProcedure::Changes(changed) => has_keyword || changed.contains(&position),
-            LibraryProcedure::ChangesArguments => true,
-        };
-        Some((0..arguments.len()).map(is_changed).collect())
-    }
-
-    /// Which of the arguments a procedure with BIND(C) may change that is in no file; `None` if it is none.
-    fn changed_by_bound(&self, symbol: SymbolId, arguments: &[&Argument]) -> Option<Vec<bool>> {
-        let interface =
-            self.resolved.symbol(symbol).kind.interface().filter(|interface| interface.changes_arguments_only())?;
-        let changed = arguments.iter().enumerate().map(|(position, argument)| {
-            let dummy = interface.dummy_for(argument, position, &self.tree.names)?;
-            Some(!dummy.properties.value && dummy.properties.intent != Some(Intent::In))
-        });
-        changed.collect()
     }
 
     /// The variables that calls in a statement may give another shape: what is passed to a dummy argument that is
@@ -143,22 +72,22 @@ impl<'t> SymbolicUnit<'t> {
     fn reshaped_by_calls(
         &self,
         id: StatementId,
-        calls: &[ProcedureReference<'_>],
+        calls: &[ProcedureCall<'_>],
         kept: &BTreeSet<ArrayKey>,
     ) -> BTreeSet<SymbolId> {
         let mut found = BTreeSet::new();
-        for &ProcedureReference { reference, symbol, .. } in calls {
-            let interface = symbol.and_then(|symbol| self.resolved.symbol(symbol).kind.interface());
+        for &ProcedureCall { site, .. } in calls {
+            let (interface, symbol) = (site.interface, site.symbol);
             // Without an explicit interface no dummy argument can be allocatable or a pointer (15.4.2.2).
             let is_implicit = interface.is_none()
                 && symbol.is_some_and(|symbol| {
                     let of = self.resolved.symbol(symbol);
                     !of.use_associated && !matches!(of.kind, SymbolKind::Generic { .. })
                 });
-            for (position, argument) in reference.arguments().enumerate() {
-                let Some(of) = argument_reference(argument) else { continue };
+            for (argument, position) in site.arguments.iter().zip(site.positions()) {
+                let Some(of) = argument.reference().filter(|_| !argument.is_object) else { continue };
                 let Some(key) = self.key_of(id, of) else { continue };
-                let dummy = interface.and_then(|interface| interface.dummy_for(argument, position, &self.tree.names));
+                let dummy = interface.and_then(|interface| interface.dummies.get(position?));
                 let is_kept = match dummy {
                     Some(dummy) => {
                         let properties = dummy.properties;
@@ -182,13 +111,47 @@ impl<'t> SymbolicUnit<'t> {
     }
 }
 
-/// Of each argument of a call, whether a procedure may change it; `None` if it can't be the procedure that is meant.
-fn changed_arguments(callee: &ProcedureSummary, arguments: &[&Argument], names: &NameTable) -> Option<Vec<bool>> {
-    let of_argument = |(position, argument): (usize, &&Argument)| {
-        let dummies = callee.dummies.iter().map(|dummy| dummy.name.as_str());
-        Some(callee.dummies.get(argument.dummy(position, dummies, names)?)?.is_changed)
+/// Returns, for each procedure that a call may invoke, which of the arguments it may change, and adds its other side
+/// effects to `shared`. Returns `None` if the effects are not known.
+fn changed_by(call: &ProcedureCall<'_>, shared: &mut SharedChanges) -> Option<Vec<Vec<bool>>> {
+    if let [None] = call.callees.as_slice() {
+        return Some(vec![changed_by_library(call.site)?]);
+    }
+    let meant = call.callees.iter().filter_map(|callee| match callee {
+        Some(callee) => {
+            let changed = changed_arguments(callee, call.site)?;
+            shared.add_all(&callee.shared_changes);
+            Some(Some(changed))
+        }
+        None => Some(None),
+    });
+    meant.collect::<Option<Vec<_>>>().filter(|meant| !meant.is_empty())
+}
+
+/// Returns which arguments an intrinsic subroutine or a library procedure may change; `None` for any other procedure.
+fn changed_by_library(site: &CallSite<'_>) -> Option<Vec<bool>> {
+    let procedure = match site.resolution {
+        CallResolution::Library(procedure) => procedure,
+        // The effects of the statement list the arguments that an intrinsic subroutine defines.
+        CallResolution::Intrinsic => LibraryProcedure::ChangesArguments,
+        // The project contains the library, but no summary of this procedure is available.
+        CallResolution::Known(_) | CallResolution::OneOf(_) | CallResolution::Unknown => {
+            library_procedure(site.external?)?
+        }
     };
-    arguments.iter().enumerate().map(of_argument).collect()
+    let is_changed = |position: Option<usize>| match procedure {
+        LibraryProcedure::Changes(changed) => site.has_keywords() || position.is_none_or(|at| changed.contains(&at)),
+        LibraryProcedure::ChangesArguments => {
+            let dummy = site.interface.and_then(|interface| interface.dummies.get(position?));
+            dummy.is_none_or(|dummy| !dummy.properties.value && dummy.properties.intent != Some(Intent::In))
+        }
+    };
+    Some(site.positions().into_iter().map(is_changed).collect())
+}
+
+/// Returns which arguments of a call a procedure may change; `None` if the arguments do not fit the procedure.
+fn changed_arguments(callee: &ProcedureSummary, site: &CallSite<'_>) -> Option<Vec<bool>> {
+    callee.positions(site).into_iter().map(|position| Some(callee.dummies.get(position?)?.is_changed)).collect()
 }
 
 /// The reference that an argument is.

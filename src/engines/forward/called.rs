@@ -4,23 +4,22 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::names::SymbolId;
+use crate::program::calls::CallSite;
 use crate::syntax::{Argument, Expression, Reference};
 use crate::values::ArrayKey;
 
 use super::summary::{ProcedureSummary, SharedChanges};
 
-/// A reference to a procedure of the program.
-pub struct ProcedureReference<'t> {
-    /// The reference.
-    pub reference: &'t Reference,
-    /// What its name means; `None` if it is bound to a type.
-    pub symbol: Option<SymbolId>,
-    /// The procedures of which it may mean any; `None` for one of which nothing is known.
+/// A call site with the summaries of its procedures.
+pub struct ProcedureCall<'t> {
+    /// The call site.
+    pub site: &'t CallSite<'t>,
+    /// The procedures that it may invoke; `None` stands for a procedure without a summary.
     pub callees: Vec<Option<Arc<ProcedureSummary>>>,
 }
 
-impl ProcedureReference<'_> {
-    /// The procedure that it means, if it is known which one.
+impl ProcedureCall<'_> {
+    /// Returns the summary of the procedure, if the call can invoke only one.
     pub fn callee(&self) -> Option<&ProcedureSummary> {
         if let [Some(only)] = self.callees.as_slice() { Some(only) } else { None }
     }
@@ -29,8 +28,11 @@ impl ProcedureReference<'_> {
 /// The calls of a statement, and what they do together.
 #[derive(Default)]
 pub struct StatementCalls<'t> {
-    /// All of them.
-    pub all: Vec<ProcedureReference<'t>>,
+    /// The CALL and the function references.
+    pub all: Vec<ProcedureCall<'t>>,
+    /// The defined operations and the defined assignment. Their preconditions are checked, but their side effects are
+    /// not modelled.
+    pub operations: Vec<ProcedureCall<'t>>,
     /// The arguments that they leave as they are.
     pub kept: BTreeSet<ArrayKey>,
     /// What they may change that is not local.
@@ -42,6 +44,16 @@ pub struct StatementCalls<'t> {
 }
 
 impl<'t> StatementCalls<'t> {
+    /// Returns the call that a reference makes.
+    pub fn made_by(&self, reference: &Reference) -> Option<&ProcedureCall<'t>> {
+        self.all.iter().find(|call| call.site.is_made_by(reference))
+    }
+
+    /// Returns the defined operation or assignment whose last operand is an expression.
+    pub fn ending_with(&self, operand: &Expression) -> Option<&ProcedureCall<'t>> {
+        self.operations.iter().find(|call| call.site.arguments.last().and_then(|it| it.expression()) == Some(operand))
+    }
+
     /// The procedures that they may mean.
     pub fn callees(&self) -> impl Iterator<Item = Option<&ProcedureSummary>> {
         self.all.iter().flat_map(|call| &call.callees).map(Option::as_deref)
@@ -59,6 +71,7 @@ impl<'t> StatementCalls<'t> {
 
     /// Their actual arguments.
     pub fn arguments(&self) -> Vec<&'t Expression> {
-        self.all.iter().flat_map(|call| call.reference.arguments()).filter_map(Argument::expression).collect()
+        let references = self.all.iter().filter_map(|call| call.site.reference);
+        references.flat_map(Reference::arguments).filter_map(Argument::expression).collect()
     }
 }

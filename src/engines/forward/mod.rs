@@ -6,8 +6,7 @@
 //! that reaches it and of the first and last ones of the loops around it (`instance`), and judged (`judge`): it holds
 //! whatever the values, it fails whenever the statement is reached, or it is taken for granted. What a procedure takes
 //! for granted is plain data ([`ProcedureSummary`]), which becomes a demand where the procedure is called (`call`);
-//! what it tests before it comes back is known behind the call (`returns`). Which procedure a generic name means, the
-//! arguments determine (`generic`).
+//! what it tests before it comes back is known behind the call (`returns`).
 //!
 //! Glossary. *Place*: an integer (or truth value) of which a unit knows nothing but what is said of it. *Region*: a
 //! loop, or the unit. *Opaque*: not followed. *Exact*: not depending on what is opaque.
@@ -27,7 +26,6 @@ mod estimate;
 mod facts;
 mod footprint;
 mod gap;
-mod generic;
 mod harmless;
 mod initial;
 mod inquiry;
@@ -54,13 +52,12 @@ pub use call::{
     CallSubstitution, ExplicitArgument, callee_demands, explicit_arguments, note_provisos, passed_footprint,
     result_shape,
 };
-pub use call_effects::argument_reference;
+pub use called::ProcedureCall;
 pub use counts::VerdictCounts;
 pub use declared::DeclaredArrays;
 pub use dump::dump;
 pub use footprint::{DummyAccess, Footprint, LastAccess, is_at_least};
 pub use gap::{Gap, truths};
-pub use generic::may_mean;
 pub use initial::InitialValues;
 pub use instance::Instance;
 pub use obligation::{

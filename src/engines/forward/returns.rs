@@ -9,6 +9,7 @@ use crate::syntax::{ConstructId, ConstructKind, Reference, StatementId, Statemen
 use crate::values::ArrayKey;
 
 use super::call::CallSubstitution;
+use super::called::ProcedureCall;
 use super::place::{PlaceInfo, PlaceOrigin};
 use super::point::Point;
 use super::region::LoopRegionId;
@@ -219,15 +220,14 @@ impl SymbolicUnit<'_> {
 /// Under what a procedure that is called has come back, as far as that can be said there.
 fn returns_of(point: &mut Point<'_, '_>, procedure: &Reference) -> Returns {
     let unknown = Returns { condition: Condition::True, is_exact: false };
-    let [part] = procedure.parts.as_slice() else { return unknown };
-    let symbol = point.unit.resolved.symbol_at(point.statement, part.name.name);
-    let callees = symbol.map_or(Vec::new(), |symbol| point.unit.callees.callees(point.statement, symbol, procedure));
+    let calls = point.unit.calls(point.statement);
+    let Some(ProcedureCall { site, callees }) = calls.made_by(procedure) else { return unknown };
     let mut of_each = Vec::new();
     let mut is_exact = callees.len() == 1;
     for callee in callees {
         let Some(callee) = callee else { return unknown };
         is_exact &= callee.returns.is_exact;
-        let mut binding = CallSubstitution::new(point, &callee, procedure);
+        let mut binding = CallSubstitution::new(callee, site);
         let parts = callee.returns.condition.conjuncts().iter().map(|part| {
             let bound = binding.condition(point, part);
             is_exact &= bound.is_some();

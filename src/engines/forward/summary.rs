@@ -5,9 +5,10 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use crate::diagnostics::Rule;
-use crate::names::{SymbolId, SymbolType};
+use crate::names::SymbolType;
+use crate::program::calls::CallSite;
 use crate::symbolic::{Condition, Term};
-use crate::syntax::{Reference, StatementId};
+use crate::syntax::StatementId;
 
 use super::footprint::Footprint;
 use super::place::{EntryVariable, PlaceInfo};
@@ -20,8 +21,6 @@ pub struct ProcedureSummary {
     pub name: String,
     /// The file that it stands in.
     pub file: PathBuf,
-    /// Whether it is ELEMENTAL.
-    pub is_elemental: bool,
     /// Its dummy arguments in order.
     pub dummies: Vec<DummySummary>,
     /// The variables that are not its own and that it may change, other than by its arguments.
@@ -52,13 +51,17 @@ pub struct Returns {
 }
 
 impl ProcedureSummary {
+    /// Returns the position of the dummy argument for each argument of a call of this procedure.
+    pub fn positions(&self, site: &CallSite<'_>) -> Vec<Option<usize>> {
+        site.associate(self.dummies.iter().map(|dummy| dummy.name.as_str()))
+    }
+
     /// A procedure of which no more is known: it takes nothing for granted that is passed on, and comes back.
     pub fn expected(parts: SummaryParts) -> Self {
-        let SummaryParts { name, file, is_elemental, dummies, result, shared_changes, may_stop, has_stop } = parts;
+        let SummaryParts { name, file, dummies, result, shared_changes, may_stop, has_stop } = parts;
         ProcedureSummary {
             name,
             file,
-            is_elemental,
             dummies,
             shared_changes,
             may_stop,
@@ -79,8 +82,6 @@ pub struct SummaryParts {
     pub name: String,
     /// Its file.
     pub file: PathBuf,
-    /// Whether it is ELEMENTAL.
-    pub is_elemental: bool,
     /// Its dummy arguments, in terms of its places.
     pub dummies: Vec<DummySummary>,
     /// The extents of its result.
@@ -172,12 +173,6 @@ pub struct DummySummary {
     pub is_changed: bool,
     /// Its type, if it is known; those that files number are not passed on.
     pub type_: Option<SymbolType>,
-    /// Whether it is a structure.
-    pub is_structure: bool,
-    /// Whether it is OPTIONAL.
-    pub is_optional: bool,
-    /// Its rank; `None` if that is assumed, and of a procedure.
-    pub rank: Option<u8>,
     /// Whether it is an array with an explicit shape (or assumed size).
     pub is_explicit: bool,
     /// Its dimensions, if it is an array whose shape is known.
@@ -223,25 +218,14 @@ impl Assumption {
 /// Demands of one statement that are reported where it is called.
 const MAX_TEXTS: usize = 3;
 
-/// What is known of the procedures that a file calls.
+/// The calls of a file, and the summaries of the procedures that they invoke.
 pub trait Callees {
-    /// The procedures of which a reference in a statement by a symbol may mean any: the specific ones of a generic name
-    /// that its arguments allow, or the one that it is the name of; `None` for one of which nothing is known.
-    fn callees(
-        &self,
-        statement: StatementId,
-        symbol: SymbolId,
-        reference: &Reference,
-    ) -> Vec<Option<Arc<ProcedureSummary>>>;
+    /// Returns the call sites of a statement.
+    fn sites(&self, statement: StatementId) -> &[CallSite<'_>];
 
-    /// The procedure that such a reference means, if it is known which one.
-    fn callee(&self, statement: StatementId, symbol: SymbolId, reference: &Reference) -> Option<Arc<ProcedureSummary>> {
-        match self.callees(statement, symbol, reference).as_slice() {
-            [Some(only)] => Some(Arc::clone(only)),
-            _ => None,
-        }
-    }
+    /// Returns the summaries of the procedures that a call may invoke; `None` stands for a procedure without one.
+    fn summaries(&self, site: &CallSite<'_>) -> Vec<Option<Arc<ProcedureSummary>>>;
 
-    /// Notes for a call which of the procedure's provisos hold there.
-    fn note_call(&self, symbol: SymbolId, holding: &[bool]);
+    /// Records which provisos of the called procedure hold at a call.
+    fn note_call(&self, site: &CallSite<'_>, holding: &[bool]);
 }

@@ -77,14 +77,12 @@ fn enter_external_functions(layer: &mut Layer, summary: &mut ModuleSummary) {
         let of_first = || ExternalFile {
             fingerprint: function.fingerprint,
             file: (!function.has_side_effects).then(|| summary.file.clone()),
-            all_files: vec![summary.file.clone()],
         };
         // Copies of one function are as good as one.
         let another = |first: &mut ExternalFile| {
             if first.fingerprint != function.fingerprint {
                 first.file = None;
             }
-            first.all_files.push(summary.file.clone());
         };
         known.and_modify(another).or_insert_with(of_first);
     }

@@ -50,8 +50,6 @@ struct ExternalFile {
     file: Option<PathBuf>,
     /// That of the first one.
     fingerprint: u64,
-    /// All files that have one of the name.
-    all_files: Vec<PathBuf>,
 }
 
 /// A module with its symbols resolved.
@@ -250,6 +248,12 @@ impl ModuleIndex {
         self.tables().find(module, name, host_view)
     }
 
+    /// Returns the symbol of a name that a module declares itself.
+    pub(super) fn own_symbol(&self, module: u32, name: &str) -> Option<&SharedSymbol> {
+        let entry = self.tables().module(module)?;
+        entry.symbols.get(*entry.by_name.get(name)? as usize)
+    }
+
     /// A module in none of the files from which a module may have a name.
     pub(super) fn missing_behind<'a>(&'a self, module: u32, name: &'a str) -> Option<&'a str> {
         let found = self.tables().visit_sources(module, name, false, |source| match source {
@@ -282,13 +286,6 @@ impl ModuleIndex {
     /// all have the same statements, else none.
     pub fn file_of_external_function(&self, name: &str) -> Option<&Path> {
         self.external_function(name)?.file.as_deref()
-    }
-
-    /// All files with an external function of this name.
-    pub fn files_of_external_function(&self, name: &str) -> &[PathBuf] {
-        // The layer below has those of all files.
-        let layer = self.base.as_ref().unwrap_or(&self.own);
-        layer.external_functions.get(name).map_or(&[], |function| &function.all_files)
     }
 
     fn external_function(&self, name: &str) -> Option<&ExternalFile> {

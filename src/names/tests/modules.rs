@@ -137,7 +137,7 @@ fn generic_names_and_constructors_may_share_a_name() {
     let case = among(&[module], "program p\nuse m\ntype(box) b\nb = box(1); x = area(b); x = area_box(b)\nend");
     assert_eq!(case.class("b = box"), PartClass::StructureConstructor);
     assert_eq!((case.class("x = area(b)"), case.class("x = area_box")), (PartClass::Function, PartClass::Function));
-    let SymbolKind::Generic { specifics } = &case.symbol("x = area(b)", "area").kind else { panic!() };
+    let SymbolKind::Generic { specifics, .. } = &case.symbol("x = area(b)", "area").kind else { panic!() };
     assert_eq!(**specifics, ["area_box".to_owned(), "area_none".to_owned()]);
     let SymbolKind::Function { interface: Some(interface) } = &case.symbol("x = area(b)", "area_box").kind else {
         panic!()

@@ -230,8 +230,8 @@ pub enum GenericSpec {
     Name(Identifier),
     /// `operator(…)`: the operator's cooked text, dots included.
     Operator(Identifier),
-    /// `assignment(=)`.
-    Assignment,
+    /// `assignment(=)`, with the name `=`.
+    Assignment(Identifier),
     /// `read(formatted)`, `write(unformatted)`: R1509.
     DefinedIo {
         /// `read` or `write`.
@@ -239,6 +239,17 @@ pub enum GenericSpec {
         /// `formatted` or `unformatted`.
         form: Identifier,
     },
+}
+
+impl GenericSpec {
+    /// Returns the name under which the generic is declared and used. An operator and `=` are their own names; defined
+    /// input and output have no name.
+    pub fn identifier(&self) -> Option<Identifier> {
+        match self {
+            GenericSpec::Name(name) | GenericSpec::Operator(name) | GenericSpec::Assignment(name) => Some(*name),
+            GenericSpec::DefinedIo { .. } => None,
+        }
+    }
 }
 
 /// A set of R838 data-stmt: objects and their values.

@@ -299,7 +299,8 @@ pub fn generic_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, G
         return Ok((blank(&rest[1..]), GenericSpec::Operator(operator)));
     }
     if let Some(rest) = input.strip_prefix(b"assignment(=)") {
-        return Ok((blank(rest), GenericSpec::Assignment));
+        let sign = Identifier { name: cx.intern(b"="), span: cx.span(input, rest) };
+        return Ok((blank(rest), GenericSpec::Assignment(sign)));
     }
     let (rest, name) = identifier(cx, input)?;
     let direction = input.starts_with(b"read(") || input.starts_with(b"write(");

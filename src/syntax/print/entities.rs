@@ -172,7 +172,7 @@ impl Writer<'_> {
                 self.put("operator");
                 self.bracketed([operator], Self::identifier);
             }
-            GenericSpec::Assignment => self.put("assignment(=)"),
+            GenericSpec::Assignment(_) => self.put("assignment(=)"),
             GenericSpec::DefinedIo { direction, form } => {
                 self.identifier(direction);
                 self.bracketed([form], Self::identifier);

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use camfort_rs::analysis::shapes::{self, ShapeOptions, Shapes};
+use camfort_rs::analysis::shapes::{ShapeOptions, Shapes};
 use camfort_rs::analysis::{RULES, Session, analyse};
 use camfort_rs::diagnostics::Levels;
 use camfort_rs::solve::DecisionProcedure;
@@ -83,7 +83,7 @@ pub fn verdicts(text: &str, name: &str) -> Verdicts {
     let options =
         ShapeOptions { solver: DecisionProcedure::Z3, possible: true, rules: RULES, levels: Levels::default() };
     let session = Session::<Shapes>::new(&project, options.clone());
-    let dump = session.ask(|_, context| shapes::dump(&view, &context.summaries, DecisionProcedure::Z3));
+    let dump = session.ask(|shapes, context| shapes.dump(&view, &context.summaries, DecisionProcedure::Z3));
     let mut found = Verdicts { of: of_dump(&dump), ..Verdicts::default() };
     for (line, verdict) in &found.of {
         let lines = verdict.guilty().filter_map(|demand| demand.of_procedure()).collect();

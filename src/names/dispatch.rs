@@ -1,0 +1,88 @@
+//! The procedures that a type-bound name may invoke (15.5.6).
+
+use super::declared::{DeclaredBinding, PassedObject};
+use super::generic::SpecificProcedure;
+use super::resolved::{Member, Resolved};
+use super::symbol::{BaseType, DerivedTypeTable, MemberIndex, SymbolType, TypeId};
+
+/// The maximum number of ancestors of a type. It ends the search in a program whose types extend each other.
+const MAX_ANCESTORS: usize = 256;
+
+/// A specific binding, as it is seen through one object.
+#[derive(Clone, Debug)]
+pub struct SpecificBinding<'a> {
+    /// The dummy argument that receives the object.
+    pub passed: &'a PassedObject<String>,
+    /// The procedure that the declared type binds, unless it is deferred, and its overriders if the object is
+    /// polymorphic. `None` stands for a procedure that was not found.
+    pub procedures: Vec<Option<SpecificProcedure<'a>>>,
+}
+
+impl Resolved {
+    /// Returns the specific bindings that a name means for an object of a type: one for a specific name, any number for
+    /// a generic name or an operator, and none if the name is not a binding.
+    pub fn specific_bindings(&self, object: SymbolType, name: &str) -> Vec<SpecificBinding<'_>> {
+        let Some(type_) = object.derived() else { return Vec::new() };
+        let bindings = self.ancestors(type_).flat_map(|table| &table.bindings).filter(|binding| binding.name == name);
+        let mut names: Vec<&str> = bindings.flat_map(|binding| &binding.specifics).map(String::as_str).collect();
+        if names.is_empty() {
+            names.push(name);
+        }
+        let specific = |name| {
+            let Member::Binding(table, binding) = self.member(type_, name) else { return None };
+            let mut procedures = Vec::new();
+            self.add_bound_procedure(table, binding, &mut procedures);
+            if matches!(object.base, BaseType::Class(_)) {
+                self.add_overriders(type_, name, &mut procedures);
+            }
+            Some(SpecificBinding { passed: &binding.passed, procedures })
+        };
+        names.into_iter().filter_map(specific).collect()
+    }
+
+    /// Returns whether two ids name the same derived type. A type of a module of this file has several ids.
+    pub fn is_same_type(&self, one: TypeId, other: TypeId) -> bool {
+        let tables = self.derived_type(one).zip(self.derived_type(other));
+        tables.is_some_and(|(one, other)| is_same(one, other))
+    }
+
+    /// Returns whether a type is `base` or one of its extensions.
+    pub fn extends(&self, type_: TypeId, base: TypeId) -> bool {
+        self.derived_type(base).is_some_and(|base| self.ancestors(type_).any(|table| is_same(table, base)))
+    }
+
+    /// Returns a type and its ancestors, as far as they were found.
+    pub fn ancestors(&self, type_: TypeId) -> impl Iterator<Item = &DerivedTypeTable> {
+        std::iter::successors(self.derived_type(type_), |table| self.derived_type(table.parent?)).take(MAX_ANCESTORS)
+    }
+
+    /// Adds the procedures that extensions of `base`, in any module of the project or in this file, bind to a name.
+    fn add_overriders<'a>(&'a self, base: TypeId, name: &str, procedures: &mut Vec<Option<SpecificProcedure<'a>>>) {
+        for id in (0..self.index.type_count() + self.types.len() as u32).map(TypeId::from_raw) {
+            if let Some(table) = self.derived_type(id)
+                && let Some(parent) = table.parent
+                && let Some(MemberIndex::Binding(index)) = table.by_name.get(name)
+                && self.extends(parent, base)
+            {
+                self.add_bound_procedure(table, &table.bindings[*index as usize], procedures);
+            }
+        }
+    }
+
+    fn add_bound_procedure<'a>(
+        &'a self,
+        table: &'a DerivedTypeTable,
+        binding: &'a DeclaredBinding<String>,
+        procedures: &mut Vec<Option<SpecificProcedure<'a>>>,
+    ) {
+        let Some(target) = &binding.target else { return };
+        let procedure = table.module.as_deref().and_then(|module| self.procedure_in_module(module, target));
+        if procedures.iter().all(|known| known.map(|it| it.name) != procedure.map(|it| it.name)) {
+            procedures.push(procedure);
+        }
+    }
+}
+
+fn is_same(one: &DerivedTypeTable, other: &DerivedTypeTable) -> bool {
+    one.name == other.name && one.module == other.module
+}

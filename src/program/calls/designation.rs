@@ -1,0 +1,430 @@
+//! Finds the call sites of a statement, and the procedures that they name according to the declarations in scope.
+
+use std::borrow::Cow;
+use std::rc::Rc;
+
+use rustc_hash::FxHashMap;
+
+use super::overload::{ArgumentFit, StatementTypes};
+use super::site::{CallForm, CallResolution, CallSite, SiteArgument};
+use crate::flow::is_statement_function;
+use crate::intrinsics;
+use crate::names::{
+    PartClass, PassedObject, ProcedureInterface, ScopeId, Specific, SpecificBinding, SpecificProcedure, Specifics,
+    SymbolId, SymbolKind, SymbolType,
+};
+use crate::procedures::{FileProcedures, ProcedureLocation};
+use crate::source::Span;
+use crate::syntax::visit::{Access, walk_expressions, walk_references};
+use crate::syntax::{
+    BinaryOperator, Expression, ExpressionKind, Name, Part, Reference, StatementId, StatementKind, UnaryOperator,
+};
+
+/// A procedure as the declarations in scope name it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Designation<'t> {
+    /// A module procedure or an internal procedure.
+    Defined(ProcedureLocation<'t>),
+    /// The external procedure of this name.
+    External(&'t str),
+    /// The target of a procedure pointer or a dummy procedure.
+    Variable(SymbolId),
+    Unknown,
+}
+
+/// A call site that is not linked yet, with the procedures that it may invoke.
+pub(super) type DesignatedSite<'t> = (CallSite<'t>, Vec<Designation<'t>>);
+
+/// A specific procedure of a generic interface, or a specific binding with its overriders.
+struct Overload<'t> {
+    /// The dummy argument that receives the object of the call.
+    passed: &'t PassedObject<String>,
+    procedures: Vec<Option<SpecificProcedure<'t>>>,
+}
+
+impl<'t> Overload<'t> {
+    fn of_procedure(procedure: &SpecificProcedure<'t>) -> Self {
+        static NO_OBJECT: PassedObject<String> = PassedObject::Nowhere;
+        Overload { passed: &NO_OBJECT, procedures: vec![Some(*procedure)] }
+    }
+
+    fn of_binding(SpecificBinding { passed, procedures }: SpecificBinding<'t>) -> Self {
+        Overload { passed, procedures }
+    }
+
+    /// Overriders differ only in the type of the passed object, so the interface of any of them serves.
+    fn interface(&self) -> Option<&'t ProcedureInterface> {
+        self.procedures.iter().flatten().find_map(|procedure| procedure.interface)
+    }
+}
+
+/// Finds the call sites of the statements of one file.
+pub(super) struct SiteFinder<'f, 't> {
+    procedures: &'f FileProcedures<'t>,
+    generics: FxHashMap<(ScopeId, String), Rc<Specifics<'t>>>,
+}
+
+impl<'f, 't> SiteFinder<'f, 't> {
+    pub(super) fn new(procedures: &'f FileProcedures<'t>) -> Self {
+        SiteFinder { procedures, generics: FxHashMap::default() }
+    }
+
+    /// Returns the call sites of a statement: its references in the order of the text, then its operations and its
+    /// assignment.
+    pub(super) fn sites(&mut self, statement: StatementId) -> Vec<DesignatedSite<'t>> {
+        let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
+        let (types, kind) = (StatementTypes { tree, resolved, statement }, &tree.statements[statement].kind);
+        let mut found = Vec::new();
+        walk_references(&tree.names, kind, &mut |reference, access| {
+            found.extend(self.reference(types, reference, access == Access::Called));
+        });
+        walk_expressions(&tree.names, kind, &mut |expression| self.operations(types, expression, &mut found));
+        if let StatementKind::Assignment { target, value } = kind.executed() {
+            found.extend(self.assignment(types, target, value));
+        }
+        found
+    }
+
+    fn reference(
+        &mut self,
+        types: StatementTypes<'t>,
+        reference: &'t Reference,
+        is_called: bool,
+    ) -> Option<DesignatedSite<'t>> {
+        let StatementTypes { tree, resolved, statement } = types;
+        let (last, object) = reference.parts.split_last()?;
+        if !is_called && last.lists.is_empty() {
+            return None;
+        }
+        let symbol = if object.is_empty() { resolved.symbol_at(statement, last.name.name) } else { None };
+        let is_undeclared = symbol.is_some_and(|symbol| matches!(resolved.symbol(symbol).kind, SymbolKind::Unknown));
+        let is_function = || resolved.classify(tree, statement, reference).last() == Some(&PartClass::Function);
+        if !is_called && !is_undeclared && !is_function() {
+            return None;
+        }
+        let arguments = reference.arguments().map(|argument| SiteArgument {
+            keyword: argument.keyword.map(|keyword| tree.names.text(keyword.name)),
+            value: argument.expression().map(Cow::Borrowed),
+            is_object: false,
+        });
+        let name = tree.names.text(last.name.name);
+        let site = new_site(statement, CallForm::Direct, name, last.name.span, arguments.collect());
+        let site = CallSite { reference: Some(reference), symbol, is_function: !is_called, ..site };
+        Some(match symbol {
+            _ if !object.is_empty() => self.bound(types, site, object),
+            Some(symbol) if is_called || !is_undeclared => self.named(types, site, symbol),
+            Some(_) => (CallSite { form: CallForm::Undeclared, ..site }, Vec::new()),
+            None => (site, Vec::new()),
+        })
+    }
+
+    /// Designates a call of a plain name.
+    fn named(&mut self, types: StatementTypes<'t>, site: CallSite<'t>, id: SymbolId) -> DesignatedSite<'t> {
+        let symbol = types.resolved.symbol(id);
+        if matches!(symbol.kind, SymbolKind::Intrinsic) {
+            return (CallSite { resolution: CallResolution::Intrinsic, ..site }, Vec::new());
+        }
+        if matches!(symbol.kind, SymbolKind::Generic { .. }) {
+            let specifics = self.specifics(types, site.name);
+            let extends_intrinsic = intrinsics::function(site.name).or(intrinsics::subroutine(site.name)).is_some();
+            let overloads = specifics.procedures.iter().map(Overload::of_procedure).collect();
+            let site = CallSite { form: CallForm::Generic, ..site };
+            return self.select(types, site, overloads, None, specifics.is_complete && !extends_intrinsic);
+        }
+        let designation = designate(self.procedures, id);
+        let form = if matches!(designation, Designation::Variable(_)) { CallForm::Indirect } else { CallForm::Direct };
+        (CallSite { form, interface: symbol.kind.interface().map(|it| &**it), ..site }, vec![designation])
+    }
+
+    /// Designates a call through an object.
+    fn bound(&self, types: StatementTypes<'t>, site: CallSite<'t>, object: &[Part]) -> DesignatedSite<'t> {
+        let mut site = CallSite { form: CallForm::Bound, ..site };
+        let object = Reference { parts: object.iter().cloned().collect() };
+        let bindings = types.reference_type(&object).map(|type_| types.resolved.specific_bindings(type_, site.name));
+        let overloads: Vec<_> = bindings.into_iter().flatten().map(Overload::of_binding).collect();
+        let object = designator(object);
+        if overloads.is_empty() {
+            site.arguments.extend(passed_object(&object, &PassedObject::First));
+            return (site, Vec::new());
+        }
+        self.select(types, site, overloads, Some(&object), true)
+    }
+
+    /// Adds the defined operations of one expression, without those inside its operands.
+    fn operations(
+        &mut self,
+        types: StatementTypes<'t>,
+        expression: &'t Expression,
+        found: &mut Vec<DesignatedSite<'t>>,
+    ) {
+        if let ExpressionKind::Unary(operator, operand) = &expression.kind {
+            let operator = match operator {
+                UnaryOperator::Plus => OperatorName::Intrinsic(&["+"]),
+                UnaryOperator::Minus => OperatorName::Intrinsic(&["-"]),
+                UnaryOperator::Not => OperatorName::Intrinsic(&[".not."]),
+                UnaryOperator::Defined(name) => OperatorName::Defined(*name),
+            };
+            found.extend(self.operation(types, operator, &[Some(operand)], expression.span));
+        }
+        let ExpressionKind::Binary(operations) = &expression.kind else { return };
+        // A chain of powers associates to the right, so the operands of each power are not adjacent in it.
+        if let [(BinaryOperator::Power, _), _, ..] = operations.rest.as_slice() {
+            return;
+        }
+        let mut left = Some(&operations.first);
+        for (operator, right) in &operations.rest {
+            let span = Span { end: right.span.end.max(expression.span.start), ..expression.span };
+            found.extend(self.operation(types, operator_name(*operator), &[left.take(), Some(right)], span));
+        }
+    }
+
+    /// Designates one operation. An operand is `None` if it is the result of the preceding operation.
+    fn operation(
+        &mut self,
+        types: StatementTypes<'t>,
+        operator: OperatorName,
+        operands: &[Option<&'t Expression>],
+        span: Span,
+    ) -> Option<DesignatedSite<'t>> {
+        let mut structures = [None; 2];
+        for (structure, operand) in structures.iter_mut().zip(operands) {
+            *structure = operand.and_then(|operand| structure_type(types, operand));
+        }
+        let site = |name| {
+            let arguments = operands.iter().map(|operand| operand_argument(operand.map(Cow::Borrowed))).collect();
+            new_site(types.statement, CallForm::Operation, name, span, arguments)
+        };
+        match operator {
+            OperatorName::Intrinsic(_) if structures == [None, None] => None,
+            OperatorName::Intrinsic(spellings) => self.operator(types, site(spellings[0]), spellings, &structures),
+            OperatorName::Defined(name) => {
+                let name = types.tree.names.text(name);
+                self.operator(types, site(name), &[&format!(".{name}.")], &structures)
+            }
+        }
+    }
+
+    fn assignment(
+        &mut self,
+        types: StatementTypes<'t>,
+        target: &Reference,
+        value: &'t Expression,
+    ) -> Option<DesignatedSite<'t>> {
+        let structures = [types.reference_type(target).filter(is_structure), structure_type(types, value)];
+        if structures == [None, None] || is_statement_function(types.resolved, types.statement, target) {
+            return None;
+        }
+        let target = designator(target.clone());
+        let span = Span { end: value.span.end.max(target.span.end), ..target.span };
+        let arguments = vec![operand_argument(Some(Cow::Owned(target))), operand_argument(Some(Cow::Borrowed(value)))];
+        self.operator(types, new_site(types.statement, CallForm::Assignment, "=", span, arguments), &["="], &structures)
+    }
+
+    /// Designates an operation or an assignment; `None` if no procedure of the project can define it. `structures` has
+    /// the derived type of each operand.
+    fn operator(
+        &mut self,
+        types: StatementTypes<'t>,
+        site: CallSite<'t>,
+        spellings: &[&str],
+        structures: &[Option<SymbolType>],
+    ) -> Option<DesignatedSite<'t>> {
+        let mut overloads = Vec::new();
+        // An assignment that no procedure defines is intrinsic, and an operand of unknown type may bind the operator.
+        let mut is_closed = site.form == CallForm::Operation
+            && site.arguments.iter().all(|it| it.expression().is_some_and(|operand| types.type_of(operand).is_some()));
+        for &name in spellings {
+            let specifics = self.specifics(types, name);
+            is_closed &= specifics.is_complete;
+            overloads.extend(specifics.procedures.iter().map(Overload::of_procedure));
+            for (position, type_) in structures.iter().enumerate() {
+                let bindings = type_.iter().flat_map(|type_| types.resolved.specific_bindings(*type_, name));
+                overloads.extend(bindings.map(Overload::of_binding).filter(|it| passes_operand(it, position)));
+            }
+        }
+        overloads.retain(|it| it.interface().is_none_or(|it| types.fit(&site.arguments, it) != ArgumentFit::No));
+        (!overloads.is_empty()).then(|| self.select(types, site, overloads, None, is_closed))
+    }
+
+    /// Keeps the overloads that the arguments fit. `is_closed` means that the call must invoke one of the overloads.
+    fn select(
+        &self,
+        types: StatementTypes<'t>,
+        mut site: CallSite<'t>,
+        overloads: Vec<Overload<'t>>,
+        object: Option<&Expression>,
+        is_closed: bool,
+    ) -> DesignatedSite<'t> {
+        let fit = |overload: &Overload<'t>| {
+            let mut arguments = Cow::Borrowed(site.arguments.as_slice());
+            if let Some(object) = object.and_then(|object| passed_object(object, overload.passed)) {
+                arguments.to_mut().push(object);
+            }
+            overload.interface().map_or(ArgumentFit::Maybe, |interface| types.fit(&arguments, interface))
+        };
+        let fits: Vec<ArgumentFit> = overloads.iter().map(fit).collect();
+        let best = fits.iter().copied().max().unwrap_or(ArgumentFit::No);
+        // If nothing fits, a type here differs from the compiler's, and every overload remains possible.
+        let least = best.min(ArgumentFit::Maybe);
+        let kept: Vec<_> = overloads.iter().zip(fits).filter(|(_, fit)| *fit >= least).map(|(it, _)| it).collect();
+        let Some(first) = kept.first() else { return (site, Vec::new()) };
+        if let Some(object) = object {
+            if kept.iter().any(|overload| overload.passed != first.passed) {
+                site.arguments.extend(passed_object(object, &PassedObject::First));
+                return (site, Vec::new());
+            }
+            site.arguments.extend(passed_object(object, first.passed));
+        }
+        let procedures = kept.iter().flat_map(|overload| &overload.procedures);
+        let designation =
+            |it: &Option<_>| it.map_or(Designation::Unknown, |it| designate_specific(self.procedures, it));
+        let mut designations: Vec<_> = procedures.map(designation).collect();
+        let is_certain = is_closed || best == ArgumentFit::Yes;
+        if !is_certain || kept.iter().any(|overload| overload.procedures.is_empty()) {
+            designations.push(Designation::Unknown);
+        }
+        site.interface = first.interface().filter(|_| is_certain && kept.len() == 1);
+        (site, designations)
+    }
+
+    fn specifics(&mut self, types: StatementTypes<'t>, name: &str) -> Rc<Specifics<'t>> {
+        let scope = types.resolved.scope_of(types.statement);
+        let find = || Rc::new(types.resolved.specifics(types.tree, scope, name));
+        Rc::clone(self.generics.entry((scope, name.to_owned())).or_insert_with(find))
+    }
+}
+
+/// Returns the procedure that a symbol names. For a generic name, that is the specific procedure of the same name.
+pub(super) fn designate<'t>(procedures: &FileProcedures<'t>, id: SymbolId) -> Designation<'t> {
+    if let Some(unit) = procedures.inner(id) {
+        return Designation::Defined(ProcedureLocation::Here(unit));
+    }
+    let symbol = procedures.resolved.symbol(id);
+    if symbol.is_dummy || symbol.is_pointer {
+        return Designation::Variable(id);
+    }
+    // A procedure with BIND(C) is linked by a label that need not be its name.
+    if symbol.is_result || symbol.kind.interface().is_some_and(|interface| interface.is_bound) {
+        return Designation::Unknown;
+    }
+    if let Some(name) = procedures.external_name(id) {
+        return Designation::External(name);
+    }
+    let origin = procedures.resolved.origin(procedures.tree, id);
+    let location = origin.and_then(|origin| procedures.location_in(origin.module, Some(origin.file), origin.name));
+    location.map_or(Designation::Unknown, Designation::Defined)
+}
+
+/// Returns the procedure that a generic interface or a binding lists.
+pub(super) fn designate_specific<'t>(
+    procedures: &FileProcedures<'t>,
+    specific: SpecificProcedure<'t>,
+) -> Designation<'t> {
+    match specific.name {
+        _ if specific.interface.is_some_and(|interface| interface.is_bound) => Designation::Unknown,
+        Specific::Symbol(symbol) => designate(procedures, symbol),
+        Specific::External(name) => Designation::External(name),
+        Specific::OfModule(origin) => procedures
+            .location_in(origin.module, Some(origin.file), origin.name)
+            .map_or(Designation::Unknown, Designation::Defined),
+    }
+}
+
+fn new_site<'t>(
+    statement: StatementId,
+    form: CallForm,
+    name: &'t str,
+    span: Span,
+    arguments: Vec<SiteArgument<'t>>,
+) -> CallSite<'t> {
+    let resolution = CallResolution::Unknown;
+    CallSite {
+        statement,
+        form,
+        is_function: form == CallForm::Operation,
+        reference: None,
+        symbol: None,
+        name,
+        span,
+        arguments,
+        interface: None,
+        external: None,
+        resolution,
+    }
+}
+
+fn operand_argument(value: Option<Cow<'_, Expression>>) -> SiteArgument<'_> {
+    SiteArgument { keyword: None, value, is_object: false }
+}
+
+/// Returns the object of a type-bound call as an argument; `None` for NOPASS.
+fn passed_object<'t>(object: &Expression, passed: &'t PassedObject<String>) -> Option<SiteArgument<'t>> {
+    let keyword = match passed {
+        PassedObject::First => None,
+        PassedObject::Named(name) => Some(name.as_str()),
+        PassedObject::Nowhere => return None,
+    };
+    Some(SiteArgument { keyword, value: Some(Cow::Owned(object.clone())), is_object: true })
+}
+
+/// Returns whether the operand at a position is the passed object of a type-bound operator.
+fn passes_operand(overload: &Overload<'_>, position: usize) -> bool {
+    match overload.passed {
+        PassedObject::First => position == 0,
+        PassedObject::Named(name) => {
+            overload.interface().is_none_or(|it| it.dummies.get(position).is_some_and(|dummy| dummy.name == *name))
+        }
+        PassedObject::Nowhere => false,
+    }
+}
+
+/// Returns a designator as an expression.
+fn designator(reference: Reference) -> Expression {
+    let (first, last) = (reference.parts[0].name.span, &reference.parts[reference.parts.len() - 1]);
+    let end = last.all_lists().last().map_or(last.name.span, |list| list.span).end;
+    Expression { span: Span { end: end.max(first.end), ..first }, kind: ExpressionKind::Reference(reference) }
+}
+
+fn is_structure(type_: &SymbolType) -> bool {
+    type_.derived().is_some()
+}
+
+/// Returns the derived type of a designator or a function reference, which may be in parentheses.
+fn structure_type(types: StatementTypes<'_>, mut expression: &Expression) -> Option<SymbolType> {
+    while let ExpressionKind::Parenthesised(inner) = &expression.kind {
+        expression = inner;
+    }
+    let ExpressionKind::Reference(reference) = &expression.kind else { return None };
+    types.reference_type(reference).filter(is_structure)
+}
+
+/// The name of the generic interface that may define an operation.
+#[derive(Clone, Copy)]
+enum OperatorName {
+    /// The spellings of an intrinsic operator.
+    Intrinsic(&'static [&'static str]),
+    /// The name of a defined operator, without its dots.
+    Defined(Name),
+}
+
+fn operator_name(operator: BinaryOperator) -> OperatorName {
+    OperatorName::Intrinsic(match operator {
+        BinaryOperator::Power => &["**"],
+        BinaryOperator::Multiply => &["*"],
+        BinaryOperator::Divide => &["/"],
+        BinaryOperator::Add => &["+"],
+        BinaryOperator::Subtract => &["-"],
+        BinaryOperator::Concatenate => &["//"],
+        BinaryOperator::Equal => &["==", ".eq."],
+        BinaryOperator::NotEqual => &["/=", ".ne."],
+        BinaryOperator::Less => &["<", ".lt."],
+        BinaryOperator::LessEqual => &["<=", ".le."],
+        BinaryOperator::Greater => &[">", ".gt."],
+        BinaryOperator::GreaterEqual => &[">=", ".ge."],
+        BinaryOperator::And => &[".and."],
+        BinaryOperator::Or => &[".or."],
+        BinaryOperator::Equivalent => &[".eqv."],
+        BinaryOperator::NotEquivalent => &[".neqv."],
+        BinaryOperator::Defined(name) => return OperatorName::Defined(name),
+    })
+}

@@ -1,0 +1,113 @@
+//! The external procedures of a project, and the choice among several of one name.
+
+use std::path::{Path, PathBuf};
+
+use rustc_hash::FxHashMap;
+use serde::{Deserialize, Serialize};
+
+use crate::names::{fingerprint, nearest_files};
+use crate::syntax::{StatementKind, Tree, UnitKind};
+
+/// An external procedure, or one of its ENTRY statements.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct ExternalDefinition {
+    name: String,
+    pub(super) is_function: bool,
+    pub(super) is_entry: bool,
+    /// Whether its file has a main program, which no other program can be linked with.
+    is_beside_program: bool,
+    /// Copies of a procedure have the same fingerprint.
+    fingerprint: u64,
+}
+
+/// Returns the external procedures that a file defines.
+pub(super) fn definitions(tree: &Tree) -> Vec<ExternalDefinition> {
+    let is_beside_program = tree.has_main_program();
+    let mut found = Vec::new();
+    for (id, unit) in tree.units.iter_enumerated().filter(|(_, unit)| unit.parent.is_none()) {
+        let Some(subprogram) = tree.subprogram(id) else { continue };
+        let procedure = ExternalDefinition {
+            name: tree.names.text(subprogram.name.name).to_owned(),
+            is_function: unit.kind == UnitKind::Function,
+            is_entry: false,
+            is_beside_program,
+            fingerprint: fingerprint(tree, unit),
+        };
+        for statement in &tree.statements[unit.first..=unit.last] {
+            if let StatementKind::Entry { name, .. } = &statement.kind {
+                let name = tree.names.text(name.name).to_owned();
+                found.push(ExternalDefinition { name, is_entry: true, ..procedure.clone() });
+            }
+        }
+        found.push(procedure);
+    }
+    found
+}
+
+/// A definition with its file.
+pub(super) type LocatedDefinition = (PathBuf, ExternalDefinition);
+
+/// The external procedures of a project, by their lower-case names.
+#[derive(Debug, Default)]
+pub struct ExternalProcedures(FxHashMap<String, Vec<LocatedDefinition>>);
+
+impl ExternalProcedures {
+    pub(super) fn add(&mut self, file: &Path, definition: &ExternalDefinition) {
+        self.0.entry(definition.name.clone()).or_default().push((file.to_path_buf(), definition.clone()));
+    }
+
+    fn all(&self, name: &str) -> &[LocatedDefinition] {
+        self.0.get(name).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns whether the project has an external procedure or an ENTRY of this name.
+    pub fn is_defined(&self, name: &str) -> bool {
+        self.0.contains_key(name)
+    }
+
+    /// Returns whether the project has several procedures of this name that are not copies of each other.
+    pub fn has_namesakes(&self, name: &str) -> bool {
+        self.all(name).windows(2).any(|pair| pair[0].1.fingerprint != pair[1].1.fingerprint)
+    }
+
+    /// Returns the same for the procedures that are not beside a main program.
+    pub(super) fn has_shared_namesakes(&self, name: &str) -> bool {
+        let mut shared = self.all(name).iter().filter(|(_, it)| !it.is_beside_program).map(|(_, it)| it.fingerprint);
+        shared.next().is_some_and(|first| shared.any(|other| other != first))
+    }
+
+    /// Returns the files of the procedures that a name may mean in the file `user`: one, unless different procedures
+    /// are equally near.
+    pub fn files(&self, name: &str, user: &Tree) -> Vec<&Path> {
+        self.nearest(name, user, &|_| true).into_iter().map(|(file, _)| file.as_path()).collect()
+    }
+
+    /// Chooses among the definitions of a name that are `suitable`.
+    ///
+    /// A procedure beside a main program belongs to that program, so it is chosen last, and never for another program.
+    /// Among the others, the nearest in the directory tree is chosen, as for modules. Copies count as one.
+    pub(super) fn nearest(
+        &self,
+        name: &str,
+        user: &Tree,
+        suitable: &dyn Fn(&ExternalDefinition) -> bool,
+    ) -> Vec<&LocatedDefinition> {
+        let path = &user.source.texts.root().path;
+        let is_foreign = |(file, definition): &&LocatedDefinition| definition.is_beside_program && file != path;
+        let suitable = self.all(name).iter().filter(|(_, definition)| suitable(definition));
+        let (foreign, mut chosen): (Vec<_>, Vec<_>) = suitable.partition(is_foreign);
+        if chosen.len() > 1 {
+            let files: Vec<&Path> = chosen.iter().map(|(file, _)| file.as_path()).collect();
+            chosen = nearest_files(&files, path).into_iter().map(|index| chosen[index]).collect();
+        } else if chosen.is_empty() && !foreign.is_empty() && !user.has_main_program() {
+            chosen = foreign;
+        }
+        let mut distinct: Vec<&LocatedDefinition> = Vec::new();
+        for candidate in chosen {
+            if distinct.iter().all(|known| known.1.fingerprint != candidate.1.fingerprint) {
+                distinct.push(candidate);
+            }
+        }
+        distinct
+    }
+}

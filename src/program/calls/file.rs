@@ -1,0 +1,251 @@
+//! The resolved call sites of a file, and the call graph of its procedures.
+
+use std::path::{Path, PathBuf};
+
+use petgraph::algo::kosaraju_scc;
+use petgraph::graph::{DiGraph, NodeIndex};
+
+use super::designation::{Designation, SiteFinder, designate};
+use super::external::ExternalProcedures;
+use super::indirect::{ProcedureId, is_procedure, variable};
+use super::linkage::ProgramCalls;
+use super::site::{CallForm, CallResolution, CallSite};
+use crate::intrinsics::{LibraryProcedure, library_procedure};
+use crate::limits;
+use crate::names::{ProcedureInterface, Specific, SymbolId};
+use crate::procedures::{FileProcedures, ProcedureLocation};
+use crate::syntax::{Reference, StatementId, UnitId};
+use crate::workspace::FileView;
+
+/// The maximum number of equally near external procedures of one name. A call of a name with more is unknown.
+const MAX_NAMESAKES: usize = 4;
+
+/// The error handler of LAPACK. Programs replace it when they are linked, so the nearest one need not be meant.
+const REPLACEABLE: &str = "xerbla";
+
+/// The calls of a file.
+pub struct FileCalls<'t> {
+    /// The procedures that the file defines.
+    pub procedures: FileProcedures<'t>,
+    program: &'t ProgramCalls,
+    /// In the order of their statements.
+    sites: Vec<CallSite<'t>>,
+}
+
+/// A strongly connected component of the call graph of a file.
+#[derive(Debug)]
+pub struct CallComponent {
+    /// Its units, in source order.
+    pub units: Vec<UnitId>,
+    /// Whether they call each other; for one unit, whether it calls itself.
+    pub is_recursive: bool,
+}
+
+impl<'t> FileCalls<'t> {
+    /// Resolves all calls of a file.
+    pub fn new(view: &'t FileView<'_>, program: &'t ProgramCalls) -> Self {
+        let procedures = FileProcedures::new(view.tree(), view.names());
+        let calls = FileCalls { procedures, program, sites: Vec::new() };
+        let mut finder = SiteFinder::new(&calls.procedures);
+        let mut sites = Vec::new();
+        for statement in view.tree().statements.indices() {
+            sites.extend(finder.sites(statement).into_iter().map(|(site, callees)| calls.link(site, &callees)));
+        }
+        FileCalls { sites, ..calls }
+    }
+
+    /// Returns the external procedures of the project.
+    pub fn externals(&self) -> &'t ExternalProcedures {
+        &self.program.externals
+    }
+
+    /// Returns the calls of a statement: its references in the order of the text, then its defined operations and its
+    /// defined assignment.
+    pub fn sites(&self, statement: StatementId) -> &[CallSite<'t>] {
+        let rest = &self.sites[self.sites.partition_point(|site| site.statement < statement)..];
+        &rest[..rest.iter().take_while(|site| site.statement == statement).count()]
+    }
+
+    /// Returns the call that a reference in a statement makes, if it makes one.
+    pub fn site(&self, statement: StatementId, reference: &Reference) -> Option<&CallSite<'t>> {
+        self.sites(statement).iter().find(|site| site.is_made_by(reference))
+    }
+
+    /// Returns the procedure that a name means where it is assigned or passed, if that is one procedure of the project.
+    pub fn named(&self, symbol: SymbolId) -> Option<ProcedureLocation<'t>> {
+        if !is_procedure(&self.procedures, symbol) {
+            return None;
+        }
+        match designate(&self.procedures, symbol) {
+            Designation::Defined(location) => Some(location),
+            Designation::External(name) => self.only_external(name),
+            Designation::Variable(_) | Designation::Unknown => None,
+        }
+    }
+
+    /// Returns the procedures whose summaries describe a call. It is empty if the call may invoke another procedure.
+    ///
+    /// It is also empty if the choice among procedures of other files is made at run time. Such files usually use this
+    /// one, so their summaries would join many files into one cycle, and would yield only the union of their effects.
+    pub fn summarised(&self, site: &CallSite<'t>) -> Vec<ProcedureLocation<'t>> {
+        let is_dispatched = matches!(site.form, CallForm::Bound | CallForm::Indirect) && site.known().is_none();
+        let has_summary = |location: &ProcedureLocation<'_>| match location {
+            ProcedureLocation::Here(_) => true,
+            // This file has only the interface of a procedure that it does not define.
+            ProcedureLocation::OtherFile { file, .. } => !is_dispatched && *file != self.path(),
+        };
+        let locations = site.candidates().into_iter().map(|location| location.filter(has_summary));
+        locations.collect::<Option<_>>().unwrap_or_default()
+    }
+
+    /// Returns the files whose summaries describe the calls of this file, in order.
+    pub fn dependencies(&self) -> Vec<PathBuf> {
+        let mut files: Vec<PathBuf> = Vec::new();
+        for location in self.sites.iter().flat_map(|site| self.summarised(site)) {
+            if let ProcedureLocation::OtherFile { file, .. } = location
+                && let Err(at) = files.binary_search_by(|known| known.as_path().cmp(file))
+            {
+                files.insert(at, file.to_path_buf());
+            }
+        }
+        files
+    }
+
+    /// Returns the procedures of this file that a statement may call or passes as arguments.
+    pub fn callees_of_statement(&self, statement: StatementId) -> Vec<UnitId> {
+        let mut found = Vec::new();
+        for site in self.sites(statement) {
+            let names = site.arguments.iter().filter_map(|argument| argument.reference()?.as_name());
+            let passed = names.filter_map(|name| self.named(self.procedures.resolved.symbol_at(statement, name.name)?));
+            found.extend(site.candidates().into_iter().flatten().chain(passed).filter_map(ProcedureLocation::own_unit));
+        }
+        found
+    }
+
+    /// Returns the procedures of this file that a unit may call or passes as arguments, in source order.
+    pub fn callees(&self, unit: UnitId) -> Vec<UnitId> {
+        let statements = self.procedures.statements(unit).iter();
+        let mut found: Vec<UnitId> = statements.flat_map(|&id| self.callees_of_statement(id)).collect();
+        found.sort_unstable();
+        found.dedup();
+        found
+    }
+
+    /// Returns the strongly connected components of the executable units, callees before their callers.
+    pub fn components(&self) -> Vec<CallComponent> {
+        let units = self.procedures.tree.executable_units();
+        let mut graph: DiGraph<(), ()> = DiGraph::with_capacity(units.len(), 0);
+        let nodes: Vec<NodeIndex> = units.iter().map(|_| graph.add_node(())).collect();
+        for (&unit, &caller) in units.iter().zip(&nodes) {
+            for callee in self.callees(unit).iter().filter_map(|callee| units.binary_search(callee).ok()) {
+                graph.add_edge(caller, nodes[callee], ());
+            }
+        }
+        let component = |members: Vec<NodeIndex>| {
+            let is_recursive = members.len() > 1 || graph.contains_edge(members[0], members[0]);
+            let mut units: Vec<UnitId> = members.iter().map(|node| units[node.index()]).collect();
+            units.sort_unstable();
+            CallComponent { units, is_recursive }
+        };
+        kosaraju_scc(&graph).into_iter().map(component).collect()
+    }
+
+    fn path(&self) -> &'t Path {
+        &self.procedures.tree.source.texts.root().path
+    }
+
+    /// Completes a call site with the facts of the whole program.
+    fn link(&self, mut site: CallSite<'t>, designations: &[Designation<'t>]) -> CallSite<'t> {
+        if site.resolution == CallResolution::Intrinsic {
+            return site;
+        }
+        if let [Designation::External(name)] = designations {
+            site.external = Some(name);
+        }
+        // A name that may come from a missing module or include file may mean another procedure than the external one.
+        let is_doubtful = site.symbol.is_some_and(|symbol| self.procedures.resolved.symbol(symbol).is_doubtful);
+        let mut candidates: Vec<Option<ProcedureLocation<'t>>> = Vec::new();
+        for designation in designations {
+            let locations = match *designation {
+                Designation::Defined(location) => vec![Some(location)],
+                Designation::External(name) if !is_doubtful => self.external(name, site.is_function),
+                Designation::Variable(symbol) => {
+                    let (locations, interface) = self.indirect(symbol);
+                    site.interface = site.interface.or(interface);
+                    locations
+                }
+                Designation::External(_) | Designation::Unknown => vec![None],
+            };
+            for location in locations {
+                if !candidates.contains(&location) {
+                    candidates.push(location);
+                }
+            }
+        }
+        site.resolution = match candidates.as_slice() {
+            [] | [None] => self.library(&site).map_or(CallResolution::Unknown, CallResolution::Library),
+            [Some(only)] => CallResolution::Known(*only),
+            _ => CallResolution::OneOf(candidates),
+        };
+        site
+    }
+
+    /// Returns the library procedure that a call invokes, given that no procedure of the project was found for it.
+    fn library(&self, site: &CallSite<'t>) -> Option<LibraryProcedure> {
+        let is_named = matches!(site.form, CallForm::Direct | CallForm::Undeclared);
+        let listed = library_procedure(site.name).filter(|_| is_named && !self.externals().is_defined(site.name));
+        let is_in_c = matches!(site.form, CallForm::Direct | CallForm::Generic)
+            && site.interface.is_some_and(ProcedureInterface::changes_arguments_only);
+        listed.or(is_in_c.then_some(LibraryProcedure::ChangesArguments))
+    }
+
+    /// Returns the procedures that an external name may mean in a call. An ENTRY counts as unknown.
+    fn external(&self, name: &'t str, is_function: bool) -> Vec<Option<ProcedureLocation<'t>>> {
+        if let Some(own) = self.procedures.own_external(name) {
+            return vec![own.map(ProcedureLocation::Here)];
+        }
+        let found = self.externals().nearest(name, self.procedures.tree, &|it| it.is_function == is_function);
+        let is_replaced = name == REPLACEABLE && self.externals().has_shared_namesakes(name);
+        if found.is_empty() || is_replaced || limits::exceeds!(found.len(), MAX_NAMESAKES) {
+            return vec![None];
+        }
+        let location = |file: &'t Path| ProcedureLocation::OtherFile { file, module: None, name };
+        found.into_iter().map(|(file, definition)| (!definition.is_entry).then(|| location(file))).collect()
+    }
+
+    /// Returns the external procedure of a name, unless different procedures have that name.
+    fn only_external(&self, name: &'t str) -> Option<ProcedureLocation<'t>> {
+        if let Some(own) = self.procedures.own_external(name) {
+            return own.map(ProcedureLocation::Here);
+        }
+        let externals = Some(self.externals()).filter(|externals| !externals.has_namesakes(name))?;
+        let (file, _) = *externals.nearest(name, self.procedures.tree, &|it| !it.is_entry).first()?;
+        Some(ProcedureLocation::OtherFile { file, module: None, name })
+    }
+
+    /// Returns the targets of a procedure variable, and the interface of a single target.
+    fn indirect(&self, symbol: SymbolId) -> (Vec<Option<ProcedureLocation<'t>>>, Option<&'t ProcedureInterface>) {
+        let targets = variable(&self.procedures, symbol).and_then(|variable| self.program.indirect.get(&variable));
+        let Some(targets) = targets else { return (vec![None], None) };
+        let location = |target: &'t ProcedureId| match target {
+            // The name was resolved in the file that passed it, where another namesake may be nearest.
+            ProcedureId::External(name) if self.externals().has_namesakes(name) => None,
+            ProcedureId::External(name) => self.only_external(name),
+            ProcedureId::InModule { file, module, name } if file == self.path() => {
+                self.procedures.location_in(module, None, name)
+            }
+            ProcedureId::InModule { file, module, name } => {
+                Some(ProcedureLocation::OtherFile { file, module: Some(module), name })
+            }
+            ProcedureId::Internal(..) => None,
+        };
+        let mut interface = None;
+        if let [ProcedureId::InModule { file, module, name }] = targets
+            && let Some(found) = self.procedures.resolved.procedure_in_module(module, name)
+            && matches!(found.name, Specific::OfModule(origin) if origin.file == file)
+        {
+            interface = found.interface;
+        }
+        (targets.iter().map(location).collect(), interface)
+    }
+}

@@ -1,0 +1,321 @@
+//! The targets of procedure pointers and dummy procedures: the procedures that are ever assigned or passed to them.
+//!
+//! The analysis ignores the order of statements. Each file contributes *flows* from a procedure or a procedure variable
+//! to a procedure variable, and the targets are propagated along the flows of the whole program. A variable that may
+//! receive anything else, or that receives nothing in the project, has unknown targets. Procedure components are not
+//! tracked.
+
+use std::path::PathBuf;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+use serde::{Deserialize, Serialize};
+
+use super::designation::{Designation, SiteFinder, designate, designate_specific};
+use super::site::{CallForm, CallResolution, CallSite};
+use crate::flow::names_in_text;
+use crate::limits;
+use crate::names::{ScopeKind, SymbolId, SymbolKind};
+use crate::procedures::{FileProcedures, ProcedureLocation};
+use crate::syntax::{
+    Binding, DummyArgument, Expression, ExpressionKind, Initializer, Name, StatementId, StatementKind, UnitId,
+};
+
+/// The maximum number of targets of one variable. A variable with more has unknown targets.
+const MAX_TARGETS: usize = 8;
+
+/// The identity of a procedure in the whole program.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(super) enum ProcedureId {
+    External(String),
+    InModule {
+        file: PathBuf,
+        module: String,
+        name: String,
+    },
+    /// An internal procedure, by its file and the names of its hosts and itself.
+    Internal(PathBuf, String),
+}
+
+/// The identity of a procedure variable in the whole program.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(super) enum ProcedureVariable {
+    /// The dummy procedure at a position.
+    Dummy(ProcedureId, usize),
+    /// A procedure pointer, and the unit that declares it.
+    Pointer { file: PathBuf, unit: String, name: String },
+}
+
+/// A value that is assigned or passed to a procedure variable.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+enum ProcedureValue {
+    Procedure(ProcedureId),
+    Variable(ProcedureVariable),
+    Unknown,
+}
+
+/// The flows of one file.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(super) struct ProcedureFlows {
+    flows: Vec<(ProcedureValue, ProcedureVariable)>,
+    /// The positions at which a procedure may receive an argument that is not in `flows`, as a set of bits.
+    untracked: Vec<(ProcedureId, u64)>,
+}
+
+/// Returns the bit of a position; positions beyond the last bit share it.
+fn bit(position: usize) -> u64 {
+    1 << position.min(u64::BITS as usize - 1)
+}
+
+impl ProcedureFlows {
+    pub(super) fn collect(procedures: &FileProcedures<'_>) -> Self {
+        let mut collector =
+            FlowCollector { procedures, found: ProcedureFlows::default(), indices: FxHashMap::default() };
+        let mut finder = SiteFinder::new(procedures);
+        for statement in procedures.tree.statements.indices() {
+            collector.statement(statement);
+            finder.sites(statement).iter().for_each(|(site, callees)| collector.call(site, callees));
+        }
+        collector.found
+    }
+}
+
+struct FlowCollector<'f, 't> {
+    procedures: &'f FileProcedures<'t>,
+    found: ProcedureFlows,
+    /// The index of each procedure in `found.untracked`.
+    indices: FxHashMap<ProcedureId, usize>,
+}
+
+impl FlowCollector<'_, '_> {
+    fn statement(&mut self, id: StatementId) {
+        let tree = self.procedures.tree;
+        let kind = tree.statements[id].kind.executed();
+        if let StatementKind::PointerAssignment { target, value } = kind {
+            self.assign(id, target.as_name().map(|name| name.name), value);
+        } else if let StatementKind::ProcedureDeclaration { entities, .. } = kind {
+            for entity in entities {
+                if let Some(Initializer::Pointer(value)) = &entity.initial {
+                    self.assign(id, Some(entity.name.name), value);
+                }
+            }
+        } else if let StatementKind::TypeBoundProcedure { bindings, .. } = kind {
+            bindings.iter().for_each(|binding| self.bind(id, binding));
+        } else if let StatementKind::Unparsed(_) = kind {
+            for name in names_in_text(tree, &tree.statements[id]) {
+                if let Some(symbol) = self.procedures.resolved.symbol_at(id, name) {
+                    self.value_of_symbol(symbol);
+                    self.flow_into(symbol, ProcedureValue::Unknown);
+                }
+            }
+        }
+    }
+
+    fn assign(&mut self, id: StatementId, pointer: Option<Name>, value: &Expression) {
+        let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
+        let is_null = matches!(&value.kind, ExpressionKind::Reference(reference)
+            if tree.names.text(reference.parts[0].name.name) == "null" && !reference.parts[0].lists.is_empty());
+        let value = self.symbol(id, value).map_or(ProcedureValue::Unknown, |symbol| self.value_of_symbol(symbol));
+        if let Some(pointer) = pointer.and_then(|name| resolved.symbol_at(id, name)).filter(|_| !is_null) {
+            self.flow_into(pointer, value);
+        }
+    }
+
+    /// Records that a procedure is called through a binding, where its arguments are not tracked.
+    fn bind(&mut self, id: StatementId, binding: &Binding) {
+        let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
+        let name = tree.names.text(binding.target.unwrap_or(binding.name).name);
+        if let Some(bound) = resolved.procedure_in_scope(tree, resolved.scope_of(id), name)
+            && bound.interface.is_none_or(|interface| interface.dummies.iter().any(|dummy| dummy.is_procedure))
+            && let Some(procedure) = procedure_id(self.procedures, designate_specific(self.procedures, bound))
+        {
+            self.leave_untracked(procedure, u64::MAX);
+        }
+    }
+
+    fn call(&mut self, site: &CallSite<'_>, callees: &[Designation<'_>]) {
+        // No intrinsic subroutine takes a procedure.
+        if site.resolution == CallResolution::Intrinsic || site.reference.is_none() {
+            return;
+        }
+        let (mut passed, mut untracked) = (Vec::new(), 0);
+        for (argument, position) in site.arguments.iter().zip(site.positions()) {
+            let dummy = site.interface.and_then(|interface| interface.dummies.get(position?));
+            let symbol = argument.expression().and_then(|actual| self.symbol(site.statement, actual));
+            if let Some(symbol) = symbol.filter(|_| dummy.is_none_or(|dummy| dummy.properties.pointer)) {
+                self.flow_into(symbol, ProcedureValue::Unknown);
+            }
+            match (symbol.map_or(ProcedureValue::Unknown, |symbol| self.value_of_symbol(symbol)), position) {
+                _ if dummy.is_some_and(|dummy| !dummy.is_procedure) => {}
+                (_, None) => untracked = u64::MAX,
+                (ProcedureValue::Unknown, Some(position)) => untracked |= bit(position),
+                (value, Some(position)) => passed.push((value, position)),
+            }
+        }
+        if !matches!(site.form, CallForm::Direct | CallForm::Generic) || passed.is_empty() && untracked == 0 {
+            return;
+        }
+        let procedures = self.procedures;
+        for callee in callees.iter().filter_map(|callee| procedure_id(procedures, *callee)) {
+            let flow =
+                |(value, at): &(ProcedureValue, usize)| (value.clone(), ProcedureVariable::Dummy(callee.clone(), *at));
+            self.found.flows.extend(passed.iter().map(flow));
+            self.leave_untracked(callee, untracked);
+        }
+    }
+
+    /// Returns the symbol of an expression that is a plain name.
+    fn symbol(&self, id: StatementId, expression: &Expression) -> Option<SymbolId> {
+        let ExpressionKind::Reference(reference) = &expression.kind else { return None };
+        self.procedures.resolved.symbol_at(id, reference.as_name()?.name)
+    }
+
+    /// Returns the value of a name that is assigned or passed. A procedure that is used so has callers whose arguments
+    /// are not tracked.
+    fn value_of_symbol(&mut self, symbol: SymbolId) -> ProcedureValue {
+        if !is_procedure(self.procedures, symbol) {
+            return ProcedureValue::Unknown;
+        }
+        let designation = designate(self.procedures, symbol);
+        if let Designation::Variable(symbol) = designation {
+            return variable(self.procedures, symbol).map_or(ProcedureValue::Unknown, ProcedureValue::Variable);
+        }
+        let Some(procedure) = procedure_id(self.procedures, designation) else { return ProcedureValue::Unknown };
+        self.leave_untracked(procedure.clone(), u64::MAX);
+        // An internal procedure brings its host's variables with it, which the summary of its caller cannot express.
+        if matches!(procedure, ProcedureId::Internal(..)) {
+            ProcedureValue::Unknown
+        } else {
+            ProcedureValue::Procedure(procedure)
+        }
+    }
+
+    /// Records a flow, if the symbol is a procedure pointer.
+    fn flow_into(&mut self, symbol: SymbolId, value: ProcedureValue) {
+        if self.procedures.resolved.symbol(symbol).is_pointer && is_procedure(self.procedures, symbol) {
+            self.found.flows.extend(variable(self.procedures, symbol).map(|pointer| (value, pointer)));
+        }
+    }
+
+    fn leave_untracked(&mut self, procedure: ProcedureId, positions: u64) {
+        let untracked = &mut self.found.untracked;
+        let index = *self.indices.entry(procedure).or_insert_with_key(|procedure| {
+            untracked.push((procedure.clone(), 0));
+            untracked.len() - 1
+        });
+        untracked[index].1 |= positions;
+    }
+}
+
+/// Returns whether a symbol is a procedure or a procedure variable.
+pub(super) fn is_procedure(procedures: &FileProcedures<'_>, symbol: SymbolId) -> bool {
+    matches!(
+        procedures.resolved.symbol(symbol).kind,
+        SymbolKind::Function { .. }
+            | SymbolKind::Subroutine { .. }
+            | SymbolKind::ExternalProcedure
+            | SymbolKind::ProcedurePointer
+            | SymbolKind::Generic { .. }
+    )
+}
+
+fn procedure_id(procedures: &FileProcedures<'_>, designation: Designation<'_>) -> Option<ProcedureId> {
+    match designation {
+        Designation::Defined(ProcedureLocation::Here(unit)) => id_of_unit(procedures, unit),
+        Designation::Defined(ProcedureLocation::OtherFile { file, module: Some(module), name }) => {
+            Some(ProcedureId::InModule { file: file.to_path_buf(), module: module.to_owned(), name: name.to_owned() })
+        }
+        Designation::Defined(ProcedureLocation::OtherFile { module: None, name, .. }) | Designation::External(name) => {
+            Some(ProcedureId::External(name.to_owned()))
+        }
+        Designation::Variable(_) | Designation::Unknown => None,
+    }
+}
+
+fn id_of_unit(procedures: &FileProcedures<'_>, unit: UnitId) -> Option<ProcedureId> {
+    let tree = procedures.tree;
+    let name = tree.names.text(procedures.subprogram(unit)?.name.name).to_owned();
+    let Some(host) = tree.units[unit].parent else { return Some(ProcedureId::External(name)) };
+    let file = tree.source.texts.root().path.clone();
+    Some(match tree.module_name(host) {
+        Some(module) => ProcedureId::InModule { file, module: tree.names.text(module).to_owned(), name },
+        None => ProcedureId::Internal(file, tree.unit_path(unit)),
+    })
+}
+
+/// Returns the identity of a procedure pointer or a dummy procedure; `None` if its targets are not tracked.
+pub(super) fn variable(procedures: &FileProcedures<'_>, id: SymbolId) -> Option<ProcedureVariable> {
+    let (tree, resolved) = (procedures.tree, procedures.resolved);
+    let symbol = resolved.symbol(id);
+    if symbol.declared.is_none() && symbol.use_associated {
+        let origin = resolved.origin(tree, id)?;
+        let (unit, name) = (origin.module.to_owned(), origin.name.to_owned());
+        return Some(ProcedureVariable::Pointer { file: origin.file.to_path_buf(), unit, name });
+    }
+    let ScopeKind::Unit(unit) = resolved.scope_kind(symbol.scope) else { return None };
+    if !symbol.is_dummy {
+        let (file, name) = (tree.source.texts.root().path.clone(), tree.names.text(symbol.name).to_owned());
+        return Some(ProcedureVariable::Pointer { file, unit: tree.unit_path(unit), name });
+    }
+    let is_entry = |id: &StatementId| matches!(tree.statements[*id].kind, StatementKind::Entry { .. });
+    if symbol.is_pointer || procedures.statements(unit).iter().any(is_entry) {
+        return None;
+    }
+    let is_symbol = |dummy: &DummyArgument| matches!(dummy, DummyArgument::Name(name) if name.name == symbol.name);
+    let position = procedures.subprogram(unit)?.dummies.iter().position(is_symbol)?;
+    Some(ProcedureVariable::Dummy(id_of_unit(procedures, unit)?, position))
+}
+
+/// The targets of the procedure variables for which all targets are known.
+#[derive(Debug, Default)]
+pub(super) struct IndirectTargets(FxHashMap<ProcedureVariable, Vec<ProcedureId>>);
+
+impl IndirectTargets {
+    pub(super) fn solve(files: &[&ProcedureFlows]) -> Self {
+        let mut untracked: FxHashMap<&ProcedureId, u64> = FxHashMap::default();
+        for (procedure, positions) in files.iter().flat_map(|file| &file.untracked) {
+            *untracked.entry(procedure).or_default() |= positions;
+        }
+        let mut sources: FxHashMap<&ProcedureVariable, Vec<&ProcedureValue>> = FxHashMap::default();
+        for (value, variable) in files.iter().flat_map(|file| &file.flows) {
+            sources.entry(variable).or_default().push(value);
+        }
+        sources.retain(|variable, _| match variable {
+            ProcedureVariable::Dummy(procedure, at) => untracked.get(procedure).is_none_or(|bits| bits & bit(*at) == 0),
+            ProcedureVariable::Pointer { .. } => true,
+        });
+        let known = sources.keys().filter_map(|&variable| Some((variable.clone(), targets(variable, &sources)?)));
+        IndirectTargets(known.collect())
+    }
+
+    /// Returns the targets of a variable, if all are known.
+    pub(super) fn get(&self, variable: &ProcedureVariable) -> Option<&[ProcedureId]> {
+        self.0.get(variable).map(Vec::as_slice)
+    }
+}
+
+/// The maximum number of variables through which the targets of one variable are searched.
+const MAX_VARIABLES: usize = 256;
+
+/// Follows the flows backward from a variable. Returns `None` if an unknown value can reach it.
+fn targets(
+    variable: &ProcedureVariable,
+    sources: &FxHashMap<&ProcedureVariable, Vec<&ProcedureValue>>,
+) -> Option<Vec<ProcedureId>> {
+    let mut found: Vec<ProcedureId> = Vec::new();
+    let mut visited = FxHashSet::from_iter([variable]);
+    let mut pending = vec![variable];
+    while let Some(variable) = pending.pop() {
+        for &value in sources.get(variable)? {
+            match value {
+                ProcedureValue::Procedure(procedure) if found.contains(procedure) => {}
+                ProcedureValue::Procedure(procedure) => found.push(procedure.clone()),
+                ProcedureValue::Variable(source) => pending.extend(visited.insert(source).then_some(source)),
+                ProcedureValue::Unknown => return None,
+            }
+            if limits::exceeds!(found.len(), MAX_TARGETS) || limits::exceeds!(visited.len(), MAX_VARIABLES) {
+                return None;
+            }
+        }
+    }
+    (!found.is_empty()).then_some(found)
+}

@@ -1,0 +1,56 @@
+//! The facts about calls that need the whole program.
+
+use std::path::{Path, PathBuf};
+
+use rustc_hash::FxHashSet;
+use serde::{Deserialize, Serialize};
+
+use super::external::{ExternalDefinition, ExternalProcedures, definitions};
+use super::indirect::{IndirectTargets, ProcedureFlows};
+use crate::procedures::FileProcedures;
+use crate::program::collector::Collector;
+use crate::workspace::FileView;
+
+/// The contribution of one file to [`ProgramCalls`].
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct FileLinkage {
+    externals: Vec<ExternalDefinition>,
+    flows: ProcedureFlows,
+}
+
+impl FileLinkage {
+    /// Extracts the external procedures of a file, and the procedures that it assigns and passes.
+    pub fn collect(view: &FileView<'_>) -> Self {
+        let flows = ProcedureFlows::collect(&FileProcedures::new(view.tree(), view.names()));
+        FileLinkage { externals: definitions(view.tree()), flows }
+    }
+}
+
+/// The external procedures of a program and the targets of its procedure variables. The default value knows none.
+#[derive(Debug, Default)]
+pub struct ProgramCalls {
+    /// The external procedures.
+    pub externals: ExternalProcedures,
+    pub(super) indirect: IndirectTargets,
+}
+
+impl ProgramCalls {
+    /// Runs both whole-program phases, for an analysis that needs no other part of the program model.
+    pub fn new(collector: &mut Collector<'_, '_>) -> Self {
+        let files = collector.collect(&FileLinkage::collect);
+        ProgramCalls::solve(&files.parts(|file| file), collector.project().paths())
+    }
+
+    /// Combines the contributions of all files. Only the `named` files provide external procedures, because the others
+    /// may belong to unrelated programs.
+    pub fn solve(files: &[(&Path, &FileLinkage)], named: &[PathBuf]) -> Self {
+        let mut named: FxHashSet<&Path> = named.iter().map(PathBuf::as_path).collect();
+        let mut externals = ExternalProcedures::default();
+        // Summaries describe the first configuration of a file, so the later ones define nothing.
+        for (path, file) in files.iter().filter(|(path, _)| named.remove(path)) {
+            file.externals.iter().for_each(|definition| externals.add(path, definition));
+        }
+        let flows: Vec<&ProcedureFlows> = files.iter().map(|(_, file)| &file.flows).collect();
+        ProgramCalls { externals, indirect: IndirectTargets::solve(&flows) }
+    }
+}

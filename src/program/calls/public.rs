@@ -1,0 +1,40 @@
+//! The summaries that a file exports to its callers.
+
+use std::collections::BTreeMap;
+
+use crate::procedures::FileProcedures;
+use crate::syntax::{Tree, UnitId};
+
+/// A summary for each procedure of a file that other files can call.
+#[derive(Clone, Debug)]
+pub struct PublicProcedures<P> {
+    /// By module (`None` for external ones) and name.
+    by_name: BTreeMap<(Option<String>, String), P>,
+    has_program: bool,
+}
+
+impl<P> Default for PublicProcedures<P> {
+    fn default() -> Self {
+        PublicProcedures { by_name: BTreeMap::new(), has_program: false }
+    }
+}
+
+impl<P> PublicProcedures<P> {
+    /// Collects the summaries that `known` returns for the module procedures and external procedures of a file.
+    pub fn new(procedures: &FileProcedures<'_>, known: impl Fn(UnitId) -> Option<P>) -> Self {
+        let tree = procedures.tree;
+        let text = |name| tree.names.text(name).to_owned();
+        let public = procedures.public_procedures().into_iter();
+        let named = public.filter_map(|(unit, module, name)| Some(((module.map(text), text(name)), known(unit)?)));
+        PublicProcedures { by_name: named.collect(), has_program: tree.has_main_program() }
+    }
+
+    /// The procedure of a module, or the external one, that a file refers to. An external procedure beside a main
+    /// program is not linked with another main program.
+    pub fn get(&self, module: Option<&str>, name: &str, from: &Tree) -> Option<&P> {
+        if module.is_none() && self.has_program && from.has_main_program() {
+            return None;
+        }
+        self.by_name.get(&(module.map(str::to_owned), name.to_owned()))
+    }
+}

@@ -1,0 +1,173 @@
+//! A call site: its form, its actual arguments and the procedures that it may invoke.
+
+use std::borrow::Cow;
+
+use crate::intrinsics::LibraryProcedure;
+use crate::names::{ProcedureInterface, SymbolId};
+use crate::procedures::ProcedureLocation;
+use crate::source::Span;
+use crate::syntax::{Expression, ExpressionKind, Reference, StatementId};
+
+/// The way in which a call names its procedure.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CallForm {
+    /// By the name of the procedure.
+    Direct,
+    /// By a generic name.
+    Generic,
+    /// Through an object: a type-bound procedure or a procedure component.
+    Bound,
+    /// Through a procedure pointer or a dummy procedure.
+    Indirect,
+    /// By an operator.
+    Operation,
+    /// By an assignment statement.
+    Assignment,
+    /// By a name whose declaration is missing, so that the reference may be an array element instead.
+    Undeclared,
+}
+
+/// The procedures that a call may invoke.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum CallResolution<'t> {
+    /// Exactly this procedure of the project.
+    Known(ProcedureLocation<'t>),
+    /// One of at least two procedures. `None` stands for those that are not in the project.
+    OneOf(Vec<Option<ProcedureLocation<'t>>>),
+    /// A procedure of a well-known library or with BIND(C). It changes nothing but its arguments.
+    Library(LibraryProcedure),
+    /// An intrinsic subroutine. References to intrinsic functions are not call sites.
+    Intrinsic,
+    /// Any procedure.
+    Unknown,
+}
+
+/// An actual argument, an operand, or the object of a type-bound call.
+#[derive(Clone, Debug)]
+pub struct SiteArgument<'t> {
+    /// The name of its dummy argument, if a keyword or a PASS attribute states it.
+    pub(super) keyword: Option<&'t str>,
+    /// `None` for an alternate return, and for an operand that is the result of the preceding operation.
+    pub(super) value: Option<Cow<'t, Expression>>,
+    /// Whether it is the passed object.
+    pub is_object: bool,
+}
+
+impl SiteArgument<'_> {
+    /// Returns the expression that is passed.
+    pub fn expression(&self) -> Option<&Expression> {
+        self.value.as_deref()
+    }
+
+    /// Returns the designator or function reference that is passed.
+    pub fn reference(&self) -> Option<&Reference> {
+        if let ExpressionKind::Reference(reference) = &self.expression()?.kind { Some(reference) } else { None }
+    }
+}
+
+/// One call in a statement.
+#[derive(Clone, Debug)]
+pub struct CallSite<'t> {
+    /// The statement that contains the call.
+    pub statement: StatementId,
+    /// The way in which the procedure is named.
+    pub form: CallForm,
+    /// Whether the procedure is a function.
+    pub is_function: bool,
+    /// The call as it is written; `None` for an operation or an assignment.
+    pub reference: Option<&'t Reference>,
+    /// The symbol of the name that is called, unless the call goes through an object or an operator.
+    pub symbol: Option<SymbolId>,
+    /// The name, binding name or operator, in lower case.
+    pub name: &'t str,
+    /// The span of the name, or of the operands.
+    pub span: Span,
+    /// The arguments in the order of the text, followed by the passed object.
+    pub arguments: Vec<SiteArgument<'t>>,
+    /// The explicit interface, if all possible procedures share it.
+    pub interface: Option<&'t ProcedureInterface>,
+    /// The name by which the procedure is linked, if it is or may be an external procedure.
+    pub external: Option<&'t str>,
+    /// The procedures that the call may invoke.
+    pub resolution: CallResolution<'t>,
+}
+
+impl<'t> CallSite<'t> {
+    /// Returns, for each of [`Self::arguments`], the position of its dummy argument among the given names (15.5.2.1).
+    /// A position may exceed the list. It is `None` if a keyword is not in the list.
+    pub fn associate<'n>(&self, dummies: impl Iterator<Item = &'n str>) -> Vec<Option<usize>> {
+        associate(&self.arguments, &dummies.collect::<Vec<_>>())
+    }
+
+    /// Returns the same positions according to [`Self::interface`].
+    pub fn positions(&self) -> Vec<Option<usize>> {
+        self.associate(self.interface.iter().flat_map(|it| &it.dummies).map(|dummy| dummy.name.as_str()))
+    }
+
+    /// Returns the passed object.
+    pub fn object(&self) -> Option<&Reference> {
+        self.arguments.last().filter(|argument| argument.is_object)?.reference()
+    }
+
+    /// Returns whether the association of arguments depends on the names of the dummy arguments.
+    pub fn has_keywords(&self) -> bool {
+        self.arguments.iter().any(|argument| argument.keyword.is_some())
+    }
+
+    /// Returns whether this is the call that a reference makes. The reference may be a copy of the one in the tree.
+    pub fn is_made_by(&self, reference: &Reference) -> bool {
+        self.reference.is_some_and(|own| {
+            std::ptr::eq(own, reference) || own.parts[0].name == reference.parts[0].name && own == reference
+        })
+    }
+
+    /// Returns the procedure, if the call can invoke only one.
+    pub fn known(&self) -> Option<ProcedureLocation<'t>> {
+        if let CallResolution::Known(location) = self.resolution { Some(location) } else { None }
+    }
+
+    /// Returns the procedures that the call may invoke. `None` stands for those that are not in the project.
+    pub fn candidates(&self) -> Vec<Option<ProcedureLocation<'t>>> {
+        match &self.resolution {
+            CallResolution::Known(location) => vec![Some(*location)],
+            CallResolution::OneOf(locations) => locations.clone(),
+            CallResolution::Library(_) | CallResolution::Intrinsic | CallResolution::Unknown => vec![None],
+        }
+    }
+}
+
+/// See [`CallSite::associate`].
+pub(super) fn associate(arguments: &[SiteArgument<'_>], dummies: &[&str]) -> Vec<Option<usize>> {
+    let named = |keyword: &str| dummies.iter().position(|dummy| *dummy == keyword);
+    // The passed object takes its dummy argument out of the list that the others are counted in.
+    let taken = match arguments.last().filter(|argument| argument.is_object) {
+        Some(object) => object.keyword.map_or(Some(0), named),
+        None => Some(usize::MAX),
+    };
+    let dummy = |(position, argument): (usize, &SiteArgument<'_>)| match argument.keyword {
+        Some(keyword) => named(keyword),
+        None if argument.is_object => taken,
+        None => taken.map(|taken| position + usize::from(taken <= position)),
+    };
+    arguments.iter().enumerate().map(dummy).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn argument(keyword: Option<&str>, is_object: bool) -> SiteArgument<'_> {
+        SiteArgument { keyword, value: None, is_object }
+    }
+
+    #[test]
+    fn the_passed_object_shifts_the_later_arguments() {
+        let (plain, dummies) = (argument(None, false), ["a", "b", "c"]);
+        let with = |last| associate(&[plain.clone(), plain.clone(), last], &dummies);
+        assert_eq!(with(argument(None, true)), [Some(1), Some(2), Some(0)]);
+        assert_eq!(with(argument(Some("b"), true)), [Some(0), Some(2), Some(1)]);
+        assert_eq!(with(argument(Some("c"), false)), [Some(0), Some(1), Some(2)]);
+        assert_eq!(with(argument(Some("d"), false)), [Some(0), Some(1), None]);
+        assert_eq!(with(argument(Some("d"), true)), [None, None, None]);
+    }
+}
