@@ -11,6 +11,7 @@
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
+mod branch;
 mod dominators;
 mod dump;
 mod effects;
@@ -23,6 +24,7 @@ mod scalar;
 mod statement;
 mod values;
 
+pub use branch::BranchChoice;
 pub use dump::dump;
 pub use effects::{Definition, DefinitionId, DefinitionKind, Effects, Use, VariableId, Variables};
 pub use graph::{Block, BlockId, ControlFlow};
@@ -87,6 +89,17 @@ pub fn own_statements(tree: &Tree) -> IndexVec<UnitId, Vec<StatementId>> {
 }
 
 impl UnitFlow {
+    /// Returns how the statement at a position chooses among `successors`, the successors of the block that it ends.
+    /// Returns `None` if no expression decides, as for a counted loop, SELECT TYPE or an ERR= label.
+    pub fn branch<'t>(
+        &self,
+        tree: &'t Tree,
+        position: FlowPosition,
+        successors: &[BlockId],
+    ) -> Option<BranchChoice<'t>> {
+        branch::choice(tree, &self.statements, &self.control, position, successors)
+    }
+
     /// Position of a statement among the unit's own ones.
     pub fn position(&self, statement: StatementId) -> Option<FlowPosition> {
         self.statements.binary_search(&statement).ok()

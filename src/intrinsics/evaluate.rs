@@ -1,4 +1,41 @@
-//! The values of intrinsic functions of integers. All arithmetic is checked: overflow and division by zero give `None`.
+//! The values of intrinsic operations and functions of integers. All arithmetic is checked: overflow and division by
+//! zero give `None`.
+
+/// The operations of integer arithmetic.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "each is named after its operator")]
+pub enum IntegerOperation {
+    Add,
+    Subtract,
+    Multiply,
+    Divide,
+    Power,
+}
+
+impl IntegerOperation {
+    /// Returns the result of the operation; a quotient is truncated toward zero.
+    pub fn apply(self, left: i64, right: i64) -> Option<i64> {
+        match self {
+            IntegerOperation::Add => left.checked_add(right),
+            IntegerOperation::Subtract => left.checked_sub(right),
+            IntegerOperation::Multiply => left.checked_mul(right),
+            IntegerOperation::Divide => left.checked_div(right),
+            IntegerOperation::Power => power(left, right),
+        }
+    }
+}
+
+/// Integer power; a negative exponent gives the reciprocal, truncated.
+fn power(base: i64, exponent: i64) -> Option<i64> {
+    match (base, exponent) {
+        (1, _) => Some(1),
+        (-1, _) => Some(if exponent % 2 == 0 { 1 } else { -1 }),
+        (0, ..0) => None,
+        (_, ..0) => Some(0),
+        (0, _) => Some(i64::from(exponent == 0)),
+        _ => base.checked_pow(u32::try_from(exponent).ok()?),
+    }
+}
 
 /// How the value of a function follows from integers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

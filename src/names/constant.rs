@@ -8,7 +8,7 @@ use std::hash::Hash;
 use std::sync::Arc;
 
 use super::symbol::{BaseType, Bounds, SymbolType};
-use crate::intrinsics::{self, Evaluation, Intrinsic};
+use crate::intrinsics::{self, Evaluation, IntegerOperation, Intrinsic};
 use crate::limits;
 use crate::syntax::{
     ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Literal, LiteralKind, Name, NameTable,
@@ -49,17 +49,6 @@ pub struct TypedLiteral<N> {
     value: Option<i64>,
     kind: Option<Constant<N>>,
     length: Option<i64>,
-}
-
-/// The operations of integer arithmetic.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[allow(missing_docs, reason = "each is named after its operator")]
-pub enum IntegerOperation {
-    Add,
-    Subtract,
-    Multiply,
-    Divide,
-    Power,
 }
 
 /// What evaluation must know about names.
@@ -235,37 +224,15 @@ fn evaluate_chain<N: Clone + Eq + Hash>(
     if let Some(((IntegerOperation::Power, last), before)) = rest.split_last() {
         let mut value = evaluate(last, environment)?;
         for (_, operand) in before.iter().rev() {
-            value = apply(IntegerOperation::Power, evaluate(operand, environment)?, value)?;
+            value = IntegerOperation::Power.apply(evaluate(operand, environment)?, value)?;
         }
-        return apply(IntegerOperation::Power, evaluate(first, environment)?, value);
+        return IntegerOperation::Power.apply(evaluate(first, environment)?, value);
     }
     let mut value = evaluate(first, environment)?;
     for (operation, operand) in rest {
-        value = apply(*operation, value, evaluate(operand, environment)?)?;
+        value = operation.apply(value, evaluate(operand, environment)?)?;
     }
     Some(value)
-}
-
-fn apply(operation: IntegerOperation, left: i64, right: i64) -> Option<i64> {
-    match operation {
-        IntegerOperation::Add => left.checked_add(right),
-        IntegerOperation::Subtract => left.checked_sub(right),
-        IntegerOperation::Multiply => left.checked_mul(right),
-        IntegerOperation::Divide => left.checked_div(right),
-        IntegerOperation::Power => power(left, right),
-    }
-}
-
-/// Integer power; a negative exponent gives the reciprocal, truncated.
-fn power(base: i64, exponent: i64) -> Option<i64> {
-    match (base, exponent) {
-        (1, _) => Some(1),
-        (-1, _) => Some(if exponent % 2 == 0 { 1 } else { -1 }),
-        (0, ..0) => None,
-        (_, ..0) => Some(0),
-        (0, _) => Some(i64::from(exponent == 0)),
-        _ => base.checked_pow(u32::try_from(exponent).ok()?),
-    }
 }
 
 /// The elements of a constant array expression.

@@ -1,11 +1,12 @@
 //! Declared entities: type declarations, attributes in both forms, procedure declarations, PARAMETER, enumerators,
 //! groups that share storage or a name, Cray pointers.
 
-use super::constant::{Constant, IntegerOperation};
+use super::constant::Constant;
 use super::declare::DeclarationCollector;
 use super::declared::*;
 use super::entity::{shape_of, type_of};
 use super::symbol::{BaseType, ScopeId};
+use crate::intrinsics::IntegerOperation;
 use crate::syntax::*;
 
 impl DeclarationCollector<'_> {

@@ -13,6 +13,7 @@ mod cli;
 mod config;
 mod docs;
 mod edit;
+mod engines;
 mod expansion;
 mod experiments;
 mod formats;

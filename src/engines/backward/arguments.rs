@@ -1,13 +1,17 @@
 //! Which variables a statement changes, where more is known of the procedures that it calls than that they might.
 
-use rustc_hash::FxHashSet;
+use std::collections::BTreeSet;
 
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::changes::UnitChanges;
+use super::formula::VariableRoot;
 use super::passed::{ExternalArgument, Reasons};
 use super::unit::{Callee, PreconditionContext};
-use crate::flow::canonical;
+use crate::flow::{FlowPosition, canonical};
 use crate::names::SymbolId;
 use crate::syntax::visit::walk_references;
-use crate::syntax::{IoOperation, Reference, StatementId, StatementKind};
+use crate::syntax::{ExpressionKind, IoOperation, Reference, StatementId, StatementKind};
 
 /// The variables that are arguments in a statement, by what becomes of them.
 #[derive(Default)]
@@ -18,9 +22,50 @@ struct PassedVariables {
 }
 
 impl PreconditionContext<'_> {
+    /// Computes the side effects of the unit's statements. `changed_by_internal` lists the variables that internal
+    /// procedures may change.
+    pub(super) fn find_changes(&mut self, changed_by_internal: &BTreeSet<SymbolId>) {
+        let flow = self.flow;
+        let targets = self.found_targets();
+        let reachable = changed_by_internal.iter().chain(self.declared.in_common(flow.unit)).map(|&it| self.root(it));
+        let is_own = |root: &VariableRoot| matches!(root, VariableRoot::Dummy(_) | VariableRoot::Local(_));
+        let exposed = targets.iter().cloned().chain(reachable.filter(is_own)).collect();
+        let mut with_functions = FxHashSet::default();
+        for &id in &flow.statements {
+            self.each_function_of(id, &mut |_| {
+                with_functions.insert(id);
+            });
+        }
+        let mut by_position: FxHashMap<FlowPosition, Vec<SymbolId>> = FxHashMap::default();
+        for &(symbol, position) in &flow.effects.changes {
+            by_position.entry(position).or_default().push(canonical(self.resolved, symbol));
+        }
+        let mut reasons = Reasons::default();
+        for (position, symbols) in &mut by_position {
+            *symbols = self.without_kept(flow.statements[*position], symbols, &mut reasons);
+        }
+        self.changes = UnitChanges { by_position, passed_to: reasons.passed_only(), with_functions, targets, exposed };
+    }
+
+    /// Dummy arguments with TARGET, and what pointers are assigned to.
+    fn found_targets(&self) -> Vec<VariableRoot> {
+        let mut symbols: BTreeSet<SymbolId> = self.dummies.iter().copied().flatten().collect();
+        for &id in &self.flow.statements {
+            let kind = &self.tree.statements[id].kind;
+            let StatementKind::PointerAssignment { value, .. } = kind.executed() else {
+                continue;
+            };
+            let ExpressionKind::Reference(reference) = &value.kind else { continue };
+            let symbol = reference.parts.first().and_then(|part| self.resolved.symbol_at(id, part.name.name));
+            symbols.extend(symbol.map(|symbol| canonical(self.resolved, symbol)));
+        }
+        symbols.retain(|&symbol| self.resolved.symbol(symbol).is_target);
+        symbols.into_iter().map(|symbol| self.root(symbol)).collect()
+    }
+
     /// Of the variables that a statement may change those that it does as far as the procedures are known: an argument
     /// that a procedure leaves as it is, and that nothing else in the statement changes, is none.
-    pub fn without_kept(&self, id: StatementId, symbols: &[SymbolId], reasons: &mut Reasons) -> Vec<SymbolId> {
+    fn without_kept(&self, id: StatementId, symbols: &[SymbolId], reasons: &mut Reasons) -> Vec<SymbolId> {
         let Some((own, arguments)) = self.sorted_arguments(id) else {
             symbols.iter().for_each(|&symbol| reasons.add_certain(symbol));
             return symbols.to_vec();

@@ -11,6 +11,7 @@ use super::formula::{
 };
 use super::linear::Linear;
 use super::relation::{RelationalOperator, SignedRelation};
+use crate::intrinsics::IntegerOperation;
 
 /// An integer.
 pub fn integer(value: i64) -> Formula {
@@ -107,14 +108,15 @@ fn count_terms(sum: &Formula) -> usize {
 }
 
 fn integers(operator: FormulaOperator, left: i64, right: i64) -> Option<i64> {
-    match operator {
-        FormulaOperator::Add => left.checked_add(right),
-        FormulaOperator::Subtract => left.checked_sub(right),
-        FormulaOperator::Multiply => left.checked_mul(right),
-        FormulaOperator::Divide => left.checked_div(right),
-        FormulaOperator::Power => left.checked_pow(u32::try_from(right).ok()?),
-        FormulaOperator::Concatenate => None,
-    }
+    let operation = match operator {
+        FormulaOperator::Add => IntegerOperation::Add,
+        FormulaOperator::Subtract => IntegerOperation::Subtract,
+        FormulaOperator::Multiply => IntegerOperation::Multiply,
+        FormulaOperator::Divide => IntegerOperation::Divide,
+        FormulaOperator::Power => IntegerOperation::Power,
+        FormulaOperator::Concatenate => return None,
+    };
+    operation.apply(left, right)
 }
 
 /// The number that a constant is.

@@ -88,7 +88,11 @@ impl PreconditionContext<'_> {
                 }
             }
         };
-        if self.is_through_pointer(statement, target) { self.forget_all(&made, &self.targets, &place) } else { made }
+        if self.is_through_pointer(statement, target) {
+            self.forget_all(&made, &self.changes.targets, &place)
+        } else {
+            made
+        }
     }
 
     /// Whether an assignment gives a value to what a pointer points to.
@@ -152,7 +156,7 @@ impl PreconditionContext<'_> {
         };
         let formula = &self.forget_allocations(formula, &place, &|object| self.call(object, callee) != *object);
         let binding = ArgumentAssociation::new(self, callee, procedure);
-        let targets = if binding.may_change_targets() { self.targets.as_slice() } else { &[] };
+        let targets = if binding.may_change_targets() { self.changes.targets.as_slice() } else { &[] };
         let formula = &self.forget_all(formula, targets, &place);
         let mut forgotten = rustc_hash::FxHashMap::default();
         let mut renamed: rustc_hash::FxHashMap<Formula, Formula> = rustc_hash::FxHashMap::default();
@@ -182,7 +186,7 @@ impl PreconditionContext<'_> {
                 }
                 return Some(self.forgotten(&mut forgotten, node, &place));
             }
-            let is_exposed = procedure.changes_anything && self.exposed.contains(&root);
+            let is_exposed = procedure.changes_anything && self.changes.exposed.contains(&root);
             if matches!(root, VariableRoot::Local(_) | VariableRoot::Dummy(_))
                 && !is_exposed
                 && !self.is_reached_by(&root, procedure)
@@ -292,7 +296,7 @@ impl PreconditionContext<'_> {
     /// The formula with all variables unknown that other units can see, or change by an internal procedure or a
     /// pointer.
     pub fn forget_shared(&self, formula: &Formula, place: &SourceLocation) -> Formula {
-        let formula = self.forget_all(formula, &self.exposed, place);
+        let formula = self.forget_all(formula, &self.changes.exposed, place);
         let formula = self.forget_allocations(&formula, place, &Formula::has_shared);
         let mut made = rustc_hash::FxHashMap::default();
         substitute_values(&formula, &mut |node| match node.kind() {

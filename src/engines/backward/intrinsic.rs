@@ -5,7 +5,7 @@ use super::connect::{all, any};
 use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type};
 use super::relation::RelationalOperator;
 use super::substitute::substitute;
-use crate::limits;
+use crate::{intrinsics, limits};
 
 /// Arrays with more elements are not written out.
 const MAX_ELEMENTS: usize = 32;
@@ -23,11 +23,8 @@ pub fn fold(name: &str, arguments: &[Formula]) -> Option<Formula> {
             _ => None,
         },
         ("min" | "max", _) => extreme(name, arguments),
-        ("mod", [one, other]) => one.as_integer()?.checked_rem(other.as_integer()?).map(integer),
-        ("modulo", [one, other]) => {
-            let (one, other) = (one.as_integer()?, other.as_integer()?);
-            let left = one.checked_rem(other)?;
-            Some(integer(if left != 0 && (left < 0) != (other < 0) { left + other } else { left }))
+        ("mod" | "modulo", [one, other]) => {
+            intrinsics::function(name)?.evaluation?.of_scalars(&[one.as_integer()?, other.as_integer()?]).map(integer)
         }
         ("int", [operand]) if matches!(operand.type_(), Type::Integer(4)) => Some(operand.clone()),
         ("real", [operand]) => match operand.kind() {

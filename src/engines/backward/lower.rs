@@ -188,7 +188,7 @@ impl PreconditionContext<'_> {
         if let Some(value) = self.parameter(symbol) {
             return Some(build::integer(value));
         }
-        if let Some(known) = self.constants.borrow().get(&symbol) {
+        if let Some(known) = self.cache.constants.borrow().get(&symbol) {
             return Some(known.clone());
         }
         let Some((statement, value)) =
@@ -197,12 +197,12 @@ impl PreconditionContext<'_> {
             return Some(self.variable(symbol));
         };
         // Its value may inquire about itself: `big = huge(big)`.
-        self.constants.borrow_mut().insert(symbol, self.variable(symbol));
+        self.cache.constants.borrow_mut().insert(symbol, self.variable(symbol));
         let value = self.lower_within(statement, value, depth + 1);
         let type_ = self.resolved.symbol(symbol).type_.map_or(Type::Other, type_of);
         let is_known = !value.has_unknown() && self.is_declared_from_one(symbol);
         let value = if is_known { converted(value, type_) } else { self.variable(symbol) };
-        self.constants.borrow_mut().insert(symbol, value.clone());
+        self.cache.constants.borrow_mut().insert(symbol, value.clone());
         Some(value)
     }
 

@@ -10,6 +10,8 @@
 mod arguments;
 mod bind;
 pub mod build;
+mod cache;
+mod changes;
 mod characters;
 mod connect;
 mod context;

@@ -5,9 +5,10 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use super::bind::ArgumentAssociation;
+use super::cache::NamelistRead;
 use super::effects::base;
 use super::formula::{Formula, Kind, NamelistInput, VariableRoot, root_bit};
-use super::unit::{Callee, NamelistRead, PreconditionContext};
+use super::unit::{Callee, PreconditionContext};
 use crate::flow::{FlowPosition, is_statement_function};
 use crate::names::SymbolId;
 use crate::procedures::{namelist_read, namelist_symbols};
@@ -48,7 +49,7 @@ impl Touched {
     /// Adds all that a call may change without being given it.
     fn add_shared(&mut self, unit: &PreconditionContext<'_>) {
         self.shared = true;
-        self.add_roots(&unit.exposed);
+        self.add_roots(&unit.changes.exposed);
     }
 }
 
@@ -73,7 +74,7 @@ impl PreconditionContext<'_> {
                 let changed = designator.or_else(|| first.map(|symbol| self.variable(symbol)));
                 changed.iter().for_each(|changed| touched.add(changed));
                 if self.is_through_pointer(id, target) {
-                    touched.add_roots(&self.targets);
+                    touched.add_roots(&self.changes.targets);
                 }
                 return touched;
             }
@@ -110,7 +111,7 @@ impl PreconditionContext<'_> {
             binding.actual(at).into_iter().for_each(|actual| touched.add(actual));
         }
         if binding.may_change_targets() {
-            touched.add_roots(&self.targets);
+            touched.add_roots(&self.changes.targets);
         }
         for root in &procedure.changes {
             match root {
@@ -267,7 +268,7 @@ impl PreconditionContext<'_> {
 
     /// Returns the effect of the statement at a position, which reads a namelist group.
     fn namelist_read(&self, position: FlowPosition, group: Name) -> Rc<NamelistRead> {
-        if let Some(known) = self.namelist_reads.borrow().get(&position) {
+        if let Some(known) = self.cache.namelist_reads.borrow().get(&position) {
             return Rc::clone(known);
         }
         let id = self.flow.statements[position];
@@ -281,7 +282,7 @@ impl PreconditionContext<'_> {
         let is_other = |symbol: &SymbolId| base(&self.variable(*symbol)).is_none_or(|root| !inputs.contains_key(&root));
         let others = self.changed_at(position).iter().copied().filter(is_other).collect();
         let read = Rc::new(NamelistRead { inputs, others });
-        self.namelist_reads.borrow_mut().insert(position, Rc::clone(&read));
+        self.cache.namelist_reads.borrow_mut().insert(position, Rc::clone(&read));
         read
     }
 

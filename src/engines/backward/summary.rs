@@ -288,7 +288,7 @@ fn described(unit: &PreconditionContext<'_>) -> ProcedureContract {
         let of = symbol.map(|symbol| unit.resolved.symbol(symbol));
         let value = symbol.map(|symbol| unit.variable(symbol));
         let intent = of.and_then(|of| of.intent);
-        let is_exposed = symbol.is_some_and(|symbol| unit.exposed.contains(&unit.root(symbol)));
+        let is_exposed = symbol.is_some_and(|symbol| unit.changes.exposed.contains(&unit.root(symbol)));
         let first_dimension = symbol.and_then(|symbol| unit.declared.spec(symbol)?.1.dimensions.first());
         procedure.dummies.push(CalleeDummy {
             name: names.text(name.name).to_owned(),
@@ -301,7 +301,7 @@ fn described(unit: &PreconditionContext<'_>) -> ProcedureContract {
                 && symbol.is_none_or(|symbol| intent == Some(Intent::Out) || is_exposed || changed.contains(&symbol)),
             passed_to: symbol
                 .filter(|_| !is_exposed && intent.is_none_or(|intent| intent == Intent::InOut))
-                .and_then(|symbol| unit.passed_to.get(&symbol).cloned()),
+                .and_then(|symbol| unit.changes.passed_to.get(&symbol).cloned()),
             has_own_shape: matches!(first_dimension, Some(DimensionSpec::Explicit(..) | DimensionSpec::Star(_))),
             begins_at_one: of.is_some_and(|of| {
                 of.shape.as_ref().is_none_or(|shape| {

@@ -1,15 +1,14 @@
 //! A unit under analysis: its variables, and where its statements stand.
 
-use std::cell::{Cell, RefCell};
-use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 
 use super::build;
+use super::cache::FormulaCache;
+use super::changes::UnitChanges;
 use super::formula::{Formula, FormulaVariable, Kind, SourceLocation, Type, Unknown, VariableRoot};
-use super::passed::{ExternalArgument, Reasons};
 use super::procedure::ProcedureContract;
 use super::substitute::substitute;
 use crate::engines::forward::{DeclaredArrays, InitialValues};
@@ -18,7 +17,7 @@ use crate::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolType};
 use crate::procedures::{FileProcedures, ProcedureLocation};
 use crate::program::calls::CallSite;
 use crate::source::Span;
-use crate::syntax::{Expression, ExpressionKind, Reference, StatementId, StatementKind, Tree, UnitId};
+use crate::syntax::{Expression, Reference, StatementId, Tree, UnitId};
 
 /// What a unit is analysed with.
 pub struct PreconditionContext<'t> {
@@ -38,34 +37,8 @@ pub struct PreconditionContext<'t> {
     pub dummies: Vec<Option<SymbolId>>,
     /// What is known of the procedures that it calls.
     pub callees: &'t dyn CalleeLookup,
-    variables: RefCell<FxHashMap<SymbolId, Formula>>,
-    /// The values of named constants.
-    pub(super) constants: RefCell<FxHashMap<SymbolId, Formula>>,
-    places: RefCell<FxHashMap<StatementId, SourceLocation>>,
-    /// Expressions by their statement and their place in memory.
-    lowered: RefCell<FxHashMap<(StatementId, usize), Formula>>,
-    /// The effects of the READ statements of namelist groups.
-    pub(super) namelist_reads: RefCell<FxHashMap<FlowPosition, Rc<NamelistRead>>>,
-    next_unknown: Cell<u32>,
-    changed_at: FxHashMap<FlowPosition, Vec<SymbolId>>,
-    /// The variables that change, if at all, only by what external procedures do that need the unit in turn, each with
-    /// the arguments by which it is passed to them.
-    pub passed_to: FxHashMap<SymbolId, Vec<ExternalArgument>>,
-    /// The statements that refer to functions of the program.
-    with_functions: FxHashSet<StatementId>,
-    /// Variables of the unit that pointers may point to.
-    pub targets: Vec<VariableRoot>,
-    /// Those, and others of the unit that are in COMMON or that internal procedures may change: a call may change them
-    /// without being given them.
-    pub exposed: Vec<VariableRoot>,
-}
-
-/// The effect of a READ of a namelist group.
-pub(super) struct NamelistRead {
-    /// Each variable of the group, with the value that is read into it.
-    pub inputs: BTreeMap<VariableRoot, (Formula, Formula)>,
-    /// The other variables that the statement changes, such as that of IOSTAT.
-    pub others: Vec<SymbolId>,
+    pub(super) cache: FormulaCache,
+    pub(super) changes: UnitChanges,
 }
 
 /// The calls of a unit, and the contracts of the procedures that they invoke.
@@ -113,10 +86,6 @@ impl<'t> PreconditionContext<'t> {
         changed_by_internal: &BTreeSet<SymbolId>,
         callees: &'t dyn CalleeLookup,
     ) -> Self {
-        let mut changed_at: FxHashMap<FlowPosition, Vec<SymbolId>> = FxHashMap::default();
-        for &(symbol, position) in &flow.effects.changes {
-            changed_at.entry(position).or_default().push(canonical(procedures.resolved, symbol));
-        }
         let mut made = PreconditionContext {
             tree: procedures.tree,
             resolved: procedures.resolved,
@@ -126,58 +95,17 @@ impl<'t> PreconditionContext<'t> {
             initial,
             dummies,
             callees,
-            variables: RefCell::default(),
-            constants: RefCell::default(),
-            places: RefCell::default(),
-            lowered: RefCell::default(),
-            namelist_reads: RefCell::default(),
-            next_unknown: Cell::new(0),
-            changed_at: FxHashMap::default(),
-            passed_to: FxHashMap::default(),
-            with_functions: FxHashSet::default(),
-            targets: Vec::new(),
-            exposed: Vec::new(),
+            cache: FormulaCache::default(),
+            changes: UnitChanges::default(),
         };
-        made.targets = made.found_targets();
-        let by_internal =
-            changed_by_internal.iter().chain(declared.in_common(flow.unit)).map(|&symbol| made.root(symbol));
-        let is_own = |root: &VariableRoot| matches!(root, VariableRoot::Dummy(_) | VariableRoot::Local(_));
-        made.exposed = made.targets.iter().cloned().chain(by_internal.filter(is_own)).collect();
-        for &id in &flow.statements {
-            let mut has_any = false;
-            made.each_function_of(id, &mut |_| has_any = true);
-            if has_any {
-                made.with_functions.insert(id);
-            }
-        }
-        let mut reasons = Reasons::default();
-        for (position, symbols) in &mut changed_at {
-            *symbols = made.without_kept(flow.statements[*position], symbols, &mut reasons);
-        }
-        made.passed_to = reasons.passed_only();
-        made.changed_at = changed_at;
+        made.find_changes(changed_by_internal);
         made
-    }
-
-    /// Dummy arguments with TARGET, and what pointers are assigned to.
-    fn found_targets(&self) -> Vec<VariableRoot> {
-        let mut symbols: BTreeSet<SymbolId> = self.dummies.iter().copied().flatten().collect();
-        for &id in &self.flow.statements {
-            let kind = &self.tree.statements[id].kind;
-            let StatementKind::PointerAssignment { value, .. } = kind.executed() else {
-                continue;
-            };
-            let ExpressionKind::Reference(reference) = &value.kind else { continue };
-            let symbol = reference.parts.first().and_then(|part| self.resolved.symbol_at(id, part.name.name));
-            symbols.extend(symbol.map(|symbol| canonical(self.resolved, symbol)));
-        }
-        symbols.retain(|&symbol| self.resolved.symbol(symbol).is_target);
-        symbols.into_iter().map(|symbol| self.root(symbol)).collect()
     }
 
     /// An expression as a formula, if that was found out. What is unknown in it is another value each time.
     pub fn lowered(&self, statement: StatementId, expression: &Expression) -> Option<Formula> {
-        let known = self.lowered.borrow().get(&(statement, std::ptr::from_ref(expression).addr())).cloned()?;
+        let known =
+            self.cache.expressions.borrow().get(&(statement, std::ptr::from_ref(expression).addr())).cloned()?;
         if !known.has_unknown() {
             return Some(known);
         }
@@ -193,7 +121,7 @@ impl<'t> PreconditionContext<'t> {
 
     /// Remembers an expression as a formula.
     pub fn note_lowered(&self, statement: StatementId, expression: &Expression, formula: &Formula) {
-        self.lowered.borrow_mut().insert((statement, std::ptr::from_ref(expression).addr()), formula.clone());
+        self.cache.expressions.borrow_mut().insert((statement, std::ptr::from_ref(expression).addr()), formula.clone());
     }
 
     /// The unit.
@@ -210,13 +138,12 @@ impl<'t> PreconditionContext<'t> {
     /// Where a statement stands.
     pub fn place_of(&self, statement: StatementId) -> SourceLocation {
         let new = || self.place(self.tree.statements[statement].span);
-        self.places.borrow_mut().entry(statement).or_insert_with(new).clone()
+        self.cache.places.borrow_mut().entry(statement).or_insert_with(new).clone()
     }
 
     /// A value of which nothing is known.
     pub fn unknown(&self, shown: impl Into<Arc<str>>, place: SourceLocation, type_: Type, rank: u8) -> Formula {
-        let number = self.next_unknown.get() + 1;
-        self.next_unknown.set(number);
+        let number = self.cache.next_unknown();
         Formula::new(Kind::Unknown(Arc::new(Unknown { number, shown: shown.into(), place, type_, rank })))
     }
 
@@ -235,7 +162,7 @@ impl<'t> PreconditionContext<'t> {
     /// The value that a variable has.
     pub fn variable(&self, symbol: SymbolId) -> Formula {
         let symbol = canonical(self.resolved, symbol);
-        if let Some(known) = self.variables.borrow().get(&symbol) {
+        if let Some(known) = self.cache.variables.borrow().get(&symbol) {
             return known.clone();
         }
         let of = self.resolved.symbol(symbol);
@@ -248,7 +175,7 @@ impl<'t> PreconditionContext<'t> {
             is_allocatable: of.is_allocatable,
         };
         let made = build::value(Arc::new(variable));
-        self.variables.borrow_mut().insert(symbol, made.clone());
+        self.cache.variables.borrow_mut().insert(symbol, made.clone());
         made
     }
 
@@ -275,12 +202,12 @@ impl<'t> PreconditionContext<'t> {
 
     /// The variables and arrays that the statement at a position may change.
     pub fn changed_at(&self, position: FlowPosition) -> &[SymbolId] {
-        self.changed_at.get(&position).map_or(&[], Vec::as_slice)
+        self.changes.by_position.get(&position).map_or(&[], Vec::as_slice)
     }
 
     /// Whether a statement refers to functions of the program.
     pub fn has_functions(&self, id: StatementId) -> bool {
-        self.with_functions.contains(&id)
+        self.changes.with_functions.contains(&id)
     }
 
     /// Whether the statement at a position calls something that may change any variable that is not local.

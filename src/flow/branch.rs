@@ -1,0 +1,155 @@
+//! The conditions on the edges of the control-flow graph, as expressions of the program. Each engine translates them
+//! into its own kind of condition.
+
+use oxc_index::IndexSlice;
+
+use super::graph::{BlockId, ControlFlow};
+use super::position::FlowPosition;
+use crate::syntax::{CaseRange, DoControl, Expression, StatementId, StatementKind, Tree, declarative};
+
+/// How the last statement of a block chooses among the successors of the block.
+#[derive(Clone, Debug)]
+pub enum BranchChoice<'t> {
+    /// IF, ELSE IF or DO WHILE.
+    Test {
+        /// The condition.
+        condition: &'t Expression,
+        /// For each successor, the value of the condition with which control goes there.
+        outcomes: Vec<bool>,
+    },
+    /// SELECT CASE. Control goes to a successor that is not listed if no case matches.
+    Case {
+        /// The selector.
+        selector: &'t Expression,
+        /// The cases other than CASE DEFAULT, in order.
+        cases: Vec<(BlockId, &'t [CaseRange])>,
+    },
+    /// A computed GO TO.
+    Computed {
+        /// The selector.
+        selector: &'t Expression,
+        /// The block for each value from 1; `None` if its label is not defined.
+        targets: Vec<Option<BlockId>>,
+        /// The block for all other values.
+        otherwise: Option<BlockId>,
+    },
+    /// An arithmetic IF.
+    Sign {
+        /// The expression that is tested.
+        value: &'t Expression,
+        /// The blocks for a negative value, zero and a positive value.
+        targets: [Option<BlockId>; 3],
+    },
+}
+
+/// The own statements of a unit.
+type OwnStatements = IndexSlice<FlowPosition, [StatementId]>;
+
+/// Returns how the statement at a position chooses among the successors of its block, if an expression decides.
+pub(super) fn choice<'t>(
+    tree: &'t Tree,
+    statements: &OwnStatements,
+    control: &ControlFlow,
+    position: FlowPosition,
+    successors: &[BlockId],
+) -> Option<BranchChoice<'t>> {
+    let id = statements[position];
+    let block_of_label = |label: u32| {
+        let position = statements.iter().position(|&id| tree.statements[id].label == Some(label))?;
+        Some(control.block_of[FlowPosition::new(position)])
+    };
+    let next = control.block_of.get(position + 1).copied();
+    let test = |condition, is_true: &dyn Fn(BlockId) -> bool| {
+        Some(BranchChoice::Test { condition, outcomes: successors.iter().map(|&block| is_true(block)).collect() })
+    };
+    use StatementKind as Kind;
+    match &tree.statements[id].kind {
+        Kind::IfThen(condition)
+        | Kind::ElseIf(condition, _)
+        | Kind::Do { control: DoControl::While(condition), .. } => {
+            // If the block is empty, the next statement is the next header, where control goes for a false condition.
+            let is_empty = is_before_header(tree, statements, position);
+            test(condition, &|block| (Some(block) == next) != is_empty)
+        }
+        Kind::If { condition, action } if successors.len() == 2 => {
+            if let Kind::GoTo(label) = action.kind {
+                let target = block_of_label(label).filter(|target| successors.contains(target))?;
+                return test(condition, &|block| block == target);
+            }
+            let next = next.filter(|next| successors.contains(next))?;
+            test(condition, &|block| block != next).filter(|_| matches!(action.kind, Kind::Cycle(_) | Kind::Exit(_)))
+        }
+        Kind::SelectCase(selector) => {
+            Some(BranchChoice::Case { selector, cases: cases(tree, statements, control, position)? })
+        }
+        Kind::ComputedGoTo(labels, selector) => {
+            let targets = labels.iter().map(|&label| block_of_label(label)).collect();
+            Some(BranchChoice::Computed { selector, targets, otherwise: next })
+        }
+        Kind::ArithmeticIf(value, labels) => Some(BranchChoice::Sign { value, targets: labels.map(block_of_label) }),
+        Kind::If { .. }
+        | Kind::Do { .. }
+        | Kind::Assignment { .. }
+        | Kind::PointerAssignment { .. }
+        | Kind::Call { .. }
+        | Kind::Allocate { .. }
+        | Kind::Deallocate { .. }
+        | Kind::Nullify(_)
+        | Kind::GoTo(_)
+        | Kind::AssignedGoTo(..)
+        | Kind::Assign(..)
+        | Kind::Continue
+        | Kind::Cycle(_)
+        | Kind::Exit(_)
+        | Kind::Return(_)
+        | Kind::Stop { .. }
+        | Kind::Pause(_)
+        | Kind::InputOutput(_)
+        | Kind::ImageControl { .. }
+        | Kind::MacroStatement(_)
+        | Kind::Unparsed(_)
+        | Kind::Else(_)
+        | Kind::Case { .. }
+        | Kind::SelectType(_)
+        | Kind::TypeGuard(..)
+        | Kind::SelectRank(_)
+        | Kind::RankCase(..)
+        | Kind::Where { .. }
+        | Kind::WhereConstruct(_)
+        | Kind::ElseWhere(..)
+        | Kind::Forall { .. }
+        | Kind::ForallConstruct(_)
+        | Kind::Associate(_)
+        | Kind::Block
+        | Kind::Critical(_)
+        | Kind::ChangeTeam { .. }
+        | Kind::End { .. }
+        | Kind::CrayPointer(_)
+        | declarative!() => None,
+    }
+}
+
+/// Returns whether the header at a position is directly followed by another header of its construct.
+fn is_before_header(tree: &Tree, statements: &OwnStatements, position: FlowPosition) -> bool {
+    let construct = tree.construct_of[statements[position]];
+    let next = statements.get(position + 1);
+    construct.zip(next).is_some_and(|(construct, next)| tree.constructs[construct].headers.contains(next))
+}
+
+/// Returns the cases of the SELECT CASE statement at a position.
+fn cases<'t>(
+    tree: &'t Tree,
+    statements: &OwnStatements,
+    control: &ControlFlow,
+    position: FlowPosition,
+) -> Option<Vec<(BlockId, &'t [CaseRange])>> {
+    let construct = &tree.constructs[tree.construct_of[statements[position]]?];
+    let mut cases = Vec::new();
+    for &header in &construct.headers[1..] {
+        let StatementKind::Case { ranges, .. } = &tree.statements[header].kind else { return None };
+        if !ranges.is_empty() {
+            cases.push((control.block_of[statements.binary_search(&header).ok()?], &ranges[..]));
+        }
+    }
+    Some(cases)
+}

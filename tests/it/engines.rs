@@ -1,0 +1,105 @@
+//! The parts of the engines that need no program: the simplification of formulas, and footprints.
+
+use std::sync::Arc;
+
+use camfort_rs::engines::backward::build::{arithmetic, call, compare, integer, value};
+use camfort_rs::engines::backward::{
+    Formula, FormulaOperator, FormulaVariable, Kind, RelationalOperator, Type, VariableRoot, all, any, implies, not,
+    substitute,
+};
+use camfort_rs::engines::forward::{Footprint, LastAccess};
+use camfort_rs::symbolic::{Condition, SymbolicVariable, constant};
+
+fn variable() -> Formula {
+    value(Arc::new(FormulaVariable {
+        root: VariableRoot::Dummy(0),
+        name: "n".into(),
+        type_: Type::Integer(4),
+        rank: 0,
+        is_optional: false,
+        is_allocatable: false,
+    }))
+}
+
+/// The values of `n` that are tried. They extend beyond all bounds of the comparisons.
+const VALUES: std::ops::RangeInclusive<i64> = -4..=4;
+
+/// Returns comparisons of multiples of `n` with constants, each with its truth for all values.
+fn comparisons() -> Vec<(Formula, Vec<bool>)> {
+    type Holds = fn(&i64, &i64) -> bool;
+    let relations: [(RelationalOperator, Holds); 6] = [
+        (RelationalOperator::Equal, i64::eq),
+        (RelationalOperator::NotEqual, i64::ne),
+        (RelationalOperator::Less, i64::lt),
+        (RelationalOperator::LessEqual, i64::le),
+        (RelationalOperator::Greater, i64::gt),
+        (RelationalOperator::GreaterEqual, i64::ge),
+    ];
+    let mut found = Vec::new();
+    for (relation, holds) in relations {
+        for (factor, bound) in [(1, 0), (1, 1), (1, 2), (-1, 1), (2, 1), (-2, 3)] {
+            let multiple = arithmetic(FormulaOperator::Multiply, integer(factor), variable());
+            let truths = VALUES.map(|n| holds(&(factor * n), &bound)).collect();
+            found.push((compare(relation, multiple, integer(bound)), truths));
+        }
+    }
+    found
+}
+
+/// Evaluates a condition for all values of `n`.
+fn truths(condition: &Formula) -> Vec<bool> {
+    let truth = |n| {
+        let closed = substitute(condition, &mut |node| matches!(node.kind(), Kind::Value(_)).then(|| integer(n)));
+        assert!(closed.is_logical(true) || closed.is_logical(false), "{closed:?}");
+        closed.is_logical(true)
+    };
+    VALUES.map(truth).collect()
+}
+
+#[test]
+fn simplification_keeps_the_meaning_of_conditions() {
+    let comparisons = comparisons();
+    let mut implications = 0;
+    for (left, in_left) in &comparisons {
+        assert_eq!(truths(&not(left)), in_left.iter().map(|truth| !truth).collect::<Vec<_>>(), "{left:?}");
+        for (right, in_right) in &comparisons {
+            let both = |connect: fn(bool, bool) -> bool| -> Vec<bool> {
+                in_left.iter().zip(in_right).map(|(left, right)| connect(*left, *right)).collect()
+            };
+            let pair = || [left.clone(), right.clone()];
+            assert_eq!(truths(&all(pair())), both(|left, right| left && right), "{:?}", pair());
+            assert_eq!(truths(&any(pair())), both(|left, right| left || right), "{:?}", pair());
+            if left != right && implies(left, right) {
+                implications += 1;
+                assert!(!both(|left, right| left && !right).contains(&true), "{:?}", pair());
+            }
+        }
+    }
+    assert!(implications > 0);
+}
+
+#[test]
+fn integer_constants_are_folded_as_in_fortran() {
+    let operation = |operator, left, right| arithmetic(operator, integer(left), integer(right)).as_integer();
+    assert_eq!(operation(FormulaOperator::Divide, -7, 2), Some(-3));
+    assert_eq!(operation(FormulaOperator::Divide, 1, 0), None);
+    assert_eq!(operation(FormulaOperator::Power, 2, -1), Some(0));
+    assert_eq!(operation(FormulaOperator::Power, -1, -3), Some(-1));
+    let function = |name| call(name, vec![integer(-7), integer(3)]).as_integer();
+    assert_eq!([function("mod"), function("modulo")], [Some(-1), Some(2)]);
+}
+
+#[test]
+fn a_footprint_keeps_an_access_unless_another_goes_further_in_the_same_calls() {
+    let mode = Condition::Logical(SymbolicVariable(0), true);
+    let mut footprint = Footprint::default();
+    let mut add = |position, guard: &Condition| {
+        footprint.add(LastAccess { position: constant(position), guard: guard.clone() }, None);
+        footprint.ends.iter().map(|access| access.position.as_constant().unwrap()).collect::<Vec<_>>()
+    };
+    assert_eq!(add(5, &Condition::True), [5]);
+    assert_eq!(add(4, &mode), [5]);
+    assert_eq!(add(8, &mode), [5, 8]);
+    assert_eq!(add(6, &Condition::True), [8, 6]);
+    assert_eq!(add(9, &Condition::True), [9]);
+}
