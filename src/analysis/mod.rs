@@ -11,6 +11,7 @@
 
 use crate::diagnostics::{Registry, rules};
 
+pub mod axes;
 pub mod guard;
 pub mod inputs;
 pub mod lint;
@@ -35,10 +36,12 @@ pub const RULES: Registry = Registry::new(&[
     shapes::Shapes::RULES,
     requires::Requires::RULES,
     inputs::Inputs::RULES,
+    axes::RULES,
     twins::RULES,
     loops::RULES,
     undefined::RULES,
-]);
+])
+.with_retired(axes::RETIRED);
 
 #[cfg(test)]
 mod tests {

@@ -258,6 +258,8 @@ pub enum Phase {
     Computations,
     /// The shape and bounds checks of each statement, with their verdicts
     Obligations,
+    /// The axes of the project that occur in the file, with their members and evidence, and the axes of its arrays
+    Axes,
 }
 
 /// Arguments of `explain`.

@@ -80,6 +80,8 @@ pub struct Config {
     pub error_on_warning: Option<Located<bool>>,
     /// The statements that `requires` and `inputs` treat as failures.
     pub requires: RequiresTable,
+    /// Axes by name, each with variables that are its sizes, bounds or indices. They override the inferred axes.
+    pub axes: BTreeMap<Located<String>, Vec<Located<String>>>,
     /// Data files for `server` to validate. Each key is an argument of `inputs --check`, and its value is the source
     /// file or directory of the program that reads the data.
     pub inputs: DataTable,
@@ -220,6 +222,9 @@ impl Config {
             inputs.retain(|known, _| known.value != data.value);
             inputs.insert(data, sources);
         });
+        let mut axes = other.axes;
+        axes.retain(|known, _| self.axes.keys().all(|own| own.value != known.value));
+        axes.extend(self.axes);
         Config {
             form: self.form.or(other.form),
             fixed_line_length: self.fixed_line_length.or(other.fixed_line_length),
@@ -240,6 +245,7 @@ impl Config {
             format: self.format.or(other.format),
             error_on_warning: self.error_on_warning.or(other.error_on_warning),
             requires: self.requires.or(other.requires),
+            axes,
             inputs,
         }
     }

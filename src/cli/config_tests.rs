@@ -58,6 +58,7 @@ pub fn rules_schema(generator: &mut SchemaGenerator) -> Schema {
     let level = EnumValue::<Level>::json_schema(generator);
     let mut names = RULES.words();
     names.extend(RULES.rules().flat_map(|rule| rule.aliases));
+    names.extend(RULES.retired().iter().flat_map(|rule| [rule.code, rule.name]));
     let properties: serde_json::Map<String, serde_json::Value> =
         names.iter().map(|name| ((*name).to_owned(), level.clone().to_value())).collect();
     json_schema!({ "type": "object", "properties": properties, "additionalProperties": false })

@@ -11,9 +11,10 @@ use super::arguments::{DebugArguments, FileArguments, Phase};
 use super::config;
 use super::settings::Settings;
 use super::terminal::Terminal;
-use crate::analysis::Session;
 use crate::analysis::shapes::Shapes;
 use crate::analysis::stencil::computations;
+use crate::analysis::{Session, axes};
+use crate::program::Collector;
 use crate::syntax::print::{tree_text, unparse};
 use crate::workspace::discovery::{self, Exclusions};
 use crate::workspace::{Driver, OtherFiles, Project, files};
@@ -42,7 +43,7 @@ fn print(phase: Phase, arguments: &FileArguments, terminal: &mut Terminal) -> an
     let other_files = match phase {
         Phase::Statements | Phase::Tree | Phase::Unparse => OtherFiles::Never,
         Phase::Names | Phase::Flow | Phase::Computations => OtherFiles::ForMissingModules(&rest),
-        Phase::Obligations => OtherFiles::Always(&rest),
+        Phase::Obligations | Phase::Axes => OtherFiles::Always(&rest),
     };
     let project = driver.project(&named, &named, settings.source.clone(), other_files, || ());
     let text = driver.install(|| dump(phase, &project, path, bytes, &settings));
@@ -81,6 +82,10 @@ fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: 
         Phase::Obligations => {
             let session = Session::<Shapes>::new(project, settings.shape_options());
             session.ask(|shapes, context| shapes.dump(&view, &context.summaries, settings.stencils.solver))
+        }
+        Phase::Axes => {
+            let files = Collector::with_view(&view).collect(&axes::collect);
+            axes::dump(&view, &axes::solve(&files.parts(|axes| axes), &settings.axes))
         }
     };
     text.into_bytes()

@@ -11,9 +11,10 @@ use crate::diagnostics::explanation;
 /// Prints one rule, all of them, or their list.
 pub fn run(arguments: &ExplainArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let text = match &arguments.code {
-        Some(code) => match RULES.find(code) {
-            Some(rule) => explanation::text(rule),
-            None => bail!("unknown rule '{code}'; `camfort-rs explain` lists the rules"),
+        Some(code) => match (RULES.find(code), RULES.find_retired(code)) {
+            (Some(rule), _) => explanation::text(rule),
+            (None, Some(retired)) => explanation::retired_text(retired),
+            (None, None) => bail!("unknown rule '{code}'; `camfort-rs explain` lists the rules"),
         },
         None if arguments.all => explanation::page(RULES),
         None => list(),

@@ -17,6 +17,7 @@ use super::config_values::{EnumValue, Located, RuleUrl, name, nearest};
 use super::flags::Flags;
 use super::terminal::Terminal;
 use crate::analysis::RULES;
+use crate::analysis::axes::{StatedAxes, stated_spelling};
 use crate::analysis::inputs::{InputOptions, split};
 use crate::analysis::lint::LintOptions;
 use crate::analysis::requires::RequireOptions;
@@ -54,6 +55,8 @@ pub struct Settings {
     pub require: Require,
     /// What `requires` and `inputs` take for a failure.
     pub failures: FailureOptions,
+    /// The axes that the configuration states.
+    pub axes: StatedAxes,
     /// Data files that `server` checks against programs.
     pub data: Vec<DataSettings>,
     /// How results are printed.
@@ -111,6 +114,7 @@ impl Settings {
         let error_on_warning = merge.switch("error-on-warning", flags.error_on_warning, &config.error_on_warning);
         let failures = merge.failures(config)?;
         let data = merge.data(config, &directory);
+        let axes = merge.axes(config)?;
         let mut levels = merge.levels(config, &directory)?;
         select(&mut levels, &flags.select, &flags.ignore)?;
         let forms = merge.forms(directory.clone(), &config.files, flags.allow_commands)?;
@@ -143,6 +147,7 @@ impl Settings {
             exclude_below: (directory, excluded),
             require,
             failures,
+            axes,
             data,
             format,
             exit: ExitSettings { error_on_warning, exit_zero: flags.exit_zero },
@@ -181,7 +186,12 @@ impl Settings {
 
     /// Returns the options of `lint`.
     pub fn lint_options(&self) -> LintOptions {
-        LintOptions { check: self.check_options(), shapes: self.shape_options(), requires: self.require_options() }
+        LintOptions {
+            check: self.check_options(),
+            shapes: self.shape_options(),
+            requires: self.require_options(),
+            axes: self.axes.clone(),
+        }
     }
 
     /// What `inputs` is asked.
@@ -299,6 +309,26 @@ impl SettingsMerge<'_> {
         found
     }
 
+    /// Returns the stated axes. It is an error if a name is not a variable, or is on two axes.
+    fn axes(&mut self, config: &Config) -> anyhow::Result<StatedAxes> {
+        let (mut stated, mut known) = (StatedAxes::new(), Vec::new());
+        for (axis, names) in &config.axes {
+            for name in names {
+                let Some(spelling) = stated_spelling(&name.value) else {
+                    return Err(self.error(name, &format!("'{}' is not the name of a variable", name.value)));
+                };
+                if let Some((_, other)) = known.iter().find(|&(own, other)| *own == spelling && *other != &axis.value) {
+                    return Err(self.error(name, &format!("'{spelling}' is already on axis '{other}'")));
+                }
+                known.push((spelling, &axis.value));
+            }
+            let texts: Vec<String> = names.iter().map(|name| string(&name.value)).collect();
+            self.write(&format!("axes.{}", string(&axis.value)), format!("[{}]", texts.join(", ")), self.place(axis));
+            stated.push((axis.value.clone(), names.iter().map(|name| name.value.clone()).collect()));
+        }
+        Ok(stated)
+    }
+
     /// Where lines are broken is shown only if the file says it: there is no value for nowhere.
     fn line_length(&mut self, file: &Option<Located<NonZeroUsize>>) -> Option<usize> {
         let placed = file.as_ref()?;
@@ -395,7 +425,7 @@ impl SettingsMerge<'_> {
     /// Rules with their levels.
     fn rules(&self, table: &RuleTable) -> anyhow::Result<BTreeMap<&'static Rule, Level>> {
         let mut rules = BTreeMap::new();
-        for (called, level) in table {
+        for (called, level) in table.iter().filter(|(called, _)| RULES.find_retired(&called.value).is_none()) {
             let Some(rule) = RULES.find(&called.value) else {
                 return Err(self.error(called, &no_rule(&called.value)));
             };
@@ -497,14 +527,15 @@ fn no_rule(word: &str) -> String {
 fn select(levels: &mut Levels, selected: &[String], ignored: &[String]) -> anyhow::Result<()> {
     let rules = |option: &str, words: &[String]| -> anyhow::Result<Vec<&'static Rule>> {
         let mut rules = Vec::new();
-        for word in words {
+        for word in words.iter().filter(|word| RULES.find_retired(word).is_none()) {
             let matching = RULES.select(word);
             ensure!(!matching.is_empty(), "--{option}: {}", no_rule(word));
             rules.extend(matching);
         }
         Ok(rules)
     };
-    let (on, off) = (rules("select", selected)?, rules("ignore", ignored)?);
+    let (mut on, off) = (rules("select", selected)?, rules("ignore", ignored)?);
+    on.extend(selected.iter().filter_map(|word| RULES.find_retired(word)).map(|retired| retired.successor));
     selected.iter().filter_map(|word| RULES.find(word)).for_each(|rule| levels.turn_on(rule));
     let is_off = |rule: &&'static Rule| off.contains(rule) || (!selected.is_empty() && !on.contains(rule));
     RULES.rules().filter(is_off).for_each(|rule| levels.turn_off(rule));

@@ -30,7 +30,7 @@ pub use counts::FindingCounts;
 pub use entry::{Entry, FileSummary, NoEntry, Report};
 pub use finding::{DataRecord, Finding, Fix, Location, Mark, Note, Suggestion};
 pub use levels::Levels;
-pub use registry::Registry;
+pub use registry::{Registry, RetiredRule};
 pub use render::output::{Causes, Document, Emitted, Format, Output, Rendered, Reported};
 pub use render::piece::Contents;
 pub use render::style::Palette;

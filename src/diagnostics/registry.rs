@@ -4,17 +4,46 @@ use super::Rule;
 
 /// The rules of a program, in the order in which they are listed.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Registry(&'static [&'static [&'static Rule]]);
+pub struct Registry {
+    lists: &'static [&'static [&'static Rule]],
+    retired: &'static [RetiredRule],
+}
+
+/// A rule that another one has replaced. Its code and name stay reserved, and configurations may still use them.
+#[derive(Debug)]
+pub struct RetiredRule {
+    /// The former code.
+    pub code: &'static str,
+    /// The former name.
+    pub name: &'static str,
+    /// The rule that reports these faults now.
+    pub successor: &'static Rule,
+}
 
 impl Registry {
     /// The registry of these lists, one for each analysis.
     pub const fn new(lists: &'static [&'static [&'static Rule]]) -> Self {
-        Registry(lists)
+        Registry { lists, retired: &[] }
+    }
+
+    /// Returns the registry with a list of retired rules.
+    pub const fn with_retired(self, retired: &'static [RetiredRule]) -> Self {
+        Registry { retired, ..self }
+    }
+
+    /// Returns the retired rules.
+    pub fn retired(self) -> &'static [RetiredRule] {
+        self.retired
+    }
+
+    /// Returns the retired rule with a code or a name, in any letter case.
+    pub fn find_retired(self, word: &str) -> Option<&'static RetiredRule> {
+        self.retired.iter().find(|rule| rule.code.eq_ignore_ascii_case(word) || rule.name.eq_ignore_ascii_case(word))
     }
 
     /// Every rule.
     pub fn rules(self) -> impl Iterator<Item = &'static Rule> {
-        self.0.iter().flat_map(|list| list.iter().copied())
+        self.lists.iter().flat_map(|list| list.iter().copied())
     }
 
     /// The rule with this code, name or alias, in any letter case.

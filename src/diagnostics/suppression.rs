@@ -110,11 +110,13 @@ impl Allowances {
                 for (offset, word) in entries {
                     let start = comment.start + offset as u32;
                     let span = Span::new(start, start + word.len() as u32);
-                    match registry.find(word) {
+                    let retired = registry.find_retired(word);
+                    match registry.find(word).or(retired.map(|retired| retired.successor)) {
                         None => self.faults.push(fault(span, format!("Unknown rule '{word}'"))),
                         Some(rule) => {
                             let (block, statement) = (covered.0.clone(), covered.1.clone());
-                            let allowance = Allowance { rule, block, is_used: false };
+                            // A comment that was written for a retired rule is never reported as needless.
+                            let allowance = Allowance { rule, block, is_used: retired.is_some() };
                             self.allowances.insert((Location::from_span(texts, span), statement), allowance);
                         }
                     }

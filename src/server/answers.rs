@@ -17,17 +17,25 @@ use super::lines::PositionMap;
 use super::regions::{self, RegionNavigator};
 use super::symbols;
 use crate::analysis::Session;
+use crate::analysis::axes::{ProgramAxes, array_axes};
 use crate::analysis::stencil::Assist;
 
 /// The answer to a request about a document of which this is known.
-pub fn answer(request: Request, path: &Path, known: &DocumentAnalysis, session: &Session<'_, Assist>) -> Response {
+pub fn answer(
+    request: Request,
+    path: &Path,
+    known: &DocumentAnalysis,
+    session: &Session<'_, Assist>,
+    axes: &ProgramAxes,
+) -> Response {
     let places = PositionMap::new(&known.document.text);
     let outcome = &known.outcome;
     let regions = || RegionNavigator { path, uri: &known.document.uri, outcome, places: &places, session };
     match request.method.as_str() {
         "textDocument/hover" => respond(request, |parameters: HoverParams| {
             let at = places.line_column(parameters.text_document_position_params.position);
-            Ok(hover(outcome, path, &places, at))
+            let view = session.project().view(path, known.document.text.as_bytes());
+            Ok(hover(outcome, &array_axes(&view, axes), path, &places, at))
         }),
         "textDocument/codeAction" => respond(request, |parameters: CodeActionParams| {
             let subject = ActionContext { uri: &known.document.uri, path, places: &places, outcome };

@@ -19,6 +19,7 @@ use super::diagnostics::{diagnostics, moved};
 use super::documents::{Documents, OpenDocument};
 use super::lines::PositionMap;
 use super::settings::DataSettings;
+use crate::analysis::axes::ProgramAxes;
 use crate::analysis::inputs::{self, DataPath, InputOptions, Inputs, data_path};
 use crate::analysis::lint::{Lint, LintOptions};
 use crate::analysis::stencil::Check;
@@ -87,6 +88,8 @@ impl WaitingDocuments {
 pub struct Board {
     sender: Sender<Message>,
     published: Mutex<HashMap<PathBuf, Published>>,
+    /// The axes that the background thread inferred last.
+    axes: Mutex<Arc<ProgramAxes>>,
 }
 
 /// The diagnostics of one version of a document.
@@ -102,7 +105,12 @@ struct Published {
 impl Board {
     /// Nothing was published yet.
     pub fn new(sender: Sender<Message>) -> Self {
-        Board { sender, published: Mutex::default() }
+        Board { sender, published: Mutex::default(), axes: Mutex::default() }
+    }
+
+    /// Returns the axes of the project as of the last look at a document.
+    pub fn axes(&self) -> Arc<ProgramAxes> {
+        Arc::clone(&self.axes.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<PathBuf, Published>> {
@@ -190,6 +198,8 @@ impl Look<'_> {
             return self.in_data(path, document);
         }
         let session: Session<'_, Lint> = Session::new(self.project, self.lint.clone());
+        *self.board.axes.lock().unwrap_or_else(PoisonError::into_inner) =
+            session.ask(|lint, _| Arc::clone(lint.axes()));
         let view = self.project.view(path, document.text.as_bytes());
         let mut findings = session.ask(|lint, context| lint.interprocedural_findings(&view, context));
         // What the other thread finds too, it reports.

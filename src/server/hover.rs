@@ -7,6 +7,7 @@ use gen_lsp_types::{Contents, Hover, MarkupContent, MarkupKind};
 
 use super::lines::{PositionMap, holds};
 use super::picture::picture;
+use crate::analysis::axes::ArrayAxes;
 use crate::analysis::stencil::AssistOutcome;
 use crate::analysis::stencil::assist::{AssistedArray, AssistedComputation};
 use crate::diagnostics::Location;
@@ -16,9 +17,17 @@ use crate::source::LineColumn;
 const MAX_OFFSETS: usize = 12;
 
 /// What is to be said at a place of a document.
-pub fn hover(outcome: &AssistOutcome, path: &Path, places: &PositionMap<'_>, at: LineColumn) -> Option<Hover> {
-    let (location, arrays) = subject(outcome, path, at)?;
-    let texts: Vec<String> = arrays.into_iter().map(array_text).collect();
+pub fn hover(
+    outcome: &AssistOutcome,
+    axes: &[ArrayAxes],
+    path: &Path,
+    places: &PositionMap<'_>,
+    at: LineColumn,
+) -> Option<Hover> {
+    let here = axes.iter().filter(|array| array.location.path == path && holds(&array.location, at));
+    let axes = here.max_by_key(|array| array.location.start);
+    let (location, arrays) = subject(outcome, path, at).or_else(|| Some((&axes?.location, Vec::new())))?;
+    let texts: Vec<String> = arrays.into_iter().map(array_text).chain(axes.map(axes_text)).collect();
     let value = texts.join("\n---\n\n");
     let contents = Contents::MarkupContent(MarkupContent { kind: MarkupKind::Markdown, value });
     (!texts.is_empty()).then(|| Hover { contents, range: Some(places.range(location)) })
@@ -58,6 +67,15 @@ fn array_text(array: &AssistedArray) -> String {
     }
     if let Some(reason) = array.reason {
         let _ = write!(text, "\nNo specification: {reason}\n");
+    }
+    text
+}
+
+/// Returns a list of the axes of an array's dimensions.
+fn axes_text(array: &ArrayAxes) -> String {
+    let mut text = format!("Axes of **{}**:\n\n", array.array);
+    for (axis, number) in array.axes.iter().zip(1..) {
+        let _ = writeln!(text, "- dimension {number}: {}", axis.as_deref().unwrap_or("unknown"));
     }
     text
 }

@@ -67,7 +67,7 @@ impl Default for ServerSettings {
             schema_entry: None,
         };
         let shapes = ShapeOptions { solver, possible: false, rules, levels };
-        let lint = LintOptions { check: CheckOptions::default(), shapes, requires };
+        let lint = LintOptions { check: CheckOptions::default(), shapes, requires, axes: Vec::new() };
         let assist = AssistOptions { check: CheckOptions::default(), marker: '=', line_length: None };
         ServerSettings {
             source: SourceOptions::default(),

@@ -6,6 +6,7 @@
 mod common;
 
 mod adoption;
+mod axes;
 mod bounds;
 mod call_forms;
 mod check_command;

@@ -296,7 +296,8 @@ end subroutine
     assert!(value.contains("`stencil readOnce, "), "{value}");
     // The reference that flows to the statement by way of a scalar is one of its reads.
     let of_scalar = editor.at("textDocument/hover", &path, (5, 14));
-    assert_eq!(of_scalar["contents"], hover["contents"]);
+    // The axes follow after a rule, once the background thread has inferred them.
+    assert_eq!(of_scalar["contents"]["value"].as_str().unwrap().split("\n---\n").next(), value.split("\n---\n").next());
     assert_eq!(of_scalar["range"]["start"], json!({"line": 5, "character": 13}));
     assert_eq!(editor.at("textDocument/hover", &path, (0, 3)), Value::Null);
     editor.stop();
@@ -576,6 +577,19 @@ fn a_document_with_an_unpaired_surrogate_is_analysed() {
     let body = message.to_string().replace("MARK", r"\ud83d \udc00 \ud83d\ud83d\ude00");
     std::io::Write::write_all(editor.input.as_mut().unwrap(), framed(&body).as_bytes()).unwrap();
     assert_eq!(editor.diagnostics(&path, 1)[0]["code"], "S010");
+    editor.stop();
+}
+
+#[test]
+fn axes_are_reported_and_shown_under_the_pointer() {
+    let text = include_str!("../fixtures/marked/axes/warm_rain_order.f90");
+    let folder = Folder::with(&[("a.f90", text)]);
+    let (mut editor, path) = (Editor::start(&folder, json!({})), folder.path("a.f90"));
+    editor.open(&path, text);
+    while !editor.diagnostics(&path, 1).iter().any(|diagnostic| diagnostic["code"] == "X002") {}
+    let hover = editor.at("textDocument/hover", &path, (11, 16));
+    let axes = "Axes of **ground_rain**:\n\n- dimension 1: the axis of 'nlon'\n- dimension 2: the axis of 'nlat'\n";
+    assert_eq!(hover["contents"]["value"], axes);
     editor.stop();
 }
 

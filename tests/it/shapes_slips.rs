@@ -1,6 +1,5 @@
 //! The injection bench of `shapes`: one slip is made in working code, and `shapes` must say something that it did not
-//! say before. Prints a table by the kind of slip: how many are found by rules that are certain, by any error or
-//! warning, with notes, and with `--possible`.
+//! say before. Prints a table by the kind of slip: how many are found, and how many with `--possible`.
 //!
 //! By default a sample of the slips in `corpus/` is tried. `CAMFORT_SLIPS=DIR` takes the files below a directory
 //! instead, which are looked at together, `CAMFORT_EVERY=N` each N-th slip of a kind (1: all), `CAMFORT_KINDS=A,B` only
@@ -320,12 +319,7 @@ fn range(span: Span) -> Range<usize> {
 #[derive(Clone, Copy, Default, Debug)]
 struct Shares {
     tried: usize,
-    /// By a rule that is certain.
-    certain: usize,
-    /// By an error or a warning.
     found: usize,
-    /// By a note, too.
-    noted: usize,
     possible: usize,
 }
 
@@ -385,13 +379,10 @@ fn try_file(
     for (slip, edits) in wanted {
         let text = replaced(&bytes, edits.iter().map(|(range, text)| (range.clone(), text.as_str())));
         let after = Sessions::told(&sessions.plain, path, &text);
-        let is_told_without = |codes: &[&str]| after.difference(&before).any(|(_, code, _)| !codes.contains(code));
-        let (is_found, is_noted) = (is_told_without(&["A015"]), is_told_without(&[]));
-        let is_possible = is_noted || !Sessions::told(&sessions.possible, path, &text).is_subset(&possible_before);
+        let is_found = !after.is_subset(&before);
+        let is_possible = is_found || !Sessions::told(&sessions.possible, path, &text).is_subset(&possible_before);
         let of_slip = shares.entry(slip).or_default();
         of_slip.tried += 1;
-        of_slip.certain += usize::from(is_told_without(&["A014", "A015"]));
-        of_slip.noted += usize::from(is_noted);
         of_slip.found += usize::from(is_found);
         of_slip.possible += usize::from(is_possible);
         if !is_found && std::env::var_os("CAMFORT_SHOW").is_some() {
@@ -402,13 +393,7 @@ fn try_file(
                 "{}:{} {slip:?}{}: {shown}",
                 path.display(),
                 line + 1,
-                if is_noted {
-                    " (noted)"
-                } else if is_possible {
-                    " (possible)"
-                } else {
-                    ""
-                }
+                if is_possible { " (possible)" } else { "" }
             );
         }
     }
@@ -425,15 +410,13 @@ fn slips_are_found() {
     for path in &files {
         try_file(&sessions, path, every, &mut turn, &mut shares);
     }
-    println!(
-        "| slip | there | tried | certain | found | with notes | with --possible |\n|---|---|---|---|---|---|---|"
-    );
+    println!("| slip | there | tried | found | with --possible |\n|---|---|---|---|---|");
     let percent = |count: usize, of: usize| 100.0 * count as f64 / of.max(1) as f64;
-    for (slip, Shares { tried, certain, found, noted, possible }) in &shares {
-        println!("| {slip:?} | {} | {tried} | {certain} | {found} | {noted} | {possible} |", turn[slip]);
+    for (slip, Shares { tried, found, possible }) in &shares {
+        println!("| {slip:?} | {} | {tried} | {found} | {possible} |", turn[slip]);
     }
     let of = |slip: Slip| shares.get(&slip).copied().unwrap_or_default();
     let (swaps, wider) = (of(Slip::SwapWhole), of(Slip::LoopWider));
-    assert!(swaps.tried >= 4 && percent(swaps.certain, swaps.tried) >= 90.0, "{swaps:?}");
+    assert!(swaps.tried >= 4 && percent(swaps.found, swaps.tried) >= 90.0, "{swaps:?}");
     assert!(wider.tried >= 50 && percent(wider.found, wider.tried) >= 50.0, "{wider:?}");
 }

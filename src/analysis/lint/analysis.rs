@@ -5,12 +5,13 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use super::{flood, local};
+use crate::analysis::axes::{self, FileAxes, ProgramAxes, StatedAxes};
 use crate::analysis::requires::{CALL_ALWAYS_FAILS, RequireOptions, Requires};
 use crate::analysis::shapes::{ShapeOptions, Shapes};
 use crate::analysis::stencil::{Check, CheckOptions};
 use crate::analysis::{Analysis, AnalysisState, Context};
-use crate::diagnostics::{Finding, Levels, Registry, Rule};
-use crate::program::{Collector, ProgramModel};
+use crate::diagnostics::{Allowances, Finding, Levels, Registry, Rule};
+use crate::program::{Collector, FileModel, ProgramModel};
 use crate::workspace::{FileView, SummaryLookup};
 
 /// The options of the analyses that `lint` combines.
@@ -22,6 +23,8 @@ pub struct LintOptions {
     pub shapes: ShapeOptions,
     /// For R001.
     pub requires: RequireOptions,
+    /// For the X rules.
+    pub axes: StatedAxes,
 }
 
 /// The result of `lint` for one file.
@@ -38,6 +41,8 @@ pub struct Lint {
     check: AnalysisState<Check>,
     shapes: AnalysisState<Shapes>,
     requires: AnalysisState<Requires>,
+    stated_axes: StatedAxes,
+    axes: Arc<ProgramAxes>,
     registry: Registry,
     levels: Levels,
 }
@@ -54,19 +59,26 @@ impl Analysis for Lint {
     type Outcome = LintOutcome;
 
     fn new(options: LintOptions) -> Self {
-        let LintOptions { check, shapes, requires } = options;
+        let LintOptions { check, shapes, requires, axes } = options;
         Lint {
             registry: check.stencils.rules,
             levels: check.stencils.levels.clone(),
             check: AnalysisState::new(check),
             shapes: AnalysisState::new(shapes),
             requires: AnalysisState::new(requires),
+            stated_axes: axes,
+            axes: Arc::default(),
         }
     }
 
     /// Collects the facts of all families in one pass over the files.
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
-        let program = Arc::new(ProgramModel::new(collector));
+        let needs_axes = collector.project().paths().iter().any(|path| self.levels.is_any_on(axes::RULES, path));
+        let files = collector.collect(&|view| {
+            (FileModel::collect(view), if needs_axes { axes::collect(view) } else { FileAxes::default() })
+        });
+        self.axes = Arc::new(axes::solve(&files.parts(|(_, axes)| axes), &self.stated_axes));
+        let program = Arc::new(ProgramModel::solve(&files.parts(|(model, _)| model), collector.project()));
         self.shapes.analysis_mut().set_program(Arc::clone(&program));
         self.requires.analysis_mut().set_program(program);
     }
@@ -92,7 +104,12 @@ impl Analysis for Lint {
 }
 
 impl Lint {
-    /// Returns the findings of the families that follow calls into other files. The front end's findings are included
+    /// Returns the axes of the program. None are known if the X rules are turned off.
+    pub fn axes(&self) -> &Arc<ProgramAxes> {
+        &self.axes
+    }
+
+    /// Returns the findings of the families that need facts from other files. The front end's findings are included
     /// once for each family.
     pub fn interprocedural_findings(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> Vec<Finding> {
         let needs_shapes = self.levels.is_any_on(Shapes::RULES, view.path());
@@ -106,6 +123,10 @@ impl Lint {
         }
         if needs_requires {
             findings.extend(self.requires.analyse(view).findings);
+        }
+        if self.levels.is_any_on(axes::RULES, view.path()) {
+            let (all, is_judged) = (axes::findings(view, &self.axes), |rule: &Rule| axes::RULES.contains(&rule));
+            findings.extend(Allowances::unsuppressed(&view.tree().source, self.registry, &self.levels, all, is_judged));
         }
         findings.retain(|finding| finding.rule.is_reported_by(Self::NAME));
         findings

@@ -4,7 +4,7 @@
 //!
 //! - The *file-local* families (`local`) need only the file and the declarations that it uses. They are fast enough to
 //!   run at each edit.
-//! - The *interprocedural* families (A and R001) need summaries of the procedures in other files.
+//! - The *interprocedural* families (A, X and R001) need facts from other files.
 //! - *Flood control* (`flood`) keeps one fault from producing many findings.
 //! - [`Coverage`] records which parts of the input could not be analysed.
 //! - [`compare_twins`] prepares the picture of a twin finding for the HTML page.

@@ -25,7 +25,6 @@ use crate::values::ArrayKey;
 use crate::workspace::{FileView, SummaryLookup};
 
 use super::collect::DemandCollector;
-use super::crossed::{self, Crossing};
 use super::kept::{OutOfBoundsFinding, ShapesOfFile};
 use super::listed::{ListedProcedure, UndecidedStatement};
 use super::mitigation::{Mitigation, mitigation, within_actual};
@@ -174,7 +173,6 @@ impl<'v> FileShapes<'v> {
             declared: &declared,
             initial: InitialValues::new(tree, resolved),
             changed_by_internal: &changed_by_internal,
-            crossings: crossed::crossings(tree, resolved, &declared),
             asked,
             path: view.path(),
             known: &known,
@@ -237,7 +235,6 @@ pub(super) struct UnitAnalysis<'v> {
     pub(super) declared: &'v DeclaredArrays<'v>,
     initial: InitialValues<'v>,
     changed_by_internal: &'v BTreeSet<SymbolId>,
-    crossings: BTreeMap<UnitId, Vec<Crossing>>,
     asked: FileRequest,
     pub(super) path: &'v Path,
     pub(super) known: &'v RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
@@ -366,8 +363,6 @@ impl UnitAnalysis<'_> {
             }
             outcome.findings.extend(text::oddities(analysed, of));
         }
-        let crossings = self.crossings.get(&unit).map_or(&[][..], Vec::as_slice);
-        outcome.findings.extend(crossed::findings(self.context.tree, crossings, &judged));
         if self.asked.dump {
             outcome.dump = crate::engines::forward::dump(analysed, &judged, &text::demand_text);
         }

@@ -3,18 +3,15 @@
 //!
 //! Each statement says what it demands of shapes and bounds (`statement`, `collect`, `intrinsic`); what becomes of that
 //! the engine of [obligations](crate::engines::forward) finds out; the words are made here (`text`). A
-//! finding that probably does no harm becomes a note (`mitigation`). Subscripts that seem
-//! to have changed places, though nothing is certain, are found beside it (`ranges`, `crossed`).
+//! finding that probably does no harm becomes a note (`mitigation`).
 
 mod analysis;
 mod collect;
-mod crossed;
 mod file;
 mod intrinsic;
 mod kept;
 mod listed;
 mod mitigation;
-mod ranges;
 mod rules;
 mod statement;
 mod storage;

@@ -14,8 +14,6 @@ pub const ALL: &[&Rule] = &[
     &ONLY_WHEN_ONE,
     &CONTRADICTORY_SIZES,
     &PERMUTED_EXTENTS,
-    &CROSSED_SUBSCRIPTS,
-    &UNUSUAL_SUBSCRIPTS,
     &MAY_FAIL,
     &CALL_BREAKS_ASSUMPTION,
 ];
@@ -404,84 +402,6 @@ contains
     a(:,1) = 0.5*a(:,1)
   end subroutine
 end subroutine
-",
-    ),
-    ..OF_SHAPES
-};
-
-/// A014.
-pub static CROSSED_SUBSCRIPTS: Rule = Rule {
-    code: "A014",
-    name: "crossed-subscripts",
-    level: Level::Note,
-    explanation: "\
-**What it does.** Reports a subscript that runs over the bounds of another dimension of the array, while the
-subscript of that dimension would fit in its position. Unlike A010, the finding is not certain: a condition may keep
-the subscripts small, or the extents may always be equal. It is a note because nearly all its findings in real
-models were deliberate.
-
-**Why it matters.** If the two subscripts are swapped, the statement accesses the transposed element, or memory
-outside the array.",
-    bad_example: Example::File(
-        "\
-subroutine melt(ice, warm, nx, ny)
-  integer, intent(in) :: nx, ny
-  real, intent(inout) :: ice(nx,ny)
-  logical, intent(in) :: warm(nx,ny)
-  integer :: i, j
-  do j = 1, ny
-    do i = 1, nx
-      if (warm(i,j)) ice(j,i) = 0.0
-    end do
-  end do
-end subroutine
-",
-    ),
-    good_example: Example::File(
-        "\
-subroutine melt(ice, warm, nx, ny)
-  integer, intent(in) :: nx, ny
-  real, intent(inout) :: ice(nx,ny)
-  logical, intent(in) :: warm(nx,ny)
-  integer :: i, j
-  do j = 1, ny
-    do i = 1, nx
-      if (warm(i,j)) ice(i,j) = 0.0
-    end do
-  end do
-end subroutine
-",
-    ),
-    ..OF_SHAPES
-};
-
-/// A015.
-pub static UNUSUAL_SUBSCRIPTS: Rule = Rule {
-    code: "A015",
-    name: "unusual-subscripts",
-    level: Level::Note,
-    explanation: "\
-**What it does.** Reports a subscript that appears in one dimension of an array here, and in another dimension in
-the array's bounds or elsewhere in the procedure. The rule is silent if the array is known to be square. The
-evidence is weaker than for A014, so the finding is a note, reported once per array and procedure.
-
-**Why it matters.** Most swapped subscripts look like this. So does a deliberate transpose, so review the statement.",
-    bad_example: Example::File(
-        "\
-real function slope(h, i, j)
-  real, intent(in) :: h(:,:)
-  integer, intent(in) :: i, j
-  slope = hypot(h(i+1,j) - h(i,j), h(j+1,i) - h(i,j))
-end function
-",
-    ),
-    good_example: Example::File(
-        "\
-real function slope(h, i, j)
-  real, intent(in) :: h(:,:)
-  integer, intent(in) :: i, j
-  slope = hypot(h(i+1,j) - h(i,j), h(i,j+1) - h(i,j))
-end function
 ",
     ),
     ..OF_SHAPES

@@ -7,7 +7,7 @@
 //! of the expression). Held are: a statement that *fails*, *contradicts* or holds *only if* two extents are equal,
 //! which they are not, is never executed to the end of the construct around it, with sections and arrays that have
 //! elements; a program is aborted only at a statement of which something is open, at a subscript only if that is open;
-//! what is *unreachable* is not reached. Not held against runs are A006 and A013 to A015, which no run shows.
+//! what is *unreachable* is not reached. Not held against runs are A006 and A013, which no run shows.
 //!
 //! By default some programs are tried; `CAMFORT_SHAPES=N` tries N of them, `CAMFORT_SEED=N` begins with another one,
 //! `CAMFORT_SHOW=1` prints what is wrong with the programs.

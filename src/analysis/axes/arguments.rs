@@ -1,0 +1,213 @@
+//! X003: an actual argument is on another axis than its dummy argument.
+//!
+//! A procedure may be called for any axes, but each call must map the axes of the procedure to those of the caller
+//! consistently. Every integer argument and every dimension of an array argument contributes one pair to that map.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::evidence::DummyEvidence;
+use super::file::AxisFile;
+use super::merge::dummy_for;
+use super::model::Contrast;
+use super::rules::WRONG_AXIS_ARGUMENT;
+use super::sites::{ArgumentSite, CallWithAxes, IndexOrigin, PassedValue, spelling};
+use crate::diagnostics::Finding;
+use crate::diagnostics::counts::counted;
+use crate::syntax::ConstructId;
+
+/// If this many calls in a file deviate at one dummy argument, the deviation is a convention.
+const MIN_CONVENTION: usize = 3;
+/// The number of agreeing pairs that outvote one pair on their own.
+const MIN_MAJORITY: usize = 3;
+
+/// An axis of the callee.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum CalleeAxis {
+    Inferred(usize),
+    /// A size that has no axis of its own: the variable.
+    Size(usize),
+}
+
+/// An axis of the callee, and the axis that one argument supplies for it.
+struct AxisBinding<'c> {
+    argument: &'c ArgumentSite,
+    dummy: &'c DummyEvidence,
+    /// The dimension of the dummy argument, if it is an array.
+    dimension: Option<usize>,
+    formal: CalleeAxis,
+    formal_variables: &'c [usize],
+    actual: usize,
+    actual_variables: &'c [usize],
+}
+
+/// A binding that contradicts the rest of its call.
+struct BindingConflict<'b, 'c> {
+    binding: &'b AxisBinding<'c>,
+    /// A binding of the same axis of the callee that has the expected axis, unless the callee itself fixes the axis.
+    witness: Option<&'b AxisBinding<'c>>,
+    expected: &'c [usize],
+    /// The number of bindings with the expected axis.
+    agreeing: usize,
+    contrast: Contrast,
+}
+
+/// Returns the X003 findings of a file, one for each call.
+pub fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    let mut repeats: FxHashMap<(&str, usize), usize> = FxHashMap::default();
+    let mut consistent = FxHashSet::default();
+    for call in &file.sites.calls {
+        let bindings = bindings(file, call);
+        let conflicts = conflicts(file, &bindings);
+        if let Some(first) = conflicts.iter().rev().max_by_key(|conflict| conflict.contrast) {
+            let key = (call.callee.as_str(), first.binding.argument.position);
+            *repeats.entry(key).or_default() += 1;
+            findings.extend(finding(file, call, first, &conflicts).map(|finding| (key, call, finding)));
+        } else if !bindings.is_empty() {
+            consistent.extend(alternatives(file, call));
+        }
+    }
+    findings.retain(|(key, call, _)| {
+        repeats[key] < MIN_CONVENTION && alternatives(file, call).is_none_or(|key| !consistent.contains(&key))
+    });
+    findings.into_iter().map(|(.., finding)| finding).collect()
+}
+
+/// Returns a key that is equal for calls that pass the same arguments in any order, in the branches of one construct.
+/// Such calls choose the orientation at run time.
+fn alternatives<'c>(file: &AxisFile<'_>, call: &'c CallWithAxes) -> Option<(ConstructId, &'c str, Vec<usize>)> {
+    let construct = file.tree.construct_of[call.statement].filter(|&id| file.tree.constructs[id].headers.len() > 1)?;
+    let identity = |argument: &ArgumentSite| match argument.value {
+        PassedValue::Integer(index) => 2 * index.set,
+        PassedValue::Array(array, _) | PassedValue::Element(array) => 2 * array + 1,
+    };
+    let mut arguments: Vec<usize> = call.arguments.iter().map(identity).collect();
+    arguments.sort_unstable();
+    Some((construct, &call.callee, arguments))
+}
+
+fn bindings<'c>(file: &'c AxisFile<'_>, call: &'c CallWithAxes) -> Vec<AxisBinding<'c>> {
+    let mut bindings = Vec::new();
+    let dummies = file.model.signature(&call.callee).unwrap_or_default();
+    for argument in &call.arguments {
+        let keyword = argument.keyword.map(|keyword| file.tree.names.text(keyword));
+        let Some(dummy) = dummy_for(dummies, argument.position, keyword) else { continue };
+        let rank = if dummy.is_array { dummy.variables.len() } else { 0 };
+        let of_dimension = |array: usize, dimension: usize| {
+            file.dimension(array, dimension).map_or(&[][..], |found| &found.witnesses[..])
+        };
+        let actuals: Vec<&[usize]> = match &argument.value {
+            PassedValue::Integer(index) if rank == 0 && index.origin != IndexOrigin::Sum => vec![&file.sets[index.set]],
+            PassedValue::Array(array, kept) if kept.len() == rank => {
+                kept.iter().map(|&dimension| of_dimension(*array, dimension)).collect()
+            }
+            &PassedValue::Element(array) if rank > 1 && file.sites.arrays[array].rank == rank => {
+                (0..rank).map(|dimension| of_dimension(array, dimension)).collect()
+            }
+            PassedValue::Integer(_) | PassedValue::Array(..) | PassedValue::Element(_) => continue,
+        };
+        for (position, (formal_variables, actual_variables)) in dummy.variables.iter().zip(actuals).enumerate() {
+            let formal = match (file.model.axis_of(formal_variables), &formal_variables[..]) {
+                (Some(axis), _) => CalleeAxis::Inferred(axis),
+                (None, &[size]) => CalleeAxis::Size(size),
+                (None, _) => continue,
+            };
+            let Some(actual) = file.model.axis_of(actual_variables) else { continue };
+            let dimension = dummy.is_array.then_some(position);
+            bindings.push(AxisBinding {
+                argument,
+                dummy,
+                dimension,
+                formal,
+                formal_variables,
+                actual,
+                actual_variables,
+            });
+        }
+    }
+    bindings
+}
+
+fn conflicts<'b, 'c>(file: &AxisFile<'_>, bindings: &'b [AxisBinding<'c>]) -> Vec<BindingConflict<'b, 'c>> {
+    let mut votes: FxHashMap<(CalleeAxis, usize), usize> = FxHashMap::default();
+    bindings.iter().for_each(|binding| *votes.entry((binding.formal, binding.actual)).or_default() += 1);
+    // In a tie, the bounds of an array are better evidence than an integer argument.
+    let rank = |binding: &AxisBinding<'_>| (votes[&(binding.formal, binding.actual)], binding.dimension.is_some());
+    let mut winners: FxHashMap<CalleeAxis, &AxisBinding<'c>> = FxHashMap::default();
+    for binding in bindings {
+        let winner = winners.entry(binding.formal).or_insert(binding);
+        if rank(binding) > rank(winner) {
+            *winner = binding;
+        }
+    }
+    let is_anchored = |&variable: &usize| file.model.members[variable].is_some_and(|member| member.is_anchored);
+    let conflict = |binding: &'b AxisBinding<'c>| {
+        let winner = winners[&binding.formal];
+        let own_votes = |axis: usize| votes.get(&(binding.formal, axis)).copied().unwrap_or(0);
+        // If several arguments agree on another axis and none objects, the callee is more general than it looks.
+        let is_overruled = |axis: usize| own_votes(axis) == 0 && rank(winner).0 > 1;
+        let (witness, expected, agreeing) = match binding.formal {
+            CalleeAxis::Inferred(axis) if binding.formal_variables.iter().any(is_anchored) && !is_overruled(axis) => {
+                (None, binding.formal_variables, own_votes(axis))
+            }
+            CalleeAxis::Inferred(_) | CalleeAxis::Size(_) => (Some(winner), winner.actual_variables, rank(winner).0),
+        };
+        let contrast = file.model.contrast(binding.actual_variables, expected)?;
+        Some(BindingConflict { binding, witness, expected, agreeing, contrast })
+    };
+    bindings.iter().filter_map(conflict).collect()
+}
+
+fn finding(
+    file: &AxisFile<'_>,
+    call: &CallWithAxes,
+    first: &BindingConflict<'_, '_>,
+    conflicts: &[BindingConflict<'_, '_>],
+) -> Option<Finding> {
+    let (binding, model) = (first.binding, file.model);
+    let mirror = conflicts.iter().find(|other| {
+        model.axis_of(other.expected) == Some(binding.actual)
+            && model.axis_of(first.expected) == Some(other.binding.actual)
+    });
+    // A vector is often a work array that only needs to be long enough.
+    let is_vector = binding.dummy.is_array && binding.dummy.variables.len() == 1;
+    let is_clear = first.contrast == Contrast::Clear
+        && model.contrast(binding.formal_variables, binding.actual_variables) == Some(Contrast::Clear);
+    if mirror.is_none() && !is_clear {
+        return None;
+    }
+    let is_outvoted = is_clear && first.agreeing >= MIN_MAJORITY;
+    let is_square = binding.dummy.variables.iter().filter(|&bounds| bounds == binding.formal_variables).count() > 1;
+    let is_strong = first.contrast >= Contrast::Thin && mirror.is_some() || is_outvoted && !is_vector && !is_square;
+    let text = |binding: &AxisBinding<'_>| file.text(call.statement, binding.argument.span);
+    let (actual, dummy, callee) = (text(binding), &binding.dummy.name, spelling(&call.callee));
+    let message = match (binding.dimension, mirror.map(|mirror| mirror.binding)) {
+        (Some(_), Some(other)) if other.argument.position == binding.argument.position => {
+            format!("The dimensions of '{actual}' are in another order than those of '{dummy}' in '{callee}'")
+        }
+        (None, Some(other)) if other.dimension.is_none() => {
+            format!("Arguments '{actual}' and '{}' of '{callee}' are on each other's axes", text(other))
+        }
+        (Some(dimension), _) => {
+            format!("Dimension {} of '{actual}' is on another axis than that of '{dummy}' in '{callee}'", dimension + 1)
+        }
+        (None, _) => format!("Argument '{actual}' is on another axis than '{dummy}' in '{callee}'"),
+    };
+    let mut finding = file.finding(&WRONG_AXIS_ARGUMENT, call.statement, is_strong, message);
+    for of_argument in
+        conflicts.chunk_by(|left, right| left.binding.argument.position == right.binding.argument.position)
+    {
+        let BindingConflict { binding, expected, .. } = &of_argument[0];
+        let subject = binding.dimension.map_or(String::new(), |dimension| format!("dimension {} ", dimension + 1));
+        let (found, expected) = (file.axis_phrase(binding.actual_variables), file.axis_phrase(expected));
+        finding.blame(file.location(binding.argument.span), format!("{subject}on {found}, not on {expected}"));
+    }
+    if let Some(witness) = first.witness.filter(|witness| witness.argument.position != binding.argument.position) {
+        finding.cite(file.location(witness.argument.span), format!("passed as '{}'", witness.dummy.name));
+    }
+    if first.agreeing > 1 {
+        finding.remark(format!("The call supplies the expected axis in {}", counted(first.agreeing, "other place")));
+    }
+    file.explain_contrast(&mut finding, binding.actual_variables, first.expected);
+    Some(finding)
+}

@@ -1,0 +1,133 @@
+//! Groups the nodes of a graph whose edges carry evidence for and against their ends being on one axis.
+//!
+//! Unification would put everything on one axis at the first bug or shared helper. Here the heaviest links are followed
+//! first, and two groups are merged only if all the evidence between them is in favour.
+
+use std::cmp::Reverse;
+
+use rustc_hash::FxHashMap;
+
+/// Two groups are merged if their links weigh more than this multiple of their opposition.
+const LINKS_PER_OPPOSITION: u32 = 2;
+/// Two groups stay separate if the links inside each weigh more than this multiple of the links between them.
+const MAX_MASS_PER_LINK: u32 = 20;
+/// The number of passes over the links. A link that was too weak may suffice after its ends have joined other nodes.
+const PASSES: usize = 3;
+
+/// The total weights of the evidence between two things.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Balance {
+    /// Evidence that they are on one axis.
+    pub links: u32,
+    /// Evidence that they are on different axes.
+    pub opposition: u32,
+}
+
+impl Balance {
+    /// Adds another balance.
+    pub fn add(&mut self, other: Balance) {
+        self.links = self.links.saturating_add(other.links);
+        self.opposition = self.opposition.saturating_add(other.opposition);
+    }
+}
+
+/// Two nodes, which may be equal, and the evidence between them.
+pub type BalancedEdge = (usize, usize, Balance);
+
+/// A partition of the nodes. A group is identified by one of its nodes.
+pub struct NodeGroups {
+    parents: Vec<usize>,
+    /// For each group, the evidence between it and each other group.
+    neighbours: Vec<FxHashMap<usize, Balance>>,
+    /// For each group, the weight of the links inside it.
+    masses: Vec<u32>,
+    /// For each group, the axis that the configuration states for it.
+    stated: Vec<Option<usize>>,
+}
+
+impl NodeGroups {
+    /// Partitions the nodes. `stated` has an entry for each node. Nodes with one stated axis are always in one group,
+    /// and nodes with different stated axes never are.
+    pub fn new(edges: &[BalancedEdge], stated: Vec<Option<usize>>) -> Self {
+        let count = stated.len();
+        let (parents, neighbours) = ((0..count).collect(), vec![FxHashMap::default(); count]);
+        let mut groups = NodeGroups { parents, neighbours, masses: vec![0; count], stated };
+        for &(left, right, balance) in edges {
+            if left == right {
+                groups.masses[left] += balance.links;
+            } else {
+                groups.neighbours[left].insert(right, balance);
+                groups.neighbours[right].insert(left, balance);
+            }
+        }
+        let mut first_nodes = FxHashMap::default();
+        for node in 0..count {
+            if let Some(axis) = groups.stated[node] {
+                groups.merge(groups.group(*first_nodes.entry(axis).or_insert(node)), node);
+            }
+        }
+        let mut links: Vec<&BalancedEdge> = edges.iter().filter(|edge| edge.2.links > 0).collect();
+        links.sort_by_key(|edge| Reverse(edge.2.links));
+        for _ in 0..PASSES {
+            for &&(left, right, _) in &links {
+                let (left, right) = (groups.group(left), groups.group(right));
+                if left != right && groups.belong_together(left, right) {
+                    groups.merge(left, right);
+                }
+            }
+        }
+        groups.parents = (0..count).map(|node| groups.group(node)).collect();
+        groups
+    }
+
+    /// Returns the group of a node.
+    pub fn group(&self, mut node: usize) -> usize {
+        while self.parents[node] != node {
+            node = self.parents[node];
+        }
+        node
+    }
+
+    /// Tests whether the evidence shows two groups to be different axes.
+    pub fn are_opposed(&self, left: usize, right: usize) -> bool {
+        let balance = self.balance(left, right);
+        balance.opposition > balance.links
+    }
+
+    /// Returns the weight of the links inside a group.
+    pub fn mass(&self, group: usize) -> u32 {
+        self.masses[group]
+    }
+
+    fn balance(&self, left: usize, right: usize) -> Balance {
+        self.neighbours[left].get(&right).copied().unwrap_or_default()
+    }
+
+    fn belong_together(&self, left: usize, right: usize) -> bool {
+        let Balance { links, opposition } = self.balance(left, right);
+        links > opposition.saturating_mul(LINKS_PER_OPPOSITION)
+            && links.saturating_mul(MAX_MASS_PER_LINK) >= self.masses[left].min(self.masses[right])
+            && (self.stated[left].is_none() || self.stated[right].is_none())
+    }
+
+    fn merge(&mut self, mut kept: usize, mut absorbed: usize) {
+        if kept == absorbed {
+            return;
+        }
+        if self.neighbours[kept].len() < self.neighbours[absorbed].len() {
+            (kept, absorbed) = (absorbed, kept);
+        }
+        self.parents[absorbed] = kept;
+        self.stated[kept] = self.stated[kept].or(self.stated[absorbed]);
+        self.masses[kept] += self.masses[absorbed];
+        for (other, balance) in std::mem::take(&mut self.neighbours[absorbed]) {
+            self.neighbours[other].remove(&absorbed);
+            if other == kept {
+                self.masses[kept] += balance.links;
+            } else {
+                self.neighbours[kept].entry(other).or_default().add(balance);
+                self.neighbours[other].entry(kept).or_default().add(balance);
+            }
+        }
+    }
+}

@@ -1,0 +1,90 @@
+//! Describes axes for people: the text of `debug axes`, and the axes of array references for an editor.
+
+use std::cmp::Reverse;
+use std::fmt::Write;
+
+use rustc_hash::FxHashMap;
+
+use super::file::AxisFile;
+use super::model::{Contrast, ProgramAxes, written};
+use super::sites::TupleRole;
+use crate::diagnostics::Location;
+use crate::diagnostics::counts::counted;
+use crate::workspace::FileView;
+
+/// An array in a reference or a declaration, with the axes of its dimensions.
+#[derive(Clone, Debug)]
+pub struct ArrayAxes {
+    /// The reference, or the bounds in a declaration.
+    pub location: Location,
+    /// The name of the array in lower case.
+    pub array: String,
+    /// For each dimension a phrase such as `the axis of 'nx'`, if its axis is known. At least one is.
+    pub axes: Vec<Option<String>>,
+}
+
+/// Returns the arrays with subscripts or bounds in a file for which an axis is known, in source order.
+pub fn array_axes(view: &FileView<'_>, model: &ProgramAxes) -> Vec<ArrayAxes> {
+    let mut all = Vec::new();
+    if model.axes.is_empty() {
+        return all;
+    }
+    let file = AxisFile::new(view, model);
+    for tuple in file.sites.tuples.iter().filter(|tuple| tuple.role != TupleRole::Inquiry) {
+        let phrase = |dimension| Some(file.axis_phrase(&file.dimension(tuple.array, dimension)?.witnesses));
+        let axes: Vec<Option<String>> = (0..tuple.indices.len()).map(phrase).collect();
+        if axes.iter().any(Option::is_some) {
+            all.push(ArrayAxes { location: file.location(tuple.span), array: file.array_name(tuple), axes });
+        }
+    }
+    all
+}
+
+/// Returns the text of `debug axes`: the axes of the program that occur in a file, and the arrays of the file.
+pub fn dump(view: &FileView<'_>, model: &ProgramAxes) -> String {
+    let file = AxisFile::new(view, model);
+    let mut axes: Vec<usize> = (0..file.variables.len()).filter_map(|index| file.axis_of_variable(index)).collect();
+    axes.sort_unstable();
+    axes.dedup();
+    axes = axes
+        .iter()
+        .copied()
+        .filter(|&axis| axes.iter().any(|&it| model.contrast_of_axes(axis, it).is_some()))
+        .collect();
+    let name = |axis: usize| Some(format!("{} ({})", axes.binary_search(&axis).ok()? + 1, model.axes[axis].name));
+    let mut text = String::new();
+    for &axis in &axes {
+        let stated = if model.axes[axis].is_stated { ", stated" } else { "" };
+        let _ = writeln!(text, "axis {}{stated}\n  members: {}", name(axis).unwrap_or_default(), members(model, axis));
+        for &other in &axes {
+            let Some(contrast) = model.contrast_of_axes(axis, other) else { continue };
+            let verb = if contrast == Contrast::Doubtful { "may differ" } else { "differs" };
+            let (pair, other) = (model.pair(axis, other), name(other).unwrap_or_default());
+            let (separating, mixing) = (counted(pair.separating, "procedure"), pair.mixing);
+            let _ = writeln!(text, "  {verb} from axis {other}: kept apart in {separating}, mixed in {mixing}");
+        }
+    }
+    for (index, array) in file.sites.arrays.iter().enumerate() {
+        let names: Vec<_> = (0..array.rank).map(|dimension| name(file.dimension(index, dimension)?.axis)).collect();
+        if names.iter().any(Option::is_some) {
+            let names: Vec<&str> = names.iter().map(|name| name.as_deref().unwrap_or("?")).collect();
+            let key = array.key.trim_start_matches("::").replace("%::", "%");
+            let _ = writeln!(text, "array {key}: {}", names.join(", "));
+        }
+    }
+    text
+}
+
+/// Lists the spellings on an axis with the weights of their links, the heaviest first.
+fn members(model: &ProgramAxes, axis: usize) -> String {
+    let mut weights: FxHashMap<String, u32> = FxHashMap::default();
+    for (variable, member) in model.variables.iter().zip(&model.members) {
+        if let Some(member) = member.filter(|member| member.axis == axis) {
+            let weight = weights.entry(written(&variable.key)).or_default();
+            *weight = member.weight.max(*weight);
+        }
+    }
+    let mut weights: Vec<_> = weights.into_iter().map(|(name, weight)| (Reverse(weight), name)).collect();
+    weights.sort_unstable();
+    weights.iter().map(|(Reverse(weight), name)| format!("{name} [{weight}]")).collect::<Vec<_>>().join(", ")
+}

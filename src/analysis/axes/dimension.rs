@@ -1,0 +1,129 @@
+//! Decides the axis of an array dimension from its bounds and its subscripts.
+
+use super::evidence::{DimensionEvidence, DimensionUse};
+
+/// The number of agreeing subscripts that determine an axis without a declaration.
+const MIN_VOTES: u32 = 3;
+/// The number of agreeing subscripts that outvote a declaration, if no subscript agrees with it.
+const MIN_VOTES_AGAINST_BOUNDS: u32 = 2;
+
+/// The source of the axis of a dimension.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum AxisBasis {
+    /// The bounds in all declarations and allocations.
+    Bounds,
+    /// The subscripts, because the bounds have no axis.
+    Subscripts,
+    /// The subscripts, which all contradict the bounds.
+    SubscriptsAgainstBounds,
+}
+
+/// The axis of a dimension, with its evidence.
+#[derive(Clone, Debug)]
+pub struct DimensionAxis {
+    pub axis: usize,
+    pub basis: AxisBasis,
+    /// The variables of the bounds or of the most frequent subscript.
+    pub witnesses: Vec<usize>,
+    /// The number of loops and statements that index the dimension with variables, on any axis or none.
+    pub subscripts: u32,
+    /// The number of loops and statements whose subscripts are on the axis.
+    pub agreeing: u32,
+    /// The number of loops and statements whose subscripts are on another axis.
+    pub deviating: u32,
+    /// The number of procedures that contain those.
+    pub deviating_procedures: usize,
+}
+
+/// Returns the only axis among those of some variables.
+pub fn common_axis(mut axes: impl Iterator<Item = usize>) -> Option<usize> {
+    let first = axes.next()?;
+    axes.all(|axis| axis == first).then_some(first)
+}
+
+/// Returns the axes of the dimensions of an array. `axis_of` returns the axis of some variables.
+pub fn dimension_axes(
+    dimensions: &[DimensionEvidence],
+    axis_of: &dyn Fn(&[usize]) -> Option<usize>,
+) -> Vec<Option<DimensionAxis>> {
+    // `allocate (a(1,1))` next to another allocation serves runs that do not need the array.
+    let bounds = |dimension: usize| dimensions[dimension].declared.iter().filter(|it| !it.variables.is_empty());
+    let declared_axis = |dimension: usize| {
+        let axis = axis_of(&bounds(dimension).next()?.variables)?;
+        bounds(dimension).all(|other| axis_of(&other.variables) == Some(axis)).then_some(axis)
+    };
+    let axes: Vec<Option<usize>> = (0..dimensions.len()).map(declared_axis).collect();
+    let decide = |(dimension, &axis): (usize, &Option<usize>)| {
+        let has_axes = |one: &DimensionUse| one.variables.iter().any(|&variable| axis_of(&[variable]).is_some());
+        let is_suspect = match axis {
+            Some(_) => axes.iter().filter(|&&other| other == axis).count() > 1,
+            None => bounds(dimension).any(|one| axis_of(&one.variables).is_none() && has_axes(one)),
+        };
+        // Allocations on different axes show that the array has several layouts.
+        let mut allocated = bounds(dimension).filter_map(|one| axis_of(&one.variables)).peekable();
+        if allocated.peek().is_some() && common_axis(allocated).is_none() {
+            return None;
+        }
+        dimension_axis(&dimensions[dimension], axis.zip(bounds(dimension).next()), is_suspect, axis_of)
+    };
+    axes.iter().enumerate().map(decide).collect()
+}
+
+/// Returns the axis of a dimension, if its evidence agrees well enough. One subscript outvotes suspect bounds: those
+/// that mix axes, or repeat the axis of another dimension.
+fn dimension_axis(
+    evidence: &DimensionEvidence,
+    declared: Option<(usize, &DimensionUse)>,
+    has_suspect_bounds: bool,
+    axis_of: &dyn Fn(&[usize]) -> Option<usize>,
+) -> Option<DimensionAxis> {
+    let used: Vec<(usize, &DimensionUse)> =
+        evidence.used.iter().filter_map(|used| Some((axis_of(&used.variables)?, used))).collect();
+    let votes = |axis: usize| used.iter().filter(|(own, _)| *own == axis).map(|(_, used)| used.count).sum::<u32>();
+    let total: u32 = used.iter().map(|(_, used)| used.count).sum();
+    let favourite = used.iter().copied().max_by_key(|(_, used)| used.count);
+
+    let ((axis, witness), basis) = match (declared, favourite) {
+        (Some((declared, _)), Some(favourite @ (axis, _)))
+            if axis != declared
+                && votes(axis) == total
+                && (has_suspect_bounds || total >= MIN_VOTES_AGAINST_BOUNDS) =>
+        {
+            (favourite, AxisBasis::SubscriptsAgainstBounds)
+        }
+        (Some(declared), _) => (declared, AxisBasis::Bounds),
+        (None, _) => {
+            let axis = majority(&used)?;
+            let witness = used.iter().copied().filter(|(own, _)| *own == axis).max_by_key(|(_, used)| used.count)?;
+            let is_decided = (has_suspect_bounds || votes(axis) >= MIN_VOTES) && 4 * votes(axis) >= 3 * total;
+            is_decided.then_some((witness, AxisBasis::Subscripts))?
+        }
+    };
+    let mut procedures: Vec<usize> = used.iter().filter(|(own, _)| *own != axis).map(|(_, it)| it.procedure).collect();
+    procedures.sort_unstable();
+    procedures.dedup();
+    Some(DimensionAxis {
+        axis,
+        basis,
+        witnesses: witness.variables.clone(),
+        subscripts: evidence.used.iter().map(|used| used.count).sum(),
+        agreeing: votes(axis),
+        deviating: total - votes(axis),
+        deviating_procedures: procedures.len(),
+    })
+}
+
+/// Returns the axis that has more than half of the votes, if there is one, or else any axis (Boyer and Moore).
+fn majority(used: &[(usize, &DimensionUse)]) -> Option<usize> {
+    let (mut candidate, mut lead) = (None, 0);
+    for &(axis, &DimensionUse { count, .. }) in used {
+        if candidate == Some(axis) {
+            lead += count;
+        } else if count > lead {
+            (candidate, lead) = (Some(axis), count - lead);
+        } else {
+            lead -= count;
+        }
+    }
+    candidate
+}

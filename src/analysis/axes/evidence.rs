@@ -1,0 +1,328 @@
+//! The evidence that one file contributes to the axes of the program.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+use serde::{Deserialize, Serialize};
+
+use super::read::read_sites;
+use super::sites::{AxisVariable, DummySite, FileSites, IndexOrigin, IndexSite, NO_VARIABLES, PassedValue, TupleRole};
+use crate::syntax::{Tree, UnitId};
+use crate::workspace::FileView;
+
+/// The weight of an assignment as a link. A range, a subscript and an argument have the weight 1.
+const ASSIGNMENT_WEIGHT: u32 = 2;
+/// The weight of a [`TieKind::Mapped`].
+const LOOKUP_WEIGHT: u32 = 3;
+/// The largest weight of a link in one procedure, so that one slip with many consequences remains weak evidence.
+const MAX_LINK_WEIGHT: u32 = 3;
+/// The largest weight of an opposition in one procedure.
+const MAX_OPPOSITION_WEIGHT: u32 = 6;
+
+/// The ways in which two variables are related.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub enum TieKind {
+    /// They bound one range, or one indexes a dimension that the other bounds.
+    Shared,
+    /// One indexes a dimension that the other bounds, in an array that several files can refer to.
+    SharedArray,
+    /// The left variable is assigned a value that contains the right one.
+    Assigned,
+    /// The left variable is a dummy argument, and the right one is passed to it.
+    Passed,
+    /// They occur in different dimensions of one array.
+    Opposed,
+    /// The left variable is computed from the right one by a lookup table or by flattening.
+    Mapped,
+}
+
+impl TieKind {
+    /// Tests whether a tie of this kind suggests different axes.
+    pub fn is_opposition(self) -> bool {
+        matches!(self, TieKind::Opposed | TieKind::Mapped)
+    }
+}
+
+/// A relation between two variables in one procedure.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub struct Tie {
+    pub procedure: usize,
+    pub kind: TieKind,
+    pub left: usize,
+    pub right: usize,
+}
+
+/// Ties with their weights, in the order of their first occurrence.
+#[derive(Debug, Default)]
+pub struct TieWeights {
+    pub all: Vec<(Tie, u32)>,
+    positions: FxHashMap<Tie, usize>,
+}
+
+impl TieWeights {
+    /// Returns the weight of a tie, which is 0 at first.
+    pub fn weight(&mut self, mut tie: Tie) -> &mut u32 {
+        if matches!(tie.kind, TieKind::Shared | TieKind::SharedArray | TieKind::Opposed) && tie.left > tie.right {
+            (tie.left, tie.right) = (tie.right, tie.left);
+        }
+        let position = *self.positions.entry(tie).or_insert_with(|| {
+            self.all.push((tie, 0));
+            self.all.len() - 1
+        });
+        &mut self.all[position].1
+    }
+
+    /// Adds to the weight of a tie, up to the limit for one procedure.
+    pub fn add(&mut self, tie: Tie, weight: u32) {
+        let limit = if tie.kind.is_opposition() { MAX_OPPOSITION_WEIGHT } else { MAX_LINK_WEIGHT };
+        let total = self.weight(tie);
+        *total = limit.min(*total + weight);
+    }
+
+    /// Links each variable of one set with each variable of another.
+    fn link(&mut self, kind: TieKind, procedure: usize, left: &[usize], right: &[usize], weight: u32) {
+        for &one in left {
+            // Two variables that are in both sets are linked once.
+            let others = right.iter().filter(|&&other| other >= one || !left.contains(&other) || !right.contains(&one));
+            others.for_each(|&right| self.add(Tie { procedure, kind, left: one, right }, weight));
+        }
+    }
+
+    /// Links the subscripts in each dimension of an array with its bounds, or else with its most frequent subscript.
+    pub fn link_dimensions(&mut self, kind: TieKind, dimensions: &[DimensionEvidence]) {
+        for dimension in dimensions {
+            let declared = dimension.declared.iter().find(|bounds| !bounds.variables.is_empty());
+            // A vector of constant or computed size is often a buffer for anything.
+            let is_buffer = dimensions.len() == 1 && !dimension.declared.is_empty();
+            let most_used = || dimension.used.iter().max_by_key(|used| used.count).filter(|_| !is_buffer);
+            let Some(anchor) = declared.or_else(most_used) else { continue };
+            for other in dimension.declared.iter().chain(&dimension.used) {
+                let count = other.count - u32::from(std::ptr::eq(other, anchor));
+                if count > 0 {
+                    self.link(kind, other.procedure, &anchor.variables, &other.variables, count);
+                }
+            }
+        }
+    }
+}
+
+/// The occurrences of one set of variables in one dimension of an array, in one procedure.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct DimensionUse {
+    pub procedure: usize,
+    pub variables: Vec<usize>,
+    /// The number of loops and statements.
+    pub count: u32,
+}
+
+/// The evidence about one dimension of an array.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct DimensionEvidence {
+    /// The bounds in declarations and allocations. Literal or opaque bounds have no variables.
+    pub declared: Vec<DimensionUse>,
+    /// The subscripts and sections that have variables.
+    pub used: Vec<DimensionUse>,
+}
+
+/// A dummy argument.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct DummyEvidence {
+    pub name: String,
+    pub is_array: bool,
+    /// The variable of an integer, or the variables in the bounds of each dimension of an explicit-shape array.
+    pub variables: Vec<Vec<usize>>,
+}
+
+/// A program unit.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct UnitEvidence {
+    pub key: String,
+    pub dummies: Vec<DummyEvidence>,
+}
+
+/// The integer arguments that one unit passes to a procedure.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub struct CallEvidence {
+    pub procedure: usize,
+    pub callee: String,
+    /// The position, the keyword and the variables of each argument.
+    pub arguments: Vec<(usize, Option<String>, Vec<usize>)>,
+}
+
+/// The evidence of one file. Variables and procedures are indices into its own tables.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct FileAxes {
+    pub(super) variables: Vec<AxisVariable>,
+    pub(super) units: Vec<UnitEvidence>,
+    pub(super) ties: Vec<(Tie, u32)>,
+    /// Each assigned variable, with the other variable if the value is that one plus a constant.
+    pub(super) definitions: Vec<(usize, Option<usize>)>,
+    /// The arrays that other files can refer to, by key.
+    pub(super) arrays: Vec<(String, Vec<DimensionEvidence>)>,
+    pub(super) calls: Vec<CallEvidence>,
+    /// Each procedure with the variables that bound or index two dimensions of one array in it.
+    pub(super) squares: Vec<(usize, usize)>,
+}
+
+/// Collects the evidence of a file.
+pub fn collect(view: &FileView<'_>) -> FileAxes {
+    let (tree, sites) = (view.tree(), read_sites(view));
+    let dimensions = dimension_evidence(&sites);
+    let mut ties = direct_ties(tree, &sites, &dimensions);
+    let units = unit_evidence(tree, &sites, &dimensions);
+    let mut arrays = Vec::new();
+    for (array, dimensions) in sites.arrays.iter().zip(dimensions) {
+        // An include file declares its arrays anew in every file that can use them.
+        let is_needed = |dimension: &DimensionEvidence| {
+            !dimension.used.is_empty() || !dimension.declared.is_empty() && !array.key.starts_with("::")
+        };
+        if !array.is_shared {
+            ties.link_dimensions(TieKind::Shared, &dimensions);
+        } else if dimensions.iter().any(is_needed) {
+            arrays.push((array.key.clone(), dimensions));
+        }
+    }
+    let copied =
+        |value: &IndexSite| sites.sets[value.set].first().copied().filter(|_| value.origin == IndexOrigin::Variable);
+    let mut definitions: Vec<_> = sites.assignments.iter().map(|site| (site.variable, copied(&site.value))).collect();
+    definitions.dedup();
+    let calls = call_evidence(tree, &sites);
+    let squares = squares(&sites);
+    FileAxes { variables: sites.variables, units, ties: ties.all, definitions, arrays, calls, squares }
+}
+
+fn squares(sites: &FileSites) -> Vec<(usize, usize)> {
+    let (mut squares, mut seen) = (Vec::new(), FxHashSet::default());
+    for tuple in &sites.tuples {
+        for (position, index) in tuple.indices.iter().enumerate() {
+            if tuple.indices[..position].iter().any(|other| other.set == index.set)
+                && seen.insert((tuple.unit, index.set))
+            {
+                squares.extend(sites.sets[index.set].iter().map(|&variable| (tuple.unit.index(), variable)));
+            }
+        }
+    }
+    squares
+}
+
+/// Returns the evidence about the dimensions of each array of a file. A loop counts once in a dimension.
+pub fn dimension_evidence(sites: &FileSites) -> Vec<Vec<DimensionEvidence>> {
+    let mut arrays: Vec<_> = sites.arrays.iter().map(|array| vec![DimensionEvidence::default(); array.rank]).collect();
+    let (mut counted, mut positions) = (FxHashSet::default(), FxHashMap::default());
+    for tuple in sites.tuples.iter().filter(|tuple| !sites.arrays[tuple.array].is_storage) {
+        if tuple.indices.iter().any(|index| index.origin == IndexOrigin::Reflected) {
+            continue;
+        }
+        let is_declaration = tuple.role == TupleRole::Declaration;
+        for (dimension, index) in tuple.indices.iter().enumerate() {
+            let statement = match index.origin {
+                IndexOrigin::Counter(range, _) => sites.ranges[range].statement,
+                _ => tuple.statement,
+            };
+            let key = (tuple.array, dimension, tuple.unit, index.set, is_declaration);
+            if (index.set == NO_VARIABLES && !is_declaration) || !counted.insert((key, statement)) {
+                continue;
+            }
+            let evidence = &mut arrays[tuple.array][dimension];
+            let uses = if is_declaration { &mut evidence.declared } else { &mut evidence.used };
+            let position = *positions.entry(key).or_insert_with(|| {
+                let variables = sites.sets[index.set].clone();
+                uses.push(DimensionUse { procedure: tuple.unit.index(), variables, count: 0 });
+                uses.len() - 1
+            });
+            uses[position].count += 1;
+        }
+    }
+    arrays
+}
+
+/// Returns all ties except those between the subscripts and the bounds of arrays.
+fn direct_ties(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence>]) -> TieWeights {
+    // There are far fewer pairs of sets than references, so the sets are counted first.
+    let mut of_sets = TieWeights::default();
+    for range in sites.ranges.iter().filter(|range| sites.sets[range.set].len() > 1) {
+        let procedure = tree.unit_of[range.statement].map_or(0, |unit| unit.index());
+        of_sets.add(Tie { procedure, kind: TieKind::Shared, left: range.set, right: range.set }, 1);
+    }
+    let mut oppose = |kind: TieKind, unit: UnitId, left: usize, right: usize, weight: u32| {
+        if left != right && left != NO_VARIABLES && right != NO_VARIABLES {
+            of_sets.add(Tie { procedure: unit.index(), kind, left, right }, weight);
+        }
+    };
+    for tuple in &sites.tuples {
+        let bounds = |dimension: usize| {
+            let first = arrays[tuple.array][dimension].declared.first();
+            first.map(|bounds| &bounds.variables).filter(|variables| !variables.is_empty())
+        };
+        for (one, other) in (0..tuple.indices.len()).flat_map(|one| (0..one).map(move |other| (one, other))) {
+            let is_square = bounds(one).is_some() && bounds(one) == bounds(other);
+            if !is_square {
+                oppose(TieKind::Opposed, tuple.unit, tuple.indices[one].set, tuple.indices[other].set, 1);
+            }
+        }
+    }
+    for &(unit, value, subscript) in &sites.lookups {
+        oppose(TieKind::Mapped, unit, value, subscript, LOOKUP_WEIGHT);
+    }
+
+    let mut ties = TieWeights::default();
+    for (tie, weight) in of_sets.all {
+        let (one, other) = (&sites.sets[tie.left], &sites.sets[tie.right]);
+        for (left, right) in one.iter().flat_map(|&left| other.iter().map(move |&right| (left, right))) {
+            let is_tied = if !tie.kind.is_opposition() {
+                left < right
+            } else if left == right {
+                sites.variables[left].is_summand
+            } else {
+                !other.contains(&left) && !one.contains(&right)
+            };
+            if is_tied {
+                ties.add(Tie { left, right, ..tie }, weight);
+            }
+        }
+    }
+    for site in &sites.assignments {
+        for &right in &sites.sets[site.value.set] {
+            let tie = Tie { procedure: site.unit.index(), kind: TieKind::Assigned, left: site.variable, right };
+            ties.add(tie, ASSIGNMENT_WEIGHT);
+        }
+    }
+    ties
+}
+
+fn unit_evidence(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence>]) -> Vec<UnitEvidence> {
+    let mut units: Vec<UnitEvidence> =
+        tree.units.indices().map(|unit| UnitEvidence { key: tree.unit_path(unit), dummies: Vec::new() }).collect();
+    let bounds = |dimension: &DimensionEvidence| match &dimension.declared[..] {
+        [only] => only.variables.clone(),
+        _ => Vec::new(),
+    };
+    for procedure in &sites.procedures {
+        let dummies = procedure.dummies.iter().map(|(name, site)| {
+            let variables = match *site {
+                DummySite::Integer(variable) => vec![vec![variable]],
+                DummySite::Array(array) => arrays[array].iter().map(bounds).collect(),
+                DummySite::Other => Vec::new(),
+            };
+            DummyEvidence { name: name.clone(), is_array: matches!(site, DummySite::Array(_)), variables }
+        });
+        units[procedure.unit.index()].dummies = dummies.collect();
+    }
+    units
+}
+
+fn call_evidence(tree: &Tree, sites: &FileSites) -> Vec<CallEvidence> {
+    let (mut calls, mut seen) = (Vec::new(), FxHashSet::default());
+    for call in &sites.calls {
+        let mut arguments = Vec::new();
+        for argument in &call.arguments {
+            if let PassedValue::Integer(index) = argument.value {
+                let keyword = argument.keyword.map(|keyword| tree.names.text(keyword).to_owned());
+                arguments.push((argument.position, keyword, sites.sets[index.set].clone()));
+            }
+        }
+        let evidence = CallEvidence { procedure: call.unit.index(), callee: call.callee.clone(), arguments };
+        if !evidence.arguments.is_empty() && seen.insert(evidence.clone()) {
+            calls.push(evidence);
+        }
+    }
+    calls
+}

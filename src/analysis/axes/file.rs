@@ -1,0 +1,149 @@
+//! The sites of one file together with their axes.
+
+use rustc_hash::FxHashMap;
+
+use super::dimension::{DimensionAxis, dimension_axes};
+use super::evidence::dimension_evidence;
+use super::model::{ProgramAxes, written};
+use super::read::read_sites;
+use super::sites::{FileSites, IndexSite, TupleRole, TupleSite};
+use crate::diagnostics::counts::counted;
+use crate::diagnostics::{Finding, Location, Rule, Severity};
+use crate::source::Span;
+use crate::syntax::{StatementId, Tree, UnitId};
+use crate::workspace::FileView;
+
+/// A file under analysis.
+pub struct AxisFile<'a> {
+    pub tree: &'a Tree,
+    pub model: &'a ProgramAxes,
+    pub sites: FileSites,
+    /// For each variable of the file, its index in the model.
+    pub variables: Vec<Option<usize>>,
+    /// The sets of the file, as variables of the model.
+    pub sets: Vec<Vec<usize>>,
+    /// For each array, the axes of its dimensions.
+    dimensions: Vec<Vec<Option<DimensionAxis>>>,
+    /// For each array, the first tuple that declares or allocates it.
+    declarations: FxHashMap<usize, usize>,
+    /// For each unit and axis, the other axes with whose sizes the unit compares its size.
+    compared: FxHashMap<(UnitId, usize), Vec<usize>>,
+}
+
+impl<'a> AxisFile<'a> {
+    /// Reads a file and looks up its variables and arrays in the model.
+    pub fn new(view: &'a FileView<'_>, model: &'a ProgramAxes) -> Self {
+        let sites = read_sites(view);
+        let variables: Vec<_> = sites.variables.iter().map(|variable| model.variable(&variable.key)).collect();
+        let renumbered = |set: &[usize]| set.iter().filter_map(|&variable| variables[variable]).collect::<Vec<_>>();
+        let mut dimensions = Vec::new();
+        for (array, evidence) in sites.arrays.iter().zip(dimension_evidence(&sites)) {
+            let shared = array.is_shared.then(|| model.shared_array(&array.key, array.rank)).flatten();
+            let local = || {
+                let mut axes = dimension_axes(&evidence, &|set| model.axis_of(&renumbered(set)));
+                axes.iter_mut().flatten().for_each(|found| found.witnesses = renumbered(&found.witnesses));
+                axes
+            };
+            dimensions.push(shared.map_or_else(local, <[_]>::to_vec));
+        }
+        let tuples = sites.tuples.iter().enumerate().rev().filter(|(_, tuple)| tuple.role == TupleRole::Declaration);
+        let declarations = tuples.map(|(index, tuple)| (tuple.array, index)).collect();
+        let sets: Vec<_> = sites.sets.iter().map(|set| renumbered(set)).collect();
+        let mut compared: FxHashMap<_, Vec<usize>> = FxHashMap::default();
+        for &(unit, left, right) in &sites.comparisons {
+            let axes = model.axis_of(&sets[left]).zip(model.axis_of(&sets[right]));
+            let Some((left, right)) = axes.filter(|&(left, right)| model.contrast_of_axes(left, right).is_some())
+            else {
+                continue;
+            };
+            compared.entry((unit, left)).or_default().push(right);
+            compared.entry((unit, right)).or_default().push(left);
+        }
+        AxisFile { tree: view.tree(), model, sites, variables, sets, dimensions, declarations, compared }
+    }
+
+    /// Returns the axis of a set of the file.
+    pub fn axis(&self, set: usize) -> Option<usize> {
+        self.model.axis_of(&self.sets[set])
+    }
+
+    /// Returns the axis of a variable of the file.
+    pub fn axis_of_variable(&self, variable: usize) -> Option<usize> {
+        self.model.axis_of(self.variables[variable].as_slice())
+    }
+
+    /// Returns the axes that a unit compares with an axis. It is probably written for equal sizes, and knows it.
+    pub fn compared_with(&self, unit: UnitId, axis: usize) -> &[usize] {
+        self.compared.get(&(unit, axis)).map_or(&[], Vec::as_slice)
+    }
+
+    /// Tests whether a set of the file has a variable whose declaration was not found.
+    pub fn has_missing(&self, set: usize) -> bool {
+        self.sites.sets[set].iter().any(|&variable| self.sites.variables[variable].is_missing)
+    }
+
+    /// Returns the axis of a dimension of an array.
+    pub fn dimension(&self, array: usize, dimension: usize) -> Option<&DimensionAxis> {
+        self.dimensions[array].get(dimension)?.as_ref()
+    }
+
+    /// Returns the bounds of a dimension in the first declaration or allocation of an array in this file.
+    pub fn declared_bounds(&self, array: usize, dimension: usize) -> Option<IndexSite> {
+        Some(self.sites.tuples[*self.declarations.get(&array)?].indices[dimension])
+    }
+
+    /// Returns the name of the array of a tuple.
+    pub fn array_name(&self, tuple: &TupleSite) -> String {
+        written(&self.sites.arrays[tuple.array].key)
+    }
+
+    /// Returns a phrase such as `the axis of 'nx'`. It names one of the variables if the axis has no stated name.
+    pub fn axis_phrase(&self, variables: &[usize]) -> String {
+        let members = variables.iter().filter_map(|&variable| Some((variable, self.model.members[variable]?)));
+        match members.max_by_key(|(_, member)| member.weight) {
+            Some((_, member)) if self.model.axes[member.axis].is_stated => {
+                format!("axis '{}'", self.model.axes[member.axis].name)
+            }
+            Some((variable, _)) => format!("the axis of '{}'", written(&self.model.variables[variable].key)),
+            None => "an unknown axis".to_owned(),
+        }
+    }
+
+    /// Returns the source text of a part of a statement on one line.
+    pub fn text(&self, id: StatementId, span: Span) -> String {
+        let source = &self.tree.source;
+        let joined = source.statements.get(id.index()).and_then(|statement| source.part_of(statement, span));
+        let bytes = joined.unwrap_or_else(|| source.texts.bytes(span).to_vec());
+        String::from_utf8_lossy(&bytes).split_whitespace().collect::<Vec<_>>().join(" ")
+    }
+
+    /// Returns the location of a span.
+    pub fn location(&self, span: Span) -> Location {
+        Location::from_span(&self.tree.source.texts, span)
+    }
+
+    /// Returns a warning on a statement if the evidence is strong, and otherwise a note.
+    pub fn finding(&self, rule: &'static Rule, id: StatementId, is_strong: bool, message: String) -> Finding {
+        let mut finding = Finding::new(rule, self.location(self.tree.statements[id].span), message);
+        finding.severity = if is_strong { Severity::Warning } else { Severity::Note };
+        finding
+    }
+
+    /// Adds the evidence that two sets of variables are on different axes.
+    pub fn explain_contrast(&self, finding: &mut Finding, one: &[usize], other: &[usize]) {
+        let Some((one, other)) = self.model.axis_of(one).zip(self.model.axis_of(other)) else { return };
+        if self.model.axes[one].is_stated && self.model.axes[other].is_stated {
+            return finding.remark("The configuration states that these are different axes");
+        }
+        let pair = self.model.pair(one, other);
+        let mixing = if pair.mixing > 1 { format!(", and mixed in {}", pair.mixing) } else { String::new() };
+        finding.remark(format!("The two axes are kept apart in {}{mixing}", counted(pair.separating, "procedure")));
+    }
+
+    /// Adds the only plausible replacement of a part of a statement. Text from a macro cannot be replaced.
+    pub fn suggest(&self, finding: &mut Finding, id: StatementId, span: Span, replacement: String) {
+        if !self.tree.is_from_macro(id) {
+            finding.replace(self.location(span), replacement);
+        }
+    }
+}

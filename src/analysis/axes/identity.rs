@@ -1,0 +1,160 @@
+//! Keys for the variables, arrays and procedures of a file that are the same in every file of the project.
+
+use rustc_hash::FxHashMap;
+use smallvec::SmallVec;
+
+use crate::flow::canonical;
+use crate::names::{Resolved, ScopeKind, SymbolId, SymbolKind, SymbolType, TypeId};
+use crate::syntax::{ExpressionKind, Name, Part, StatementId, Tree, UnitId, UnitKind};
+
+/// A variable, a named constant or a component.
+#[derive(Debug)]
+pub struct DataIdentity {
+    /// The procedure, module or type that owns it. It is empty for a name that procedures share in another way: through
+    /// COMMON, an include file or a missing module.
+    pub owner: String,
+    pub name: String,
+    /// The type, if the declaration was found.
+    pub type_: Option<SymbolType>,
+    pub constant: Option<i64>,
+    /// Whether a procedure owns it.
+    pub is_local: bool,
+}
+
+impl DataIdentity {
+    /// Returns the key of the entity.
+    pub fn key(&self) -> String {
+        format!("{}::{}", self.owner, self.name)
+    }
+
+    /// Tests whether it is an integer, or may be one because its declaration was not found.
+    pub fn may_be_integer(&self) -> bool {
+        self.type_.is_none_or(|type_| type_.is_integer())
+    }
+}
+
+/// The data entities that a file refers to, by index.
+pub struct Identities<'t> {
+    tree: &'t Tree,
+    resolved: &'t Resolved,
+    pub all: Vec<DataIdentity>,
+    of_symbols: FxHashMap<SymbolId, usize>,
+    of_components: FxHashMap<(Option<TypeId>, Name), usize>,
+}
+
+impl<'t> Identities<'t> {
+    /// Creates an empty table.
+    pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
+        let (of_symbols, of_components) = Default::default();
+        Identities { tree, resolved, all: Vec::new(), of_symbols, of_components }
+    }
+
+    /// Returns the entity of each part of a designator, or nothing if its first name has no symbol.
+    pub fn of_parts(&mut self, statement: StatementId, parts: &[Part]) -> SmallVec<[usize; 4]> {
+        let mut entities = SmallVec::new();
+        let symbol = parts.first().and_then(|first| self.resolved.symbol_at(statement, first.name.name));
+        let Some(symbol) = symbol else { return entities };
+        entities.push(self.of_symbol(symbol));
+        let mut type_ = self.resolved.symbol(symbol).type_;
+        for part in &parts[1..] {
+            let entity = self.of_component(type_.and_then(|type_| type_.derived()), part.name.name);
+            type_ = self.all[entity].type_;
+            entities.push(entity);
+        }
+        entities
+    }
+
+    /// Returns the entity of a symbol. An associate name of a whole variable or component is that entity.
+    pub fn of_symbol(&mut self, symbol: SymbolId) -> usize {
+        let symbol = canonical(self.resolved, symbol);
+        if let Some(&known) = self.of_symbols.get(&symbol) {
+            return known;
+        }
+        let entity = self.of_selector(symbol).unwrap_or_else(|| {
+            self.all.push(self.identify(symbol));
+            self.all.len() - 1
+        });
+        self.of_symbols.insert(symbol, entity);
+        entity
+    }
+
+    fn of_selector(&mut self, symbol: SymbolId) -> Option<usize> {
+        let SymbolKind::AssociateName { statement, index, .. } = self.resolved.symbol(symbol).kind else { return None };
+        let selector = self.tree.statements[statement].kind.selectors().nth(index as usize)?;
+        let ExpressionKind::Reference(reference) = &selector.kind else { return None };
+        reference.parts.last().filter(|last| last.lists.is_empty())?;
+        self.of_parts(statement, &reference.parts).last().copied()
+    }
+
+    /// Returns the entity of a component of a type, which may be unknown.
+    pub fn of_component(&mut self, type_: Option<TypeId>, name: Name) -> usize {
+        *self.of_components.entry((type_, name)).or_insert_with(|| {
+            let name = self.tree.names.text(name);
+            let table = type_.and_then(|type_| self.resolved.derived_type(type_));
+            self.all.push(DataIdentity {
+                owner: format!("{}%", table.map_or("", |table| &table.name)),
+                name: name.to_owned(),
+                type_: type_.and_then(|type_| self.resolved.component(type_, name)?.type_),
+                constant: None,
+                is_local: false,
+            });
+            self.all.len() - 1
+        })
+    }
+
+    fn identify(&self, id: SymbolId) -> DataIdentity {
+        let (tree, symbol) = (self.tree, self.resolved.symbol(id));
+        let is_missing = symbol.is_doubtful || matches!(symbol.kind, SymbolKind::Unknown);
+        let mut identity = DataIdentity {
+            owner: String::new(),
+            name: tree.names.text(symbol.name).to_owned(),
+            type_: symbol.type_.filter(|_| !is_missing),
+            constant: if let SymbolKind::Parameter(value) = symbol.kind { value } else { None },
+            is_local: false,
+        };
+        if let Some(origin) = self.imported(id) {
+            (identity.owner, identity.name) = origin;
+        } else if let Some(unit) = self.unit_of(id).filter(|_| !is_missing) {
+            let texts = &tree.source.texts;
+            let unit_text = texts.index_at(tree.statements[tree.units[unit].first].span.start);
+            let is_included = symbol.declared.is_some_and(|span| texts.index_at(span.start) != unit_text);
+            let is_in_module = matches!(tree.units[unit].kind, UnitKind::Module | UnitKind::Submodule);
+            if is_in_module || symbol.is_dummy || !(is_included || symbol.in_common) {
+                (identity.owner, identity.is_local) = (tree.unit_path(unit), !is_in_module);
+            }
+        }
+        identity
+    }
+
+    /// Returns the key of the procedure that a symbol names. It equals [`Tree::unit_path`] of its definition.
+    pub fn procedure_key(&self, id: SymbolId) -> Option<String> {
+        let symbol = self.resolved.symbol(id);
+        let name = self.tree.names.text(symbol.name);
+        let is_procedure = matches!(
+            symbol.kind,
+            SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure
+        );
+        if !is_procedure || symbol.is_dummy || symbol.is_pointer {
+            return None;
+        }
+        if symbol.kind.interface().is_none_or(|interface| interface.is_external) {
+            return Some(name.to_owned());
+        }
+        let own = || Some((self.tree.unit_path(self.unit_of(id)?), name.to_owned()));
+        self.imported(id).or_else(own).map(|(owner, name)| format!("{owner}::{name}"))
+    }
+
+    /// Returns the module and the original name of a symbol that comes through USE.
+    fn imported(&self, id: SymbolId) -> Option<(String, String)> {
+        let symbol = self.resolved.symbol(id);
+        let is_imported = symbol.use_associated && symbol.declared.is_none();
+        let origin = is_imported.then(|| self.resolved.origin(self.tree, id))??;
+        Some((origin.module.to_owned(), origin.name.to_owned()))
+    }
+
+    fn unit_of(&self, symbol: SymbolId) -> Option<UnitId> {
+        let resolved = self.resolved;
+        let mut scopes = std::iter::successors(Some(resolved.symbol(symbol).scope), |&id| resolved.parent_scope(id));
+        scopes.find_map(|id| if let ScopeKind::Unit(unit) = resolved.scope_kind(id) { Some(unit) } else { None })
+    }
+}

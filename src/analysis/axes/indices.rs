@@ -1,0 +1,335 @@
+//! Reduces subscripts and bounds to the variables that determine their axes.
+//!
+//! An expression counts if it is a sum, a minimum or a maximum of variables and literals. A product or a function
+//! reference makes the whole expression opaque, so flattened indices such as `i + (j-1)*nx` have no axis.
+
+use rustc_hash::FxHashMap;
+use smallvec::{SmallVec, smallvec};
+
+use super::identity::Identities;
+use super::sites::{
+    ArraySite, AxisVariable, BoundTerm, FileSites, IndexOrigin, IndexSite, NO_VARIABLES, RangeSite, TupleRole,
+    TupleSite,
+};
+use crate::limits;
+use crate::names::{PartClass, Resolved};
+use crate::source::Span;
+use crate::syntax::{
+    Argument, BinaryOperator, Expression, ExpressionKind, Identifier, Literal, LiteralKind, Name, Part, Reference,
+    StatementId, Tree, UnaryOperator, UnitId,
+};
+
+/// The largest constant offset of an index. A larger one selects another part of a packed array, as in `record(9+k)`.
+const MAX_OFFSET: u64 = 6;
+/// The maximum number of variables in an index or a range. All pairs of them are related, so a longer one is opaque.
+const MAX_VARIABLES: usize = 16;
+
+/// The terms of an expression.
+#[derive(Default)]
+struct IndexTerms {
+    variables: SmallVec<[BoundTerm; 2]>,
+    /// The range of each loop variable, and its name.
+    counters: SmallVec<[(usize, Span); 2]>,
+    offset: i64,
+    /// The number of variables and loop variables that are subtracted.
+    subtracted: usize,
+    has_min: bool,
+    has_max: bool,
+}
+
+/// Builds the tables of a file while `read` walks over its statements.
+pub struct IndexReader<'t> {
+    pub tree: &'t Tree,
+    pub resolved: &'t Resolved,
+    pub identities: Identities<'t>,
+    pub sites: FileSites,
+    /// The current statement and its unit.
+    pub statement: StatementId,
+    pub unit: UnitId,
+    /// The ranges of the enclosing loops, outer loops first, each with the last statement of the loop.
+    pub loops: Vec<(usize, StatementId)>,
+    /// The variables by their entity and the rest of their spelling.
+    variables: FxHashMap<(usize, String), usize>,
+    arrays: FxHashMap<usize, usize>,
+    sets: FxHashMap<Vec<usize>, usize>,
+}
+
+impl<'t> IndexReader<'t> {
+    /// Creates a reader with empty tables.
+    pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
+        IndexReader {
+            tree,
+            resolved,
+            identities: Identities::new(tree, resolved),
+            sites: FileSites { sets: vec![Vec::new()], ..FileSites::default() },
+            statement: StatementId::new(0),
+            unit: UnitId::new(0),
+            loops: Vec::new(),
+            variables: FxHashMap::default(),
+            arrays: FxHashMap::default(),
+            sets: FxHashMap::default(),
+        }
+    }
+
+    /// Returns the array of an entity.
+    pub fn array(&mut self, entity: usize, rank: usize) -> usize {
+        *self.arrays.entry(entity).or_insert_with(|| {
+            let identity = &self.identities.all[entity];
+            let array = ArraySite { key: identity.key(), rank, is_shared: !identity.is_local, is_storage: false };
+            self.sites.arrays.push(array);
+            self.sites.arrays.len() - 1
+        })
+    }
+
+    /// Returns the array that the last part of a designator names.
+    pub fn last_array(&mut self, reference: &Reference) -> Option<usize> {
+        let classes = self.resolved.classify(self.tree, self.statement, reference);
+        let PartClass::Array { rank: rank @ 1.. } = *classes.last()? else { return None };
+        let entity = *self.identities.of_parts(self.statement, &reference.parts).last()?;
+        Some(self.array(entity, rank as usize)).filter(|&array| self.sites.arrays[array].rank == rank as usize)
+    }
+
+    /// Returns the variable of an integer entity. The suffix selects elements of an array or an inquiry about it.
+    pub fn variable(&mut self, entity: usize, suffix: String) -> usize {
+        *self.variables.entry((entity, suffix)).or_insert_with_key(|(_, suffix)| {
+            let identity = &self.identities.all[entity];
+            self.sites.variables.push(AxisVariable {
+                key: identity.key() + suffix,
+                constant: identity.constant,
+                is_local: identity.is_local,
+                is_missing: identity.type_.is_none(),
+                ..AxisVariable::default()
+            });
+            self.sites.variables.len() - 1
+        })
+    }
+
+    /// Returns the variable that a designator denotes, unless its type is not integer.
+    pub fn designated(&mut self, reference: &Reference) -> Option<usize> {
+        let entity = *self.identities.of_parts(self.statement, &reference.parts).last()?;
+        if !self.identities.all[entity].may_be_integer() {
+            return None;
+        }
+        let class = *self.resolved.classify(self.tree, self.statement, reference).last()?;
+        let suffix = match (class, reference.parts.last()?.lists.first()) {
+            (PartClass::Scalar | PartClass::Constant | PartClass::Unknown, None) => String::new(),
+            (PartClass::Array { rank: 1 }, None) => "(*)".to_owned(),
+            (PartClass::Array { .. }, Some(list)) => {
+                let text = |item: &Argument| self.constant(item).map_or("*".to_owned(), |value| value.to_string());
+                format!("({})", list.items.iter().map(text).collect::<Vec<_>>().join(","))
+            }
+            _ => return None,
+        };
+        Some(self.variable(entity, suffix))
+    }
+
+    fn constant(&self, argument: &Argument) -> Option<i64> {
+        self.resolved.constant(self.tree, self.statement, argument.expression()?)
+    }
+
+    /// Returns the index of a set of variables.
+    pub fn set(&mut self, mut variables: SmallVec<[usize; 8]>) -> usize {
+        if variables.is_empty() {
+            return NO_VARIABLES;
+        }
+        variables.sort_unstable();
+        variables.dedup();
+        if limits::exceeds!(variables.len(), MAX_VARIABLES) {
+            return NO_VARIABLES;
+        }
+        if let Some(&known) = self.sets.get(&variables[..]) {
+            return known;
+        }
+        self.sites.sets.push(variables.to_vec());
+        self.sets.insert(variables.to_vec(), self.sites.sets.len() - 1);
+        self.sites.sets.len() - 1
+    }
+
+    fn set_of(&mut self, all: &[IndexTerms]) -> usize {
+        let mut variables = SmallVec::new();
+        for terms in all {
+            variables.extend(terms.variables.iter().map(|term| term.variable));
+            for &(range, _) in &terms.counters {
+                variables.extend_from_slice(&self.sites.sets[self.sites.ranges[range].set]);
+            }
+        }
+        self.set(variables)
+    }
+
+    /// Returns the range of the innermost enclosing loop.
+    pub fn outer(&self) -> Option<usize> {
+        self.loops.last().map(|&(range, _)| range)
+    }
+
+    /// Returns the range of the enclosing loop whose variable has a name.
+    pub fn loop_over(&self, name: Name) -> Option<usize> {
+        let mut ranges = self.loops.iter().rev().map(|&(range, _)| range);
+        ranges.find(|&range| self.sites.ranges[range].counter.is_some_and(|(counter, _)| counter == name))
+    }
+
+    /// Reads a subscript or another integer value.
+    pub fn index(&mut self, expression: &Expression) -> IndexSite {
+        let span = expression.span;
+        let Some(terms) = self.terms(expression).filter(|terms| terms.offset.unsigned_abs() <= MAX_OFFSET) else {
+            return opaque(span);
+        };
+        let origin = match (&terms.counters[..], terms.variables.len(), terms.subtracted) {
+            (&[(range, name)], 0, 0) => IndexOrigin::Counter(range, name),
+            ([_], 0, _) => return IndexSite { origin: IndexOrigin::Reflected, ..opaque(span) },
+            ([], 1, 0) => IndexOrigin::Variable,
+            ([], 0 | 1, _) => return opaque(span),
+            _ => IndexOrigin::Sum,
+        };
+        IndexSite { span, set: self.set_of(&[terms]), origin }
+    }
+
+    /// Reads and records the bounds of a section, a dimension or a loop.
+    pub fn range(&mut self, bounds: [Option<&Expression>; 2], counter: Option<Identifier>) -> IndexSite {
+        let start = bounds[0].or(bounds[1]).map_or(0, |first| first.span.start);
+        let span = Span::new(start, bounds[1].or(bounds[0]).map_or(0, |last| last.span.end).max(start));
+        let ends = match bounds.map(|bound| bound.map_or(Some(IndexTerms::default()), |bound| self.terms(bound))) {
+            [Some(lower), Some(upper)] => [lower, upper],
+            _ => Default::default(),
+        };
+        let set = self.set_of(&ends);
+        if set == NO_VARIABLES && counter.is_none() {
+            return opaque(span);
+        }
+        let is_base = |term: &BoundTerm| {
+            ends[1].variables.iter().any(|other| other.variable == term.variable && other.is_negated == term.is_negated)
+        };
+        let is_combined = ends[0].has_min
+            || ends[1].has_max
+            || ends[0].variables.iter().any(is_base)
+            || ends.iter().any(|end| !end.counters.is_empty());
+        self.sites.ranges.push(RangeSite {
+            statement: self.statement,
+            span,
+            is_combined,
+            ends: ends.map(|end| end.variables),
+            set,
+            counter: counter.map(|counter| (counter.name, counter.span)),
+            outer: self.outer(),
+        });
+        IndexSite { span, set, origin: IndexOrigin::Range(self.sites.ranges.len() - 1) }
+    }
+
+    /// Records an array with its indices.
+    pub fn add_tuple(&mut self, array: usize, role: TupleRole, span: Span, indices: SmallVec<[IndexSite; 3]>) {
+        for index in indices.iter().filter(|_| role == TupleRole::Declaration) {
+            self.sites.sets[index.set].iter().for_each(|&variable| self.sites.variables[variable].is_extent = true);
+        }
+        if indices.len() == self.sites.arrays[array].rank {
+            let (statement, unit, outer) = (self.statement, self.unit, self.outer());
+            self.sites.tuples.push(TupleSite { statement, unit, span, array, role, indices, outer });
+        }
+    }
+
+    fn terms(&mut self, expression: &Expression) -> Option<IndexTerms> {
+        let mut terms = IndexTerms::default();
+        self.add_terms(expression, false, &mut terms)?;
+        if limits::exceeds!(terms.variables.len(), MAX_VARIABLES) {
+            return None;
+        }
+        if terms.subtracted > 0 || terms.variables.len() + terms.counters.len() > 1 {
+            terms.variables.iter().for_each(|term| self.sites.variables[term.variable].is_summand = true);
+        }
+        Some(terms)
+    }
+
+    /// Adds the terms of an expression. Returns `None` if the expression is opaque.
+    fn add_terms(&mut self, expression: &Expression, is_negated: bool, terms: &mut IndexTerms) -> Option<()> {
+        match &expression.kind {
+            &ExpressionKind::Literal(Literal { kind: LiteralKind::Integer(Some(value)), .. }) => {
+                terms.offset = terms.offset.checked_add(if is_negated { value.checked_neg()? } else { value })?;
+                Some(())
+            }
+            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(UnaryOperator::Plus, inner) => {
+                self.add_terms(inner, is_negated, terms)
+            }
+            ExpressionKind::Unary(UnaryOperator::Minus, inner) => self.add_terms(inner, !is_negated, terms),
+            ExpressionKind::Binary(sum) => {
+                matches!(sum.rest.first()?.0, BinaryOperator::Add | BinaryOperator::Subtract).then_some(())?;
+                self.add_terms(&sum.first, is_negated, terms)?;
+                sum.rest.iter().try_for_each(|(operator, operand)| {
+                    self.add_terms(operand, is_negated != (*operator == BinaryOperator::Subtract), terms)
+                })
+            }
+            ExpressionKind::Reference(reference) => self.add_reference(reference, expression.span, is_negated, terms),
+            _ => None,
+        }
+    }
+
+    fn add_reference(
+        &mut self,
+        reference: &Reference,
+        span: Span,
+        negated: bool,
+        terms: &mut IndexTerms,
+    ) -> Option<()> {
+        if let Some(range) = reference.as_name().and_then(|name| self.loop_over(name.name)) {
+            terms.counters.push((range, span));
+            terms.subtracted += usize::from(negated);
+            return Some(());
+        }
+        let variable = match self.intrinsic_name(reference) {
+            Some(name @ ("min" | "max" | "min0" | "max0")) => {
+                terms.has_min |= name.starts_with("min");
+                terms.has_max |= name.starts_with("max");
+                return reference.arguments().try_for_each(|item| self.add_terms(item.expression()?, negated, terms));
+            }
+            Some("size" | "lbound" | "ubound") => self.inquiry(reference, span)?,
+            Some(_) => return None,
+            None => {
+                let variable = self.designated(reference)?;
+                self.add_lookup(variable, reference);
+                variable
+            }
+        };
+        terms.variables.push(BoundTerm { variable, span, is_negated: negated });
+        terms.subtracted += usize::from(negated);
+        Some(())
+    }
+
+    fn intrinsic_name(&self, reference: &Reference) -> Option<&'t str> {
+        let [part @ Part { name, .. }] = &reference.parts[..] else { return None };
+        let symbol = self.resolved.symbol_at(self.statement, name.name)?;
+        (self.resolved.class_of(symbol, part) == PartClass::Intrinsic).then(|| self.tree.names.text(name.name))
+    }
+
+    /// Returns the variable that stands for the size and the bounds of one dimension, and records it as an index there.
+    fn inquiry(&mut self, call: &Reference, span: Span) -> Option<usize> {
+        let mut arguments = call.arguments();
+        let ExpressionKind::Reference(whole) = &arguments.next()?.expression()?.kind else { return None };
+        whole.parts.last().filter(|last| last.lists.is_empty())?;
+        let array = self.last_array(whole)?;
+        let rank = self.sites.arrays[array].rank;
+        let dimension = arguments.next().map_or((rank == 1).then_some(1), |argument| self.constant(argument))?;
+        let dimension = usize::try_from(dimension).ok().filter(|dimension| (1..=rank).contains(dimension))?;
+        let entity = *self.identities.of_parts(self.statement, &whole.parts).last()?;
+        let variable = self.variable(entity, format!("[{dimension}]"));
+        let mut indices: SmallVec<[IndexSite; 3]> = smallvec![opaque(span); rank];
+        indices[dimension - 1].set = self.set(smallvec![variable]);
+        self.add_tuple(array, TupleRole::Inquiry, span, indices);
+        Some(variable)
+    }
+
+    /// Records that a variable takes its value from a table, if the designator is an element such as `owner(t)`.
+    pub fn add_lookup(&mut self, variable: usize, table: &Reference) {
+        let mut arguments = table.arguments();
+        let (Some(only), None) = (arguments.next(), arguments.next()) else { return };
+        let Some(ExpressionKind::Reference(subscript)) = only.expression().map(|value| &value.kind) else { return };
+        let Some(name) = subscript.as_name() else { return };
+        let from = match self.loop_over(name.name) {
+            Some(range) => self.sites.ranges[range].set,
+            None => self.designated(subscript).map_or(NO_VARIABLES, |variable| self.set(smallvec![variable])),
+        };
+        let to = self.set(smallvec![variable]);
+        self.sites.lookups.push((self.unit, to, from));
+    }
+}
+
+/// Returns an index without variables.
+pub fn opaque(span: Span) -> IndexSite {
+    IndexSite { span, set: NO_VARIABLES, origin: IndexOrigin::Other }
+}

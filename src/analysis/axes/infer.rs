@@ -1,0 +1,188 @@
+//! Assigns the variables of a program to axes.
+//!
+//! Programs name their bounds consistently, so the first round treats all variables of one spelling as one node. A
+//! spelling that turns out to serve several axes, such as `n`, is split into its variables for the second round. That
+//! round also ignores the arguments of *polymorphic* dummies, which receive values of several axes.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::cluster::{Balance, BalancedEdge, NodeGroups};
+use super::evidence::{Tie, TieKind};
+use super::merge::ProgramEvidence;
+use super::sites::spelling;
+use crate::source::is_name_byte;
+
+/// A spelling is split if more than this percentage of its evidence contradicts its axis.
+const MAX_DISSENT_OF_SPELLING: u64 = 15;
+/// A node has no axis if more than this percentage of its evidence contradicts it.
+const MAX_DISSENT: u64 = 33;
+
+/// The axes that the configuration states: the name of each, and its variables as they are written in the source.
+pub type StatedAxes = Vec<(String, Vec<String>)>;
+
+/// Returns the spelling that a name in the configuration stands for: `isc` for `G%isc`, and `n(1)` for `n( 1 )`.
+/// Returns `None` unless the last part is a name, perhaps with literal subscripts.
+pub fn stated_spelling(written: &str) -> Option<String> {
+    let last = written.rsplit('%').next()?.trim().to_ascii_lowercase();
+    let (name, list) = last.split_once('(').map_or((&last[..], None), |(name, list)| (name.trim_end(), Some(list)));
+    let is_name = name.starts_with(|first: char| first.is_ascii_alphabetic()) && name.bytes().all(is_name_byte);
+    let is_list = |list: &str| list.split(',').all(|subscript| subscript.trim().parse::<i64>().is_ok());
+    (is_name && list.is_none_or(|list| list.strip_suffix(')').is_some_and(is_list))).then(|| last.replace(' ', ""))
+}
+
+/// The result of one round.
+pub struct AxisPartition {
+    /// The node of each variable.
+    pub nodes: Vec<usize>,
+    /// The stated axis of each node.
+    pub stated: Vec<Option<usize>>,
+    pub groups: NodeGroups,
+    /// The ties that were used, with their evidence.
+    pub ties: Vec<(Tie, Balance)>,
+    /// For each node, the weight of its links inside its group.
+    pub weights: Vec<u32>,
+    /// For each node, the percentage of its evidence that contradicts its group.
+    dissent: Vec<u64>,
+}
+
+/// Returns the partition of the variables, and the group of each variable that has an axis.
+pub fn infer_axes(program: &ProgramEvidence, stated: &StatedAxes) -> (AxisPartition, Vec<Option<usize>>) {
+    let mut stated_spellings = FxHashMap::default();
+    for (axis, (_, names)) in stated.iter().enumerate() {
+        stated_spellings.extend(names.iter().filter_map(|name| Some((stated_spelling(name)?, axis))));
+    }
+    let is_meaningless = |variable: usize| {
+        let name = spelling(&program.variables[variable].key);
+        name.len() == 1 || name.ends_with(']')
+    };
+    let first = AxisPartition::new(program, &stated_spellings, &is_meaningless, &FxHashSet::default());
+    let is_split =
+        |variable: usize| is_meaningless(variable) || first.dissent[first.nodes[variable]] > MAX_DISSENT_OF_SPELLING;
+    let second = AxisPartition::new(program, &stated_spellings, &is_split, &first.with_several_axes(TieKind::Passed));
+    let reused = second.with_several_axes(TieKind::Assigned);
+    let axis = |(variable, &node): (usize, &usize)| {
+        let is_inferred = second.dissent[node] <= MAX_DISSENT
+            && second.groups.mass(second.groups.group(node)) > 0
+            && !program.variables[variable].is_running
+            && !reused.contains(&variable);
+        (is_inferred || second.stated[node].is_some()).then(|| second.groups.group(node))
+    };
+    let axes = second.nodes.iter().enumerate().map(axis).collect();
+    (second, axes)
+}
+
+impl AxisPartition {
+    fn new(
+        program: &ProgramEvidence,
+        stated_spellings: &FxHashMap<String, usize>,
+        is_split: &dyn Fn(usize) -> bool,
+        polymorphic: &FxHashSet<usize>,
+    ) -> Self {
+        let (mut stated, mut of_spellings) = (Vec::new(), FxHashMap::default());
+        let mut nodes = Vec::with_capacity(program.variables.len());
+        for (index, variable) in program.variables.iter().enumerate() {
+            let (name, next) = (spelling(&variable.key), stated.len());
+            let axis = stated_spellings.get(name).copied();
+            let node = if axis.is_none() && is_split(index) { next } else { *of_spellings.entry(name).or_insert(next) };
+            stated.extend((node == next).then_some(axis));
+            nodes.push(node);
+        }
+        let is_used = |tie: &Tie| {
+            !(program.variables[tie.left].is_running
+                || program.variables[tie.right].is_running
+                || tie.kind == TieKind::Passed && polymorphic.contains(&tie.left))
+        };
+        let ties = program.ties.iter().filter(|(tie, _)| is_used(tie));
+        let ties: Vec<_> = ties.map(|&(tie, weight)| (tie, evidence_of(program, tie, weight))).collect();
+        let mut edges = edges_between(&nodes, &ties);
+        let is_width = shared_widths(&edges, stated.len());
+        edges.retain(|&(left, right, _)| !is_width[left] && !is_width[right]);
+        let groups = NodeGroups::new(&edges, stated.clone());
+        let mut partition = AxisPartition { nodes, stated, groups, ties, weights: Vec::new(), dissent: Vec::new() };
+        partition.weigh(&edges, &is_width);
+        partition
+    }
+
+    /// Compares the evidence for and against the group of each node.
+    fn weigh(&mut self, edges: &[BalancedEdge], is_width: &[bool]) {
+        let mut towards: FxHashMap<(usize, usize), Balance> = FxHashMap::default();
+        for &(left, right, balance) in edges {
+            towards.entry((left, self.groups.group(right))).or_default().add(balance);
+            if left != right {
+                towards.entry((right, self.groups.group(left))).or_default().add(balance);
+            }
+        }
+        self.weights = vec![0; is_width.len()];
+        let mut votes = vec![(0_u64, 0_u64); is_width.len()];
+        for ((node, group), Balance { links, opposition }) in towards {
+            let (own, (assent, dissent)) = (self.groups.group(node), &mut votes[node]);
+            if group == own {
+                self.weights[node] = links;
+                *assent += u64::from(links);
+                *dissent += u64::from(opposition);
+            } else if links > 0 && self.groups.are_opposed(own, group) {
+                *assent += u64::from(opposition);
+                *dissent += u64::from(links);
+            }
+        }
+        let share = |((assent, dissent), &is_width): ((u64, u64), &bool)| {
+            if is_width { 100 } else { 100 * dissent / (assent + dissent).max(1) }
+        };
+        self.dissent = votes.into_iter().zip(is_width).map(share).collect();
+    }
+
+    /// Returns the variables that receive values of opposed groups through ties of one kind.
+    fn with_several_axes(&self, kind: TieKind) -> FxHashSet<usize> {
+        let (mut sources, mut several) = (FxHashMap::<usize, Vec<usize>>::default(), FxHashSet::default());
+        for (tie, _) in self.ties.iter().filter(|(tie, _)| tie.kind == kind) {
+            let (node, known) = (self.nodes[tie.right], sources.entry(tie.left).or_default());
+            let group = self.groups.group(node);
+            if self.dissent[node] > MAX_DISSENT || several.contains(&tie.left) || known.contains(&group) {
+                continue;
+            }
+            if known.iter().any(|&other| self.groups.are_opposed(group, other)) {
+                several.insert(tie.left);
+            }
+            known.push(group);
+        }
+        several
+    }
+}
+
+/// Returns the evidence of a tie. Sizes that are equal by definition are on one axis, even in different dimensions.
+fn evidence_of(program: &ProgramEvidence, tie: Tie, weight: u32) -> Balance {
+    let is_equal = tie.left != tie.right && program.origins[tie.left] == program.origins[tie.right];
+    if tie.kind.is_opposition() && !is_equal {
+        Balance { links: 0, opposition: weight }
+    } else {
+        Balance { links: weight, opposition: 0 }
+    }
+}
+
+/// Sums the ties for each pair of nodes, in the order of their first tie.
+fn edges_between(nodes: &[usize], ties: &[(Tie, Balance)]) -> Vec<BalancedEdge> {
+    let (mut edges, mut positions) = (Vec::new(), FxHashMap::default());
+    for &(tie, balance) in ties {
+        let (left, right) = (nodes[tie.left].min(nodes[tie.right]), nodes[tie.left].max(nodes[tie.right]));
+        let position = *positions.entry((left, right)).or_insert_with(|| {
+            edges.push((left, right, Balance::default()));
+            edges.len() - 1
+        });
+        edges[position].2.add(balance);
+    }
+    edges
+}
+
+/// Finds the nodes that often occur in two dimensions at once, as the width of a halo does.
+fn shared_widths(edges: &[BalancedEdge], count: usize) -> Vec<bool> {
+    let (mut to_itself, mut to_others) = (vec![0; count], vec![0; count]);
+    for &(left, right, Balance { opposition, .. }) in edges {
+        if left == right {
+            to_itself[left] = opposition;
+        } else {
+            to_others[left] = opposition.max(to_others[left]);
+            to_others[right] = opposition.max(to_others[right]);
+        }
+    }
+    to_itself.into_iter().zip(to_others).map(|(itself, others)| itself > 0 && 2 * itself >= others).collect()
+}

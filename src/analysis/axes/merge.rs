@@ -1,0 +1,164 @@
+//! Combines the evidence of all files under one numbering of variables and procedures.
+
+use std::path::Path;
+
+use rustc_hash::FxHashMap;
+
+use super::evidence::{DimensionEvidence, DimensionUse, DummyEvidence, FileAxes, Tie, TieKind, TieWeights};
+use super::sites::AxisVariable;
+
+/// The longest chain of definitions such as `n2 = n1 + 1` that is followed.
+const MAX_COPIES: usize = 8;
+
+/// The evidence of the whole program.
+#[derive(Debug, Default)]
+pub struct ProgramEvidence {
+    pub variables: Vec<AxisVariable>,
+    /// The index of each variable by its key.
+    pub indices: FxHashMap<String, usize>,
+    pub ties: Vec<(Tie, u32)>,
+    /// The arrays that several files can refer to.
+    pub arrays: Vec<(String, Vec<DimensionEvidence>)>,
+    /// The dummy arguments of each procedure; `None` if definitions with one key have different ones.
+    pub signatures: FxHashMap<String, Option<Vec<DummyEvidence>>>,
+    /// For each variable, the variable that it equals by definition, up to a constant. That may be itself.
+    pub origins: Vec<usize>,
+    /// Each procedure with the variables that bound or index two dimensions of one array in it.
+    pub squares: Vec<(usize, usize)>,
+}
+
+/// Maps the indices of one file to those of the program.
+struct FileNumbering {
+    variables: Vec<usize>,
+    procedures: Vec<usize>,
+}
+
+impl FileNumbering {
+    fn all(&self, variables: &[usize]) -> Vec<usize> {
+        variables.iter().map(|&variable| self.variables[variable]).collect()
+    }
+
+    /// Adds the uses of one file. Those that another configuration of the file has added before count once.
+    fn add_uses(&self, known: &mut Vec<DimensionUse>, uses: &[DimensionUse], is_repeated: bool) {
+        for one in uses {
+            let (procedure, variables) = (self.procedures[one.procedure], self.all(&one.variables));
+            let is_same = |other: &&mut DimensionUse| other.procedure == procedure && other.variables == variables;
+            match is_repeated.then(|| known.iter_mut().rev().find(is_same)).flatten() {
+                Some(same) => same.count = same.count.max(one.count),
+                None => known.push(DimensionUse { procedure, variables, count: one.count }),
+            }
+        }
+    }
+}
+
+impl ProgramEvidence {
+    /// Combines the evidence of files. A path may occur once for each configuration of its file; equal evidence from
+    /// one procedure then counts once.
+    pub fn new(files: &[(&Path, &FileAxes)]) -> Self {
+        let mut program = ProgramEvidence::default();
+        let (mut procedures, mut arrays) = (FxHashMap::default(), FxHashMap::default());
+        let (mut ties, mut definitions) = (TieWeights::default(), FxHashMap::default());
+        let mut numberings = Vec::new();
+        for &(path, file) in files {
+            let known = procedures.len();
+            let number = |key| {
+                let next = procedures.len();
+                *procedures.entry((path, key)).or_insert(next)
+            };
+            let numbering = FileNumbering {
+                procedures: file.units.iter().map(|unit| unit.key.as_str()).map(number).collect(),
+                variables: file.variables.iter().map(|variable| program.add_variable(variable)).collect(),
+            };
+            for &(Tie { procedure, kind, left, right }, weight) in &file.ties {
+                let (left, right) = (numbering.variables[left], numbering.variables[right]);
+                let total = ties.weight(Tie { procedure: numbering.procedures[procedure], kind, left, right });
+                *total = weight.max(*total);
+            }
+            for &(variable, source) in &file.definitions {
+                let source = source.map(|source| numbering.variables[source]);
+                let only = definitions.entry(numbering.variables[variable]).or_insert(source);
+                *only = source.filter(|_| *only == source);
+            }
+            let is_repeated = numbering.procedures.iter().any(|&procedure| procedure < known);
+            for (key, dimensions) in &file.arrays {
+                let array = *arrays.entry((key, dimensions.len())).or_insert_with(|| {
+                    program.arrays.push((key.clone(), vec![DimensionEvidence::default(); dimensions.len()]));
+                    program.arrays.len() - 1
+                });
+                for (all, own) in program.arrays[array].1.iter_mut().zip(dimensions) {
+                    numbering.add_uses(&mut all.declared, &own.declared, is_repeated);
+                    numbering.add_uses(&mut all.used, &own.used, is_repeated);
+                }
+            }
+            let square =
+                |&(unit, variable): &(usize, usize)| (numbering.procedures[unit], numbering.variables[variable]);
+            program.squares.extend(file.squares.iter().map(square));
+            program.add_signatures(file, &numbering);
+            numberings.push(numbering);
+        }
+        program.arrays.iter().for_each(|(_, dimensions)| ties.link_dimensions(TieKind::SharedArray, dimensions));
+        for ((_, file), numbering) in files.iter().zip(&numberings) {
+            program.link_arguments(file, numbering, &mut ties);
+        }
+        program.ties = ties.all;
+        let origin = |variable: usize| {
+            let copies = std::iter::successors(Some(variable), |variable| *definitions.get(variable)?);
+            copies.take(MAX_COPIES).last().unwrap_or(variable)
+        };
+        program.origins = (0..program.variables.len()).map(origin).collect();
+        program
+    }
+
+    fn add_variable(&mut self, variable: &AxisVariable) -> usize {
+        let Some(&index) = self.indices.get(&variable.key) else {
+            self.indices.insert(variable.key.clone(), self.variables.len());
+            self.variables.push(variable.clone());
+            return self.variables.len() - 1;
+        };
+        let known = &mut self.variables[index];
+        known.is_summand |= variable.is_summand;
+        known.is_extent |= variable.is_extent;
+        known.is_running |= variable.is_running;
+        index
+    }
+
+    fn add_signatures(&mut self, file: &FileAxes, numbering: &FileNumbering) {
+        for unit in file.units.iter().filter(|unit| !unit.dummies.is_empty()) {
+            let renumbered = |dummy: &DummyEvidence| DummyEvidence {
+                variables: dummy.variables.iter().map(|variables| numbering.all(variables)).collect(),
+                ..dummy.clone()
+            };
+            let dummies: Vec<DummyEvidence> = unit.dummies.iter().map(renumbered).collect();
+            match self.signatures.get_mut(&unit.key) {
+                Some(known) => drop(known.take_if(|known| *known != dummies)),
+                None => drop(self.signatures.insert(unit.key.clone(), Some(dummies))),
+            }
+        }
+    }
+
+    fn link_arguments(&self, file: &FileAxes, numbering: &FileNumbering, ties: &mut TieWeights) {
+        for call in &file.calls {
+            let Some(Some(dummies)) = self.signatures.get(&call.callee) else { continue };
+            for (position, keyword, variables) in &call.arguments {
+                let dummy = dummy_for(dummies, *position, keyword.as_deref()).filter(|dummy| !dummy.is_array);
+                let Some(&left) = dummy.and_then(|dummy| dummy.variables.first()?.first()) else { continue };
+                for right in numbering.all(variables) {
+                    let procedure = numbering.procedures[call.procedure];
+                    *ties.weight(Tie { procedure, kind: TieKind::Passed, left, right }) = 1;
+                }
+            }
+        }
+    }
+}
+
+/// Returns the dummy argument of an actual argument.
+pub fn dummy_for<'d>(
+    dummies: &'d [DummyEvidence],
+    position: usize,
+    keyword: Option<&str>,
+) -> Option<&'d DummyEvidence> {
+    match keyword {
+        Some(keyword) => dummies.iter().find(|dummy| dummy.name == keyword),
+        None => dummies.get(position),
+    }
+}

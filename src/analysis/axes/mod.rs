@@ -1,0 +1,72 @@
+//! The X rules: bounds, subscripts and arguments that belong to another axis.
+//!
+//! - *axis*: a direction or index space, such as x, level or tracer. It is a group of integer variables;
+//! - *tie*: a piece of evidence about two variables. A *link* suggests one axis and an *opposition* two;
+//! - *node*: the variables that are assigned to an axis together: all of one spelling, or a single one;
+//! - *contrast*: how certain it is that two indices are on different axes.
+//!
+//! There are three phases. [`collect`] extracts the ties of one file (`read`, `evidence`). [`solve`] groups the
+//! variables of the whole program by the weight of their ties (`merge`, `infer`, `cluster`, `model`). [`findings`]
+//! reports the places in one file that contradict the result (`ranges`, `subscripts`, `repeats`,
+//! `arguments`).
+//!
+//! A loop variable takes its axis from the bounds of its loop, never from its name. The method follows Engler and
+//! others, *Bugs as Deviant Behavior* (SOSP 2001): a rare deviation is a bug, and a frequent one is a convention.
+
+mod arguments;
+mod cluster;
+mod describe;
+mod dimension;
+mod evidence;
+mod file;
+mod identity;
+mod indices;
+mod infer;
+mod merge;
+mod model;
+mod ranges;
+mod read;
+mod repeats;
+mod rules;
+mod sites;
+mod subscripts;
+mod uses;
+
+pub use describe::{ArrayAxes, array_axes, dump};
+pub use evidence::{FileAxes, collect};
+pub use infer::{StatedAxes, stated_spelling};
+pub use model::{ProgramAxes, solve};
+pub use rules::{RETIRED, RULES};
+
+use rustc_hash::FxHashSet;
+
+use crate::diagnostics::Finding;
+use crate::workspace::FileView;
+use file::AxisFile;
+use ranges::RangeChecker;
+use uses::IndexUses;
+
+/// Returns the findings of rules X001 to X003 in a file. Levels and `allow` comments are applied afterwards.
+pub fn findings(view: &FileView<'_>, model: &ProgramAxes) -> Vec<Finding> {
+    let file = AxisFile::new(view, model);
+    let uses = IndexUses::new(&file);
+    let checker = RangeChecker::new(&file, &uses);
+    let (mut findings, mut blamed) = (Vec::new(), FxHashSet::default());
+    for range in 0..file.sites.ranges.len() {
+        if let Some(finding) = checker.finding(range) {
+            findings.push(finding);
+            blamed.insert(range);
+        }
+    }
+    findings.extend(subscripts::findings(&file, &uses, &blamed));
+    findings.extend(repeats::repeated_bounds(&file));
+    findings.extend(repeats::repeated_subscripts(&file));
+    findings.extend(arguments::findings(&file));
+    // The bounds in a DIMENSION attribute are read once for each entity.
+    let mut seen = FxHashSet::default();
+    findings.retain(|finding| {
+        let suspect = finding.suspect();
+        seen.insert((suspect.path.clone(), suspect.start.line, suspect.start.column))
+    });
+    findings
+}

@@ -1,0 +1,310 @@
+//! The axes of a program, and how certain it is that two of them differ.
+
+use std::path::Path;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::cluster::Balance;
+use super::dimension::{DimensionAxis, common_axis, dimension_axes};
+use super::evidence::{DimensionEvidence, DummyEvidence, FileAxes, TieKind};
+use super::infer::{AxisPartition, StatedAxes, infer_axes};
+use super::merge::ProgramEvidence;
+use super::sites::{AxisVariable, spelling};
+
+/// The least opposition at which two axes differ.
+const MIN_OPPOSITION: u32 = 3;
+/// The opposition that is evidence enough on its own. Below it, a finding needs confirmation from its surroundings.
+const AMPLE_OPPOSITION: u32 = 18;
+/// For a warning, the opposition that must outweigh the first, second, third and each later procedure that mixes two
+/// axes. A few mixtures are bugs; many show that the axes overlap.
+const OPPOSITION_PER_MIXTURE: [u32; 4] = [0, 15, 15, 60];
+/// For a note, the opposition that must outweigh each such procedure after the first.
+const OPPOSITION_PER_MIXTURE_FOR_NOTE: u32 = 12;
+/// Square arrays are unusual on an axis if at most one in this many procedures has one.
+const PROCEDURES_PER_SQUARE: usize = 30;
+/// Named constants up to this value are counts of components or corners, which are interchangeable if they are equal.
+const MAX_SMALL_CONSTANT: i64 = 12;
+
+/// How certain it is that two indices are on different axes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Contrast {
+    /// The program mixes the two axes now and then, or a variable has little evidence.
+    Doubtful,
+    /// The evidence is consistent, but there is little of it.
+    Thin,
+    /// The evidence is consistent and ample.
+    Clear,
+}
+
+/// The evidence between two axes.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct AxisPair {
+    /// The sum over the procedures of the heaviest opposition in each.
+    pub opposition: u32,
+    /// The number of procedures that have the axes in different dimensions.
+    pub separating: usize,
+    /// The number of procedures that use one axis in place of the other.
+    pub mixing: u32,
+}
+
+/// The pairs of axes of which a procedure uses one in place of the other, each with that procedure.
+type Mixtures = FxHashSet<((usize, usize), usize)>;
+
+/// An axis.
+#[derive(Debug, Default)]
+pub struct InferredAxis {
+    /// The stated name, or else the spelling with the most evidence.
+    pub name: String,
+    pub is_stated: bool,
+    /// Whether an array is declared or allocated along it. Otherwise it is only a group of related indices.
+    has_extent: bool,
+    /// The weight of the links of its heaviest node.
+    top_weight: u32,
+    /// The largest number of procedures that have it next to one other axis.
+    separating: usize,
+    /// The number of procedures that have it in two dimensions of one array.
+    squaring: usize,
+}
+
+/// The facts about a variable that has an axis.
+#[derive(Clone, Copy, Debug)]
+pub struct AxisMember {
+    pub axis: usize,
+    /// The weight of the links of its node inside the axis.
+    pub weight: u32,
+    /// Whether it is not local, or is linked directly with such a variable. Its axis then holds for every caller.
+    pub is_anchored: bool,
+    node: usize,
+    is_stated: bool,
+}
+
+/// The axes of the whole program. The default value knows none.
+#[derive(Debug, Default)]
+pub struct ProgramAxes {
+    pub(super) variables: Vec<AxisVariable>,
+    pub(super) members: Vec<Option<AxisMember>>,
+    pub(super) axes: Vec<InferredAxis>,
+    /// The evidence between two axes, the smaller index first.
+    pub(super) pairs: FxHashMap<(usize, usize), AxisPair>,
+    indices: FxHashMap<String, usize>,
+    /// For each variable, the variable that it is a copy of, or else itself.
+    origins: Vec<usize>,
+    /// The evidence between a variable and an axis, without the variable's links to itself.
+    of_variables: FxHashMap<(usize, usize), Balance>,
+    /// The variables with the axes that they occur next to, in another dimension of an array.
+    neighbours: FxHashSet<(usize, usize)>,
+    /// The variables with the axes of the values that are assigned to them.
+    sources: FxHashSet<(usize, usize)>,
+    /// The evidence between a node and an axis.
+    of_nodes: FxHashMap<(usize, usize), Balance>,
+    arrays: FxHashMap<(String, usize), Vec<Option<DimensionAxis>>>,
+    signatures: FxHashMap<String, Option<Vec<DummyEvidence>>>,
+}
+
+/// Infers the axes of a program from the evidence of its files. A path may occur once for each configuration.
+pub fn solve(files: &[(&Path, &FileAxes)], stated: &StatedAxes) -> ProgramAxes {
+    let _phase = tracing::info_span!("axes", files = files.len()).entered();
+    let program = ProgramEvidence::new(files);
+    let (partition, groups) = infer_axes(&program, stated);
+    let ProgramEvidence { variables, indices, arrays, signatures, squares, origins, .. } = program;
+    let mut model = ProgramAxes { variables, indices, signatures, origins, ..ProgramAxes::default() };
+    model.add_members(&partition, &groups, stated);
+    let mut mixtures = model.add_ties(&partition);
+    for (key, dimensions) in arrays {
+        let axes = dimension_axes(&dimensions, &|variables| model.axis_of(variables));
+        for (evidence, decided) in dimensions.iter().zip(&axes) {
+            model.add_mixtures(evidence, decided.as_ref().map(|decided| decided.axis), &mut mixtures);
+        }
+        model.arrays.insert((key, dimensions.len()), axes);
+    }
+    let squares = squares.into_iter().filter_map(|(unit, variable)| Some((unit, model.members[variable]?.axis)));
+    for (_, axis) in squares.collect::<FxHashSet<_>>() {
+        model.axes[axis].squaring += 1;
+    }
+    for (pair, _) in mixtures {
+        model.pairs.entry(pair).or_default().mixing += 1;
+    }
+    model
+}
+
+impl ProgramAxes {
+    fn add_members(&mut self, partition: &AxisPartition, groups: &[Option<usize>], stated: &StatedAxes) {
+        let mut numbers = FxHashMap::default();
+        for ((variable, &node), group) in self.variables.iter().zip(&partition.nodes).zip(groups) {
+            let Some(group) = group else {
+                self.members.push(None);
+                continue;
+            };
+            let axis = *numbers.entry(group).or_insert_with(|| {
+                self.axes.push(InferredAxis::default());
+                self.axes.len() - 1
+            });
+            let (known, weight) = (&mut self.axes[axis], partition.weights[node]);
+            if let Some(index) = partition.stated[node] {
+                (known.name, known.is_stated) = (stated[index].0.clone(), true);
+            } else if !known.is_stated && (known.name.is_empty() || weight > known.top_weight) {
+                known.name = written(&variable.key);
+            }
+            known.has_extent |= variable.is_extent;
+            known.top_weight = weight.max(known.top_weight);
+            let is_stated = partition.stated[node].is_some();
+            self.members.push(Some(AxisMember { axis, weight, is_anchored: !variable.is_local, node, is_stated }));
+        }
+    }
+
+    /// Sums the ties by axis. Returns the mixtures, except those in shared arrays.
+    fn add_ties(&mut self, partition: &AxisPartition) -> Mixtures {
+        let (mut heaviest, mut mixtures) = (FxHashMap::default(), FxHashSet::default());
+        for &(tie, balance) in partition.ties.iter().filter(|(tie, _)| tie.left != tie.right) {
+            let (Some(left), Some(right)) = (self.members[tie.left], self.members[tie.right]) else { continue };
+            for (variable, mut own, other, axis) in
+                [(tie.left, left, tie.right, right.axis), (tie.right, right, tie.left, left.axis)]
+            {
+                self.of_variables.entry((variable, axis)).or_default().add(balance);
+                self.of_nodes.entry((own.node, axis)).or_default().add(balance);
+                self.neighbours.extend((tie.kind == TieKind::Opposed).then_some((variable, axis)));
+                own.is_anchored |= own.axis == axis && tie.kind != TieKind::Passed && !self.variables[other].is_local;
+                self.members[variable] = Some(own);
+            }
+            self.sources.extend((tie.kind == TieKind::Assigned).then_some((tie.left, right.axis)));
+            let pair = (left.axis.min(right.axis), left.axis.max(right.axis));
+            if left.axis != right.axis && balance.opposition > 0 {
+                let weight = heaviest.entry((pair, tie.procedure)).or_insert(0);
+                *weight = balance.opposition.max(*weight);
+            } else if left.axis != right.axis && tie.kind == TieKind::Shared {
+                mixtures.insert((pair, tie.procedure));
+            }
+        }
+        for ((pair, _), weight) in heaviest {
+            let evidence = self.pairs.entry(pair).or_default();
+            evidence.opposition += weight;
+            evidence.separating += 1;
+            for axis in [pair.0, pair.1] {
+                self.axes[axis].separating = evidence.separating.max(self.axes[axis].separating);
+            }
+        }
+        mixtures
+    }
+
+    /// Records the procedures that deviate from the usual axis of a dimension of a shared array. A wrong declaration
+    /// thus counts once, however many procedures use the array.
+    fn add_mixtures(&self, evidence: &DimensionEvidence, mut usual: Option<usize>, mixtures: &mut Mixtures) {
+        for one in evidence.declared.iter().chain(&evidence.used) {
+            let Some(axis) = self.axis_of(&one.variables) else { continue };
+            let usual = *usual.get_or_insert(axis);
+            mixtures.extend((axis != usual).then_some(((axis.min(usual), axis.max(usual)), one.procedure)));
+        }
+    }
+
+    /// Returns the index of a variable.
+    pub(super) fn variable(&self, key: &str) -> Option<usize> {
+        self.indices.get(key).copied()
+    }
+
+    /// Returns the axis of some variables, unless they have none or several.
+    pub(super) fn axis_of(&self, variables: &[usize]) -> Option<usize> {
+        common_axis(variables.iter().filter_map(|&variable| Some(self.members[variable]?.axis)))
+    }
+
+    /// Tests whether an axis is used widely, and practically never for two dimensions of one array.
+    pub(super) fn is_never_squared(&self, axis: usize) -> bool {
+        self.axes[axis].separating >= PROCEDURES_PER_SQUARE * self.axes[axis].squaring.max(1)
+    }
+
+    /// Tests whether some variables are all named constants.
+    pub(super) fn are_constant(&self, variables: &[usize]) -> bool {
+        variables.iter().all(|&variable| self.variables[variable].constant.is_some())
+    }
+
+    /// Tests whether one of some variables bounds an array, or belongs to a stated axis.
+    pub(super) fn has_extent(&self, variables: &[usize]) -> bool {
+        variables.iter().any(|&it| self.members[it].is_some_and(|own| own.is_stated || self.variables[it].is_extent))
+    }
+
+    /// Returns the axes of the dimensions of an array that several files can refer to.
+    pub(super) fn shared_array(&self, key: &str, rank: usize) -> Option<&[Option<DimensionAxis>]> {
+        self.arrays.get(&(key.to_owned(), rank)).map(Vec::as_slice)
+    }
+
+    /// Returns the dummy arguments of a procedure.
+    pub(super) fn signature(&self, key: &str) -> Option<&[DummyEvidence]> {
+        self.signatures.get(key)?.as_deref()
+    }
+
+    /// Returns the evidence between two axes.
+    pub(super) fn pair(&self, one: usize, other: usize) -> AxisPair {
+        self.pairs.get(&(one.min(other), one.max(other))).copied().unwrap_or_default()
+    }
+
+    /// Returns how certain it is that two axes differ, or `None` if they may well be the same.
+    pub(super) fn contrast_of_axes(&self, one: usize, other: usize) -> Option<Contrast> {
+        let AxisPair { opposition, mixing, .. } = self.pair(one, other);
+        let [first @ .., later] = OPPOSITION_PER_MIXTURE;
+        let needed =
+            first.iter().take(mixing as usize).sum::<u32>() + later * mixing.saturating_sub(first.len() as u32);
+        let is_certain = opposition >= MIN_OPPOSITION + needed;
+        let is_likely = opposition >= MIN_OPPOSITION + OPPOSITION_PER_MIXTURE_FOR_NOTE * mixing.saturating_sub(1);
+        if one == other {
+            None
+        } else if self.axes[one].is_stated && self.axes[other].is_stated {
+            Some(Contrast::Clear)
+        } else if ![one, other].iter().all(|&axis| self.axes[axis].has_extent || self.axes[axis].is_stated) {
+            None
+        } else if is_certain {
+            Some(if opposition >= AMPLE_OPPOSITION { Contrast::Clear } else { Contrast::Thin })
+        } else {
+            is_likely.then_some(Contrast::Doubtful)
+        }
+    }
+
+    /// Returns how certain it is that two sets of variables are on different axes, or `None` if they may not be.
+    pub(super) fn contrast(&self, one: &[usize], other: &[usize]) -> Option<Contrast> {
+        let (own_axis, other_axis) = (self.axis_of(one)?, self.axis_of(other)?);
+        let of_axes = self.contrast_of_axes(own_axis, other_axis)?;
+        let best = |variables: &[usize], axis| {
+            let is_alike = |&&copy: &&usize| self.axis_of(&[copy]) == self.axis_of(&[self.origins[copy]]);
+            let origins = variables.iter().filter(is_alike).map(|&copy| &self.origins[copy]);
+            variables.iter().chain(origins).filter_map(|&variable| self.distance(variable, axis)).max()
+        };
+        let contrast = of_axes.min(best(one, other_axis)?).min(best(other, own_axis)?);
+        let small = |variables: &[usize]| match *variables {
+            [only] => self.variables[only].constant.filter(|&value| value <= MAX_SMALL_CONSTANT),
+            _ => None,
+        };
+        Some(if small(one).is_some() && small(one) == small(other) { Contrast::Doubtful } else { contrast })
+    }
+
+    /// Returns how certain it is that a variable is not on an axis. A variable can join a large axis through one weak
+    /// link or through its spelling alone, so it needs evidence of its own.
+    fn distance(&self, variable: usize, axis: usize) -> Option<Contrast> {
+        let member = self.members[variable]?;
+        if member.is_stated {
+            return Some(Contrast::Clear);
+        }
+        let of_variable = |axis| self.of_variables.get(&(variable, axis)).copied().unwrap_or_default();
+        let of_node = self.of_nodes.get(&(member.node, axis)).copied().unwrap_or_default();
+        let support = of_variable(axis).opposition + of_variable(member.axis).links;
+        let is_central = 4 * member.weight >= self.axes[member.axis].top_weight && member.weight >= 3 * of_node.links;
+        let is_opposed = of_node.opposition >= MIN_OPPOSITION && of_node.opposition > of_node.links;
+        let is_direct = self.neighbours.contains(&(variable, axis))
+            || self.variables[variable].is_local && member.is_anchored && of_variable(axis).links <= support / 2;
+        let is_alias = self.sources.contains(&(variable, axis)) && !self.sources.contains(&(variable, member.axis));
+        if self.variables[variable].is_missing || is_alias || support == 0 || !(is_opposed || is_central) {
+            None
+        } else if support < of_variable(axis).links {
+            Some(Contrast::Doubtful)
+        } else if !is_direct || of_node.opposition < AMPLE_OPPOSITION / 2 {
+            Some(Contrast::Thin)
+        } else {
+            Some(Contrast::Clear)
+        }
+    }
+}
+
+/// Returns the spelling of a variable for a message.
+pub fn written(key: &str) -> String {
+    match spelling(key).strip_suffix(']').and_then(|name| name.split_once('[')) {
+        Some((array, dimension)) => format!("size({array},{dimension})"),
+        None => spelling(key).replace('*', ":"),
+    }
+}

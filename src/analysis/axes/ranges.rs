@@ -1,0 +1,188 @@
+//! X001: the bounds of a loop, a section, a declaration or an allocation are on the wrong axis.
+
+use std::cell::OnceCell;
+use std::cmp::Reverse;
+
+use rustc_hash::FxHashMap;
+
+use super::dimension::{AxisBasis, common_axis};
+use super::file::AxisFile;
+use super::model::Contrast;
+use super::rules::MIXED_AXIS_RANGE;
+use super::sites::{BoundTerm, IndexOrigin, RangeSite, TupleRole};
+use super::subscripts::{cite_dimension, exchanged_with, is_permuted, unused_counter};
+use super::uses::{IndexUse, IndexUses};
+use crate::diagnostics::Finding;
+use crate::diagnostics::counts::counted;
+use crate::source::Span;
+use crate::syntax::{StatementId, UnitId};
+
+/// The variables of a range in order, each with its end. A gap stands for the variable that is looked for.
+type RangePattern = (Option<UnitId>, usize, Vec<(usize, Option<usize>)>);
+
+/// Checks the ranges of a file.
+pub struct RangeChecker<'c, 'f> {
+    file: &'f AxisFile<'f>,
+    uses: &'c IndexUses<'f>,
+    /// For each pattern in a unit, and an axis, the only variable that fills its gap, with a place that names it.
+    fillers: OnceCell<FxHashMap<RangePattern, Option<(BoundTerm, StatementId)>>>,
+}
+
+impl<'c, 'f> RangeChecker<'c, 'f> {
+    /// Creates a checker.
+    pub fn new(file: &'f AxisFile<'f>, uses: &'c IndexUses<'f>) -> Self {
+        RangeChecker { file, uses, fillers: OnceCell::new() }
+    }
+
+    /// Returns the finding on a range, if it has one.
+    pub fn finding(&self, index: usize) -> Option<Finding> {
+        let range = &self.file.sites.ranges[index];
+        match self.file.axis(range.set) {
+            _ if range.is_combined => None,
+            Some(axis) => self.misplaced(range, axis, self.uses.of_range(index)),
+            None => self.mixed(range, self.uses.of_range(index)),
+        }
+    }
+
+    /// Returns the axis of each end of a range, if its variables agree.
+    fn end_axes(&self, range: &RangeSite) -> [Option<usize>; 2] {
+        let axis_of = |term: &BoundTerm| self.file.axis_of_variable(term.variable);
+        range.ends.each_ref().map(|end| common_axis(end.iter().filter_map(axis_of)))
+    }
+
+    /// Returns the axis that a mixed range should have. One end must have it, because bounds such as `min(nx,ny)` and
+    /// `nx + ny` are deliberate otherwise.
+    fn intended_axis(&self, range: &RangeSite, uses: &[IndexUse<'_>]) -> Option<usize> {
+        let (file, ends) = (self.file, self.end_axes(range));
+        if !uses.is_empty() {
+            return common_axis(uses.iter().map(|one| one.expected.axis)).filter(|&axis| ends.contains(&Some(axis)));
+        }
+        ends.into_iter().flatten().rev().max_by_key(|&axis| {
+            let is_outer = range.outer.is_some_and(|outer| file.axis(file.sites.ranges[outer].set) == Some(axis));
+            let has_repair = self.strangers(range, axis).any(|term| self.replacement(range, term, axis).is_some());
+            (!is_outer, Reverse(self.strangers(range, axis).count()), has_repair)
+        })
+    }
+
+    /// Finds `do j = js, ie`: one end of the range has variables of another axis than the other end.
+    fn mixed(&self, range: &RangeSite, uses: &[IndexUse<'_>]) -> Option<Finding> {
+        let (file, expected) = (self.file, self.intended_axis(range, uses)?);
+        let wrong: Vec<BoundTerm> = self.strangers(range, expected).collect();
+        let is_wrong = |term: BoundTerm| wrong.iter().any(|own| own.variable == term.variable);
+        let variables = |wanted: bool| -> Vec<usize> {
+            let chosen = terms(range).filter(|&(_, term)| is_wrong(term) == wanted);
+            chosen.filter_map(|(_, term)| file.variables[term.variable]).collect()
+        };
+        let (found, kept) = (variables(true), variables(false));
+        let contrast = file.model.contrast(&found, &kept)?;
+        let replacement = if let [only] = wrong[..] { self.replacement(range, only, expected) } else { None };
+        let support = usize::from(replacement.is_some()) + usize::from(!uses.is_empty());
+        let is_evident = self.end_axes(range).iter().all(Option::is_some) || kept.len() > 2 * found.len();
+        let is_strong =
+            contrast == Contrast::Clear && (support > 0 || is_evident) || contrast == Contrast::Thin && support > 1;
+        if !is_strong && support == 0 {
+            return None;
+        }
+        let message = format!("The range '{}' mixes two axes", file.text(range.statement, range.span));
+        let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, is_strong, message);
+        for term in &wrong {
+            finding.blame(file.location(term.span), format!("not on {}", file.axis_phrase(&kept)));
+        }
+        if let Some(first) = uses.first().filter(|_| range.counter.is_some()) {
+            cite_use(file, &mut finding, first);
+        }
+        file.explain_contrast(&mut finding, &found, &kept);
+        replacement.into_iter().for_each(|text| file.suggest(&mut finding, range.statement, wrong[0].span, text));
+        Some(finding)
+    }
+
+    /// Finds a range on one axis that is only used for dimensions of another one.
+    fn misplaced(&self, range: &RangeSite, axis: usize, uses: &[IndexUse<'f>]) -> Option<Finding> {
+        let file = self.file;
+        let expected = common_axis(uses.iter().map(|one| one.expected.axis)).filter(|&expected| expected != axis)?;
+        let (is_strong, first) = self.uses.strongest(&mut uses.iter())?;
+        let has_several_arrays = uses.iter().any(|one| one.tuple.array != first.tuple.array);
+        let is_declaration = first.tuple.role == TupleRole::Declaration;
+        if is_declaration && first.expected.basis != AxisBasis::SubscriptsAgainstBounds {
+            return None;
+        }
+        // One reference can be corrected more easily than its loop, unless the loop has no other purpose.
+        let has_other_repair = is_permuted(file, first) || unused_counter(file, first).is_some();
+        let is_exchanged =
+            exchanged_with(file, first).is_some_and(|other| self.uses.is_confirmed(first.tuple.indices[other]));
+        let is_alone = !has_several_arrays && (has_other_repair || first.expected.agreeing == 0);
+        if range.counter.is_some() && (is_alone || is_exchanged) {
+            return None;
+        }
+        let (text, array) = (file.text(range.statement, range.span), file.array_name(first.tuple));
+        let (found, wanted) = (&file.sets[range.set], &first.expected.witnesses);
+        let (number, phrase) = (first.dimension + 1, file.axis_phrase(wanted));
+        let message = match range.counter {
+            Some((_, name)) => {
+                format!("The loop over '{}' has the bounds of another axis", file.text(range.statement, name))
+            }
+            None if is_declaration => format!("Dimension {number} of '{array}' has the bounds of another axis"),
+            None => format!("The section '{text}' is on another axis than dimension {number} of '{array}'"),
+        };
+        let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, is_strong, message);
+        let mut strangers = self.strangers(range, expected);
+        let only = strangers.next().filter(|_| strangers.next().is_none());
+        finding.blame(file.location(only.map_or(range.span, |term| term.span)), format!("not on {phrase}"));
+        if range.counter.is_some() {
+            cite_use(file, &mut finding, first);
+        }
+        if is_declaration {
+            let places = counted(first.expected.agreeing as usize, "place");
+            finding.remark(format!("All subscripts in this dimension are on {phrase} ({places})"));
+        } else {
+            cite_dimension(file, &mut finding, first);
+        }
+        file.explain_contrast(&mut finding, found, wanted);
+        if let Some((term, text)) = only.and_then(|term| Some((term, self.replacement(range, term, expected)?))) {
+            file.suggest(&mut finding, range.statement, term.span, text);
+        }
+        Some(finding)
+    }
+
+    /// Returns the variables of a range that are on another axis than the given one.
+    fn strangers(&self, range: &RangeSite, axis: usize) -> impl Iterator<Item = BoundTerm> {
+        let all = terms(range).map(|(_, term)| term);
+        all.filter(move |term| self.file.axis_of_variable(term.variable).is_some_and(|own| own != axis))
+    }
+
+    /// Returns the only variable on an axis that takes the place of `wrong` in similar ranges of the same unit.
+    fn replacement(&self, range: &RangeSite, wrong: BoundTerm, axis: usize) -> Option<String> {
+        let fillers = self.fillers.get_or_init(|| {
+            let mut fillers = FxHashMap::default();
+            for range in self.file.sites.ranges.iter().filter(|range| !range.is_combined) {
+                for (_, term) in terms(range) {
+                    let Some(axis) = self.file.axis_of_variable(term.variable) else { continue };
+                    let only =
+                        fillers.entry(self.pattern(range, term.span, axis)).or_insert(Some((term, range.statement)));
+                    only.take_if(|(known, _)| known.variable != term.variable);
+                }
+            }
+            fillers
+        });
+        let (term, statement) = (*fillers.get(&self.pattern(range, wrong.span, axis))?)?;
+        (!self.file.tree.is_from_macro(statement)).then(|| self.file.text(statement, term.span))
+    }
+
+    fn pattern(&self, range: &RangeSite, gap: Span, axis: usize) -> RangePattern {
+        let variables = terms(range).map(|(end, term)| (end, (term.span != gap).then_some(term.variable)));
+        (self.file.tree.unit_of[range.statement], axis, variables.collect())
+    }
+}
+
+/// Returns the variables of a range, each with the index of its end.
+fn terms(range: &RangeSite) -> impl Iterator<Item = (usize, BoundTerm)> {
+    range.ends.iter().enumerate().flat_map(|(end, terms)| terms.iter().map(move |&term| (end, term)))
+}
+
+/// Marks a subscript that uses the variable of a loop.
+fn cite_use(file: &AxisFile<'_>, finding: &mut Finding, one: &IndexUse<'_>) {
+    if let IndexOrigin::Counter(_, name) = one.index().origin {
+        let phrase = file.axis_phrase(&one.expected.witnesses);
+        finding.cite(file.location(name), format!("this dimension is on {phrase}"));
+    }
+}

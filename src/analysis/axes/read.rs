@@ -1,0 +1,323 @@
+//! Walks over the statements of a file and fills its [`FileSites`].
+
+use smallvec::{SmallVec, smallvec};
+
+use super::indices::{IndexReader, opaque};
+use super::sites::{
+    ArgumentSite, AssignmentSite, CallWithAxes, DummySite, FileSites, IndexOrigin, IndexSite, NO_VARIABLES,
+    PassedValue, ProcedureSite, TupleRole,
+};
+use crate::limits;
+use crate::names::PartClass;
+use crate::source::Span;
+use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
+use crate::syntax::{
+    Argument, ArgumentValue, ArraySpec, BinaryOperator, ConcurrentHeader, ConstructKind, DimensionSpec, DoControl,
+    DummyArgument, Expression, ExpressionKind, Identifier, Initializer, NameTable, Reference, Statement, StatementId,
+    StatementKind, UnitKind, declarative,
+};
+use crate::workspace::FileView;
+
+/// The maximum number of nested loops whose variables are tracked.
+const MAX_LOOPS: usize = 128;
+/// The maximum number of enclosing constructs that are searched for a loop.
+const MAX_NESTING: usize = 32;
+
+/// Returns the tables of a file.
+pub fn read_sites(view: &FileView<'_>) -> FileSites {
+    let tree = view.tree();
+    let mut reader = SiteReader(IndexReader::new(tree, view.names()));
+    for (id, statement) in tree.statements.iter_enumerated() {
+        let unit = tree.unit_of[id].filter(|&unit| tree.units[unit].kind != UnitKind::InterfaceBody);
+        let Some(unit) = unit else { continue };
+        (reader.0.statement, reader.0.unit) = (id, unit);
+        while reader.0.loops.pop_if(|(_, last)| *last < id).is_some() {}
+        if matches!(statement.kind, declarative!()) {
+            reader.declaration(&statement.kind);
+        } else {
+            reader.action(statement);
+        }
+    }
+    reader.0.sites
+}
+
+struct SiteReader<'t>(IndexReader<'t>);
+
+impl<'t> SiteReader<'t> {
+    fn declaration(&mut self, kind: &'t StatementKind) {
+        for (entity, shape) in kind.shapes() {
+            self.shape(entity.name, shape);
+        }
+        if let StatementKind::Parameter(constants) = kind {
+            constants.iter().for_each(|(name, value)| self.initial_value(*name, value));
+        } else if let StatementKind::TypeDeclaration(declaration) = kind {
+            for entity in &declaration.entities {
+                if let Some(Initializer::Value(value)) = &entity.initial {
+                    self.initial_value(entity.name, value);
+                }
+            }
+        } else if let StatementKind::Subroutine(subprogram) | StatementKind::Function(subprogram) = kind {
+            let dummies = subprogram.dummies.iter().map(|&dummy| self.dummy(dummy)).collect();
+            self.0.sites.procedures.push(ProcedureSite { unit: self.0.unit, dummies });
+        }
+    }
+
+    /// Returns the entity that the current statement declares: a variable, or a component of the enclosing type.
+    fn declared(&mut self, name: Identifier) -> Option<usize> {
+        let IndexReader { tree, resolved, statement, .. } = self.0;
+        let construct = tree.construct_of[statement].map(|construct| &tree.constructs[construct]);
+        let Some(construct) = construct.filter(|construct| construct.kind != ConstructKind::Block) else {
+            return Some(self.0.identities.of_symbol(resolved.symbol_at(statement, name.name)?));
+        };
+        let StatementKind::DerivedType { name: type_name, .. } = &tree.statements[*construct.headers.first()?].kind
+        else {
+            return None;
+        };
+        let type_ = resolved.symbol(resolved.symbol_at(statement, type_name.name)?).type_?.derived()?;
+        Some(self.0.identities.of_component(Some(type_), name.name))
+    }
+
+    fn shape(&mut self, name: Identifier, shape: &ArraySpec) {
+        let (Some(entity), Some(last)) = (self.declared(name), shape.dimensions.last()) else { return };
+        let array = self.0.array(entity, shape.dimensions.len());
+        match last {
+            DimensionSpec::Colon(_) => return,
+            DimensionSpec::Star(_) if shape.dimensions.len() <= 2 => self.0.sites.arrays[array].is_storage = true,
+            DimensionSpec::Star(_) | DimensionSpec::Explicit(..) => {}
+        }
+        let bounds = |dimension: &DimensionSpec| match dimension {
+            DimensionSpec::Explicit(lower, upper) => self.0.range([lower.as_ref(), Some(upper)], None),
+            DimensionSpec::Colon(_) | DimensionSpec::Star(_) => opaque(shape.span),
+        };
+        let indices = shape.dimensions.iter().map(bounds).collect();
+        self.0.add_tuple(array, TupleRole::Declaration, shape.span, indices);
+    }
+
+    fn initial_value(&mut self, name: Identifier, value: &Expression) {
+        if let Some(entity) = self.declared(name).filter(|&entity| self.0.identities.all[entity].may_be_integer()) {
+            let variable = self.0.variable(entity, String::new());
+            self.define(variable, value);
+        }
+    }
+
+    fn dummy(&mut self, dummy: DummyArgument) -> (String, DummySite) {
+        let DummyArgument::Name(name) = dummy else { return (String::new(), DummySite::Other) };
+        let reference = Reference::of_name(name);
+        let array = self.0.last_array(&reference).map(DummySite::Array);
+        let site = array.or_else(|| self.0.designated(&reference).map(DummySite::Integer));
+        (self.0.tree.names.text(name.name).to_owned(), site.unwrap_or(DummySite::Other))
+    }
+
+    fn define(&mut self, variable: usize, expression: &Expression) {
+        let value = self.0.index(expression);
+        if self.0.sites.sets[value.set].contains(&variable) {
+            let is_in_loop = self.is_in_loop();
+            let variable = &mut self.0.sites.variables[variable];
+            variable.is_running |= variable.is_local && is_in_loop;
+            return;
+        }
+        if let ExpressionKind::Reference(table) = &expression.kind
+            && value.origin == IndexOrigin::Variable
+        {
+            self.0.add_lookup(variable, table);
+        } else if value.set == NO_VARIABLES && self.0.loops.len() > 1 {
+            self.flattening(variable, expression);
+        }
+        self.0.sites.assignments.push(AssignmentSite { unit: self.0.unit, variable, value });
+    }
+
+    /// Records that a variable numbers the iterations of several loops, as in `column = i + (j-1)*nx`.
+    fn flattening(&mut self, variable: usize, value: &Expression) {
+        let (mut pending, mut counters) = (vec![value], Vec::new());
+        while let Some(expression) = pending.pop() {
+            match &expression.kind {
+                ExpressionKind::Binary(operations) => pending.extend(operations.operands()),
+                ExpressionKind::Parenthesised(inner) => pending.push(inner),
+                ExpressionKind::Reference(name) => {
+                    counters.extend(name.as_name().and_then(|it| self.0.loop_over(it.name)))
+                }
+                _ => {}
+            }
+        }
+        if counters.iter().any(|&range| range != counters[0]) {
+            let own = self.0.set(smallvec![variable]);
+            for range in counters {
+                self.0.sites.lookups.push((self.0.unit, own, self.0.sites.ranges[range].set));
+            }
+        }
+    }
+
+    /// Returns the sets whose axes a test for equality relates: those of `nx == ny`, or of the indices in a test for
+    /// symmetry, `a(i,j) == a(j,i)`.
+    fn compared(&mut self, left: &Expression, right: &Expression) -> Option<(usize, usize)> {
+        let (ExpressionKind::Reference(left), ExpressionKind::Reference(right)) = (&left.kind, &right.kind) else {
+            return None;
+        };
+        let counter = |argument: &Argument| {
+            let ExpressionKind::Reference(index) = &argument.expression()?.kind else { return None };
+            self.0.loop_over(index.as_name()?.name)
+        };
+        let mut exchanged = left
+            .arguments()
+            .zip(right.arguments())
+            .filter_map(|(one, other)| Some((counter(one)?, counter(other)?)).filter(|(one, other)| one != other));
+        if let Some((one, other)) = exchanged.next() {
+            let is_symmetry =
+                exchanged.next() == Some((other, one)) && left.parts[0].name.name == right.parts[0].name.name;
+            return is_symmetry.then(|| (self.0.sites.ranges[one].set, self.0.sites.ranges[other].set));
+        }
+        drop(exchanged);
+        let [left, right] = [left, right].map(|operand| {
+            let is_counter = operand.as_name().is_some_and(|name| self.0.loop_over(name.name).is_some());
+            let variable = self.0.designated(operand).filter(|_| !is_counter)?;
+            Some(self.0.set(smallvec![variable]))
+        });
+        left.zip(right)
+    }
+
+    fn is_in_loop(&self) -> bool {
+        let tree = self.0.tree;
+        let constructs = std::iter::successors(tree.construct_of[self.0.statement], |&id| tree.constructs[id].parent);
+        constructs.take(MAX_NESTING).any(|id| tree.constructs[id].kind == ConstructKind::Do)
+    }
+
+    /// Returns the last statement of the construct that the current statement opens, or else the statement itself.
+    fn end_of_construct(&self) -> StatementId {
+        let IndexReader { tree, statement, .. } = self.0;
+        let construct = tree.construct_of[statement].map(|construct| &tree.constructs[construct]);
+        construct.filter(|construct| construct.headers.first() == Some(&statement)).map_or(statement, |own| own.last)
+    }
+
+    fn open_loop(&mut self, counter: Identifier, lower: &Expression, upper: &Expression) {
+        if !limits::reached!(MAX_LOOPS, self.0.loops.len() >= MAX_LOOPS)
+            && let IndexOrigin::Range(range) = self.0.range([Some(lower), Some(upper)], Some(counter)).origin
+        {
+            self.0.loops.push((range, self.end_of_construct()));
+        }
+    }
+
+    fn open_loops(&mut self, header: &ConcurrentHeader) {
+        header.controls.iter().for_each(|control| self.open_loop(control.variable, &control.lower, &control.upper));
+    }
+
+    fn subscript(&mut self, item: &Argument, role: TupleRole) -> IndexSite {
+        match &item.value {
+            ArgumentValue::Section(section) => self.0.range([section.lower.as_deref(), section.upper.as_deref()], None),
+            ArgumentValue::Expression(upper) if role == TupleRole::Declaration => {
+                self.0.range([None, Some(upper)], None)
+            }
+            ArgumentValue::Expression(index) => self.0.index(index),
+            ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => {
+                opaque(item.span)
+            }
+        }
+    }
+
+    /// Records the parts of a designator that are arrays with subscripts.
+    fn tuples(&mut self, reference: &Reference, classes: &[PartClass], access: Access) {
+        let entities = self.0.identities.of_parts(self.0.statement, &reference.parts);
+        for (position, (part, entity)) in reference.parts.iter().zip(entities).enumerate() {
+            let (PartClass::Array { rank }, Some(list)) = (classes[position], part.lists.first()) else { continue };
+            let is_last = position + 1 == reference.parts.len();
+            let role = match access {
+                Access::Allocated | Access::PointerAssigned if is_last => TupleRole::Declaration,
+                _ => TupleRole::Reference,
+            };
+            let array = self.0.array(entity, rank as usize);
+            let indices = list.items.iter().map(|item| self.subscript(item, role)).collect();
+            let start = reference.parts[0].name.span.start;
+            self.0.add_tuple(array, role, Span::new(start, list.span.end.max(start)), indices);
+        }
+    }
+
+    fn call(&mut self, procedure: &Reference) -> Option<()> {
+        let [part] = &procedure.parts[..] else { return None };
+        let callee = self.0.identities.procedure_key(self.0.resolved.symbol_at(self.0.statement, part.name.name)?)?;
+        let mut arguments = Vec::new();
+        for (position, argument) in procedure.arguments().enumerate() {
+            if let Some(value) = argument.expression().and_then(|value| self.passed(value)) {
+                let keyword = argument.keyword.map(|keyword| keyword.name);
+                arguments.push(ArgumentSite { position, keyword, span: argument.span, value });
+            }
+        }
+        self.0.sites.calls.push(CallWithAxes { statement: self.0.statement, unit: self.0.unit, callee, arguments });
+        Some(())
+    }
+
+    fn passed(&mut self, value: &Expression) -> Option<PassedValue> {
+        if let ExpressionKind::Reference(reference) = &value.kind
+            && let Some(array) = self.0.last_array(reference)
+        {
+            let Some(list) = reference.parts.last()?.lists.first() else {
+                return Some(PassedValue::Array(array, (0..self.0.sites.arrays[array].rank).collect()));
+            };
+            let is_section = |&dimension: &usize| matches!(list.items[dimension].value, ArgumentValue::Section(_));
+            let kept: SmallVec<_> = (0..list.items.len()).filter(is_section).collect();
+            if !kept.is_empty() {
+                return Some(PassedValue::Array(array, kept));
+            } else if self.0.designated(reference).is_none() {
+                return Some(PassedValue::Element(array));
+            }
+        }
+        Some(self.0.index(value)).filter(|index| index.set != NO_VARIABLES).map(PassedValue::Integer)
+    }
+}
+
+impl<'t> Visitor<'t> for SiteReader<'t> {
+    fn name(&mut self, _: Identifier, _: Access) {}
+
+    fn reference(&mut self, reference: &'t Reference, access: Access) {
+        if reference.parts.iter().all(|part| part.lists.is_empty()) {
+            return;
+        }
+        let classes = self.0.resolved.classify(self.0.tree, self.0.statement, reference);
+        if access == Access::Called || classes[..] == [PartClass::Function] {
+            self.call(reference);
+        } else {
+            self.tuples(reference, &classes, access);
+        }
+        walk_reference(self, reference, access);
+    }
+
+    fn expression(&mut self, expression: &'t Expression, access: Access) {
+        let depth = self.0.loops.len();
+        if let ExpressionKind::ImpliedDo(implied) = &expression.kind {
+            self.open_loop(implied.variable, &implied.lower, &implied.upper);
+        } else if let ExpressionKind::Binary(test) = &expression.kind
+            && let [(BinaryOperator::Equal | BinaryOperator::NotEqual, second)] = &test.rest[..]
+            && let Some((left, right)) = self.compared(&test.first, second)
+        {
+            self.0.sites.comparisons.push((self.0.unit, left, right));
+        }
+        walk_expression(self, expression, access);
+        self.0.loops.truncate(depth);
+    }
+}
+
+impl<'t> StatementVisitor<'t> for SiteReader<'t> {
+    fn names(&self) -> &'t NameTable {
+        &self.0.tree.names
+    }
+
+    fn action(&mut self, statement: &'t Statement) {
+        let kind = &statement.kind;
+        if let StatementKind::Do { control: DoControl::Concurrent(header), .. }
+        | StatementKind::ForallConstruct(header)
+        | StatementKind::Forall { header, .. } = kind
+        {
+            self.open_loops(header);
+        }
+        walk_statement(self, kind);
+        if let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, .. }, .. } = kind
+            && let Some(counter) = variable.as_name()
+        {
+            self.open_loop(counter, lower, upper);
+        } else if let StatementKind::Assignment { target, value } = kind
+            && let Some(variable) = self.0.designated(target)
+        {
+            self.define(variable, value);
+        }
+    }
+
+    fn not_understood(&mut self) {}
+}

@@ -1,0 +1,131 @@
+//! X001 and X002 for arrays with one axis in two dimensions, where too few subscripts show the axes of the dimensions.
+
+use std::cell::LazyCell;
+
+use rustc_hash::FxHashMap;
+
+use super::dimension::AxisBasis;
+use super::file::AxisFile;
+use super::model::Contrast;
+use super::rules::{MIXED_AXIS_RANGE, WRONG_AXIS_SUBSCRIPT};
+use super::sites::{IndexOrigin, IndexSite, TupleRole, TupleSite};
+use crate::diagnostics::Finding;
+use crate::source::Span;
+
+/// The maximum number of references of one statement that are compared.
+const MAX_NEIGHBOURS: usize = 32;
+/// The number of similar arrays that show which shape an array should have.
+const MIN_SIBLINGS: usize = 3;
+
+/// Finds `real :: t(nx,ny,nx)` in a program that has practically no other array with that axis twice.
+///
+/// A matrix that only library routines use has no subscripts either, but its two dimensions are adjacent. Adjacent
+/// dimensions are therefore reported only if several arrays of the file differ from this one in just that dimension.
+pub fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
+    let declarations = || file.sites.tuples.iter().filter(|tuple| tuple.role == TupleRole::Declaration);
+    let shape_without = |tuple: &TupleSite, gap: usize| {
+        let sets = tuple.indices.iter().enumerate().map(|(dimension, index)| (dimension != gap).then_some(index.set));
+        sets.collect::<Vec<_>>()
+    };
+    let siblings = LazyCell::new(|| {
+        let mut counts: FxHashMap<Vec<Option<usize>>, usize> = FxHashMap::default();
+        for tuple in declarations() {
+            let axis = |dimension: usize| file.axis(tuple.indices[dimension].set);
+            if pairs(tuple).all(|(first, second)| axis(first).is_some() && axis(first) != axis(second)) {
+                (0..tuple.indices.len()).for_each(|gap| *counts.entry(shape_without(tuple, gap)).or_default() += 1);
+            }
+        }
+        counts
+    });
+    let mut findings = Vec::new();
+    for tuple in declarations() {
+        // A subscript on any axis decides the matter, and the other checks report a contradiction.
+        let is_untested = |dimension: usize| {
+            let found = file.dimension(tuple.array, dimension);
+            found.is_some_and(|found| found.basis == AxisBasis::Bounds && found.subscripts == 0)
+        };
+        let upper = |dimension: usize| match tuple.indices[dimension].origin {
+            IndexOrigin::Range(range) => file.sites.ranges[range].ends[1].first().map(|term| term.variable),
+            _ => None,
+        };
+        let is_repeat = |&(first, second): &(usize, usize)| {
+            upper(first).is_some() && upper(first) == upper(second) && (is_untested(first) || is_untested(second))
+        };
+        let Some((first, second)) = pairs(tuple).find(is_repeat) else { continue };
+        let (suspect, other) = if is_untested(second) { (second, first) } else { (first, second) };
+        let set = tuple.indices[suspect].set;
+        let is_unusual = !file.has_missing(set)
+            && file.axis(set).is_some_and(|axis| {
+                file.model.is_never_squared(axis) && file.compared_with(tuple.unit, axis).is_empty()
+            });
+        let has_siblings = || siblings.get(&shape_without(tuple, suspect)).is_some_and(|&count| count >= MIN_SIBLINGS);
+        if !is_unusual || second == first + 1 && !has_siblings() {
+            continue;
+        }
+        let (array, phrase) = (file.array_name(tuple), file.axis_phrase(&file.sets[set]));
+        let message = format!("Dimensions {} and {} of '{array}' are both on {phrase}", first + 1, second + 1);
+        // A transform along one axis needs a square matrix, even among many fields on the grid.
+        let mut finding = file.finding(&MIXED_AXIS_RANGE, tuple.statement, tuple.indices.len() > 2, message);
+        finding.blame(file.location(tuple.indices[suspect].span), "no subscript confirms these bounds");
+        finding.cite(file.location(tuple.indices[other].span), "the same axis");
+        finding.remark("The other arrays of the program rarely or never have this axis twice");
+        findings.push(finding);
+    }
+    findings
+}
+
+/// Finds `u(j,k) = inflow(j,j)` for an array that is indexed by two different axes everywhere else.
+pub fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
+    let tuples = &file.sites.tuples;
+    let is_clear =
+        |left: usize, right: usize| file.model.contrast(&file.sets[left], &file.sets[right]) == Some(Contrast::Clear);
+    // For each array and two of its dimensions: the number of diagonal references, and whether any crosses two axes.
+    let mut counts: FxHashMap<(usize, usize, usize), (usize, bool)> = FxHashMap::default();
+    let mut diagonals = Vec::new();
+    for (position, tuple) in tuples.iter().enumerate().filter(|(_, tuple)| tuple.role == TupleRole::Reference) {
+        let is_open = |dimension| file.dimension(tuple.array, dimension).is_none();
+        let is_storage = file.sites.arrays[tuple.array].is_storage;
+        for (first, second) in
+            pairs(tuple).filter(|&(first, second)| !is_storage && (is_open(first) || is_open(second)))
+        {
+            let (left, right) = (&tuple.indices[first], &tuple.indices[second]);
+            let (diagonal, across) = counts.entry((tuple.array, first, second)).or_default();
+            if let Some(range) = counter(left).filter(|&range| counter(right) == Some(range)) {
+                *diagonal += 1;
+                diagonals.push((position, first, second, range));
+            } else {
+                *across = *across || is_clear(left.set, right.set);
+            }
+        }
+    }
+    let mut findings = Vec::new();
+    for (position, first, second, range) in diagonals {
+        let tuple = &tuples[position];
+        let has = |tuple: &TupleSite, range: usize| tuple.indices.iter().any(|index| counter(index) == Some(range));
+        let nearby = tuples[position.saturating_sub(MAX_NEIGHBOURS)..].iter().take(2 * MAX_NEIGHBOURS);
+        let siblings = nearby.filter(|it| it.statement == tuple.statement && it.array != tuple.array && has(it, range));
+        let omitted = siblings.flat_map(|sibling| &sibling.indices).find(|index| {
+            counter(index).is_some_and(|other| !has(tuple, other)) && is_clear(index.set, tuple.indices[first].set)
+        });
+        let Some(omitted) = omitted.filter(|_| counts[&(tuple.array, first, second)] == (1, true)) else { continue };
+        let array = file.array_name(tuple);
+        let message = format!("Subscripts {} and {} of '{array}' use the same loop variable", first + 1, second + 1);
+        let mut finding = file.finding(&WRONG_AXIS_SUBSCRIPT, tuple.statement, true, message);
+        let (start, end) = (tuple.indices[first].span.start, tuple.indices[second].span.end);
+        finding.blame(file.location(Span::new(start, end.max(start))), "on the diagonal");
+        finding.cite(file.location(omitted.span), "this index is missing");
+        finding.remark(format!("Elsewhere these dimensions of '{array}' are on different axes"));
+        findings.push(finding);
+    }
+    findings
+}
+
+/// Returns the pairs of dimensions of a tuple, each in ascending order.
+fn pairs(tuple: &TupleSite) -> impl Iterator<Item = (usize, usize)> {
+    (0..tuple.indices.len()).flat_map(|second| (0..second).map(move |first| (first, second)))
+}
+
+/// Returns the range of the loop whose variable an index is.
+fn counter(index: &IndexSite) -> Option<usize> {
+    if let IndexOrigin::Counter(range, _) = index.origin { Some(range) } else { None }
+}

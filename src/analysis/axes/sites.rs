@@ -1,0 +1,198 @@
+//! The parts of a file that carry axes: ranges, subscripts, assignments of integers and calls.
+//!
+//! `read` builds these tables from the syntax tree. They are the input both of `collect` and of the rules.
+
+use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
+
+use crate::source::Span;
+use crate::syntax::{Name, StatementId, UnitId};
+
+/// An integer variable, named constant or component that can be a size, a bound or an index.
+///
+/// An array stands for several variables: `n(1)` and `n(2)` are two, and `owner(*)` is any element of `owner`.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct AxisVariable {
+    /// The owner (a procedure, a module or a type), `::` and the spelling. It is the same in every file.
+    pub key: String,
+    /// The value of a named constant.
+    pub constant: Option<i64>,
+    /// Whether a procedure owns the variable.
+    pub is_local: bool,
+    /// Whether the declaration was not found.
+    pub is_missing: bool,
+    /// Whether the variable is added to another one or subtracted, as the width of a halo is.
+    pub is_summand: bool,
+    /// Whether the variable is a bound in a declaration or an allocation.
+    pub is_extent: bool,
+    /// Whether the variable is local and a loop advances it by hand, as in `m = m + 1`.
+    pub is_running: bool,
+}
+
+/// Returns the last name of a key: `isc` for the component `g%isc`.
+pub fn spelling(key: &str) -> &str {
+    key.rsplit_once("::").map_or(key, |(_, name)| name)
+}
+
+/// The index of the empty set in [`FileSites::sets`].
+pub const NO_VARIABLES: usize = 0;
+
+/// The tables of one file. Their entries refer to each other by index.
+#[derive(Debug, Default)]
+pub struct FileSites {
+    pub variables: Vec<AxisVariable>,
+    /// Distinct sorted sets of variables.
+    pub sets: Vec<Vec<usize>>,
+    pub arrays: Vec<ArraySite>,
+    pub ranges: Vec<RangeSite>,
+    pub tuples: Vec<TupleSite>,
+    pub assignments: Vec<AssignmentSite>,
+    /// For each map between axes, such as `owner(t)` or `i + (j-1)*nx`: the unit, the set of the value and the
+    /// set of an index.
+    pub lookups: Vec<(UnitId, usize, usize)>,
+    /// For each test that relates two axes, such as `nx /= ny` or `a(i,j) == a(j,i)`: the unit and the two sets.
+    pub comparisons: Vec<(UnitId, usize, usize)>,
+    pub calls: Vec<CallWithAxes>,
+    pub procedures: Vec<ProcedureSite>,
+}
+
+/// An array variable or an array component of a type.
+#[derive(Debug)]
+pub struct ArraySite {
+    /// A key like that of an [`AxisVariable`].
+    pub key: String,
+    pub rank: usize,
+    /// Whether other files can refer to the array.
+    pub is_shared: bool,
+    /// Whether it is declared as plain storage, like `a(*)` or `a(lda,*)`. Its dimensions then have no axes.
+    pub is_storage: bool,
+}
+
+/// A variable where a bound names it.
+#[derive(Clone, Copy, Debug)]
+pub struct BoundTerm {
+    pub variable: usize,
+    pub span: Span,
+    pub is_negated: bool,
+}
+
+/// The bounds of a loop, a section, or a declared or allocated dimension.
+#[derive(Debug)]
+pub struct RangeSite {
+    pub statement: StatementId,
+    pub span: Span,
+    /// The variables of the first and of the second bound. Loop variables are not listed.
+    pub ends: [SmallVec<[BoundTerm; 2]>; 2],
+    /// All variables, with those of the loops whose variables occur in a bound.
+    pub set: usize,
+    /// Whether the bounds may combine axes on purpose: one depends on the variable of another loop, MIN or MAX
+    /// widens the range, or both have one base, as in `n+1:n+m`.
+    pub is_combined: bool,
+    /// The variable, if this is the range of a loop.
+    pub counter: Option<(Name, Span)>,
+    /// The range of the enclosing loop.
+    pub outer: Option<usize>,
+}
+
+/// The form of a subscript or an integer argument.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum IndexOrigin {
+    /// A loop variable plus a constant: the range of the loop, and the name.
+    Counter(usize, Span),
+    /// Another variable plus a constant.
+    Variable,
+    /// A sum, minimum or maximum of several variables.
+    Sum,
+    /// A section or the bounds of a dimension: the range.
+    Range(usize),
+    /// A constant minus a loop variable, as in `1 - j`.
+    Reflected,
+    /// Any other form.
+    Other,
+}
+
+/// One subscript, one pair of bounds or one integer argument.
+#[derive(Clone, Copy, Debug)]
+pub struct IndexSite {
+    pub span: Span,
+    /// Its variables. A loop variable stands for the variables in the bounds of its loop.
+    pub set: usize,
+    pub origin: IndexOrigin,
+}
+
+/// The purpose of a list after the name of an array.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum TupleRole {
+    /// An explicit shape or an allocation.
+    Declaration,
+    /// An element or a section.
+    Reference,
+    /// SIZE, LBOUND or UBOUND of one dimension.
+    Inquiry,
+}
+
+/// An array with one index for each dimension.
+#[derive(Debug)]
+pub struct TupleSite {
+    pub statement: StatementId,
+    pub unit: UnitId,
+    pub span: Span,
+    pub array: usize,
+    pub role: TupleRole,
+    pub indices: SmallVec<[IndexSite; 3]>,
+    /// The range of the innermost enclosing loop.
+    pub outer: Option<usize>,
+}
+
+/// An assignment to a variable, or its initial value.
+#[derive(Debug)]
+pub struct AssignmentSite {
+    pub unit: UnitId,
+    pub variable: usize,
+    pub value: IndexSite,
+}
+
+/// A reference to a procedure by its name.
+#[derive(Debug)]
+pub struct CallWithAxes {
+    pub statement: StatementId,
+    pub unit: UnitId,
+    /// The key of the procedure.
+    pub callee: String,
+    pub arguments: Vec<ArgumentSite>,
+}
+
+/// An actual argument that may carry an axis.
+#[derive(Debug)]
+pub struct ArgumentSite {
+    pub position: usize,
+    pub keyword: Option<Name>,
+    pub span: Span,
+    pub value: PassedValue,
+}
+
+/// The kinds of actual arguments that may carry an axis.
+#[derive(Debug)]
+pub enum PassedValue {
+    Integer(IndexSite),
+    /// A whole array or a section, with the dimensions of the array that it keeps.
+    Array(usize, SmallVec<[usize; 4]>),
+    /// An element of an array, which passes the array from there on by sequence association.
+    Element(usize),
+}
+
+/// A subroutine or function of the file.
+#[derive(Debug)]
+pub struct ProcedureSite {
+    pub unit: UnitId,
+    /// Each dummy argument with its name.
+    pub dummies: Vec<(String, DummySite)>,
+}
+
+/// The kinds of dummy arguments.
+#[derive(Clone, Copy, Debug)]
+pub enum DummySite {
+    Integer(usize),
+    Array(usize),
+    Other,
+}

@@ -1,0 +1,115 @@
+//! X002: a subscript is on another axis than its dimension.
+
+use rustc_hash::FxHashSet;
+
+use super::dimension::AxisBasis;
+use super::file::AxisFile;
+use super::rules::WRONG_AXIS_SUBSCRIPT;
+use super::sites::{IndexOrigin, RangeSite, TupleRole};
+use super::uses::{IndexSource, IndexUse, IndexUses};
+use crate::diagnostics::Finding;
+use crate::source::Span;
+
+/// Returns the X002 findings of a file, one for each reference. The ranges in `blamed` already have a finding.
+pub fn findings<'f>(file: &AxisFile<'_>, uses: &IndexUses<'f>, blamed: &FxHashSet<usize>) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for of_tuple in uses.all.chunk_by(|left, right| std::ptr::eq(left.tuple, right.tuple)) {
+        let is_open = |one: &&IndexUse<'_>| {
+            one.tuple.role == TupleRole::Reference
+                && !matches!(one.index().origin, IndexOrigin::Range(_))
+                && !uses.is_habit(one.source())
+                && !matches!(one.source(), IndexSource::Range(range) if blamed.contains(&range))
+        };
+        if let Some((is_strong, first)) = uses.strongest(&mut of_tuple.iter().filter(is_open)) {
+            findings.push(finding(file, first, is_strong));
+        }
+    }
+    findings
+}
+
+fn finding(file: &AxisFile<'_>, wrong: &IndexUse<'_>, is_strong: bool) -> Finding {
+    let (tuple, index) = (wrong.tuple, wrong.index());
+    let (array, number) = (file.array_name(tuple), wrong.dimension + 1);
+    let partner = exchanged_with(file, wrong);
+    let message = match partner {
+        Some(other) => {
+            let (first, second) = (number.min(other + 1), number.max(other + 1));
+            format!("Subscripts {first} and {second} of '{array}' seem to be exchanged")
+        }
+        None => {
+            let text = file.text(tuple.statement, index.span);
+            format!("Subscript '{text}' is on another axis than dimension {number} of '{array}'")
+        }
+    };
+    let mut finding = file.finding(&WRONG_AXIS_SUBSCRIPT, tuple.statement, is_strong, message);
+    for index in std::iter::once(index).chain(partner.map(|other| tuple.indices[other])) {
+        finding.blame(file.location(index.span), format!("on {}", file.axis_phrase(&file.sets[index.set])));
+    }
+    cite_dimension(file, &mut finding, wrong);
+    file.explain_contrast(&mut finding, &file.sets[index.set], &wrong.expected.witnesses);
+    if let Some(other) = partner {
+        let [left, right] = [wrong.dimension.min(other), wrong.dimension.max(other)].map(|at| tuple.indices[at].span);
+        let (both, text) = (Span::new(left.start, right.end.max(left.start)), |span| file.text(tuple.statement, span));
+        let location = file.location(both);
+        if location.start.line == location.end.line && left.end <= right.start {
+            let between = String::from_utf8_lossy(file.tree.source.texts.bytes(Span::new(left.end, right.start)));
+            file.suggest(&mut finding, tuple.statement, both, format!("{}{between}{}", text(right), text(left)));
+        }
+    } else if let IndexOrigin::Counter(_, name) = index.origin
+        && let Some(&RangeSite { statement, counter: Some((_, counter)), .. }) = unused_counter(file, wrong)
+    {
+        file.suggest(&mut finding, tuple.statement, name, file.text(statement, counter));
+    }
+    finding
+}
+
+/// Adds the evidence for the axis of a dimension.
+pub fn cite_dimension(file: &AxisFile<'_>, finding: &mut Finding, wrong: &IndexUse<'_>) {
+    let (expected, number) = (wrong.expected, wrong.dimension + 1);
+    let phrase = file.axis_phrase(&expected.witnesses);
+    let others = match expected.agreeing {
+        1 => "1 other loop or statement".to_owned(),
+        count => format!("{count} other loops or statements"),
+    };
+    let evidence = match (expected.basis, expected.agreeing) {
+        (AxisBasis::Bounds, 0) => "its bounds; no other subscript confirms them".to_owned(),
+        (AxisBasis::Bounds, _) => format!("its bounds and {others}"),
+        (AxisBasis::Subscripts | AxisBasis::SubscriptsAgainstBounds, _) => others,
+    };
+    let array = file.array_name(wrong.tuple);
+    finding.remark(format!("Dimension {number} of '{array}' is on {phrase}, according to {evidence}"));
+    if let Some(bounds) = file.declared_bounds(wrong.tuple.array, wrong.dimension)
+        && file.axis(bounds.set) == Some(expected.axis)
+    {
+        finding.cite(file.location(bounds.span), format!("the bounds of dimension {number}"));
+    }
+}
+
+/// Tests whether the index that a dimension needs is in another dimension, where it does not belong.
+pub fn is_permuted(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> bool {
+    let (tuple, axis) = (wrong.tuple, wrong.expected.axis);
+    (0..tuple.indices.len()).any(|other| {
+        file.axis(tuple.indices[other].set) == Some(axis)
+            && file.dimension(tuple.array, other).is_none_or(|expected| expected.axis != axis)
+    })
+}
+
+/// Returns the other dimension if two indices are on each other's axes.
+pub fn exchanged_with(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> Option<usize> {
+    let (tuple, found) = (wrong.tuple, file.axis(wrong.index().set)?);
+    (0..tuple.indices.len()).find(|&other| {
+        file.axis(tuple.indices[other].set) == Some(wrong.expected.axis)
+            && file.dimension(tuple.array, other).is_some_and(|expected| expected.axis == found)
+    })
+}
+
+/// Returns the only enclosing loop that is on the axis of a dimension and whose variable the reference does not use.
+pub fn unused_counter<'f>(file: &'f AxisFile<'_>, wrong: &IndexUse<'_>) -> Option<&'f RangeSite> {
+    let ranges = &file.sites.ranges;
+    let is_used = |range: usize| {
+        wrong.tuple.indices.iter().any(|index| matches!(index.origin, IndexOrigin::Counter(own, _) if own == range))
+    };
+    let mut candidates = std::iter::successors(wrong.tuple.outer, |&range| ranges[range].outer)
+        .filter(|&range| file.axis(ranges[range].set) == Some(wrong.expected.axis) && !is_used(range));
+    candidates.next().filter(|_| candidates.next().is_none()).map(|range| &ranges[range])
+}

@@ -1,0 +1,190 @@
+//! Compares each index of a file with the axis of its dimension.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::dimension::{AxisBasis, DimensionAxis};
+use super::file::AxisFile;
+use super::model::Contrast;
+use super::sites::{IndexOrigin, IndexSite, NO_VARIABLES, TupleRole, TupleSite};
+use crate::syntax::UnitId;
+
+/// A dimension that this many procedures index on another axis serves several axes by convention.
+const MIN_DEVIATING_PROCEDURES: usize = 3;
+/// That does not hold if there are more than this many agreeing subscripts for each deviating one.
+const MAX_AGREEING_PER_DEVIATION: u32 = 20;
+/// A unit in which this many loops or variables take one axis for another does so on purpose.
+const MIN_DEVIATING_SOURCES: usize = 4;
+/// The number of subscripts with which one loop or variable deviates on purpose, as in a transposed layout.
+const MIN_HABIT: usize = 12;
+/// The number of agreeing subscripts that make up for thin evidence about the axes.
+const MIN_AGREEING: u32 = 3;
+/// An index with this many uses on its own axis for each deviating one counts as one more agreeing subscript.
+const AMPLE_CONFIRMATION: usize = 4;
+
+/// An index in a dimension whose axis is known.
+#[derive(Clone, Copy)]
+pub struct IndexUse<'f> {
+    pub tuple: &'f TupleSite,
+    pub dimension: usize,
+    pub expected: &'f DimensionAxis,
+}
+
+impl IndexUse<'_> {
+    /// Returns the index.
+    pub fn index(&self) -> IndexSite {
+        self.tuple.indices[self.dimension]
+    }
+
+    /// Returns the origin of the values of the index.
+    pub fn source(&self) -> IndexSource {
+        match self.index().origin {
+            IndexOrigin::Counter(range, _) | IndexOrigin::Range(range) => IndexSource::Range(range),
+            _ => IndexSource::Variables(self.tuple.unit, self.index().set),
+        }
+    }
+}
+
+/// A loop or a section, or else some variables in a unit.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum IndexSource {
+    Range(usize),
+    Variables(UnitId, usize),
+}
+
+/// The uses of one [`IndexSource`].
+#[derive(Default)]
+struct SourceUses<'f> {
+    all: Vec<IndexUse<'f>>,
+    /// The number of uses in dimensions that are declared on the axis of the source.
+    confirming: usize,
+    /// The number of uses in dimensions of other axes.
+    deviating: usize,
+}
+
+/// The indices of a file in dimensions with known axes.
+pub struct IndexUses<'f> {
+    file: &'f AxisFile<'f>,
+    /// The uses in source order.
+    pub all: Vec<IndexUse<'f>>,
+    by_source: FxHashMap<IndexSource, SourceUses<'f>>,
+    /// For each unit and pair of axes, the sources that are on one and are used for the other.
+    deviations: FxHashMap<(UnitId, usize, usize), FxHashSet<IndexSource>>,
+    /// The units and arrays with references that turn a block, such as `q(1-j,i)` and `q(ny-j,i)`.
+    rotations: FxHashSet<(UnitId, usize)>,
+    /// The variables that are assigned several times, not always with a value of their own axis.
+    reused: FxHashSet<usize>,
+}
+
+impl<'f> IndexUses<'f> {
+    /// Lists the indices of a file.
+    pub fn new(file: &'f AxisFile<'f>) -> Self {
+        let (by_source, deviations, rotations) = Default::default();
+        let mut uses = IndexUses { file, all: Vec::new(), by_source, deviations, rotations, reused: reused(file) };
+        for tuple in file.sites.tuples.iter().filter(|tuple| tuple.role != TupleRole::Inquiry) {
+            if (0..tuple.indices.len()).any(|dimension| is_rotated(file, tuple, dimension)) {
+                uses.rotations.insert((tuple.unit, tuple.array));
+                continue;
+            }
+            for (dimension, _) in tuple.indices.iter().enumerate().filter(|(_, index)| index.set != NO_VARIABLES) {
+                if let Some(expected) = file.dimension(tuple.array, dimension) {
+                    uses.add(IndexUse { tuple, dimension, expected });
+                }
+            }
+        }
+        uses
+    }
+
+    fn add(&mut self, one: IndexUse<'f>) {
+        let of_source = self.by_source.entry(one.source()).or_default();
+        of_source.all.push(one);
+        self.all.push(one);
+        match self.file.axis(one.index().set) {
+            Some(axis) if axis != one.expected.axis => {
+                of_source.deviating += 1;
+                self.deviations.entry(deviation_key(&one, axis)).or_default().insert(one.source());
+            }
+            Some(_) => of_source.confirming += usize::from(one.expected.basis == AxisBasis::Bounds),
+            None => {}
+        }
+    }
+
+    /// Returns the uses of a loop variable or a section.
+    pub fn of_range(&self, range: usize) -> &[IndexUse<'f>] {
+        self.by_source.get(&IndexSource::Range(range)).map_or(&[], |uses| &uses.all)
+    }
+
+    /// Tests whether an index is a loop variable that is used in at least one dimension that is declared on its axis.
+    pub fn is_confirmed(&self, index: IndexSite) -> bool {
+        let IndexOrigin::Counter(range, _) = index.origin else { return false };
+        self.by_source.get(&IndexSource::Range(range)).is_some_and(|uses| uses.confirming > 0)
+    }
+
+    /// Tests whether a loop or variable is used for another axis so often that it must be intended.
+    pub fn is_habit(&self, source: IndexSource) -> bool {
+        self.by_source[&source].deviating >= MIN_HABIT
+    }
+
+    /// Returns the first of the most suspect among some indices, and whether the evidence against it is strong.
+    pub fn strongest<'u>(&self, uses: &mut dyn Iterator<Item = &'u IndexUse<'f>>) -> Option<(bool, &'u IndexUse<'f>)> {
+        uses.filter_map(|one| Some((self.suspicion(one)?, one))).min_by_key(|(is_strong, _)| !is_strong)
+    }
+
+    /// Returns whether the evidence against an index is strong, or `None` if the index is not suspect.
+    fn suspicion(&self, one: &IndexUse<'_>) -> Option<bool> {
+        let (model, expected, index) = (self.file.model, one.expected, one.index());
+        let found = &self.file.sets[index.set];
+        let contrast = model.contrast(found, &expected.witnesses)?;
+        let sources = self.deviations.get(&deviation_key(one, model.axis_of(found)?))?.len();
+        let is_frequent = expected.deviating * MAX_AGREEING_PER_DEVIATION > expected.agreeing;
+        let is_convention = expected.deviating_procedures >= MIN_DEVIATING_PROCEDURES && is_frequent
+            || self.file.compared_with(one.tuple.unit, expected.axis).contains(&model.axis_of(found)?)
+            || sources >= MIN_DEVIATING_SOURCES
+            || self.rotations.contains(&(one.tuple.unit, one.tuple.array));
+        let SourceUses { confirming, deviating, .. } = self.by_source[&one.source()];
+        // A variable that is not a loop variable has its axis from its uses only.
+        let is_confirmed = confirming >= deviating;
+        let is_reused = self.file.sites.sets[index.set].iter().any(|variable| self.reused.contains(variable));
+        let is_variable = matches!(one.source(), IndexSource::Variables(..));
+        if is_convention || is_variable && (is_reused || !is_confirmed) {
+            return None;
+        }
+        let is_settled = match expected.basis {
+            AxisBasis::Bounds => expected.deviating <= expected.agreeing.max(1),
+            AxisBasis::Subscripts => one.tuple.indices.len() > 1 && expected.deviating <= 1 + expected.agreeing / 10,
+            // One named constant is often the capacity of unrelated lists whose lengths are only known at run time.
+            AxisBasis::SubscriptsAgainstBounds => !model.are_constant(found) || model.are_constant(&expected.witnesses),
+        };
+        let has_extents =
+            model.has_extent(&expected.witnesses) && if is_variable { is_confirmed } else { model.has_extent(found) };
+        let is_isolated = is_settled && has_extents && expected.deviating <= 1;
+        let support = expected.agreeing + u32::from(confirming >= AMPLE_CONFIRMATION * deviating);
+        match contrast {
+            Contrast::Clear => Some(is_settled),
+            Contrast::Thin => (is_isolated && support > 0).then_some(support >= MIN_AGREEING),
+            Contrast::Doubtful => (is_isolated && is_confirmed && support >= MIN_AGREEING).then_some(false),
+        }
+    }
+}
+
+fn reused(file: &AxisFile<'_>) -> FxHashSet<usize> {
+    let mut assigned: FxHashMap<usize, (usize, bool)> = FxHashMap::default();
+    for site in &file.sites.assignments {
+        let (count, has_other_value) = assigned.entry(site.variable).or_default();
+        *count += 1;
+        *has_other_value |= file.axis(site.value.set) != file.axis_of_variable(site.variable);
+    }
+    assigned.into_iter().filter(|&(_, (count, has_other_value))| count > 1 && has_other_value).map(|it| it.0).collect()
+}
+
+fn deviation_key(one: &IndexUse<'_>, found: usize) -> (UnitId, usize, usize) {
+    (one.tuple.unit, found.min(one.expected.axis), found.max(one.expected.axis))
+}
+
+/// Tests whether a subscript is computed from an index of another axis, which is never a slip of the pen.
+fn is_rotated(file: &AxisFile<'_>, tuple: &TupleSite, dimension: usize) -> bool {
+    let index = tuple.indices[dimension];
+    let mut axes = file.sets[index.set].iter().filter_map(|&variable| file.model.axis_of(&[variable]));
+    let expected = file.dimension(tuple.array, dimension).map(|expected| expected.axis);
+    let is_foreign = |axis| expected.is_some_and(|expected| file.model.contrast_of_axes(axis, expected).is_some());
+    index.origin == IndexOrigin::Reflected || index.origin == IndexOrigin::Sum && axes.any(is_foreign)
+}

@@ -1,0 +1,108 @@
+//! The X rules beyond the marked cases: configuration, `debug axes`, conventions, fixes and retired codes.
+
+use std::path::Path;
+
+use camfort_rs::analysis::axes;
+use camfort_rs::workspace::{Project, SourceOptions};
+
+use crate::common::Folder;
+
+/// Returns a subroutine that sweeps over the arrays of [`plate`] with the given reference to `t`.
+fn sweep(number: usize, reference: &str) -> String {
+    format!(
+        "subroutine sweep{number}()\n  use plate\n  do j = 1, ny\n    do i = 1, nx\n      \
+         a(i,j) = b(i,j) + c(i,j)\n      c(i,j) = a(i,j)*b(i,j) + {reference}\n    end do\n  end do\nend subroutine\n"
+    )
+}
+
+/// Returns a module with four arrays, and one subroutine for each reference.
+fn plate(references: &[&str]) -> String {
+    let module = "module plate\n  integer, parameter :: nx = 40, ny = 30\n  \
+                  real :: a(nx,ny), b(nx,ny), c(nx,ny), t(nx,ny)\nend module\n";
+    references.iter().enumerate().fold(module.to_owned(), |text, (number, reference)| text + &sweep(number, reference))
+}
+
+fn lint(files: &[(&str, &str)]) -> String {
+    Folder::with(files).run(&["lint", "--select", "X", "--format", "concise"]).output
+}
+
+#[test]
+fn a_deviation_that_recurs_is_a_convention() {
+    let mut references = vec!["t(i,j)"; 12];
+    references.push("t(j,i)");
+    assert_eq!(lint(&[("a.f90", &plate(&references))]).matches("X002").count(), 1);
+    references.extend(["t(j,i)"; 2]);
+    assert_eq!(lint(&[("a.f90", &plate(&references))]).matches("X002").count(), 0);
+}
+
+#[test]
+fn the_fix_puts_the_index_of_the_right_axis() {
+    let folder = Folder::with(&[("a.f90", &plate(&["t(i,j)", "t(i,j)", "t(i,j)", "t(i,i)", "t(i,j)"]))]);
+    folder.run(&["lint", "--select", "X", "--fix", "--fix-code"]);
+    assert_eq!(folder.text("a.f90"), plate(&["t(i,j)"; 5]));
+}
+
+#[test]
+fn stated_axes_need_no_evidence() {
+    let text = "subroutine clear(g, row)\n  type grid\n    integer :: is, ie, je\n  end type\n  type(grid) :: g\n  \
+                real :: row(:)\n  do i = g%is, g%je\n    row(i) = 0\n  end do\nend subroutine\n";
+    assert!(!lint(&[("a.f90", text)]).contains("X001"));
+    let config = "[axes]\nx = [\"G%is\", \"ie\"]\ny = [\"je\"]\n";
+    let output = lint(&[("a.f90", text), ("camfort.toml", config)]);
+    assert!(output.contains("warning") && output.contains("X001"), "{output}");
+}
+
+#[test]
+fn a_stated_axis_overrides_inference() {
+    let text = plate(&["t(i,j)", "t(i,j)", "t(i,j)", "t(j,i)"]);
+    assert!(lint(&[("a.f90", &text)]).contains("X002"));
+    assert!(!lint(&[("a.f90", &text), ("camfort.toml", "[axes]\nside = [\"nx\", \"ny\"]\n")]).contains("X002"));
+}
+
+#[test]
+fn wrong_statements_of_axes_are_refused() {
+    for (config, message) in [
+        ("[axes]\nx = [\"nx\"]\ny = [\"g%NX\"]\n", "camfort.toml:3:6: 'nx' is already on axis 'x'"),
+        ("[axes]\nx = [\"nx+1\"]\n", "'nx+1' is not the name of a variable"),
+    ] {
+        let ran = Folder::with(&[("a.f90", "end\n"), ("camfort.toml", config)]).run(&["lint"]);
+        assert!(ran.status == 2 && ran.notes.contains(message), "{}", ran.notes);
+    }
+}
+
+#[test]
+fn debug_lists_axes_with_evidence_from_other_files() {
+    let folder = Folder::with(&[
+        ("plate.f90", &plate(&[])),
+        ("sweep.f90", &sweep(0, "t(i,j)")),
+        ("camfort.toml", "[axes]\nx = [\"nx\"]\n"),
+    ]);
+    let output = folder.run(&["debug", "axes", "plate.f90"]).output;
+    for line in ["(x), stated", "(ny): kept apart in 2 procedures", "array plate::t: "] {
+        assert!(output.contains(line), "{output}");
+    }
+}
+
+#[test]
+fn equal_evidence_of_several_configurations_counts_once() {
+    let (path, project) = (Path::new("a.f90"), Project::load(&[], SourceOptions::default()));
+    let text = "subroutine s(nx, ny)\n  common /c/ a(9,9)\n  real :: b(nx,ny)\n  do j = 1, ny\n    do i = 1, nx\n      \
+                a(i,j) = b(i,j)\n    end do\n    a(1:nx,j) = b(1:nx,j)\n  end do\nend subroutine\n";
+    let view = project.view(path, text);
+    let evidence = axes::collect(&view);
+    let dump = |copies: usize| axes::dump(&view, &axes::solve(&vec![(path, &evidence); copies], &Vec::new()));
+    assert!(dump(1).contains("members: nx"), "{}", dump(1));
+    assert_eq!(dump(3), dump(1));
+}
+
+#[test]
+fn retired_codes_still_work() {
+    let text = plate(&["t(i,j)", "t(i,j)", "t(i,j)", "t(j,i)"]);
+    let config = "[rules]\nA014 = \"off\"\nunusual-subscripts = \"error\"\n";
+    let folder = Folder::with(&[("a.f90", &text), ("camfort.toml", config)]);
+    assert!(folder.run(&["lint", "--select", "A014", "--ignore", "S023"]).output.contains("X002"));
+    assert!(folder.run(&["explain", "s023"]).output.contains("replaced by X002"));
+    let allowed = text.replace("      c(i,j) =", "      ! camfort: allow(A015)\n      c(i,j) =");
+    let output = Folder::with(&[("a.f90", &allowed)]).run(&["lint", "--select", "X,F007"]).output;
+    assert!(!output.contains("X002") && !output.contains("F007"), "{output}");
+}
