@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use crate::diagnostics::Rule;
 use crate::program::Collector;
+use crate::source::Configuration;
 use crate::workspace::{FileDependencies, FileSummaries, FileView, Project, SummaryLookup};
 
 /// Something that can be said of the files of a project.
@@ -40,6 +41,12 @@ pub trait Analysis: Sync {
 
     /// What it says of a file.
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, Self::Summary>) -> Self::Outcome;
+
+    /// Returns the outcome for all [configurations](FileView::configurations) of a file, given the function that
+    /// analyses one. The default analyses only the primary configuration.
+    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> Self::Outcome) -> Self::Outcome {
+        analyse(view)
+    }
 }
 
 /// What an analysis can know beside the file that it looks at.
@@ -73,22 +80,30 @@ impl<A: Analysis> AnalysisState<A> {
         &mut self.analysis
     }
 
-    /// Analyses a file of the project.
+    /// Analyses a file of the project in the configuration of the view.
     pub fn analyse(&self, view: &FileView<'_>) -> A::Outcome {
-        self.ask(view.project(), |analysis, context| analysis.analyse(view, context))
+        self.ask(view.project(), view.configuration(), |analysis, context| analysis.analyse(view, context))
     }
 
     /// Computes and stores the summary of a file, so that the file need not be parsed when a caller needs it.
     pub fn summarise(&self, view: &FileView<'_>) {
-        self.ask(view.project(), |_, context| context.summaries.of_view(view));
+        if view.configuration().is_primary() {
+            self.ask(view.project(), view.configuration(), |_, context| context.summaries.of_view(view));
+        }
     }
 
-    fn ask<R>(&self, project: &Project, ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
+    fn ask<R>(
+        &self,
+        project: &Project,
+        configuration: &Configuration,
+        ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R,
+    ) -> R {
         let summarise =
             |view: &FileView<'_>, others: &SummaryLookup<'_, A::Summary>| self.analysis.summarise(view, others);
         let dependencies: FileDependencies<'_> = &|view| self.analysis.dependencies(view);
         let dependencies = A::HAS_DEPENDENCIES.then_some(dependencies);
-        let summaries = SummaryLookup::new(project, &self.summaries, &summarise, dependencies);
+        let summaries =
+            SummaryLookup::new(project, &self.summaries, &summarise, dependencies).in_configuration(configuration);
         ask(&self.analysis, &Context { project, summaries })
     }
 }
@@ -117,14 +132,19 @@ impl<'p, A: Analysis> Session<'p, A> {
         self.project
     }
 
-    /// What the analysis says of a file.
+    /// Analyses a file in all its configurations.
     pub fn analyse(&self, view: &FileView<'_>) -> A::Outcome {
-        self.ask(|analysis, context| analysis.analyse(view, context))
+        A::merge_branches(view, &|view| self.ask_about(view, |analysis, context| analysis.analyse(view, context)))
+    }
+
+    /// Calls `ask` with the context for the configuration of a view.
+    pub fn ask_about<R>(&self, view: &FileView<'_>, ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
+        self.state.ask(self.project, view.configuration(), ask)
     }
 
     /// What else the analysis can say.
     pub fn ask<R>(&self, ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
-        self.state.ask(self.project, ask)
+        self.state.ask(self.project, &Configuration::default(), ask)
     }
 }
 

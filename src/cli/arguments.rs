@@ -25,8 +25,8 @@ pub struct PathArguments {
     pub show_files: bool,
     #[command(flatten)]
     pub exclude: ExcludeArguments,
-    /// Look for modules only in the given files, not in the rest of the project (the nearest enclosing directory with a
-    /// `camfort.toml`, `fpm.toml` or `.git`)
+    /// Look for modules and included files only in the given paths, not in the rest of the project (the nearest
+    /// enclosing directory with a `camfort.toml`, `fpm.toml` or `.git`)
     #[arg(long, help_heading = "Files")]
     pub isolated: bool,
 }
@@ -80,9 +80,19 @@ pub struct SourceArguments {
     /// Define a preprocessor macro
     #[arg(short = 'D', value_name = "NAME[=VALUE]")]
     pub define: Vec<String>,
+    /// Leave a macro undefined, even if the build description or the configuration defines it
+    #[arg(short = 'U', value_name = "NAME")]
+    pub undefine: Vec<String>,
     /// Add a directory to the search path for included files
     #[arg(short = 'I', value_name = "DIR")]
     pub include: Vec<PathBuf>,
+    /// Take macros, include paths and source forms from this `compile_commands.json`, or from `none` [default: the one
+    /// in the project or in its `build*` directories]
+    #[arg(long, value_name = "FILE|none")]
+    pub compile_commands: Option<PathBuf>,
+    /// Analyse only the preprocessor branches that the defined macros select
+    #[arg(long)]
+    pub primary_only: bool,
     /// Infer specifications as the paper and CamFort do, for comparison (`:` is offset 0, `mod(e, n)` is `e`, and
     /// values from earlier iterations are not shifted)
     #[arg(long)]
@@ -164,6 +174,14 @@ impl FormArgument {
             FormArgument::Free => FormChoice::Free,
         }
     }
+}
+
+/// The preprocessor branches that are analysed.
+#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
+#[allow(missing_docs, reason = "the values of the setting")]
+pub enum BranchChoice {
+    All,
+    Primary,
 }
 
 /// Which STOP with a text is a failure.

@@ -112,7 +112,7 @@ impl FindingCommand for CheckOptions {
     }
 
     fn analyse(&self, session: &Session<'_, Check>, view: &FileView<'_>) -> (Vec<Finding>, CheckCounts) {
-        let CheckOutcome { findings, specifications: checked, holding } = session.analyse(view);
+        let CheckOutcome { findings, specifications: checked, holding, .. } = session.analyse(view);
         (findings, CheckCounts { checked, holding })
     }
 
@@ -175,6 +175,7 @@ impl<C: FindingCommand> CheckTask<C> {
         let (findings, counts) = self.checker.analyse(session, view);
         let mut result = CheckedFile { findings, counts };
         let output = &self.output_settings.output;
+        output.gaps.apply(&output.levels, &mut result.findings);
         filter.apply(view, &mut result.findings, |session, view| self.checker.analyse(session, view).0);
         if self.extent == FixScope::Code && output.lowest_severity > Severity::Note {
             // The code is not changed on the strength of a note that the user does not see.
@@ -262,7 +263,7 @@ impl<C: FindingCommand> Task for CheckTask<C> {
         let CheckedFile { findings, counts } = remaining.unwrap_or(result);
         outcome.summary.add(&Summary::new(view, counts));
         let findings = self.checker.present(view, findings);
-        let report = Report::of_findings(view.path(), Some(view.texts()), findings);
+        let report = Report::of_findings(view.path(), Some(view.all_texts()), findings);
         outcome.report = self.output_settings.output.render(report);
         outcome
     }

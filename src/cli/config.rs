@@ -14,7 +14,7 @@ use anyhow::{anyhow, bail};
 use serde::Deserialize;
 use toml::de::DeTable;
 
-use super::arguments::{FormArgument, MarkerArgument, Stops};
+use super::arguments::{BranchChoice, FormArgument, MarkerArgument, Stops};
 use super::config_keys::{UnknownKey, unknown_keys};
 use super::config_values::{EnumValue, LineLength, Located, RuleUrl, list};
 use crate::analysis::RULES;
@@ -27,7 +27,7 @@ use crate::workspace::{discovery, files};
 /// The file that is a configuration by its name.
 const OWN_NAME: &str = "camfort.toml";
 /// The manifest of the Fortran package manager, which has room for other tools.
-const MANIFEST_NAME: &str = "fpm.toml";
+pub const MANIFEST_NAME: &str = "fpm.toml";
 
 /// Severities of rules, by code or name.
 pub type RuleTable = BTreeMap<Located<String>, Located<EnumValue<Level>>>;
@@ -49,6 +49,12 @@ pub struct Config {
     /// Preprocessor macros to define, as `NAME` or `NAME=VALUE`.
     #[serde(deserialize_with = "list")]
     pub defines: Option<Located<Vec<String>>>,
+    /// The `compile_commands.json` that gives macros, include paths and source forms, or `none`.
+    pub compile_commands: Option<Located<PathBuf>>,
+    /// Whether all preprocessor branches are analysed, or only those that the defined macros select.
+    pub branches: Option<Located<EnumValue<BranchChoice>>>,
+    /// The maximum number of further configurations in which a file is analysed.
+    pub max_configurations: Option<Located<NonZeroUsize>>,
     /// Files and directories to skip when searching: a name at any depth, or a path.
     #[serde(deserialize_with = "list")]
     pub exclude: Option<Located<Vec<Located<String>>>>,
@@ -231,6 +237,9 @@ impl Config {
             files: other.files.into_iter().chain(self.files).collect(),
             include_paths: self.include_paths.or(other.include_paths),
             defines: self.defines.or(other.defines),
+            compile_commands: self.compile_commands.or(other.compile_commands),
+            branches: self.branches.or(other.branches),
+            max_configurations: self.max_configurations.or(other.max_configurations),
             exclude: self.exclude.or(other.exclude),
             rules,
             require: self.require.or(other.require),

@@ -80,7 +80,7 @@ pub fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow::Resul
         paths: arguments.paths(),
         stdin_filename: None,
         show_files: false,
-        isolated: true,
+        isolated: false,
         exclude: arguments.exclude.clone(),
     };
     if paths.reads_stdin()? {
@@ -91,6 +91,8 @@ pub fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow::Resul
     let mut settings = run::settings(flags, &paths, &arguments.source)?;
     if let Some(base) = arguments.base.as_deref().map(Path::new).filter(|base| base.is_dir()) {
         settings.source.roots = settings.source.roots.with_directory(base);
+        let headers = &settings.source.headers;
+        settings.source.headers = headers.below(&[headers.directories(), &[base.to_path_buf()]].concat());
     }
     if options.show_settings {
         terminal.print(settings.show().as_bytes())?;
@@ -224,6 +226,8 @@ fn compare(
         if let Some(applied) = &fixed {
             terminal.note(&edit_line(applied.files, arguments.diff));
         }
+        // Guard has no findings that list the gaps, so the sentence must not refer to `-v`.
+        terminal.lines(&sides.now.coverage.sentence(true));
         terminal.lines(&closing(&comparison, sides.unchanged));
     }
     if arguments.output_options.statistics {

@@ -235,7 +235,7 @@ impl Task for InferTask {
         let not_understood = view.not_understood();
         let summary = file_summary(view, &not_understood);
         let listing = Some((summary, entries.collect()));
-        let report = Report { path: view.path(), texts: Some(view.texts()), findings, listing };
+        let report = Report { path: view.path(), texts: Some(view.all_texts()), findings, listing };
         let report = self.output_settings.output.render(report);
         let mut outcome = FileOutcome {
             report,

@@ -10,6 +10,7 @@ use clap::Args;
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
+use super::flags::Flags;
 use super::narrowing::FindingFilter;
 use super::run::{self, FileOutcome, OutputSettings, Task};
 use super::settings::Settings;
@@ -266,7 +267,8 @@ fn known(plan: &Plan) -> String {
 /// Runs the command.
 pub fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let InputsArguments { paths, check, plan, approximate, source, output_options } = arguments;
-    let mut settings: Settings = run::settings(run::flags(paths, source, output_options), paths, source)?;
+    let flags = Flags { primary_only: true, ..run::flags(paths, source, output_options) };
+    let mut settings: Settings = run::settings(flags, paths, source)?;
     let is_json = settings.format == Format::Json;
     if check.is_empty() {
         // A plan is printed as it is, with nothing around it.

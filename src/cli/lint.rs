@@ -1,17 +1,18 @@
-//! `camfort-rs lint PATH…`: `check` with every rule family, flood control and a statement of coverage.
+//! `camfort-rs lint PATH…`: `check` with every rule family, and with flood control.
 
 use clap::Args;
 
 use super::Exit;
 use super::check::{self, CheckArguments, FindingCommand};
-use super::run::OutputSettings;
+use super::run::{self, OutputSettings};
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
-use crate::analysis::lint::{COVERAGE_RULES, Coverage, Lint, LintOptions, LintOutcome, compare_twins, flood};
-use crate::analysis::{RULES, Session};
-use crate::diagnostics::counts::{Additive, counted};
-use crate::diagnostics::{Finding, Format, Rule, Severity};
+use crate::analysis::Session;
+use crate::analysis::lint::{Lint, LintOptions, compare_twins, flood};
+use crate::analysis::stencil::{CheckCounts, CheckOutcome};
+use crate::diagnostics::counts::counted;
+use crate::diagnostics::{Finding, Format, Rule, Severity, rules};
 use crate::workspace::FileView;
 
 /// The end of the help of `lint`.
@@ -38,74 +39,51 @@ pub struct LintArguments {
     pub check: CheckArguments,
 }
 
-/// The counts for the closing lines of `lint`.
-#[derive(Debug, Default)]
-struct LintCounts {
-    coverage: Coverage,
-    specifications: usize,
-}
-
-impl Additive for LintCounts {
-    fn add(&mut self, other: &Self) {
-        self.coverage.add(&other.coverage);
-        self.specifications += other.specifications;
-    }
-}
+/// The rules that `lint` summarises in the coverage line, in addition to missing modules and include files.
+const SUMMARISED_RULES: &[&Rule] =
+    &[&rules::STATEMENT_NOT_UNDERSTOOD, &rules::SOURCE_FORM_GUESSED, &rules::UNBALANCED_CONSTRUCT];
 
 /// The behaviour of `lint` that differs from `check`.
 #[derive(Debug)]
 struct Linter {
     options: LintOptions,
     format: Format,
-    /// The coverage rules that `--select` does not name.
+    /// The [`SUMMARISED_RULES`] that `--select` does not name.
     summarised_rules: Vec<&'static Rule>,
-    /// Whether the findings of the summarised rules are reported, as notes.
-    lists_gaps: bool,
     shows_notes: bool,
 }
 
 impl Linter {
     fn new(arguments: &LintArguments, settings: &Settings) -> Self {
         let output = &arguments.check.output_options;
-        let selected: Vec<&Rule> = output.select.iter().flat_map(|word| RULES.select(word)).collect();
         Linter {
             options: settings.lint_options(),
             format: settings.format,
-            summarised_rules: COVERAGE_RULES.iter().copied().filter(|rule| !selected.contains(rule)).collect(),
-            lists_gaps: output.verbose || matches!(settings.format, Format::Json | Format::Jsonl),
+            summarised_rules: run::unselected(SUMMARISED_RULES, output),
             shows_notes: arguments.pedantic || output.verbose,
         }
-    }
-
-    /// Whether the closing line stands for a finding. A user who configures or selects its rule wants to see it.
-    fn is_summarised(&self, finding: &Finding) -> bool {
-        let levels = &self.options.check.stencils.levels;
-        self.summarised_rules.contains(&finding.rule) && !levels.is_configured(finding.rule, &finding.location.path)
     }
 }
 
 impl FindingCommand for Linter {
     type Analysis = Lint;
-    type Counts = LintCounts;
+    type Counts = CheckCounts;
 
     fn options(&self) -> LintOptions {
         self.options.clone()
     }
 
     fn adjust_output(&self, settings: &mut OutputSettings) {
+        settings.output.gaps.summarised.extend(&self.summarised_rules);
         let is_for_programs = !self.format.is_for_people() && self.format != Format::Html;
         if self.shows_notes || is_for_programs {
             settings.output.lowest_severity = Severity::Note;
         }
     }
 
-    fn analyse(&self, session: &Session<'_, Lint>, view: &FileView<'_>) -> (Vec<Finding>, LintCounts) {
-        let LintOutcome { mut findings, specifications } = session.analyse(view);
-        findings.retain(|finding| self.lists_gaps || !self.is_summarised(finding));
-        for finding in findings.iter_mut().filter(|finding| self.is_summarised(finding)) {
-            finding.severity = Severity::Note;
-        }
-        (findings, LintCounts { coverage: Coverage::new(view), specifications })
+    fn analyse(&self, session: &Session<'_, Lint>, view: &FileView<'_>) -> (Vec<Finding>, CheckCounts) {
+        let CheckOutcome { findings, specifications: checked, holding, .. } = session.analyse(view);
+        (findings, CheckCounts { checked, holding })
     }
 
     fn present(&self, view: &FileView<'_>, findings: Vec<Finding>) -> Vec<Finding> {
@@ -116,12 +94,7 @@ impl FindingCommand for Linter {
         findings
     }
 
-    fn sentence(&self, summary: &Summary<LintCounts>, output: &OutputSettings) -> String {
-        let LintCounts { coverage, specifications } = &summary.counts;
-        let mut input = format!("{}, {}", counted(summary.files, "file"), coverage.sentence());
-        if coverage.has_details() && !self.lists_gaps {
-            input += "; -v shows the details";
-        }
+    fn sentence(&self, summary: &Summary<CheckCounts>, output: &OutputSettings) -> String {
         let count = |severity| summary.findings.of_severity(severity);
         let mut result =
             [Severity::Error, Severity::Warning].map(|severity| counted(count(severity), severity.name())).join(", ");
@@ -131,10 +104,10 @@ impl FindingCommand for Linter {
                 result += " (--pedantic shows notes)";
             }
         }
-        if *specifications > 0 {
-            result += &format!("; {} checked", counted(*specifications, "specification"));
+        if summary.counts.checked > 0 {
+            result += &format!("; {} checked", counted(summary.counts.checked, "specification"));
         }
-        format!("{input}\n{result}")
+        result
     }
 }
 

@@ -6,6 +6,7 @@
 //! an [`Exit`].
 
 mod arguments;
+mod build;
 mod check;
 mod choices;
 mod command;

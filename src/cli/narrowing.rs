@@ -81,7 +81,7 @@ impl<A: Analysis> FindingFilter<'_, A> {
     ) {
         self.levels.apply(findings);
         if let Some(baseline) = self.baseline {
-            baseline.apply(view.path(), view.texts(), findings);
+            baseline.apply(view.path(), view.all_texts(), findings);
         }
         if let Some(base) = &self.base {
             base.retain_new(view, findings, analyse);

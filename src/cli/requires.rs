@@ -9,6 +9,7 @@ use clap::Args;
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
+use super::flags::Flags;
 use super::narrowing::{FindingFilter, NarrowingArguments};
 use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
@@ -149,7 +150,8 @@ pub fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> anyhow::Re
         source,
         output_options,
     } = arguments;
-    let mut settings: Settings = run::settings(run::flags(paths, source, output_options), paths, source)?;
+    let flags = Flags { primary_only: true, ..run::flags(paths, source, output_options) };
+    let mut settings: Settings = run::settings(flags, paths, source)?;
     if *undocumented {
         settings.stencils.levels.ask(&REQUIREMENT_UNDOCUMENTED, Level::Note);
     }

@@ -22,8 +22,8 @@ use crate::analysis::{Analysis, RULES, Session};
 use crate::diagnostics::counts::{Additive, counted};
 use crate::diagnostics::render::quotation;
 use crate::diagnostics::{
-    Causes, Contents, Document, Emitted, FileSummary, Finding, FindingCounts, Location, Output, Palette, Rendered,
-    Report, Severity, rules,
+    Causes, Contents, Document, Emitted, FileSummary, Finding, FindingCounts, Format, GapPolicy, Location, Output,
+    Palette, Rendered, Report, Rule, Severity, rules,
 };
 use crate::program::Collector;
 use crate::source::{LineColumn, Span};
@@ -140,7 +140,10 @@ impl OutputSettings {
         };
         let is_terminal = !prints_data && options.output_file.is_none() && io::stdout().is_terminal();
         let root = std::env::current_dir().unwrap_or_default();
+        let is_listed = options.verbose || matches!(settings.format, Format::Json | Format::Jsonl);
+        let summarised = unselected(&[&rules::INCLUDE_NOT_FOUND, &rules::MODULE_NOT_FOUND], options);
         let output = Output {
+            gaps: GapPolicy { summarised, is_listed },
             format: settings.format,
             registry: RULES,
             levels: settings.stencils.levels.clone(),
@@ -164,10 +167,17 @@ impl OutputSettings {
     }
 }
 
+/// Returns the rules that `--select` does not name.
+pub fn unselected(rules: &[&'static Rule], options: &OutputArguments) -> Vec<&'static Rule> {
+    let selected: Vec<&Rule> = options.select.iter().flat_map(|word| RULES.select(word)).collect();
+    rules.iter().copied().filter(|rule| !selected.contains(rule)).collect()
+}
+
 /// What was typed that every run has options for and that decides settings.
 pub fn flags(paths: &PathArguments, source: &SourceArguments, options: &OutputArguments) -> Flags {
     Flags {
         exclude: paths.exclude.globs.clone(),
+        isolated: paths.isolated,
         format: options.format,
         error_on_warning: options.error_on_warning,
         exit_zero: options.exit_zero,
@@ -396,7 +406,8 @@ impl<T: Task> Run<'_, T> {
         always_table: bool,
     ) -> anyhow::Result<Exit> {
         let Run { task, terminal, mut document, summary, failed } = self;
-        let closing = task.closing(&summary, failed);
+        let coverage = summary.coverage.sentence(task.output_settings().output.gaps.is_listed);
+        let closing = format!("{coverage}\n{}", task.closing(&summary, failed));
         document.set_closing(&closing);
         document.tail(|text| task.output_settings().print(text, terminal))?;
         // When the reader has gone, the run may have ended early, and counts would mislead.
@@ -432,6 +443,5 @@ fn unreadable<T: Task>(task: &T, path: &Path, reason: &str) -> FileOutcome<T::Co
 
 /// What is said of an analysed file.
 pub fn file_summary<'v>(view: &'v FileView<'_>, not_understood: &'v [(Span, String)]) -> FileSummary<'v> {
-    let tree = view.tree();
-    FileSummary { form: tree.source.form, statement_count: tree.statements.len(), not_understood }
+    FileSummary { form: view.tree().source.form, statement_count: view.statement_count(), not_understood }
 }

@@ -6,12 +6,14 @@
 use std::collections::BTreeMap;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use anyhow::ensure;
 use clap::ValueEnum;
 use globset::Glob;
 
-use super::arguments::{FormArgument, MarkerArgument, Stops};
+use super::arguments::{BranchChoice, FormArgument, MarkerArgument, Stops};
+use super::build::{self, NO_DATABASE};
 use super::config::{Config, ConfigFile, FilesTable, RuleTable};
 use super::config_values::{EnumValue, Located, RuleUrl, name, nearest};
 use super::flags::Flags;
@@ -29,7 +31,11 @@ use crate::diagnostics::{Format, Level, Levels, Rule, paths};
 use crate::engines::backward::{FailureOptions, FatalProcedure};
 use crate::server::DataSettings;
 use crate::solve::DecisionProcedure;
-use crate::workspace::{ExpansionCommand, FileForms, Files, FixedLineLength, SourceOptions, SourceRoots, SpecialFiles};
+use crate::workspace::discovery::Exclusions;
+use crate::workspace::{
+    BuildDescription, DEFAULT_MAX_CONFIGURATIONS, ExpansionCommand, FileForms, Files, FixedLineLength, HeaderSearch,
+    SourceOptions, SourceRoots, SpecialFiles,
+};
 
 /// Characters of a setting up to which the comments behind it are aligned.
 const WIDEST: usize = 60;
@@ -63,7 +69,7 @@ pub struct Settings {
     pub format: Format,
     /// What makes the exit status.
     pub exit: ExitSettings,
-    /// Sentences on commands of the configuration file that are not run.
+    /// Sentences on commands of the configuration file that are not run, and on skipped parts of the build description.
     refused: Vec<String>,
     lines: Vec<SettingLine>,
 }
@@ -95,10 +101,13 @@ impl Settings {
 
         let form = merge.choice("form", flags.form, &config.form, FormArgument::Auto);
         let fixed_line_length = merge.fixed_line_length(flags.fixed_line_length, config);
-        let roots = merge.roots(named, &flags, &directory);
+        let (build, roots) = merge.build(named, &flags, config, &directory)?;
         let include_directories = merge.include_directories(flags.include, config, &directory);
         let defines = merge.list("defines", flags.define, config.defines.clone(), |text| string(text));
-        let excluded = merge.excluded(&flags.exclude, config)?;
+        let max_configurations = merge.max_configurations(flags.primary_only, config);
+        let exclude_below = (directory.clone(), merge.excluded(&flags.exclude, config)?);
+        let exclusions = Arc::new(Exclusions::new(&flags.exclude, &exclude_below, None, roots.clone())?);
+        let headers = HeaderSearch::new(&searched_directories(named, &roots, flags.isolated), exclusions);
         let require = merge.choice("require", flags.require, &config.require, Require::Nothing);
         let procedure = merge.choice("solver", flags.solver, &config.solver, DecisionProcedure::default());
         let paper = merge.switch("paper", flags.paper, &config.paper);
@@ -125,6 +134,10 @@ impl Settings {
             forms,
             include_directories,
             defines,
+            undefines: flags.undefine,
+            build: Arc::new(build),
+            headers,
+            max_configurations,
             roots,
             files: Files::default(),
         };
@@ -144,7 +157,7 @@ impl Settings {
             line_length,
             rule_url,
             exclude: flags.exclude,
-            exclude_below: (directory, excluded),
+            exclude_below,
             require,
             failures,
             axes,
@@ -156,7 +169,7 @@ impl Settings {
         })
     }
 
-    /// Says which commands of the configuration file are not run.
+    /// Says which commands of the configuration file are not run, and which parts of the build description are skipped.
     pub fn report_refused(&self, terminal: &mut Terminal) {
         self.refused.iter().for_each(|sentence| terminal.note(&format!("warning: {sentence}")));
     }
@@ -381,14 +394,54 @@ impl SettingsMerge<'_> {
         self.list("include-paths", flags, file, |path| string(&paths::text(path)))
     }
 
+    fn max_configurations(&mut self, is_primary_only: bool, config: &Config) -> usize {
+        let flag = is_primary_only.then_some(BranchChoice::Primary);
+        let branches = self.choice("branches", flag, &config.branches, BranchChoice::All);
+        let file = config.max_configurations.as_ref().map(|count| count.as_ref().map(|count| count.get()));
+        let count = self.one("max-configurations", None, file, DEFAULT_MAX_CONFIGURATIONS, usize::to_string);
+        if branches == BranchChoice::All { count } else { 0 }
+    }
+
+    /// Returns the build description, and the directories from which source may be read. The include paths of a
+    /// database are trusted like `-I` only if the user named it.
+    fn build(
+        &mut self,
+        named: &[PathBuf],
+        flags: &Flags,
+        config: &Config,
+        directory: &Path,
+    ) -> anyhow::Result<(BuildDescription, SourceRoots)> {
+        let roots = self.roots(named, flags, directory, Vec::new());
+        let (mut database, mut from, mut is_chosen) = (flags.compile_commands.clone(), "command line".to_owned(), true);
+        if let (None, Some(placed), Some(file)) = (&database, &config.compile_commands, self.file) {
+            let is_none = placed.value == Path::new(NO_DATABASE);
+            let path = paths::below(&std::env::current_dir().unwrap_or_default(), &directory.join(&placed.value));
+            is_chosen = file.is_choice(&placed.span);
+            if !is_none && !is_chosen && !roots.enclose(&path) {
+                return Err(
+                    self.error(placed, "this file lies outside of the project: name it with --compile-commands")
+                );
+            }
+            (database, from) = (Some(if is_none { placed.value.clone() } else { path }), self.place(placed));
+        }
+        let build = build::describe(&searched_directories(named, &roots, false), database.as_deref(), &roots)?;
+        self.refused.extend(build.warnings.iter().cloned());
+        if let Some(path) = database.as_ref().or(build.databases.first()) {
+            let from = if database.is_some() { from } else { "found".to_owned() };
+            self.write("compile-commands", string(&paths::text(path)), from);
+        }
+        let trusted = if database.is_some() && is_chosen { build.include_directories() } else { Vec::new() };
+        Ok((build, self.roots(named, flags, directory, trusted)))
+    }
+
     /// What was typed is the user's choice, and so is what a file says that was named. The file that lies with the
     /// sources may have come with them.
-    fn roots(&self, named: &[PathBuf], flags: &Flags, directory: &Path) -> SourceRoots {
+    fn roots(&self, named: &[PathBuf], flags: &Flags, directory: &Path, of_build: Vec<PathBuf>) -> SourceRoots {
         let chosen =
             |file: &'_ &ConfigFile| file.config.include_paths.as_ref().is_some_and(|list| file.is_choice(&list.span));
         let of_file = self.file.filter(chosen).and_then(|file| file.config.include_paths.as_ref());
         let of_file = of_file.into_iter().flat_map(|list| list.value.iter().map(|path| directory.join(path)));
-        SourceRoots::new(named, flags.include.iter().cloned().chain(of_file))
+        SourceRoots::new(named, flags.include.iter().cloned().chain(of_file).chain(of_build))
     }
 
     /// The globs of the file.
@@ -511,6 +564,17 @@ impl SettingsMerge<'_> {
     fn check_glob(&self, glob: &Located<String>) -> anyhow::Result<()> {
         Glob::new(&glob.value).map(drop).map_err(|error| self.error(glob, &error.to_string()))
     }
+}
+
+/// Returns the projects of the paths, unless the run is isolated, and the named directories that are in none of them.
+fn searched_directories(named: &[PathBuf], roots: &SourceRoots, is_isolated: bool) -> Vec<PathBuf> {
+    let mut directories = if is_isolated { Vec::new() } else { roots.projects().to_vec() };
+    for directory in named.iter().filter(|path| path.is_dir()).map(|path| paths::real(path)) {
+        if !directories.iter().any(|known| directory.starts_with(known)) {
+            directories.push(directory);
+        }
+    }
+    directories
 }
 
 /// What is said of a word that selects no rule.

@@ -78,7 +78,7 @@ impl Task for ShapesTask {
         let file = file_summary(view, &not_understood);
         procedures.iter_mut().for_each(|procedure| procedure.shown = self.shown);
         let listing = self.shown.is_any().then_some((file, procedures));
-        let report = Report { path: view.path(), texts: Some(view.texts()), findings, listing };
+        let report = Report { path: view.path(), texts: Some(view.all_texts()), findings, listing };
         let report = self.output_settings.output.render(report);
         FileOutcome { report, summary: Summary::new(view, counts), ..FileOutcome::default() }
     }

@@ -36,16 +36,16 @@ impl<A: Analysis> BaseSession<'_, A> {
         }
         let Ok(old_view) = self.session.project().read(view.path()) else { return };
         let old_findings = analyse(&self.session, &old_view);
-        let maps = line_maps(old_view.texts(), view.texts());
+        let maps = line_maps(old_view.all_texts(), view.all_texts());
         let moved_line = |finding: &Finding| {
             let index = (finding.location.start.line as usize).checked_sub(1)?;
             Some(maps.get(&finding.location.path)?.new_index(index)? + 1)
         };
         let mut old: Vec<_> =
-            old_findings.iter().map(|old| VersionedFinding::new(old, old_view.texts(), moved_line(old))).collect();
+            old_findings.iter().map(|old| VersionedFinding::new(old, old_view.all_texts(), moved_line(old))).collect();
         let own_line = |finding: &Finding| Some(finding.location.start.line as usize);
         let mut new: Vec<_> =
-            findings.iter().map(|new| VersionedFinding::new(new, view.texts(), own_line(new))).collect();
+            findings.iter().map(|new| VersionedFinding::new(new, view.all_texts(), own_line(new))).collect();
         // The fingerprint decides how many findings are new. Where several have the same rule and line text, the
         // position and the message decide which.
         pair(&mut old, &mut new, |finding| (finding.identity, finding.line, finding.message));

@@ -11,7 +11,7 @@ use super::rule::{Rule, Severity};
 use crate::source::{LineColumn, SourceTexts, Span};
 
 /// A part of a file as a person and an editor count it.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Location {
     /// The file.
     pub path: PathBuf,

@@ -134,6 +134,9 @@ pub struct Rule {
     pub is_fix_safe: bool,
     /// Whether an `allow` comment silences it.
     pub is_silenceable: bool,
+    /// Whether it reports that something is unused or missing. Such a finding holds only if every configuration of the
+    /// preprocessor that compiles its line has it.
+    pub needs_all_configurations: bool,
 }
 
 impl Rule {
@@ -152,6 +155,7 @@ impl Rule {
         fix: None,
         is_fix_safe: false,
         is_silenceable: true,
+        needs_all_configurations: false,
     };
 
     /// Whether a command reports it.

@@ -11,6 +11,7 @@ pub const ALL: &[&Rule] = &[
     &SOURCE_FORM_GUESSED,
     &UNBALANCED_CONSTRUCT,
     &UNUSED_ALLOW,
+    &AMBIGUOUS_INCLUDE,
 ];
 
 /// A loop with nothing wrong, which keeps many rules.
@@ -76,10 +77,10 @@ pub static INCLUDE_NOT_FOUND: Rule = Rule {
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports an INCLUDE line or `#include` directive whose file is not read. The file may be missing
-from the directory of the including file and from the `-I` directories, or it may include itself. A file is also
-refused if, after resolving symbolic links, it is outside the input paths, the `-I` directories and the project.
-(The project is the nearest enclosing directory with a `camfort.toml`, `fpm.toml` or `.git`.) The `full` format
-shows each missing file once, and counts its other occurrences at the end.
+from the include path and from the project, or it may include itself. A file is also refused if, after resolving
+symbolic links, it is outside the input paths, the `-I` directories and the project. (The project is the nearest
+enclosing directory with a `camfort.toml`, `fpm.toml` or `.git`.) Unless this rule is selected or configured, the
+coverage line counts these files, and `-v` lists them as notes.
 
 **Why it matters.** The declarations in the file are unknown, so its arrays may be mistaken for functions.
 
@@ -110,7 +111,8 @@ pub static MODULE_NOT_FOUND: Rule = Rule {
     explanation: "\
 **What it does.** Reports a USE statement whose module is neither in the input files nor in their project. (The
 project is the nearest enclosing directory with a `camfort.toml`, `fpm.toml` or `.git`.) It does not report the
-modules of compilers and of well-known libraries.
+modules of compilers and of well-known libraries. Unless this rule is selected or configured, the coverage line
+counts the missing modules, and `-v` lists them as notes.
 
 **Why it matters.** The module's declarations are unknown, so code and specifications that depend on them are not
 checked.
@@ -242,5 +244,23 @@ end subroutine
     ),
     commands: &["check", "guard", "lint"],
     is_silenceable: false,
+    needs_all_configurations: true,
+    ..Rule::DEFAULT
+};
+
+/// F008.
+pub static AMBIGUOUS_INCLUDE: Rule = Rule {
+    code: "F008",
+    name: "ambiguous-include",
+    level: Level::Warning,
+    explanation: "\
+**What it does.** Reports an included file that is not on the include path, if the project has several files of that
+name with different texts. The one that is nearest to the source file in the directory tree is used.
+
+**Why it matters.** If your build uses another one, the analysis may see the wrong sizes and options.
+
+**Options.** Name the right directory with `-I DIR`, or in `include-paths` in the configuration.",
+    bad_example: Example::Sketch("$ ls config/*\nconfig/large/size.h  config/small/size.h\n$ camfort-rs lint\n"),
+    good_example: Example::Sketch("$ camfort-rs lint -I config/small\n"),
     ..Rule::DEFAULT
 };

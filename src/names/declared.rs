@@ -281,6 +281,8 @@ pub struct ModuleSummary {
     pub is_open: bool,
     /// A hash of its statements: copies of a module in several files have the same one.
     pub fingerprint: u64,
+    /// Whether it combines several configurations of the preprocessor. Otherwise it is that of the primary one.
+    pub is_merged: bool,
     /// External functions of the file, in a summary without a name.
     pub external_functions: Vec<ExternalFunction>,
 }

@@ -17,6 +17,7 @@
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
+mod branches;
 mod chains;
 mod classify;
 mod components;
@@ -47,13 +48,14 @@ mod unseen;
 #[allow(clippy::wildcard_enum_match_arm, reason = "a test fails on what it does not expect")]
 mod tests;
 
+pub use branches::merge_branches;
 pub use classify::PartClasses;
 pub use declared::{DeclaredBinding, ModuleSummary, PassedObject, Properties};
 pub use dispatch::SpecificBinding;
 pub use doubt::Doubt;
 pub use generic::{Specific, SpecificProcedure, Specifics};
 pub use index::ModuleIndex;
-pub use namesakes::nearest_files;
+pub use namesakes::{BuildTarget, BuildTargets, nearest_files};
 pub use resolved::{BoundProcedure, ImportOrigin, Resolved};
 pub use scopes::ScopeKind;
 pub use summary::fingerprint;

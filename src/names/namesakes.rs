@@ -3,18 +3,40 @@
 //! Large projects hold one such module for each dynamical core or chemistry mechanism. A USE means the nearest one in
 //! the directory tree: of the modules under the innermost directory that holds both the user and a candidate, the one
 //! that lies least deep. Modules that are equally near form a *tie*, which has a module id of its own.
+//!
+//! A build description takes precedence: a USE means the module in the same target or module directory.
 
 use std::collections::BTreeMap;
+use std::fmt::Debug;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
 
 use super::declared::ModuleSummary;
 
+/// The directories in which a build keeps the objects and module files of one source file.
+#[derive(Debug)]
+pub struct BuildTarget {
+    /// The directories to which they are written.
+    pub written: Vec<PathBuf>,
+    /// The directories in which the modules that the file uses are looked for, in order.
+    pub searched: Vec<PathBuf>,
+}
+
+/// The targets of a build.
+pub trait BuildTargets: Debug + Send + Sync {
+    /// Returns the target of a source file, or `None` if the build does not compile the file.
+    fn target(&self, file: &Path) -> Option<BuildTarget>;
+}
+
 /// The ids of modules by their names.
 #[derive(Debug, Default)]
 pub(super) struct ModuleNames {
     meanings: FxHashMap<String, ModuleMeaning>,
+    targets: Option<Arc<dyn BuildTargets>>,
+    /// The module of an ambiguous name that is written to a directory of the build; `None` if several are.
+    in_build: FxHashMap<(String, PathBuf), Option<u32>>,
 }
 
 /// The module that one name means.
@@ -30,7 +52,11 @@ impl ModuleNames {
     /// Numbers the modules from `first_id` on, and the ties after them.
     ///
     /// Also returns the members of each tie, as indices into `modules`, in the order of the ties' ids.
-    pub(super) fn new(first_id: u32, modules: &[ModuleSummary]) -> (Self, Vec<Vec<usize>>) {
+    pub(super) fn new(
+        first_id: u32,
+        modules: &[ModuleSummary],
+        targets: Option<Arc<dyn BuildTargets>>,
+    ) -> (Self, Vec<Vec<usize>>) {
         let mut by_name: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
         for (index, module) in modules.iter().enumerate() {
             by_name.entry(&module.name).or_default().push(index);
@@ -47,26 +73,41 @@ impl ModuleNames {
             };
             first_id + index as u32
         };
-        let mut meanings = FxHashMap::default();
+        let (mut meanings, mut in_build) = (FxHashMap::default(), FxHashMap::default());
         for (name, candidates) in by_name {
             let meaning = if candidates.len() == 1 {
                 ModuleMeaning::Unique(id_of(candidates))
             } else {
+                for &candidate in &candidates {
+                    let target = targets.as_ref().and_then(|targets| targets.target(&modules[candidate].file));
+                    let id = Some(first_id + candidate as u32);
+                    for directory in target.into_iter().flat_map(|target| target.written) {
+                        let known = in_build.entry((name.to_owned(), directory)).or_insert(id);
+                        *known = id.filter(|_| *known == id);
+                    }
+                }
                 let files = candidates.iter().map(|&index| (index, modules[index].file.as_path()));
                 let nearest = nearest_candidates(files.collect()).into_iter();
                 ModuleMeaning::Nearest(nearest.map(|(path, members)| (path, id_of(members))).collect())
             };
             meanings.insert(name.to_owned(), meaning);
         }
-        (ModuleNames { meanings }, ties)
+        (ModuleNames { meanings, targets, in_build }, ties)
     }
 
     /// Returns the id of the module or tie that a lower-case name means in the file `user`.
     pub(super) fn find(&self, name: &str, user: &Path) -> Option<u32> {
         match self.meanings.get(name)? {
             ModuleMeaning::Unique(id) => Some(*id),
-            ModuleMeaning::Nearest(by_path) => enclosing_paths(user).iter().find_map(|path| by_path.get(path)).copied(),
+            ModuleMeaning::Nearest(by_path) => self
+                .find_in_build(name, user)
+                .or_else(|| enclosing_paths(user).iter().find_map(|path| by_path.get(path)).copied()),
         }
+    }
+
+    fn find_in_build(&self, name: &str, user: &Path) -> Option<u32> {
+        let searched = self.targets.as_ref()?.target(user)?.searched;
+        searched.into_iter().find_map(|directory| self.in_build.get(&(name.to_owned(), directory)).copied()).flatten()
     }
 }
 

@@ -148,7 +148,8 @@ pub fn declared_type(declarations: &Declarations, index: u32) -> DeclaredDerived
     }
 }
 
-fn renumber<N>(declared: &mut Declared<N>, numbers: &HashMap<u32, u32>) {
+/// Replaces the indices of the derived types that a declaration refers to.
+pub fn renumber<N>(declared: &mut Declared<N>, numbers: &HashMap<u32, u32>) {
     if let DeclaredKind::DerivedType(index) = &mut declared.kind
         && let Some(&new) = numbers.get(index)
     {

@@ -20,7 +20,8 @@ pub struct Collector<'p, 'c> {
     progress: Option<&'c mut dyn FnMut()>,
 }
 
-/// The data of each file that could be read, in the order of the project's files.
+/// The data of each file that could be read, in the order of the project's files. A file has one entry for each of its
+/// configurations, the primary one first.
 #[derive(Debug)]
 pub struct Collected<T>(Vec<(PathBuf, T)>);
 
@@ -52,8 +53,8 @@ impl<'p, 'c> Collector<'p, 'c> {
         self.project
     }
 
-    /// Applies `collect` to every file. A file that cannot be read, or on which `collect` fails with an internal error,
-    /// is omitted.
+    /// Applies `collect` to every configuration of every file. A file that cannot be read, or on which `collect` fails
+    /// with an internal error, is omitted.
     pub fn collect<T: Send + Serialize + DeserializeOwned>(
         &mut self,
         collect: &(dyn Fn(&FileView<'_>) -> T + Sync),
@@ -62,13 +63,15 @@ impl<'p, 'c> Collector<'p, 'c> {
         let replaced = self.replacement.map(FileView::path);
         let paths: Vec<&Path> = project.all_paths().filter(|&path| Some(path) != replaced).collect();
         let _phase = tracing::info_span!("collect", files = paths.len()).entered();
+        let entries = |view: &FileView<'_>| -> Vec<(PathBuf, T)> {
+            view.configurations().iter().map(|view| (view.path().to_path_buf(), collect(view))).collect()
+        };
         let visit = |&path: &&Path| {
-            let view = project.read(path).ok()?;
-            let data = catch_unwind(AssertUnwindSafe(|| collect(&view))).ok()?;
-            Some((path.to_path_buf(), data))
+            let Ok(view) = project.read(path) else { return Vec::new() };
+            catch_unwind(AssertUnwindSafe(|| entries(&view))).unwrap_or_default()
         };
         let mut files = Vec::with_capacity(paths.len() + 1);
-        let mut take = |file: Option<(PathBuf, T)>| {
+        let mut take = |file: Vec<(PathBuf, T)>| {
             files.extend(file);
             self.progress.iter_mut().for_each(|progress| progress());
         };
@@ -81,7 +84,7 @@ impl<'p, 'c> Collector<'p, 'c> {
             }
             None => paths.iter().map(visit).for_each(take),
         }
-        files.extend(self.replacement.map(|view| (view.path().to_path_buf(), collect(view))));
+        files.extend(self.replacement.into_iter().flat_map(entries));
         Collected(files)
     }
 }

@@ -25,7 +25,7 @@ use crate::analysis::lint::{Lint, LintOptions};
 use crate::analysis::stencil::Check;
 use crate::analysis::{Analysis, Session};
 use crate::diagnostics::Finding;
-use crate::workspace::{Project, files};
+use crate::workspace::{Project, files, findings_in_all_branches};
 
 /// After so long without a change, nobody is typing.
 const IDLE: Duration = Duration::from_millis(400);
@@ -201,7 +201,9 @@ impl Look<'_> {
         *self.board.axes.lock().unwrap_or_else(PoisonError::into_inner) =
             session.ask(|lint, _| Arc::clone(lint.axes()));
         let view = self.project.view(path, document.text.as_bytes());
-        let mut findings = session.ask(|lint, context| lint.interprocedural_findings(&view, context));
+        let mut findings = findings_in_all_branches(&view, &|view| {
+            session.ask_about(view, |lint, context| lint.interprocedural_findings(view, context))
+        });
         // What the other thread finds too, it reports.
         findings.retain(|finding| !finding.rule.is_reported_by(Check::NAME));
         self.lint.shapes.levels.apply(&mut findings);

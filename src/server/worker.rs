@@ -18,10 +18,10 @@ use super::comparison::ProjectComparison;
 use super::documents::{DocumentAnalysis, Documents, OpenDocument};
 use super::queue::{Job, JobQueue};
 use super::settings::{DataSettings, GuardSettings, LoadSettings, STACK_BYTES, ServerSettings};
-use crate::analysis::Session;
 use crate::analysis::inputs::InputOptions;
 use crate::analysis::lint::{LintOptions, with_local_findings};
 use crate::analysis::stencil::{Assist, AssistOptions, AssistOutcome};
+use crate::analysis::{Analysis, Session};
 use crate::names::ModuleSummary;
 use crate::workspace::{Driver, ModuleSearch, Project, SourceOptions};
 
@@ -230,11 +230,13 @@ impl Worker<'_> {
     fn analyse(&self, session: &Session<'_, Assist>, path: &Path, document: &OpenDocument) -> AssistOutcome {
         let analyse = || {
             let view = session.project().view(path, document.text.as_bytes());
-            let mut outcome = session.analyse(&view);
-            let checked = std::mem::take(&mut outcome.findings);
-            let findings = session
-                .ask(|assist, _| with_local_findings(&view, assist.options().rules, &assist.options().levels, checked));
-            AssistOutcome { findings, ..outcome }
+            Assist::merge_branches(&view, &|view| {
+                session.ask_about(view, |assist, context| {
+                    let (outcome, options) = (assist.analyse(view, context), assist.options());
+                    let findings = with_local_findings(view, options.rules, &options.levels, outcome.findings);
+                    AssistOutcome { findings, ..outcome }
+                })
+            })
         };
         catch_unwind(AssertUnwindSafe(analyse)).unwrap_or_else(|_| {
             let text = format!("internal error in '{}': please report it with this file", path.display());

@@ -47,6 +47,21 @@ pub fn has_statement_in_column_six(bytes: &[u8]) -> bool {
     texts.any(|text| text.first().is_some_and(u8::is_ascii_alphabetic) && begins_like_statement(text))
 }
 
+/// Returns whether a line ends in `&` after column 72, and the next line of code is not a continuation line of fixed
+/// form. Text that is written for both forms has such a mark on both lines, so this text needs free form.
+pub fn needs_free_continuation(bytes: &[u8]) -> bool {
+    let line_end = line_end(bytes);
+    let is_code = |line: &&[u8]| {
+        first_nonblank(line)
+            .is_some_and(|first| line[first] != b'!' && line[0] != b'#' && !is_comment_in_fixed_form(line))
+    };
+    let mut is_continued = false;
+    bytes.split(|&byte| byte == line_end).filter(is_code).any(|line| {
+        let was_continued = std::mem::replace(&mut is_continued, trim_end(line).len() > 72 && ends_in_ampersand(line));
+        was_continued && first_nonblank(line) != Some(5)
+    })
+}
+
 /// The form in which a file should be read first.
 pub fn guess_form(path: &Path, bytes: &[u8]) -> SourceForm {
     let suggested = form_of_extension(path);

@@ -3,10 +3,12 @@
 //! Entry point: [`prescan()`]; result: [`Prescanned`]. `camfort-rs debug statements FILE` shows it.
 //!
 //! Reading order: [`prescanned`] (the result), [`mod@prescan`] (the driver), `free` and `fixed` (one line of each
-//! form), `cook` (what both do with statement text), `preprocess` (everything about `#` and macros).
+//! form), `cook` (what both do with statement text), `preprocess` (everything about `#` and macros, including the
+//! choice of further [configurations](Configuration)).
 
 mod classes;
 mod comments;
+mod configuration;
 mod cook;
 pub mod dump;
 mod fixed;
@@ -23,10 +25,13 @@ mod tests;
 
 pub use classes::indentation;
 pub use comments::is_conditional_line;
+pub use configuration::{Configuration, MacroOverride, MacroSetting};
 pub use dump::dump;
 pub use lookback::hollerith_length;
-pub use preprocess::{HIDDEN_STATEMENT, is_preprocessed, paths_of_included};
-pub use prescan::{FormChoice, PrescanOptions, prescan};
+pub use preprocess::{
+    BranchModel, BranchScope, HIDDEN_STATEMENT, LineRole, is_preprocessed, line_role, paths_of_included,
+};
+pub use prescan::{FormChoice, HeaderChoice, PrescanOptions, prescan};
 pub use prescanned::{
     Comment, Directive, IncludeObstacle, LogicalStatement, Prescanned, SourceForm, SourceNote, is_name_byte,
 };

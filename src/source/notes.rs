@@ -18,7 +18,7 @@ pub(super) struct Notes {
 impl Notes {
     /// Adds a note, or counts it when there are many of its kind already.
     pub fn add(&mut self, span: Span, note: SourceNote) {
-        let kind = kind(&note);
+        let Some(kind) = kind(&note) else { return self.kept.push((span, note)) };
         self.counts[kind] += 1;
         if self.counts[kind] <= LIMIT {
             self.kept.push((span, note));
@@ -40,14 +40,16 @@ impl Notes {
     }
 }
 
-fn kind(note: &SourceNote) -> usize {
-    match note {
+/// Returns the index of the note's counter; `None` if the number of files in the project already bounds such notes.
+fn kind(note: &SourceNote) -> Option<usize> {
+    Some(match note {
+        SourceNote::AmbiguousInclude { .. } => return None,
         SourceNote::NotIncluded { .. } => 0,
         SourceNote::FormGuessed { .. } | SourceNote::LineLengthGuessed { .. } => 1,
         SourceNote::NotUnderstood { .. } => 2,
         SourceNote::UnbalancedConditional { .. } => 3,
         SourceNote::Preprocessor { .. } => 4,
-    }
+    })
 }
 
 fn summary(kind: usize, more: u32) -> SourceNote {

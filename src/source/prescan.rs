@@ -17,6 +17,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use super::comments::{is_conditional_line, is_directive};
+use super::configuration::Configuration;
 use super::cook::{Cooker, CookingEnd};
 use super::form::{form_of_extension, guess_form, may_be_in};
 use super::notes::Notes;
@@ -42,6 +43,18 @@ pub type ReadFile = Arc<dyn Fn(&Path) -> io::Result<Vec<u8>> + Send + Sync>;
 /// Whether a file that is there may be included.
 pub type MayInclude = Arc<dyn Fn(&Path) -> bool + Send + Sync>;
 
+/// An included file that was found in the project, and not on the search path.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct HeaderChoice {
+    /// The file that is used.
+    pub path: PathBuf,
+    /// The other files of that name whose text is different, nearest first.
+    pub rivals: Vec<PathBuf>,
+}
+
+/// Looks in the project for an included file of the given name.
+pub type FindHeader = Arc<dyn Fn(&str) -> Option<HeaderChoice> + Send + Sync>;
+
 /// How a file is read.
 #[derive(Clone)]
 pub struct PrescanOptions {
@@ -61,6 +74,10 @@ pub struct PrescanOptions {
     pub read: ReadFile,
     /// Which of them are.
     pub may_include: MayInclude,
+    /// The search for included files that are in none of the directories.
+    pub find_header: FindHeader,
+    /// The macros that are overridden.
+    pub configuration: Configuration,
 }
 
 impl Default for PrescanOptions {
@@ -74,6 +91,8 @@ impl Default for PrescanOptions {
             openmp: false,
             read: Arc::new(|path: &Path| std::fs::read(path)),
             may_include: Arc::new(|_: &Path| true),
+            find_header: Arc::new(|_: &str| None),
+            configuration: Configuration::default(),
         }
     }
 }

@@ -15,6 +15,8 @@
 //! Each cooked byte has an [origin](Prescanned::origins): the offset of the source byte that it is, or, for text out of
 //! a macro, of the place of use.
 
+use std::path::PathBuf;
+
 use super::span::{SourceTexts, Span};
 
 /// The two layouts of Fortran source (clauses 6.3.2 and 6.3.3 of the standard).
@@ -123,6 +125,13 @@ pub enum SourceNote {
         file: String,
         /// Why.
         obstacle: IncludeObstacle,
+    },
+    /// F008: the project has several different files of an included name. The note is at the start of the one used.
+    AmbiguousInclude {
+        /// The file as written.
+        file: String,
+        /// The files that are not used, nearest first.
+        rivals: Vec<PathBuf>,
     },
     /// F005: the form that fits differs from the one that the extension suggests.
     FormGuessed {

@@ -150,6 +150,26 @@ impl SourceTexts {
         Some(self.texts.len() - 1)
     }
 
+    /// Adds the texts of another translation unit whose files are not yet among these.
+    pub fn add_missing(&mut self, other: &SourceTexts) {
+        for text in &other.texts {
+            if self.of_path(&text.path).is_none() {
+                self.add(text.path.clone(), text.bytes.clone());
+            }
+        }
+    }
+
+    /// Returns a function that maps a span of `other` to the same bytes in the first of these texts for that file. A
+    /// span in a file that is not among these texts becomes empty.
+    pub fn translation<'o>(&self, other: &'o SourceTexts) -> impl Fn(Span) -> Span + use<'o> {
+        let bases: Vec<Option<u32>> = other.texts.iter().map(|text| Some(self.of_path(&text.path)?.base)).collect();
+        move |span| {
+            let index = other.index_at(span.start);
+            let moved = |offset: u32, base: u32| offset.saturating_sub(other.texts[index].base).saturating_add(base);
+            bases[index].map_or_else(Span::default, |base| Span::new(moved(span.start, base), moved(span.end, base)))
+        }
+    }
+
     /// The named file.
     pub fn root(&self) -> &SourceText {
         &self.texts[0]

@@ -198,6 +198,19 @@ pub fn rest_of_projects(given: &[PathBuf], exclusions: &Exclusions) -> Vec<PathB
     files
 }
 
+/// Returns all files below a directory, whatever their names. Directories are skipped as in [`find`], and links to
+/// directories are not followed.
+pub(super) fn files_of_any_kind(root: &Path, exclusions: &Exclusions) -> Vec<PathBuf> {
+    let is_wanted = |entry: &DirEntry| {
+        entry.depth() == 0 || !entry.file_type().is_dir() || exclusions.reason(entry, root).is_none()
+    };
+    let is_readable = |entry: &DirEntry| {
+        entry.file_type().is_file() || entry.path_is_symlink() && exclusions.roots.enclose(entry.path())
+    };
+    let entries = WalkDir::new(root).into_iter().filter_entry(is_wanted).flatten();
+    entries.filter(is_readable).map(DirEntry::into_path).collect()
+}
+
 /// Resolves the symbolic links of paths, those of each directory once.
 #[derive(Debug, Default)]
 pub(super) struct RealPaths {

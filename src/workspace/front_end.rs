@@ -1,18 +1,22 @@
 //! Findings of the front end: what was not understood, not found, or guessed.
 
-use crate::diagnostics::{Finding, Location, Rule, rules};
+use std::path::{Path, PathBuf};
+
+use crate::diagnostics::{Finding, Location, Rule, paths, rules};
 use crate::names::{NameNote, Resolved};
 use crate::source::{SourceForm, SourceNote, Span};
 use crate::syntax::Tree;
 
 /// Findings of one rule that one file may give; the rest are counted in one more.
 const MAX_OF_A_RULE: usize = 20;
+/// The number of other candidates that a finding about an ambiguous include file names.
+const MAX_RIVALS: usize = 3;
 
 /// All findings of source, syntax and names for one file, rule by rule, each in order of place.
 pub fn findings(tree: &Tree, resolved: &Resolved) -> Vec<Finding> {
     let mut found: Vec<UnplacedFinding> = Vec::new();
     for (span, note) in &tree.source.notes {
-        found.push(of_source(note, *span));
+        found.push(of_source(tree, note, *span));
     }
     for (span, reason) in tree.not_understood() {
         found.push(UnplacedFinding::new(&rules::STATEMENT_NOT_UNDERSTOOD, span, reason.to_owned()));
@@ -39,15 +43,16 @@ struct UnplacedFinding {
     span: Span,
     message: String,
     cause: Option<String>,
+    help: Option<String>,
 }
 
 impl UnplacedFinding {
     fn new(rule: &'static Rule, span: Span, message: String) -> Self {
-        UnplacedFinding { rule, span, message, cause: None }
+        UnplacedFinding { rule, span, message, cause: None, help: None }
     }
 }
 
-fn of_source(note: &SourceNote, span: Span) -> UnplacedFinding {
+fn of_source(tree: &Tree, note: &SourceNote, span: Span) -> UnplacedFinding {
     match note {
         SourceNote::NotIncluded { file, obstacle } => {
             let message = format!("Included file '{file}': {}", obstacle.text());
@@ -55,6 +60,9 @@ fn of_source(note: &SourceNote, span: Span) -> UnplacedFinding {
                 cause: Some(file.clone()),
                 ..UnplacedFinding::new(&rules::INCLUDE_NOT_FOUND, span, message)
             }
+        }
+        SourceNote::AmbiguousInclude { file, rivals } => {
+            ambiguous_include(file, &tree.source.texts.text_at(span.start).path, rivals, span)
         }
         SourceNote::FormGuessed { used } => {
             let form = match used {
@@ -79,14 +87,32 @@ fn of_source(note: &SourceNote, span: Span) -> UnplacedFinding {
     }
 }
 
+/// Reports F008 at the start of the file that is used, so that all files which include it give the same finding.
+fn ambiguous_include(name: &str, used: &Path, rivals: &[PathBuf], span: Span) -> UnplacedFinding {
+    let listed: Vec<String> = rivals.iter().take(MAX_RIVALS).map(|path| format!("'{}'", paths::text(path))).collect();
+    let more = rivals.len() - listed.len();
+    let more = if more > 0 { format!(" and {more} more") } else { String::new() };
+    let message =
+        format!("This is the nearest '{name}', but the project has different ones: {}{more}", listed.join(", "));
+    let depth = Path::new(name).iter().filter(|part| *part != ".").count();
+    let directory = used.ancestors().nth(depth).map(paths::text).filter(|text| !text.is_empty());
+    let help =
+        format!("confirm it with '-I {}', or name the directory of another one", directory.as_deref().unwrap_or("."));
+    UnplacedFinding { help: Some(help), ..UnplacedFinding::new(&rules::AMBIGUOUS_INCLUDE, span, message) }
+}
+
 /// Not more than a screenful for one cause: the first findings of each rule, and how many more there are.
 fn summarised(tree: &Tree, found: Vec<UnplacedFinding>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for rule in rules::ALL {
         let of_rule: Vec<&UnplacedFinding> = found.iter().filter(|found| found.rule == *rule).collect();
-        for UnplacedFinding { rule, span, message, cause } in of_rule.iter().take(MAX_OF_A_RULE) {
+        for UnplacedFinding { rule, span, message, cause, help } in of_rule.iter().take(MAX_OF_A_RULE) {
             let location = Location::from_span(&tree.source.texts, *span);
-            findings.push(Finding { cause: cause.clone(), ..Finding::new(rule, location, message.clone()) });
+            findings.push(Finding {
+                cause: cause.clone(),
+                help: help.clone(),
+                ..Finding::new(rule, location, message.clone())
+            });
         }
         if of_rule.len() > MAX_OF_A_RULE
             && let Some(last) = findings.last_mut()

@@ -5,12 +5,17 @@
 //! for, once. [`Driver`] works on the files in parallel and hands on what came of each in their order. Nothing here
 //! knows an analysis: what one file exports to another beyond its modules is kept in [`FileSummaries`], whatever it is.
 //!
+//! - *configuration*: one setting of the preprocessor's macros. A view shows one; [`FileView::configurations`] gives
+//!   the others, and [`analyse_branches`] merges their findings;
 //! - *overlay*: a text that stands for the bytes of a file, such as what an editor has not saved yet, or standard
 //!   input;
 //! - *program*: files with the names by which they are compared with those of another version of it, which lies in
 //!   another directory or in a revision of its repository ([`program`]).
 
+mod branches;
+mod build_description;
 pub mod changes;
+mod coverage;
 pub mod discovery;
 mod driver;
 mod expansion;
@@ -18,6 +23,7 @@ pub mod files;
 mod forms;
 mod front_end;
 mod git;
+mod header_search;
 mod in_order;
 mod module_search;
 mod openings;
@@ -31,12 +37,16 @@ mod roots;
 mod summaries;
 mod view;
 
+pub use branches::{analyse_branches, findings_in_all_branches};
+pub use build_description::BuildDescription;
+pub use coverage::Coverage;
 pub use driver::{Driver, FileFailure, OtherFiles};
 pub use expansion::ExpansionCommand;
 pub use files::Files;
 pub use forms::{FileForms, FixedLineLength, SpecialFiles};
+pub use header_search::HeaderSearch;
 pub use module_search::ModuleSearch;
-pub use options::SourceOptions;
+pub use options::{DEFAULT_MAX_CONFIGURATIONS, SourceOptions};
 pub use order::FileDependencies;
 pub use project::Project;
 pub use reading::parse;

@@ -13,20 +13,27 @@ use memchr::memmem;
 
 use super::openings::{MODULE, Openings, holds_word};
 use super::options::SourceOptions;
-use super::reading::{first_prescan, parse_declarations};
+use super::reading::{branch_model, first_prescan, parse_declarations, parse_declarations_in};
 use crate::names::{self, ModuleSummary};
-use crate::source::paths_of_included;
+use crate::source::{BranchScope, Configuration, Prescanned, paths_of_included};
 
 /// What a file has to do with modules.
 #[derive(Debug, Default)]
 pub struct FileModules {
-    /// Those that it has, and its external functions.
+    /// Those that it has, and its external functions. If further configurations change any of them, the
+    /// [merged](ModuleSummary::is_merged) summaries follow.
     pub modules: Vec<ModuleSummary>,
     /// The names of those that it uses, as far as they can be determined by a look at its text and at what that
     /// includes.
     pub used: HashSet<String>,
     /// The files that it includes, directly or not, as far as they can be determined that way.
     pub included: HashSet<PathBuf>,
+}
+
+/// A source file, with the directories in which its includes are looked for.
+struct IncludingSource<'s> {
+    path: &'s Path,
+    include_path: Vec<PathBuf>,
 }
 
 /// Looks for the modules of a project's files; what it learns of included files it keeps.
@@ -49,32 +56,83 @@ impl<'o> ModuleSearch<'o> {
         let Ok(bytes) = self.options.files.read(path) else { return FileModules::default() };
         let openings = Openings::from_text(&bytes);
         let modules = match self.may_export(path, &bytes, &openings) {
-            true => names::summarise(&parse_declarations(path, &bytes, self.options)),
+            true => self.summaries(path, &bytes, &openings),
             false => Vec::new(),
         };
         let mut used = HashSet::new();
         used.extend(modules.iter().flat_map(|module| &module.uses).map(|declared| declared.module.clone()));
         let mut included = HashSet::new();
-        self.note_used(path, &openings, &mut used, &mut included);
+        self.note_used(&self.source(path), path, &openings, &mut used, &mut included);
         FileModules { modules, used, included }
     }
 
+    /// Returns the summaries of a file in its primary configuration, and the merged ones if they are different.
+    fn summaries(&self, path: &Path, bytes: &[u8], openings: &Openings) -> Vec<ModuleSummary> {
+        let tree = parse_declarations(path, bytes, self.options);
+        let mut summaries = names::summarise(&tree);
+        // Other files know only the names of external functions, and headers do not change these.
+        let scope = if openings.function && !openings.module { BranchScope::Code } else { BranchScope::Declarations };
+        let mut further = Vec::new();
+        for configuration in self.further_configurations(path, bytes, &tree.source, scope) {
+            let variant = names::summarise(&parse_declarations_in(path, bytes, self.options, &configuration));
+            if variant != summaries {
+                further.extend(variant);
+            }
+        }
+        if !further.is_empty() {
+            summaries.extend(names::merge_branches([summaries.clone(), further].concat()));
+        }
+        summaries
+    }
+
+    fn further_configurations(
+        &self,
+        path: &Path,
+        bytes: &[u8],
+        primary: &Prescanned,
+        scope: BranchScope,
+    ) -> Vec<Configuration> {
+        if self.options.max_configurations == 0 || primary.inactive.is_empty() {
+            return Vec::new();
+        }
+        branch_model(path, bytes, primary.form, self.options)
+            .further_configurations(scope, self.options.max_configurations)
+    }
+
+    fn source<'s>(&self, path: &'s Path) -> IncludingSource<'s> {
+        IncludingSource { path, include_path: self.options.include_path(path) }
+    }
+
     /// Notes the modules that a text uses, and what it includes; `seen` are the included files that were looked at.
-    fn note_used(&self, path: &Path, openings: &Openings, used: &mut HashSet<String>, seen: &mut HashSet<PathBuf>) {
+    fn note_used(
+        &self,
+        source: &IncludingSource<'_>,
+        path: &Path,
+        openings: &Openings,
+        used: &mut HashSet<String>,
+        seen: &mut HashSet<PathBuf>,
+    ) {
         used.extend(openings.used.iter().cloned());
         for name in openings.included.iter().flatten() {
-            if let Some((included, openings)) = self.openings_of_included(path, name)
+            if let Some((included, openings)) = self.openings_of_included(source, path, name)
                 && seen.insert(included.clone())
             {
-                self.note_used(&included, &openings, used, seen);
+                self.note_used(source, &included, &openings, used, seen);
             }
         }
     }
 
     /// The file that one includes by this name, with the beginnings of its statements.
-    fn openings_of_included(&self, including: &Path, name: &str) -> Option<(PathBuf, Arc<Openings>)> {
+    fn openings_of_included(
+        &self,
+        source: &IncludingSource<'_>,
+        including: &Path,
+        name: &str,
+    ) -> Option<(PathBuf, Arc<Openings>)> {
         let known = || self.included.lock().unwrap_or_else(PoisonError::into_inner);
-        paths_of_included(including, name, &self.options.include_directories).find_map(|path| {
+        let in_project =
+            std::iter::once(name).filter_map(|name| Some(self.options.headers.find(source.path, name)?.path));
+        paths_of_included(including, name, &source.include_path).chain(in_project).find_map(|path| {
             let found = known().get(&path).cloned();
             let openings = found.unwrap_or_else(|| {
                 let bytes = self.options.files.read(&path).ok().filter(|_| self.options.roots.enclose(&path));
@@ -98,19 +156,38 @@ impl<'o> ModuleSearch<'o> {
     /// Whether a preprocessed file gets a module from an included file or a macro.
     fn may_get_module(&self, path: &Path, bytes: &[u8], openings: &Openings) -> bool {
         let defined = || self.options.defines.iter().any(|define| holds_word(define.as_bytes(), b"mod"));
-        (defined() || openings.pastes || self.may_include_it(path, &openings.included, &mut HashSet::new()))
-            && memmem::find(&first_prescan(path, bytes, self.options).cooked, MODULE).is_some()
+        let included = || self.may_include_it(&self.source(path), path, &openings.included, &mut HashSet::new());
+        if !(defined() || openings.pastes || included()) {
+            return false;
+        }
+        let prescan = |configuration: &Configuration| first_prescan(path, bytes, self.options, configuration);
+        let has_module = |source: &Prescanned| memmem::find(&source.cooked, MODULE).is_some();
+        let primary = prescan(&Configuration::default());
+        let further = || self.further_configurations(path, bytes, &primary, BranchScope::Code);
+        has_module(&primary) || further().iter().any(|configuration| has_module(&prescan(configuration)))
     }
 
     /// Whether the included files may bring the word MODULE; `seen` are those that are looked at already.
-    fn may_include_it(&self, path: &Path, included: &[Option<String>], seen: &mut HashSet<PathBuf>) -> bool {
-        included.iter().any(|name| name.as_ref().is_none_or(|name| self.may_bring_it(path, name, seen)))
+    fn may_include_it(
+        &self,
+        source: &IncludingSource<'_>,
+        path: &Path,
+        included: &[Option<String>],
+        seen: &mut HashSet<PathBuf>,
+    ) -> bool {
+        included.iter().any(|name| name.as_ref().is_none_or(|name| self.may_bring_it(source, path, name, seen)))
     }
 
     /// Whether the file that one includes by this name may bring it.
-    fn may_bring_it(&self, including: &Path, name: &str, seen: &mut HashSet<PathBuf>) -> bool {
+    fn may_bring_it(
+        &self,
+        source: &IncludingSource<'_>,
+        including: &Path,
+        name: &str,
+        seen: &mut HashSet<PathBuf>,
+    ) -> bool {
         let known = || self.may_bring.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some((path, openings)) = self.openings_of_included(including, name) else { return false };
+        let Some((path, openings)) = self.openings_of_included(source, including, name) else { return false };
         if let Some(&may_bring) = known().get(&path) {
             return may_bring;
         }
@@ -118,7 +195,7 @@ impl<'o> ModuleSearch<'o> {
         let may_bring = !seen.insert(path.clone())
             || openings.module
             || openings.pastes
-            || self.may_include_it(&path, &openings.included, seen);
+            || self.may_include_it(source, &path, &openings.included, seen);
         known().insert(path, may_bring);
         may_bring
     }

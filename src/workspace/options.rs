@@ -1,14 +1,21 @@
 //! How files are read.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
+use super::build_description::BuildDescription;
 use super::files::Files;
 use super::forms::{FileForms, FixedLineLength};
+use super::header_search::HeaderSearch;
 use super::roots::SourceRoots;
+use crate::diagnostics::paths;
 use crate::source::prescan::FormChoice;
 
+/// The default of [`SourceOptions::max_configurations`].
+pub const DEFAULT_MAX_CONFIGURATIONS: usize = 8;
+
 /// How files are read.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub struct SourceOptions {
     /// The source form; [`FormChoice::Auto`] determines it from extension and content.
     pub form: FormChoice,
@@ -20,8 +27,46 @@ pub struct SourceOptions {
     pub include_directories: Vec<PathBuf>,
     /// Preprocessor macros that are defined from the start, as `NAME` or `NAME=VALUE`.
     pub defines: Vec<String>,
+    /// The names of macros that are not defined at the start, whatever else defines them.
+    pub undefines: Vec<String>,
+    /// The options of the build for each file. The fields above take precedence.
+    pub build: Arc<BuildDescription>,
+    /// The search for included files that are in none of the directories.
+    pub headers: HeaderSearch,
+    /// The maximum number of further configurations of a file; 0 analyses only the primary one.
+    pub max_configurations: usize,
     /// Where included files may lie.
     pub roots: SourceRoots,
     /// Where the bytes of files come from.
     pub files: Files,
+}
+
+impl Default for SourceOptions {
+    fn default() -> Self {
+        SourceOptions {
+            form: FormChoice::default(),
+            fixed_line_length: FixedLineLength::default(),
+            forms: FileForms::default(),
+            include_directories: Vec::new(),
+            defines: Vec::new(),
+            undefines: Vec::new(),
+            build: Arc::default(),
+            headers: HeaderSearch::default(),
+            max_configurations: DEFAULT_MAX_CONFIGURATIONS,
+            roots: SourceRoots::default(),
+            files: Files::default(),
+        }
+    }
+}
+
+impl SourceOptions {
+    /// Returns the include path of a source file: the user's directories, and then those of the build.
+    pub(super) fn include_path(&self, source: &Path) -> Vec<PathBuf> {
+        let mut directories = self.include_directories.clone();
+        if let Some(build) = self.build.options(source) {
+            let here = std::env::current_dir().unwrap_or_default();
+            directories.extend(build.include_directories.iter().map(|directory| paths::below(&here, directory)));
+        }
+        directories
+    }
 }

@@ -4,17 +4,18 @@ use std::collections::{HashMap, HashSet};
 use std::hash::Hasher;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use rayon::prelude::*;
-use rustc_hash::FxHasher;
+use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
 
 use super::discovery::RealPaths;
 use super::module_search::{FileModules, ModuleSearch};
 use super::options::SourceOptions;
 use super::reading::{self, prescan_like};
-use crate::names::{ModuleIndex, ModuleSummary};
-use crate::source::{Prescanned, SourceForm};
+use crate::names::{BuildTargets, ModuleIndex, ModuleSummary};
+use crate::source::form::guess_form;
+use crate::source::{Configuration, Prescanned, SourceForm};
 use crate::syntax::Tree;
 
 /// The modules of all files, and how files are read.
@@ -22,6 +23,10 @@ use crate::syntax::Tree;
 pub struct Project {
     options: SourceOptions,
     index: ModuleIndex,
+    /// The modules with the declarations of all their branches, if some module has any in a further configuration.
+    merged_index: Option<ModuleIndex>,
+    /// The macros on which each file depends, once that was asked for.
+    switches: Mutex<FxHashMap<PathBuf, Arc<FxHashSet<String>>>>,
     paths: Vec<PathBuf>,
     /// Further files of the same program. They contribute facts, but a run does not report on them.
     other_paths: Vec<PathBuf>,
@@ -52,9 +57,16 @@ impl Project {
     /// The project of these files with their modules, which a [`ModuleSearch`] gave, in the order of the files.
     pub fn new(paths: &[PathBuf], modules: Vec<ModuleSummary>, mut options: SourceOptions) -> Project {
         options.files = options.files.remembering_what_is_missing();
+        let (merged, primary): (Vec<_>, Vec<_>) = modules.into_iter().partition(|module| module.is_merged);
+        let index =
+            |modules| ModuleIndex::with_targets(modules, Some(Arc::clone(&options.build) as Arc<dyn BuildTargets>));
+        let merged_files: FxHashSet<PathBuf> = merged.iter().map(|module| module.file.clone()).collect();
+        let unmerged = primary.iter().filter(|module| !merged_files.contains(&module.file)).cloned();
         Project {
+            merged_index: (!merged.is_empty()).then(|| index(unmerged.chain(merged).collect())),
+            index: index(primary),
+            switches: Mutex::default(),
             options,
-            index: ModuleIndex::new(modules),
             paths: paths.to_vec(),
             other_paths: Vec::new(),
             real_paths: OnceLock::new(),
@@ -129,6 +141,30 @@ impl Project {
         &self.index
     }
 
+    /// Returns the modules that a file sees in a configuration. In a further one they have the declarations of all
+    /// their branches.
+    pub(super) fn index_in(&self, configuration: &Configuration) -> &ModuleIndex {
+        self.merged_index.as_ref().filter(|_| !configuration.is_primary()).unwrap_or(&self.index)
+    }
+
+    /// Returns whether the overrides of another file's configuration may change the code or the declarations of a file.
+    /// If so, facts from that file's primary configuration must not be used with them.
+    pub fn is_affected(&self, file: &Path, configuration: &Configuration) -> bool {
+        if configuration.is_primary() {
+            return false;
+        }
+        let lock = || self.switches.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = lock().get(file).cloned();
+        let switches = known.unwrap_or_else(|| {
+            let bytes = self.options.files.read(file).unwrap_or_default();
+            let model = reading::branch_model(file, &bytes, guess_form(file, &bytes), &self.options);
+            let switches = Arc::new(model.switches());
+            lock().insert(file.to_path_buf(), Arc::clone(&switches));
+            switches
+        });
+        configuration.overrides.iter().any(|one| switches.contains(&one.name))
+    }
+
     /// Whether a file is one of the project's.
     pub fn is_given(&self, path: &Path) -> bool {
         let real = |path: &Path| path.canonicalize().ok();
@@ -147,11 +183,20 @@ impl Project {
 
     /// Depends on the statements of a text of a file only, not on its comments. It is read in the layout in which the
     /// first text was, and `__LINE__` is what it is defined to be.
-    pub(super) fn fingerprint(&self, first: &Prescanned, path: &Path, bytes: &[u8], line: Option<u32>) -> u64 {
-        let Some(line) = line else { return fingerprint(&prescan_like(first, path, bytes, &self.options)) };
+    pub(super) fn fingerprint(
+        &self,
+        first: &Prescanned,
+        configuration: &Configuration,
+        path: &Path,
+        bytes: &[u8],
+        line: Option<u32>,
+    ) -> u64 {
+        let Some(line) = line else {
+            return fingerprint(&prescan_like(first, configuration, path, bytes, &self.options));
+        };
         let mut options = self.options.clone();
         options.defines.push(format!("__LINE__={line}"));
-        fingerprint(&prescan_like(first, path, bytes, &options))
+        fingerprint(&prescan_like(first, configuration, path, bytes, &options))
     }
 
     /// The same project where a file has another text.

@@ -6,13 +6,15 @@
 //! better, and a note says so (F005).
 
 use std::path::Path;
+use std::sync::Arc;
 
+use super::build_description::macro_name;
 use super::expansion::{ExpandedText, not_expanded};
 use super::forms::{FixedLineLength, SpecialFile};
 use super::options::SourceOptions;
-use crate::source::form::{form_of_extension, has_statement_in_column_six, may_be_in};
+use crate::source::form::{form_of_extension, has_statement_in_column_six, may_be_in, needs_free_continuation};
 use crate::source::prescan::{FormChoice, PrescanOptions, prescan};
-use crate::source::{Prescanned, SourceForm, SourceNote, Span};
+use crate::source::{BranchModel, Configuration, Prescanned, SourceForm, SourceNote, Span};
 use crate::syntax::{ConstructKind, StatementKind, Tree, nesting};
 
 /// The columns of a fixed-form line that count when nothing is said.
@@ -29,36 +31,69 @@ struct LineLayout {
     columns: Option<u32>,
 }
 
-/// Parses a file.
+/// Parses a file in its primary configuration.
 pub fn parse(path: &Path, bytes: &[u8], options: &SourceOptions) -> Tree {
-    let reading = PendingFile::new(path, bytes, options);
+    parse_in(path, bytes, options, &Configuration::default())
+}
+
+/// Parses a file in a configuration.
+pub(super) fn parse_in(path: &Path, bytes: &[u8], options: &SourceOptions, configuration: &Configuration) -> Tree {
+    let reading = PendingFile::new(path, bytes, options, configuration);
     reading.parse_from(reading.first_prescan())
 }
 
 /// Parses what a file declares, and leaves executable statements out where the layout is clear without them.
 pub fn parse_declarations(path: &Path, bytes: &[u8], options: &SourceOptions) -> Tree {
-    let reading = PendingFile::new(path, bytes, options);
+    parse_declarations_in(path, bytes, options, &Configuration::default())
+}
+
+/// Does the same as [`parse_declarations`] in a configuration.
+pub(super) fn parse_declarations_in(
+    path: &Path,
+    bytes: &[u8],
+    options: &SourceOptions,
+    configuration: &Configuration,
+) -> Tree {
+    let reading = PendingFile::new(path, bytes, options, configuration);
     let source = reading.first_prescan();
     let may_be_wide = source.form == SourceForm::Fixed && has_long_lines(reading.text());
     if may_be_wide && reading.length == FixedLineLength::Auto {
         return reading.parse_from(source);
     }
     let tree = nesting::parse_declarations(source);
-    if failures(&tree) == 0 { tree } else { reading.parse_from(tree.source) }
+    if may_be_in_other_form(&tree) { reading.parse_from(tree.source) } else { tree }
 }
 
 /// What the prescanner makes of a file in the layout in which it is tried first.
-pub(super) fn first_prescan(path: &Path, bytes: &[u8], options: &SourceOptions) -> Prescanned {
-    PendingFile::new(path, bytes, options).first_prescan()
+pub(super) fn first_prescan(
+    path: &Path,
+    bytes: &[u8],
+    options: &SourceOptions,
+    configuration: &Configuration,
+) -> Prescanned {
+    PendingFile::new(path, bytes, options, configuration).first_prescan()
 }
 
 /// What the prescanner makes of another text of a file, in the layout in which the first one was read.
-pub(super) fn prescan_like(first: &Prescanned, path: &Path, bytes: &[u8], options: &SourceOptions) -> Prescanned {
+pub(super) fn prescan_like(
+    first: &Prescanned,
+    configuration: &Configuration,
+    path: &Path,
+    bytes: &[u8],
+    options: &SourceOptions,
+) -> Prescanned {
     let form = match first.form {
         SourceForm::Fixed => FormChoice::Fixed,
         SourceForm::Free => FormChoice::Free,
     };
-    PendingFile::new(path, bytes, options).prescan(LineLayout { form, columns: first.columns })
+    PendingFile::new(path, bytes, options, configuration).prescan(LineLayout { form, columns: first.columns })
+}
+
+/// Returns the conditions of the branches of a file that is in the given form.
+pub(super) fn branch_model(path: &Path, bytes: &[u8], form: SourceForm, options: &SourceOptions) -> BranchModel {
+    let primary = Configuration::default();
+    let reading = PendingFile::new(path, bytes, options, &primary);
+    BranchModel::new(path, reading.text(), form, &reading.prescan_options(reading.first_layout()))
 }
 
 /// A file that is about to be read.
@@ -66,7 +101,10 @@ struct PendingFile<'f> {
     path: &'f Path,
     bytes: &'f [u8],
     options: &'f SourceOptions,
+    configuration: &'f Configuration,
     special: SpecialFile<'f>,
+    /// The macros that the build defines.
+    build_defines: &'f [String],
     /// The expanded text, if a command of the user's expands the file, or why it can't be.
     expansion: Option<Result<ExpandedText, String>>,
     /// The form and the line length that were asked for.
@@ -75,12 +113,17 @@ struct PendingFile<'f> {
 }
 
 impl<'f> PendingFile<'f> {
-    fn new(path: &'f Path, bytes: &'f [u8], options: &'f SourceOptions) -> Self {
+    fn new(path: &'f Path, bytes: &'f [u8], options: &'f SourceOptions, configuration: &'f Configuration) -> Self {
         let special = options.forms.special_file(path);
         let expansion = special.expansion.map(|command| command.expand(path, bytes));
-        let form = special.form.unwrap_or(options.form);
-        let length = special.fixed_line_length.unwrap_or(options.fixed_line_length);
-        PendingFile { path, bytes, options, special, expansion, form, length }
+        let build = options.build.options(path);
+        let chosen_form = Some(options.form).filter(|&form| form != FormChoice::Auto);
+        let chosen_length = Some(options.fixed_line_length).filter(|&length| length != FixedLineLength::Auto);
+        let form = special.form.or(chosen_form).or_else(|| build?.form).unwrap_or_default();
+        let length =
+            special.fixed_line_length.or(chosen_length).or_else(|| build?.fixed_line_length).unwrap_or_default();
+        let build_defines = build.map_or(&[][..], |build| &build.defines);
+        PendingFile { path, bytes, options, configuration, special, build_defines, expansion, form, length }
     }
 
     /// The text that is read.
@@ -105,22 +148,29 @@ impl<'f> PendingFile<'f> {
         self.prescan(self.first_layout())
     }
 
-    fn prescan(&self, layout: LineLayout) -> Prescanned {
-        let SourceOptions { include_directories, defines, files, roots, .. } = self.options;
-        let owned = |texts: &[&str]| texts.iter().map(|&text| text.to_owned()).collect::<Vec<String>>();
-        let mut defines = defines.clone();
-        defines.extend(owned(&self.special.defines));
-        let options = PrescanOptions {
+    fn prescan_options(&self, layout: LineLayout) -> PrescanOptions {
+        let SourceOptions { defines, undefines, files, roots, headers, .. } = self.options;
+        // Of several definitions of a macro the last one counts.
+        let defines = self.build_defines.iter().chain(defines).map(String::as_str);
+        let defines = defines.chain(self.special.defines.iter().copied());
+        let defines = defines.filter(|define| !undefines.iter().any(|name| name == macro_name(define)));
+        let (headers, source) = (headers.clone(), self.path.to_path_buf());
+        PrescanOptions {
             form: layout.form,
             fixed_line_length: layout.columns,
-            include_directories: include_directories.clone(),
-            defines,
-            types: owned(&self.special.types),
+            include_directories: self.options.include_path(self.path),
+            defines: defines.map(str::to_owned).collect(),
+            types: self.special.types.iter().map(|&name| name.to_owned()).collect(),
             read: files.function(),
             may_include: roots.function(),
+            find_header: Arc::new(move |name: &str| headers.find(&source, name)),
+            configuration: self.configuration.clone(),
             ..PrescanOptions::default()
-        };
-        let mut source = prescan(self.path, self.text().to_vec(), &options);
+        }
+    }
+
+    fn prescan(&self, layout: LineLayout) -> Prescanned {
+        let mut source = prescan(self.path, self.text().to_vec(), &self.prescan_options(layout));
         match &self.expansion {
             Some(Ok(expansion)) => expansion.in_file(source),
             Some(Err(reason)) => {
@@ -131,6 +181,19 @@ impl<'f> PendingFile<'f> {
         }
     }
 
+    /// Returns the tree in free form of a file that looks like fixed form, if the file or one that it includes has
+    /// continuation lines that only free form accepts, and if more statements are understood that way.
+    fn with_free_continuations(&self, tree: &Tree) -> Option<Tree> {
+        let is_needed = self.form == FormChoice::Auto
+            && tree.source.form == SourceForm::Fixed
+            && may_be_in(SourceForm::Free, self.text()).0
+            && tree.source.texts.all().iter().any(|text| needs_free_continuation(&text.bytes));
+        let layout = is_needed.then_some(LineLayout { form: FormChoice::Free, ..self.first_layout() })?;
+        let free = nesting::parse(self.prescan(layout));
+        let is_better = failures(&free) < failures(tree) && free.unbalanced.len() <= tree.unbalanced.len();
+        is_better.then(|| with_note(free, self.path, layout))
+    }
+
     /// Parses the file, which was read in the layout in which it is tried first, and if need be in others.
     fn parse_from(&self, source: Prescanned) -> Tree {
         let tree = nesting::parse(source);
@@ -139,6 +202,9 @@ impl<'f> PendingFile<'f> {
             return tree;
         }
         let text = self.text();
+        if let Some(free) = self.with_free_continuations(&tree) {
+            return free;
+        }
         let better = alternatives(text, &tree, self.form, self.length)
             .into_iter()
             .map(|layout| (nesting::parse(self.prescan(layout)), layout))
@@ -220,11 +286,21 @@ fn alternatives(bytes: &[u8], tree: &Tree, form: FormChoice, length: FixedLineLe
     if may_be_wide && (is_fixed || form == FormChoice::Auto) {
         layouts.push(wide);
     }
-    if form == FormChoice::Auto {
+    if form == FormChoice::Auto && may_be_in_other_form(tree) {
         let other = if is_fixed { FormChoice::Free } else { FormChoice::Fixed };
         layouts.push(LineLayout { form: other, columns: Some(STANDARD_COLUMNS) });
     }
     layouts
+}
+
+/// Returns whether statements that were not understood cast doubt on the form. Those of an included file do not if the
+/// named file has statements of its own: some headers hold a note that is meant to stop the compiler.
+fn may_be_in_other_form(tree: &Tree) -> bool {
+    let texts = &tree.source.texts;
+    let unread = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::NotUnderstood { .. }));
+    let mut spans = tree.not_understood().map(|(span, _)| span).chain(unread.map(|(span, _)| *span));
+    let has_own_statements = tree.statements.iter().any(|statement| texts.in_root(statement.span));
+    spans.any(|span| texts.in_root(span) || !has_own_statements)
 }
 
 /// Number of statements that were not understood, those included that are not even statements.

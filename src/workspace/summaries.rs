@@ -12,6 +12,7 @@ use rustc_hash::FxHasher;
 use super::order::{FileDependencies, Order, SccId};
 use super::{FileView, Project};
 use crate::limits;
+use crate::source::Configuration;
 
 /// Through so many files summaries are followed that are made of summaries of other files.
 const MAX_SUMMARY_DEPTH: u8 = 3;
@@ -99,6 +100,8 @@ pub struct SummaryLookup<'s, S> {
     known: &'s FileSummaries<S>,
     summarise: &'s Summarise<'s, S>,
     asks: Option<FileDependencies<'s>>,
+    /// The configuration of the file that asks; `None` stands for the primary one.
+    configuration: Option<&'s Configuration>,
     /// The ring of the file that asks, once it is looked at.
     ring: Option<SccId>,
     /// Further files that may be asked, of those in a ring with the one that asks.
@@ -120,18 +123,30 @@ impl<'s, S> SummaryLookup<'s, S> {
             known,
             summarise,
             asks,
+            configuration: None,
             ring: None,
             files: MAX_SUMMARY_DEPTH,
             depth: Cell::new(Some(0)),
         }
     }
 
-    fn inner(&self, ring: Option<SccId>, files: u8) -> Self {
-        SummaryLookup { ring, files, depth: Cell::new(Some(0)), ..*self }
+    /// Returns the lookup for a file in a configuration. Summaries describe the primary configuration of their files,
+    /// so those of files that the configuration [affects](Project::is_affected) are not available.
+    #[must_use]
+    pub fn in_configuration(&self, configuration: &'s Configuration) -> Self {
+        SummaryLookup { configuration: Some(configuration), ..self.inner(self.ring, self.files) }
     }
 
-    /// The summary of a file; `None` if it can't be read, or too many files are under way already.
+    fn inner(&self, ring: Option<SccId>, files: u8) -> Self {
+        SummaryLookup { configuration: None, ring, files, depth: Cell::new(Some(0)), ..*self }
+    }
+
+    /// The summary of a file; `None` if it can't be read, if the configuration affects it, or if too many files are
+    /// under way already.
     pub fn of_file(&self, file: &Path) -> Option<Arc<S>> {
+        if self.configuration.is_some_and(|configuration| self.project.is_affected(file, configuration)) {
+            return None;
+        }
         let Some(asks) = self.asks else { return self.limited(file) };
         if self.ring.is_none() {
             self.explore(asks, file, None);
@@ -142,6 +157,11 @@ impl<'s, S> SummaryLookup<'s, S> {
 
     /// The summary of the file that is analysed.
     pub fn of_view(&self, view: &FileView<'_>) -> Arc<S> {
+        if !view.configuration().is_primary() {
+            // No other file uses this summary, so it is not stored and cannot be part of a cycle.
+            let others = self.inner(None, MAX_SUMMARY_DEPTH).in_configuration(view.configuration());
+            return Arc::new((self.summarise)(view, &others));
+        }
         let own = fingerprint(view.bytes());
         let mut ring = None;
         if let Some(asks) = self.asks {

@@ -1,28 +1,40 @@
-//! One file as an analysis sees it.
+//! One file in one configuration of the preprocessor, as an analysis sees it.
 
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
+
+use rustc_hash::FxHashSet;
 
 use super::project::{Project, fingerprint};
 use super::{front_end, reading};
 use crate::diagnostics::Finding;
 use crate::names::{self, Resolved};
-use crate::source::{SourceTexts, Span};
+use crate::source::{BranchModel, BranchScope, Configuration, SourceText, SourceTexts, Span};
 use crate::syntax::Tree;
 
-/// A file of a project, or a text that stands for one. What is made of its bytes is made when it is asked for, once.
-#[derive(Debug)]
+/// A file of a project, or a text that stands for one, in one configuration. Its tree and its names are computed on
+/// first use, and clones share them.
+#[derive(Clone, Debug)]
 pub struct FileView<'p> {
     project: &'p Project,
+    data: Arc<ViewData>,
+}
+
+#[derive(Debug, Default)]
+struct ViewData {
     path: PathBuf,
-    bytes: Vec<u8>,
+    bytes: Arc<Vec<u8>>,
+    configuration: Configuration,
     tree: OnceLock<Tree>,
     names: OnceLock<Resolved>,
+    branch_model: OnceLock<BranchModel>,
+    further: OnceLock<Vec<Arc<ViewData>>>,
+    all_texts: OnceLock<SourceTexts>,
 }
 
 impl Project {
-    /// The view of a file.
+    /// Returns the view of a file in its primary configuration.
     ///
     /// # Errors
     ///
@@ -31,17 +43,14 @@ impl Project {
         Ok(self.view(path, self.options().files.read(path)?))
     }
 
-    /// The view of a text that is called `path`.
+    /// Returns the view of a text that is called `path`, in its primary configuration.
     pub fn view(&self, path: &Path, bytes: impl Into<Vec<u8>>) -> FileView<'_> {
-        FileView::new(self, path, bytes.into())
+        let data = ViewData { path: path.to_path_buf(), bytes: Arc::new(bytes.into()), ..ViewData::default() };
+        FileView { project: self, data: Arc::new(data) }
     }
 }
 
 impl<'p> FileView<'p> {
-    fn new(project: &'p Project, path: &Path, bytes: Vec<u8>) -> Self {
-        FileView { project, path: path.to_path_buf(), bytes, tree: OnceLock::new(), names: OnceLock::new() }
-    }
-
     /// The project whose modules it sees.
     pub fn project(&self) -> &'p Project {
         self.project
@@ -49,31 +58,108 @@ impl<'p> FileView<'p> {
 
     /// The file as it was named or found.
     pub fn path(&self) -> &Path {
-        &self.path
+        &self.data.path
     }
 
     /// Its bytes.
     pub fn bytes(&self) -> &[u8] {
-        &self.bytes
+        &self.data.bytes
+    }
+
+    /// Returns the configuration of the preprocessor in which the file is read.
+    pub fn configuration(&self) -> &Configuration {
+        &self.data.configuration
     }
 
     /// Its syntax tree, in the layout in which it is understood best.
     pub fn tree(&self) -> &Tree {
-        let parse = || reading::parse(&self.path, &self.bytes, self.project.options());
-        self.tree.get_or_init(|| tracing::debug_span!("parse").in_scope(parse))
+        let parse = || reading::parse_in(self.path(), self.bytes(), self.project.options(), self.configuration());
+        self.data.tree.get_or_init(|| tracing::debug_span!("parse").in_scope(parse))
     }
 
     /// What its names mean.
     pub fn names(&self) -> &Resolved {
-        self.names.get_or_init(|| {
-            let tree = self.tree();
-            tracing::debug_span!("resolve").in_scope(|| names::resolve(tree, self.project.index()))
+        self.data.names.get_or_init(|| {
+            let (tree, index) = (self.tree(), self.project.index_in(self.configuration()));
+            tracing::debug_span!("resolve").in_scope(|| names::resolve(tree, index))
         })
     }
 
     /// Its text and those that it includes.
     pub fn texts(&self) -> &SourceTexts {
         &self.tree().source.texts
+    }
+
+    /// Returns this view, followed by the views of the file's further configurations. A view of a further
+    /// configuration returns only itself, and so does every view if only primary configurations are analysed.
+    pub fn configurations(&self) -> Vec<FileView<'p>> {
+        let further = self.data.further.get_or_init(|| {
+            let limit = self.project.options().max_configurations;
+            if limit == 0 || !self.configuration().is_primary() || self.tree().source.inactive.is_empty() {
+                return Vec::new();
+            }
+            let configurations = self.branch_model().further_configurations(BranchScope::Code, limit);
+            configurations.into_iter().map(|configuration| self.in_configuration(configuration).data).collect()
+        });
+        let views = [&self.data].into_iter().chain(further);
+        views.map(|data| FileView { project: self.project, data: Arc::clone(data) }).collect()
+    }
+
+    /// Returns a new view of the same text in another configuration.
+    pub(super) fn in_configuration(&self, configuration: Configuration) -> FileView<'p> {
+        tracing::debug!("configuration: {}", configuration.description());
+        let (path, bytes) = (self.data.path.clone(), Arc::clone(&self.data.bytes));
+        FileView {
+            project: self.project,
+            data: Arc::new(ViewData { path, bytes, configuration, ..ViewData::default() }),
+        }
+    }
+
+    /// Returns the conditions of the file's branches.
+    pub(super) fn branch_model(&self) -> &BranchModel {
+        let form = self.tree().source.form;
+        self.data
+            .branch_model
+            .get_or_init(|| reading::branch_model(self.path(), self.bytes(), form, self.project.options()))
+    }
+
+    /// Returns [`FileView::texts`], followed by the files that only further configurations include. Merged findings
+    /// refer to these texts.
+    pub fn all_texts(&self) -> &SourceTexts {
+        let views = self.configurations();
+        if views.len() == 1 {
+            return self.texts();
+        }
+        self.data.all_texts.get_or_init(|| {
+            let mut texts = self.texts().clone();
+            views[1..].iter().for_each(|view| texts.add_missing(view.texts()));
+            texts
+        })
+    }
+
+    /// Returns whether a line of the file, or of a file that it includes, is compiled in this configuration.
+    pub fn is_active(&self, path: &Path, line: u32) -> bool {
+        let is_active = |text: &SourceText| {
+            let offset = text.base + text.line_start(line);
+            !self.tree().source.inactive.iter().any(|span| (span.start..span.end).contains(&offset))
+        };
+        self.texts().all().iter().any(|text| text.path == path && is_active(text))
+    }
+
+    /// Returns the number of statements in all configurations. A statement that is in several counts once.
+    pub fn statement_count(&self) -> usize {
+        let views = self.configurations();
+        let mut count = self.tree().statements.len();
+        if views.len() > 1 {
+            let mut seen: FxHashSet<u32> = FxHashSet::default();
+            for view in &views {
+                let translate = self.all_texts().translation(view.texts());
+                let starts = view.tree().statements.iter().map(|statement| translate(statement.span).start);
+                let new = starts.filter(|&start| seen.insert(start)).count();
+                count += if view.configuration().is_primary() { 0 } else { new };
+            }
+        }
+        count
     }
 
     /// The statements that were not understood, each with the reason.
@@ -86,20 +172,25 @@ impl<'p> FileView<'p> {
         front_end::findings(self.tree(), self.names())
     }
 
-    /// Whether a text that differs from it in comments is the same program: with the same statements, read in the same
-    /// form.
-    /// What `__LINE__` gives may differ.
+    /// Returns whether a text that differs from the file in comments has the same statements in every configuration,
+    /// when it is read in the same form. The value of `__LINE__` may differ.
     pub fn is_same_program(&self, edited: &[u8]) -> bool {
-        let source = &self.tree().source;
-        let of = |bytes: &[u8], line: Option<u32>| self.project.fingerprint(source, &self.path, bytes, line);
-        of(edited, None) == fingerprint(source) || of(edited, Some(0)) == of(&self.bytes, Some(0))
+        self.has_same_statements(self.project, edited)
     }
 
-    /// The same, where the text of a file differs that this one includes.
+    /// Returns the same for an edited text of a file that this one includes.
     pub fn is_same_program_with(&self, included: &Path, edited: &[u8]) -> bool {
-        let source = &self.tree().source;
-        let of = |project: &Project, line| project.fingerprint(source, &self.path, &self.bytes, line);
-        let changed = self.project.with_text(included, edited);
-        of(&changed, None) == fingerprint(source) || of(&changed, Some(0)) == of(self.project, Some(0))
+        self.has_same_statements(&self.project.with_text(included, edited), self.bytes())
+    }
+
+    fn has_same_statements(&self, edited_project: &Project, edited: &[u8]) -> bool {
+        self.configurations().iter().all(|view| {
+            let source = &view.tree().source;
+            let hash = |project: &Project, bytes: &[u8], line| {
+                project.fingerprint(source, view.configuration(), self.path(), bytes, line)
+            };
+            hash(edited_project, edited, None) == fingerprint(source)
+                || hash(edited_project, edited, Some(0)) == hash(self.project, self.bytes(), Some(0))
+        })
     }
 }

@@ -7,6 +7,7 @@ mod common;
 
 mod array_or_call;
 mod check_fixtures;
+mod cmake;
 mod corpus;
 mod data_random;
 mod infer_fixtures;
@@ -32,6 +33,8 @@ use libtest_mimic::{Arguments, Completion, Trial};
 enum Needs {
     Nothing,
     Gfortran,
+    /// CMake, and the make and the Fortran compiler that it configures a project for.
+    Cmake,
     /// A package of `corpus/public.toml`.
     Package(&'static str),
     /// An environment variable that names the input. CI does not set it.
@@ -43,10 +46,8 @@ impl Needs {
     fn missing(self) -> Option<String> {
         match self {
             Needs::Nothing => None,
-            Needs::Gfortran => {
-                let failure = Command::new("gfortran").arg("--version").output().err();
-                failure.map(|_| "gfortran is missing: run .ci/setup --tests".to_owned())
-            }
+            Needs::Gfortran => missing_program("gfortran"),
+            Needs::Cmake => ["cmake", "make", "gfortran"].into_iter().find_map(missing_program),
             Needs::Package(name) => {
                 common::public_package(name).is_empty().then(|| format!("{name} is missing: run corpus/fetch {name}"))
             }
@@ -68,6 +69,11 @@ impl Needs {
     }
 }
 
+fn missing_program(name: &str) -> Option<String> {
+    let failure = Command::new(name).arg("--version").output().err();
+    failure.map(|_| format!("{name} is missing: run .ci/setup --tests"))
+}
+
 /// Makes a test that is named after its function.
 macro_rules! trial {
     ($test:path, $needs:expr) => {
@@ -81,6 +87,7 @@ fn main() -> ExitCode {
         trial!(array_or_call::arrays_of_lapack_are_arrays, Needs::Package("lapack")),
         trial!(array_or_call::arrays_of_cdftools_are_arrays, Needs::Package("cdftools")),
         trial!(array_or_call::arrays_of_another_folder_are_arrays, Needs::Variable("CAMFORT_ARRAYS")),
+        trial!(cmake::each_target_is_analysed_with_its_own_options, Needs::Cmake),
         trial!(corpus::insertion_is_neutral_on_the_corpus, Needs::Nothing),
         trial!(corpus::insertion_is_neutral_on_lapack, Needs::Package("lapack")),
         trial!(corpus::corpus_programs_compile, Needs::Gfortran),

@@ -62,7 +62,7 @@ fn outside_text_is_in_no_output() {
         assert!(text.contains("symbolic link"), "{command:?}: {text}");
     }
     for format in ["full", "concise", "json", "jsonl", "sarif", "github", "gitlab", "junit"] {
-        let ran = folder.run(&["check", "--require", "all", "pkg", "--format", format]);
+        let ran = folder.run(&["check", "--require", "all", "pkg", "-v", "--format", format]);
         let text = printed(&ran);
         assert!(!text.contains("hunter2"), "{format}: {text}");
         assert!(format == "full" || text.contains("outside the input paths"), "{format}: {text}");
@@ -73,7 +73,7 @@ fn outside_text_is_in_no_output() {
             let ran = folder.run(&["debug", phase, &path]);
             assert!(!printed(&ran).contains("hunter2"), "{phase} {file}: {}", printed(&ran));
         }
-        let ran = folder.run(&["check", &path]);
+        let ran = folder.run(&["check", "-v", &path]);
         assert!(
             printed(&ran).contains("F003") && printed(&ran).contains("outside the input paths"),
             "{file}: {}",
@@ -86,7 +86,7 @@ fn outside_text_is_in_no_output() {
 fn the_project_and_what_was_named_are_read() {
     let folder = package();
     let sees = |arguments: &[&str], text: &str| {
-        let ran = folder.run(&[&["check", "--format", "concise"], arguments].concat());
+        let ran = folder.run(&[&["check", "-v", "--format", "concise"], arguments].concat());
         printed(&ran).contains(text)
     };
     // The nearest directory upward with a camfort.toml.
@@ -110,7 +110,8 @@ fn links_of_the_system_are_followed() {
     symlink("../secret.inc", folder.path("system/mpif.h")).unwrap();
     std::fs::write(folder.path("pkg/mpi.f90"), "program p\ninclude 'mpif.h'\nend\n").unwrap();
     symlink("../../secret.inc", folder.path("pkg/src/mpif.h")).unwrap();
-    let of = |directory: &str| printed(&folder.run(&["check", "--format", "concise", "-I", directory, "pkg/mpi.f90"]));
+    let of =
+        |directory: &str| printed(&folder.run(&["check", "-v", "--format", "concise", "-I", directory, "pkg/mpi.f90"]));
     assert!(of("system").contains("mpif.h:1:1"), "{}", of("system"));
     // A directory of the package itself may have come with it.
     assert!(of("pkg/src").contains("outside the input paths"), "{}", of("pkg/src"));

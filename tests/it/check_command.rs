@@ -18,11 +18,14 @@ fn the_exit_status_says_whether_all_hold() {
         Folder::with(&[("right.f90", &specified(RIGHT)), ("wrong.f90", &specified(WRONG)), ("none.f90", KERNEL)]);
     let ran = folder.run(&["check", "right.f90"]);
     assert_eq!((ran.status, ran.output.as_str()), (0, ""));
-    assert_eq!(ran.notes, "1 file with 7 statements: 1 specification, all hold\n");
-    assert_eq!(folder.run(&["check", "none.f90"]).notes, "1 file with 7 statements: 0 specifications\n");
+    assert_eq!(ran.notes, "1 file, 8 lines; 100 % analysed\n7 statements: 1 specification, all hold\n");
+    assert_eq!(
+        folder.run(&["check", "none.f90"]).notes,
+        "1 file, 7 lines; 100 % analysed\n7 statements: 0 specifications\n"
+    );
     let ran = folder.run(&["check", "."]);
     assert_eq!(ran.status, 1);
-    assert_eq!(ran.notes, "3 files with 21 statements: 2 specifications, 1 hold; 1 error\n");
+    assert_eq!(ran.notes, "3 files, 23 lines; 100 % analysed\n21 statements: 2 specifications, 1 hold; 1 error\n");
     assert_eq!(folder.run(&["check", "missing.f90", "right.f90"]).status, 2);
     assert_eq!(folder.run(&["stencils-check", "right.f90"]).status, 0);
 }
@@ -260,14 +263,14 @@ fn an_inactive_branch_of_an_included_file_is_told_once() {
     let main = "#define WIDE\n#include \"step.F90\"\n#undef WIDE\n#include \"step.F90\"\n#include \"step.inc\"\n";
     let folder = Folder::with(&[("step.F90", &included), ("step.inc", &included), ("main.F90", main)]);
     let places = |arguments: &[&str]| -> Vec<String> {
-        let ran = folder.run(&[&["check", "--format", "concise", "-q"], arguments].concat());
+        let ran = folder.run(&[&["check", "--primary-only", "--format", "concise", "-q"], arguments].concat());
         ran.output.lines().map(|line| line.split(" error").next().unwrap().to_owned()).collect()
     };
     // The file that is no file of its own is told where it is included.
     assert_eq!(places(&["."]), ["step.inc:6:8: S009", "./step.F90:6:8: S009"]);
     assert_eq!(places(&["main.F90"]), ["step.F90:6:8: S009", "step.inc:6:8: S009"]);
     // Main holds the active one and that of the inactive inc; step.F90 its own.
-    let notes = folder.run(&["check", "."]).notes;
+    let notes = folder.run(&["check", "--primary-only", "."]).notes;
     assert!(notes.ends_with(": 3 specifications, 1 hold; 2 errors\n"), "{notes}");
 }
 
@@ -570,7 +573,7 @@ fn lines_may_end_with_a_carriage_return() {
         assert_eq!(folder.text("a.f90"), text(RIGHT));
     }
     // In a branch that is not compiled too.
-    let branch = format!("#ifdef WIDE\n{}#endif\n", specified(RIGHT)).replace('\n', "\r");
+    let branch = format!("#if 0\n{}#endif\n", specified(RIGHT)).replace('\n', "\r");
     let folder = Folder::with(&[("a.F90", &branch)]);
     let output = folder.run(&["check", "--format", "concise", "a.F90"]).output;
     assert!(output.starts_with("a.F90:6:8: S009"), "{output}");

@@ -104,7 +104,7 @@ fn a_diff_is_all_that_standard_output_holds() {
        end do
      end subroutine
     ");
-    assert!(ran.notes.contains("F001") && ran.notes.contains("Shown once"), "{}", ran.notes);
+    assert!(ran.notes.contains("F001") && ran.notes.contains("1 include file is missing"), "{}", ran.notes);
     assert_eq!(folder.text("src/a.f90"), KERNEL);
 }
 
@@ -117,7 +117,10 @@ fn a_report_shows_specifications_under_their_statements() {
        5 | b(i) = a(i) + a(i-1)
          = stencil readOnce, backward(depth=1, dim=1) :: a
     ");
-    assert_eq!(ran.notes, "1 file with 7 statements: 1 specification for 1 of 1 array computation\n");
+    assert_eq!(
+        ran.notes,
+        "1 file, 7 lines; 100 % analysed\n7 statements: 1 specification for 1 of 1 array computation\n"
+    );
     assert_eq!(folder.text("a.f90"), KERNEL);
     // What is there already would not be inserted.
     let annotated = Folder::with(&[("a.f90", KERNEL)]);
@@ -139,7 +142,8 @@ fn why_names_the_arrays_without_a_specification() {
     insta::assert_snapshot!(ran.notes, @r"
     1 array without a specification:
            1  non-neighbour-index  an index is neither i + c nor fixed in the loop
-    1 file with 7 statements: 0 specifications for 0 of 1 array computation, 1 array without one
+    1 file, 7 lines; 100 % analysed
+    7 statements: 0 specifications for 0 of 1 array computation, 1 array without one
     ");
 }
 
@@ -462,7 +466,8 @@ fn statistics_tell_the_share_of_computations_of_which_all_is_said() {
     2 arrays without a specification:
            1  non-neighbour-index  an index is neither i + c nor fixed in the loop
            1  symbolic-offset      an offset is not known at compile time
-    1 file with 21 statements: 1 specification for 1 of 3 array computations, 2 arrays without one
+    1 file, 21 lines; 100 % analysed
+    21 statements: 1 specification for 1 of 3 array computations, 2 arrays without one
     ");
 }
 
@@ -540,7 +545,7 @@ fn only_regular_files_are_read() {
     let folder = Folder::with(&[("a.F90", &including), ("b.F90", &including.replace("/dev/zero", "pipe"))]);
     let made = std::process::Command::new("mkfifo").args([folder.path("pipe"), folder.path("c.f90")]).status();
     assert!(made.unwrap().success());
-    let ran = folder.run(&["check", "--format", "concise", "a.F90", "b.F90"]);
+    let ran = folder.run(&["check", "--format", "concise", "-v", "a.F90", "b.F90"]);
     assert_eq!(ran.output.matches("F003").count(), 2, "{}", ran.output);
     for path in ["/dev/zero", "c.f90"] {
         let ran = folder.run(&["check", "--format", "concise", path]);

@@ -8,8 +8,8 @@ use camfort_rs::analysis::RULES;
 use camfort_rs::analysis::stencil::rules::REGION_DIFFERS;
 use camfort_rs::diagnostics::edit::LineChange;
 use camfort_rs::diagnostics::{
-    Causes, Contents, DataRecord, Document, Finding, Fix, Format, Levels, Location, Mark, Note, Output, Palette,
-    Report, Severity, Suggestion, rules,
+    Causes, Contents, DataRecord, Document, Finding, Fix, Format, GapPolicy, Levels, Location, Mark, Note, Output,
+    Palette, Report, Severity, Suggestion, rules,
 };
 use camfort_rs::source::{LineColumn, SourceTexts};
 use serde_json::Value;
@@ -126,6 +126,7 @@ fn document(format: Format, lowest_severity: Severity, cases: &[Case]) -> String
         format,
         registry: RULES,
         levels: Levels::default(),
+        gaps: GapPolicy::default(),
         lowest_severity,
         palette: Palette::new(false),
         rule_url: None,

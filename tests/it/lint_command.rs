@@ -70,15 +70,15 @@ fn notes_need_pedantic_except_in_formats_for_programs() {
 
 #[test]
 fn gaps_are_summarised_in_the_closing_line() {
-    let text = "subroutine s\n  use ocean\n  use ice\n  include 'grid.inc'\n#ifdef TIDES\n  x = 1\n  y = 2\n#endif\n  \
+    let text = "subroutine s\n  use ocean\n  use ice\n  include 'grid.inc'\n#if 0\n  x = 1\n  y = 2\n#endif\n  \
         x = = 3\nend\n";
     let folder = Folder::with(&[("a.F90", text), ("b.f90", "subroutine t\n  use ocean\nend\n")]);
     let ran = folder.run(&["lint", "--pedantic", "--error-on-warning"]);
     assert_eq!((ran.status, ran.output.as_str()), (0, ""));
     assert_eq!(
         ran.notes,
-        "2 files, 13 lines; 76 % analysed (2 lines are in inactive preprocessor branches; 1 line could not be parsed; \
-         2 modules are missing; 1 include file is missing); -v shows the details\n0 errors, 0 warnings\n"
+        "2 files, 13 lines; 76 % analysed (2 lines are in branches that no configuration reaches; 1 line could not be \
+         parsed; 2 modules are missing; 1 include file is missing); -v shows the details\n0 errors, 0 warnings\n"
     );
     let listed = folder.run(&["lint", "-v"]).output;
     for expected in ["note[F004]: Module 'ocean'", "note[F004]: Module 'ice'", "note[F003]", "note[F001]"] {

@@ -8,6 +8,8 @@ mod common;
 mod adoption;
 mod axes;
 mod bounds;
+mod branches;
+mod builds;
 mod call_forms;
 mod check_command;
 mod cli;

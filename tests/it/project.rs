@@ -74,14 +74,14 @@ fn one_file_says_the_same_as_the_whole_tree() {
 #[test]
 fn a_run_may_be_isolated() {
     let folder = Folder::with(&[(".git/config", ""), ("grid.f90", GRID), ("sizes.f90", SIZES), ("step.f90", STEP)]);
-    let isolated = folder.run(&["infer", "--report", "--isolated", "step.f90"]);
+    let isolated = folder.run(&["infer", "--report", "-v", "--isolated", "step.f90"]);
     assert!(isolated.output.contains("F004"), "{}", isolated.output);
     assert_ne!(inferred(&folder, &["--isolated", "step.f90"]), inferred(&folder, &["step.f90"]));
     // What is excluded is passed over, and what is given comes first.
-    let excluded = folder.run(&["infer", "--report", "--exclude", "sizes.f90", "step.f90", "grid.f90"]);
+    let excluded = folder.run(&["infer", "--report", "-v", "--exclude", "sizes.f90", "step.f90", "grid.f90"]);
     assert!(excluded.output.contains("Module 'sizes' was not found"), "{}", excluded.output);
     let without_project = Folder::with(&[("grid.f90", GRID), ("step.f90", STEP)]);
-    assert!(without_project.run(&["infer", "--report", "step.f90"]).output.contains("F004"));
+    assert!(without_project.run(&["infer", "--report", "-v", "step.f90"]).output.contains("F004"));
 }
 
 #[test]

@@ -48,7 +48,7 @@ fn the_small_study_has_the_tables_that_were_counted_by_hand() {
     let folder = root().join("tests/fixtures/study");
     let here = Folder::with(&[]);
     let ran = here.run(&["survey", "--format", "csv", &folder.display().to_string()]);
-    assert_eq!((ran.status, ran.notes.as_str()), (0, ""));
+    assert_eq!((ran.status, ran.notes.as_str()), (0, "1 file, 51 lines; 100 % analysed\n"));
     let mut found = String::from("table,row,count\n");
     for line in ran.output.lines().skip(1) {
         // package,table,row,count,whole,percent: the numbers hold no commas.
@@ -68,7 +68,10 @@ fn the_small_study_has_the_tables_that_were_counted_by_hand() {
 fn people_get_text() {
     let folder = two_packages();
     let ran = folder.run(&["survey", "one", "two"]);
-    assert_eq!((ran.status, ran.notes.as_str()), (0, ""));
+    assert_eq!(
+        (ran.status, ran.notes.as_str()),
+        (0, "4 files, 25 lines; 96 % analysed (1 line could not be parsed)\n")
+    );
     insta::assert_snapshot!("survey_full", ran.output);
     let each = folder.run(&["survey", "--each", "one", "two"]).output;
     assert!(each.contains("\n== one ==\n") && each.contains("\n== all packages ==\n"), "{each}");
@@ -193,7 +196,8 @@ fn an_interrupted_run_goes_on() {
             1 => "1 file already done\n".to_owned(),
             _ => format!("{done} files already done\n"),
         };
-        assert_eq!(again.notes, note, "cut at {length}");
+        let notes: String = again.notes.split_inclusive('\n').filter(|line| !line.contains("% analysed")).collect();
+        assert_eq!(notes, note, "cut at {length}");
         let mut lines: Vec<String> = folder.text("cut").lines().map(str::to_owned).collect();
         let mut expected: Vec<&str> = noted.lines().collect();
         lines.sort();

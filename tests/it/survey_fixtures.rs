@@ -114,9 +114,13 @@ fn every_class_has_a_fixture() {
     classes.extend(Relation::ALL.iter().map(|class| ("relation", class.name())));
     classes.extend(Action::ALL.iter().map(|class| ("action", class.name())));
     // A lower bound alone is what is left when the search for an upper one is given up. Whether an included file may be
-    // edited is no matter of the study.
+    // edited is no matter of the study, and neither is whether the configurations agree on a comment.
     let is_elsewhere = |&outcome: &SpecificationOutcome| {
-        matches!(outcome, SpecificationOutcome::AtLeast | SpecificationOutcome::Nothing(Reason::InsideInclude))
+        matches!(
+            outcome,
+            SpecificationOutcome::AtLeast
+                | SpecificationOutcome::Nothing(Reason::InsideInclude | Reason::ConfigurationsDiffer)
+        )
     };
     let outcomes = SpecificationOutcome::all().filter(|outcome| !is_elsewhere(outcome));
     classes.extend(outcomes.map(|outcome| ("outcome", outcome.name())));

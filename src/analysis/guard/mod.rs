@@ -17,6 +17,7 @@ pub mod affected;
 mod affine;
 mod aligned;
 pub mod base;
+mod branches;
 mod calls;
 mod changes;
 mod collect;

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use super::affected::{Concern, Words, concerns, keep_concerned};
+use super::branches::add_configuration;
 use super::record::units;
 use super::rules;
 use super::snapshot::{Snapshot, UnitSnapshot};
@@ -14,9 +15,10 @@ use crate::analysis::stencil::computations::{self, FileFunctions};
 use crate::analysis::stencil::infer::{self, DraftCache, InferenceOptions, Language};
 use crate::analysis::stencil::summarise;
 use crate::analysis::{Analysis, Context, Session};
+use crate::diagnostics::counts::Additive;
 use crate::diagnostics::{Allowances, Registry, Rule, paths};
 use crate::workspace::program::{Program, SourceFile, Versions};
-use crate::workspace::{Driver, FileView, OtherFiles, Project, SummaryLookup};
+use crate::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup};
 
 /// What `guard` can be asked.
 #[derive(Clone, Copy, Debug, Default)]
@@ -73,6 +75,16 @@ impl Analysis for Guard {
             allowances: Allowances::read(&tree.source, self.options.rules),
         }
     }
+
+    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> RecordedFile) -> RecordedFile {
+        let mut merged = analyse(view);
+        for further in view.configurations()[1..].iter().map(analyse) {
+            add_configuration(&mut merged.units, further.units);
+            merged.spellings.extend(further.spellings);
+            merged.allowances.join(further.allowances);
+        }
+        merged
+    }
 }
 
 /// A snapshot, and what kept files out of it.
@@ -86,6 +98,8 @@ pub struct Recorded {
     pub allowances: Allowances,
     /// A sentence for each file that is missing in it.
     pub failures: Vec<String>,
+    /// How much of its files was analysed; not known from a lock file.
+    pub coverage: Coverage,
 }
 
 /// Both versions of a program, recorded as far as the change concerns them.
@@ -142,7 +156,7 @@ impl ProgramRecorder<'_> {
             let mut recorded = session.analyse(view);
             recorded.units.iter_mut().for_each(|unit| unit.file.clone_from(&file.name));
             reduce(file, &mut recorded.units);
-            recorded
+            (recorded, Coverage::new(view))
         };
         self.driver.each_file(
             &project,
@@ -152,7 +166,8 @@ impl ProgramRecorder<'_> {
             |file, of_file| {
                 (self.progress)(1);
                 match of_file {
-                    Ok(RecordedFile { units, spellings, allowances }) => {
+                    Ok((RecordedFile { units, spellings, allowances }, coverage)) => {
+                        recorded.coverage.add(&coverage);
                         all_spellings.extend(spellings);
                         recorded.snapshot.units.extend(units);
                         recorded.allowances.join(allowances);

@@ -8,7 +8,7 @@ use super::{flood, local};
 use crate::analysis::axes::{self, FileAxes, ProgramAxes, StatedAxes};
 use crate::analysis::requires::{CALL_ALWAYS_FAILS, RequireOptions, Requires};
 use crate::analysis::shapes::{ShapeOptions, Shapes};
-use crate::analysis::stencil::{Check, CheckOptions};
+use crate::analysis::stencil::{Check, CheckOptions, CheckOutcome};
 use crate::analysis::{Analysis, AnalysisState, Context};
 use crate::diagnostics::{Allowances, Finding, Levels, Registry, Rule};
 use crate::program::{Collector, FileModel, ProgramModel};
@@ -25,15 +25,6 @@ pub struct LintOptions {
     pub requires: RequireOptions,
     /// For the X rules.
     pub axes: StatedAxes,
-}
-
-/// The result of `lint` for one file.
-#[derive(Debug)]
-pub struct LintOutcome {
-    /// The findings in source order, with their configured severities. No token has findings of two rules.
-    pub findings: Vec<Finding>,
-    /// The number of specifications in the file's comments.
-    pub specifications: usize,
 }
 
 /// Runs all rule families on one syntax tree of each file. A family is skipped if all its rules are turned off.
@@ -56,7 +47,8 @@ impl Analysis for Lint {
     type Options = LintOptions;
     /// The combined analyses store their own summaries.
     type Summary = ();
-    type Outcome = LintOutcome;
+    /// The findings are in source order and have their configured severities. No token has findings of two rules.
+    type Outcome = CheckOutcome;
 
     fn new(options: LintOptions) -> Self {
         let LintOptions { check, shapes, requires, axes } = options;
@@ -94,12 +86,16 @@ impl Analysis for Lint {
         self.requires.summarise(view);
     }
 
-    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> LintOutcome {
+    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> CheckOutcome {
         let checked = self.check.analyse(view);
         let mut findings = checked.findings;
         findings.extend(self.interprocedural_findings(view, context));
         let findings = with_local_findings(view, self.registry, &self.levels, findings);
-        LintOutcome { findings, specifications: checked.specifications }
+        CheckOutcome { findings, ..checked }
+    }
+
+    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> CheckOutcome) -> CheckOutcome {
+        Check::merge_branches(view, analyse)
     }
 }
 
@@ -114,7 +110,7 @@ impl Lint {
     pub fn interprocedural_findings(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> Vec<Finding> {
         let needs_shapes = self.levels.is_any_on(Shapes::RULES, view.path());
         let needs_requires = self.levels.is_any_on(&[&CALL_ALWAYS_FAILS], view.path());
-        if needs_shapes && needs_requires {
+        if needs_shapes && needs_requires && view.configuration().is_primary() {
             context.summaries.of_view(view);
         }
         let mut findings = Vec::new();

@@ -3,7 +3,7 @@
 use crate::analysis::{loops, twins, undefined};
 use crate::diagnostics::{Allowances, Finding, Levels, Location, Registry, Rule};
 use crate::source::Span;
-use crate::workspace::FileView;
+use crate::workspace::{FileView, findings_in_all_branches};
 
 /// A family of file-local rules.
 struct LocalFamily {
@@ -38,10 +38,11 @@ pub fn twin_findings_in(view: &FileView<'_>, statements: &[Span], registry: Regi
     if statements.is_empty() || !levels.is_any_on(twins::RULES, view.path()) {
         return Vec::new();
     }
-    let mut findings =
-        Allowances::unsuppressed(&view.tree().source, registry, levels, twins::findings(view), |_| false);
+    let mut findings = findings_in_all_branches(view, &|view| {
+        Allowances::unsuppressed(&view.tree().source, registry, levels, twins::findings(view), |_| false)
+    });
     findings.retain(|finding| {
-        let encloses = |&span: &Span| Location::from_span(view.texts(), span).encloses(finding.suspect());
+        let encloses = |&span: &Span| Location::from_span(view.all_texts(), span).encloses(finding.suspect());
         twins::RULES.contains(&finding.rule) && statements.iter().any(encloses)
     });
     findings

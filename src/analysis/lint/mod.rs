@@ -6,17 +6,14 @@
 //!   run at each edit.
 //! - The *interprocedural* families (A, X and R001) need facts from other files.
 //! - *Flood control* (`flood`) keeps one fault from producing many findings.
-//! - [`Coverage`] records which parts of the input could not be analysed.
 //! - [`compare_twins`] prepares the picture of a twin finding for the HTML page.
 
 mod analysis;
 mod comparison;
-mod coverage;
 pub mod flood;
 mod local;
 mod stencil_sketch;
 
-pub use analysis::{Lint, LintOptions, LintOutcome, with_local_findings};
+pub use analysis::{Lint, LintOptions, with_local_findings};
 pub use comparison::compare_twins;
-pub use coverage::{COVERAGE_RULES, Coverage};
 pub use local::twin_findings_in;

@@ -8,13 +8,14 @@ use super::kept::ShapesOfFile;
 use super::listed::ListedProcedure;
 use super::rules;
 use crate::analysis::{Analysis, Context};
-use crate::diagnostics::{Allowances, Finding, Levels, Registry, Rule};
+use crate::diagnostics::counts::Additive;
+use crate::diagnostics::{Allowances, Entry, Finding, Levels, Registry, Rule};
 use crate::engines::forward::VerdictCounts;
 use crate::program::calls::FileCalls;
 use crate::program::{Collector, ProgramModel};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::SharedAnswers;
-use crate::workspace::{FileView, SummaryLookup};
+use crate::workspace::{FileView, SummaryLookup, analyse_branches};
 
 /// What `shapes` can be asked.
 #[derive(Clone, Debug)]
@@ -106,5 +107,19 @@ impl Analysis for Shapes {
         let is_judged = |rule: &Rule| rule.is_reported_by(Self::NAME) && (rule.options.is_empty() || *possible);
         let findings = Allowances::unsuppressed(&view.tree().source, *rules, levels, findings, is_judged);
         ShapesOutcome { findings, counts, procedures }
+    }
+
+    /// Obligations are counted in each configuration. A procedure is listed as in the first configuration that has it.
+    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> ShapesOutcome) -> ShapesOutcome {
+        let (mut merged, further) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        for outcome in further {
+            merged.counts.add(&outcome.counts);
+            let is_new = |new: &ListedProcedure| {
+                view.texts().in_root(new.span()) && merged.procedures.iter().all(|known| known.span() != new.span())
+            };
+            let new: Vec<ListedProcedure> = outcome.procedures.into_iter().filter(is_new).collect();
+            merged.procedures.extend(new);
+        }
+        merged
     }
 }

@@ -4,7 +4,7 @@
 use std::cell::LazyCell;
 use std::sync::Arc;
 
-use crate::analysis::analyse;
+use crate::analysis::AnalysisState;
 use crate::analysis::stencil::infer::Inference;
 use crate::analysis::stencil::{Infer, InferOptions};
 use crate::diagnostics::{Finding, Note};
@@ -43,7 +43,7 @@ impl ShapesOfFile {
     /// What is found, with what is inferred of arrays whose bounds are left.
     pub fn findings(&self, view: &FileView<'_>) -> Vec<Finding> {
         let mut findings = Vec::new();
-        let inferred = LazyCell::new(|| analyse::<Infer>(view, InferOptions::default()).inference);
+        let inferred = LazyCell::new(|| AnalysisState::<Infer>::new(InferOptions::default()).analyse(view).inference);
         for (of_unit, leaving) in &self.findings {
             let first = findings.len();
             findings.extend(of_unit.iter().cloned());

@@ -16,9 +16,9 @@ use crate::analysis::{Analysis, Context};
 use crate::diagnostics::edit::{LineInsertion, wrapped};
 use crate::diagnostics::{Finding, Location, Rule};
 use crate::region::DecodedIndex;
-use crate::source::{SourceForm, SourceTexts, Span};
+use crate::source::{LineColumn, SourceForm, SourceTexts, Span};
 use crate::syntax::{Tree, UnitId, UnitKind};
-use crate::workspace::{FileView, SummaryLookup};
+use crate::workspace::{FileView, SummaryLookup, analyse_branches};
 
 /// What can be asked.
 #[derive(Clone, Debug)]
@@ -46,6 +46,34 @@ pub struct AssistOutcome {
     pub blocks: Vec<(u32, u32)>,
     /// Whether the file is in fixed form.
     pub is_fixed_form: bool,
+}
+
+impl AssistOutcome {
+    /// Adds the items that only a further configuration has. An insertion is withdrawn if that configuration compiles
+    /// its statement and proposes another one.
+    fn add_configuration(&mut self, view: &FileView<'_>, further: AssistOutcome) {
+        for known in self.computations.iter_mut().filter(|one| view.is_active(view.path(), one.location.start.line)) {
+            let counterpart = further.computations.iter().find(|other| other.location.start == known.location.start);
+            if counterpart.is_none_or(|other| other.insertions != known.insertions) {
+                known.insertions.clear();
+            }
+        }
+        add_new(&mut self.computations, further.computations, |one| one.location.start);
+        add_new(&mut self.specifications, further.specifications, |one| one.location.start);
+        add_new(&mut self.regions, further.regions, |one| one.location.start);
+        self.blocks.extend(further.blocks);
+        self.blocks.sort_unstable();
+        self.blocks.dedup_by_key(|(first, _)| *first);
+    }
+}
+
+/// Inserts the items whose positions are new into a list that is sorted by position.
+fn add_new<T>(known: &mut Vec<T>, further: Vec<T>, position: fn(&T) -> LineColumn) {
+    for item in further {
+        if let Err(index) = known.binary_search_by_key(&position(&item), position) {
+            known.insert(index, item);
+        }
+    }
 }
 
 /// An array computation.
@@ -173,6 +201,14 @@ impl Analysis for Assist {
             blocks: blocks(tree, input.specifications),
             is_fixed_form: tree.source.form == SourceForm::Fixed,
         }
+    }
+
+    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> AssistOutcome) -> AssistOutcome {
+        let (mut merged, further) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        for (further_view, outcome) in view.configurations()[1..].iter().zip(further) {
+            merged.add_configuration(further_view, outcome);
+        }
+        merged
     }
 }
 

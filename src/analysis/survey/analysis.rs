@@ -1,6 +1,8 @@
 //! The analysis `survey` file by file.
 
-use super::{FileSurvey, survey};
+use rustc_hash::FxHashSet;
+
+use super::{Assignment, FileSurvey, survey};
 use crate::analysis::stencil::computations::{self, FileFunctions};
 use crate::analysis::stencil::summarise;
 use crate::analysis::{Analysis, Context};
@@ -39,5 +41,18 @@ impl Analysis for Survey {
         let (tree, names) = (view.tree(), view.names());
         let computations = computations::formed_computations(tree, names, self.options.paper, &context.summaries);
         survey(tree, view.bytes(), &computations, self.options.paper)
+    }
+
+    /// An assignment is classified once, in the first configuration that has it.
+    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> FileSurvey) -> FileSurvey {
+        let mut merged = analyse(view);
+        let place = |assignment: &Assignment| (assignment.unit.clone(), assignment.line, assignment.column);
+        for further in view.configurations()[1..].iter().map(analyse) {
+            let known: FxHashSet<_> = merged.assignments.iter().map(place).collect();
+            merged.assignments.extend(further.assignments.into_iter().filter(|new| !known.contains(&place(new))));
+            merged.sizes = merged.sizes.with_configuration(further.sizes);
+        }
+        merged.sizes.statements = view.statement_count() as u64;
+        merged
     }
 }

@@ -15,7 +15,7 @@ pub struct Package {
     /// Its name: that of its directory, unless two have the same.
     pub name: String,
     /// Its directory.
-    directory: PathBuf,
+    pub directory: PathBuf,
     /// Its files by path.
     pub files: Vec<PathBuf>,
 }

@@ -54,6 +54,12 @@ impl Sizes {
         }
     }
 
+    /// Combines the sizes of one file in two configurations. The file is understood if it is in both.
+    pub(super) fn with_configuration(self, other: Self) -> Self {
+        let not_understood_statements = self.not_understood_statements.max(other.not_understood_statements);
+        Sizes { not_understood_statements, ..if self.understood_files == 0 { self } else { other } }
+    }
+
     /// Each number with its name; the paper's Table 1 holds the first six.
     pub fn named(self) -> [(&'static str, u64); 8] {
         [
@@ -88,7 +94,10 @@ fn is_trouble(note: &SourceNote) -> bool {
         SourceNote::NotUnderstood { .. }
         | SourceNote::Preprocessor { .. }
         | SourceNote::UnbalancedConditional { .. } => true,
-        SourceNote::NotIncluded { .. } | SourceNote::FormGuessed { .. } | SourceNote::LineLengthGuessed { .. } => false,
+        SourceNote::NotIncluded { .. }
+        | SourceNote::AmbiguousInclude { .. }
+        | SourceNote::FormGuessed { .. }
+        | SourceNote::LineLengthGuessed { .. } => false,
     }
 }
 

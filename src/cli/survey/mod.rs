@@ -30,10 +30,10 @@ use crate::analysis::survey::render::parquet::ParquetRows;
 use crate::analysis::survey::render::rows::{CsvRows, Rows};
 use crate::analysis::survey::render::{Heading, LevelOfDetail, render};
 use crate::analysis::survey::{Counts, FileSurvey, Study, Survey, SurveyOptions};
-use crate::diagnostics::counts::counted;
+use crate::diagnostics::counts::{Additive, counted};
 use crate::diagnostics::edit::{NewFile, write_new};
 use crate::workspace::discovery::Exclusions;
-use crate::workspace::{Driver, FileFailure, FileView, OtherFiles, SourceOptions};
+use crate::workspace::{Coverage, Driver, FileFailure, FileView, OtherFiles, SourceOptions};
 use arguments::{MergeArguments, Share, SurveyArguments, SurveyCommand, SurveyOutput};
 
 /// Runs the command.
@@ -98,6 +98,9 @@ pub fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyhow::Resu
         }
         _ => results.study,
     };
+    if !arguments.quiet && results.files > 0 {
+        terminal.note(&results.coverage.sentence(true));
+    }
     if !arguments.quiet && results.skipped > 0 {
         terminal.note(&format!("{} already done", counted(results.skipped as usize, "file")));
     }
@@ -185,13 +188,15 @@ fn command_text() -> String {
 /// The options that bear on classification, as far as they don't depend on the machine. Results that were made with
 /// other ones must not be added up.
 fn options_text(options: &SourceOptions, analysis: SurveyOptions) -> String {
-    let defines: Vec<String> = options.defines.iter().map(|define| format!(" -D {define}")).collect();
+    let undefines = options.undefines.iter().map(|name| format!(" -U {name}"));
+    let defines: Vec<String> = options.defines.iter().map(|define| format!(" -D {define}")).chain(undefines).collect();
     let special: Vec<String> = options.forms.special().iter().map(|files| format!(", files {files}")).collect();
     format!(
-        "paper {}, form {:?}, fixed line length {:?}{}{}",
+        "paper {}, form {:?}, fixed line length {:?}, further configurations {}{}{}",
         analysis.paper,
         options.form,
         options.fixed_line_length,
+        options.max_configurations,
         defines.concat(),
         special.concat()
     )
@@ -216,6 +221,7 @@ struct SurveyRun {
 #[derive(Default)]
 struct Results {
     study: Study,
+    coverage: Coverage,
     partial: Option<PartialFile>,
     /// Files and lines that were looked at.
     files: u64,
@@ -235,8 +241,10 @@ impl SurveyRun {
             let results = results.lock().unwrap_or_else(PoisonError::into_inner);
             progress.describe(|| format!(", {} of {file_count} files, {} lines", results.files, results.lines));
         };
-        let project =
-            driver.project(&package.files, &package.files, self.source.clone(), OtherFiles::Never, &mut advance);
+        // Each package is analysed by itself, so it must not include the files of another.
+        let headers = self.source.headers.below(std::slice::from_ref(&package.directory));
+        let options = SourceOptions { headers, ..self.source.clone() };
+        let project = driver.project(&package.files, &package.files, options, OtherFiles::Never, &mut advance);
         let session: Session<'_, Survey> = Session::new(&project, self.analysis);
         let is_in_share = |number: usize| share.is_none_or(|share| number % share.of == share.number);
         let numbered = package.files.iter().enumerate();
@@ -299,8 +307,9 @@ fn survey(
         }
     }
     let survey = session.analyse(view);
-    let counts = Counts::of_file(&survey);
+    let (counts, coverage) = (Counts::of_file(&survey), Coverage::new(view));
     let mut results = results();
+    results.coverage.add(&coverage);
     results.files += 1;
     results.lines += counts.sizes.raw_lines;
     match &mut results.partial {

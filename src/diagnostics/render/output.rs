@@ -24,7 +24,7 @@ use super::quotation::printable;
 use super::style::Palette;
 use super::{concise, full, github, gitlab, html, jsonl, junit, rdjsonl, sarif};
 use crate::diagnostics::fingerprint::{Fingerprints, fnv1a};
-use crate::diagnostics::{Entry, Finding, Levels, Registry, Report, Rule, Severity, paths};
+use crate::diagnostics::{Entry, Finding, GapPolicy, Levels, Registry, Report, Rule, Severity, paths};
 
 /// Lines at the end of a report about causes that many files have in common.
 const MAX_CAUSES: usize = 10;
@@ -70,6 +70,8 @@ pub struct Output {
     pub registry: Registry,
     /// What the configuration makes of them.
     pub levels: Levels,
+    /// The findings that the coverage line stands for.
+    pub gaps: GapPolicy,
     /// Findings of a lower severity are not shown to people and services; JSON always holds everything.
     pub lowest_severity: Severity,
     /// Colours, in the format for people.
@@ -188,6 +190,7 @@ impl Output {
     /// configuration gives.
     pub fn render<E: Entry>(&self, mut report: Report<'_, E>) -> Rendered {
         self.levels.apply(&mut report.findings);
+        self.gaps.apply(&self.levels, &mut report.findings);
         let findings = &report.findings;
         let mut selected: Vec<usize> =
             (0..findings.len()).filter(|&number| findings[number].severity >= self.lowest_severity).collect();

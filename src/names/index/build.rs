@@ -11,13 +11,18 @@ use super::{ExternalFile, Layer, LookUp, ModuleEntry, ModuleIndex, SharedSymbol,
 use crate::names::constant::Environment;
 use crate::names::declared::{DeclaredDerivedType, DeclaredKind, DeclaredUse, ModuleSummary};
 use crate::names::entity::{EntityProperties, Resolver, facts, resolve_derived_type};
-use crate::names::namesakes::ModuleNames;
+use crate::names::namesakes::{BuildTargets, ModuleNames};
 use crate::names::symbol::{BaseType, Bounds, DerivedTypeTable, SymbolKind, SymbolType, TypeId};
 
 impl ModuleIndex {
     /// Indexes these modules.
     pub fn new(summaries: impl IntoIterator<Item = ModuleSummary>) -> Self {
-        let own = build(None, summaries.into_iter().collect());
+        ModuleIndex::with_targets(summaries.into_iter().collect(), None)
+    }
+
+    /// Indexes these modules. The targets of a build decide between modules of one name.
+    pub fn with_targets(summaries: Vec<ModuleSummary>, targets: Option<Arc<dyn BuildTargets>>) -> Self {
+        let own = build(None, summaries, targets);
         ModuleIndex { base: None, own: Arc::new(own), user: PathBuf::new() }
     }
 
@@ -28,13 +33,13 @@ impl ModuleIndex {
             return ModuleIndex { user, ..self.clone() };
         }
         let base = Arc::clone(&self.own);
-        let own = build(Some(&base), summaries);
+        let own = build(Some(&base), summaries, None);
         ModuleIndex { base: Some(base), own: Arc::new(own), user }
     }
 }
 
 /// Indexes modules on top of a layer.
-fn build(base: Option<&Layer>, mut summaries: Vec<ModuleSummary>) -> Layer {
+fn build(base: Option<&Layer>, mut summaries: Vec<ModuleSummary>, targets: Option<Arc<dyn BuildTargets>>) -> Layer {
     let mut layer = Layer {
         first_module: base.map_or(0, |base| base.modules.len() as u32),
         first_type: base.map_or(0, |base| base.types.len() as u32),
@@ -42,7 +47,7 @@ fn build(base: Option<&Layer>, mut summaries: Vec<ModuleSummary>) -> Layer {
     };
     summaries.iter_mut().for_each(|summary| enter_external_functions(&mut layer, summary));
     summaries.retain(|summary| !summary.name.is_empty());
-    let (names, ties) = ModuleNames::new(layer.first_module, &summaries);
+    let (names, ties) = ModuleNames::new(layer.first_module, &summaries, targets);
     layer.names = names;
     for summary in &mut summaries {
         let entry = enter(&mut layer, summary);

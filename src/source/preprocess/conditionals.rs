@@ -30,6 +30,14 @@ impl Conditional {
     }
 }
 
+/// Returns whether a line holds nothing but one character constant.
+pub(super) fn is_character_constant(line: &[u8]) -> bool {
+    match line.trim_ascii() {
+        [quote @ (b'\'' | b'"'), rest @ ..] => memchr::memchr(*quote, rest).is_some_and(|at| at + 1 == rest.len()),
+        _ => false,
+    }
+}
+
 impl Prescanner<'_> {
     /// Takes in a directive if it is one of a conditional, and says whether it did. `next_line` is the offset behind
     /// it.
@@ -76,15 +84,11 @@ impl Prescanner<'_> {
         let Some(conditional) = self.preprocessor.conditionals.last() else { return false };
         let text = line.trim_ascii();
         let column = line.len() - line.trim_ascii_start().len();
-        let is_constant = match text {
-            [quote @ (b'\'' | b'"'), rest @ ..] => memchr::memchr(*quote, rest).is_some_and(|at| at + 1 == rest.len()),
-            _ => false,
-        };
         let begins_statement = match self.form {
             SourceForm::Fixed => column >= STATEMENT_FIELD,
             SourceForm::Free => !self.cooker.is_open(),
         };
-        if !is_constant || !begins_statement {
+        if !is_character_constant(text) || !begins_statement {
             return false;
         }
         let said = String::from_utf8_lossy(text).into_owned();

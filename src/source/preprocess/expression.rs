@@ -11,7 +11,7 @@ const DEPTH_LIMIT: u32 = 100;
 pub(super) fn evaluate(text: &[u8], macros: &mut MacroTable) -> Result<i64, String> {
     let known = replace_defined(text, macros);
     let expanded = macros.expand_text(&known).map_err(|_| "Expansion of the condition is too large".to_owned())?;
-    let mut parser = ConditionParser { text: &expanded, at: 0, depth: 0 };
+    let mut parser = ConditionParser { text: &expanded, macros, at: 0, depth: 0 };
     parser.conditional()
 }
 
@@ -45,6 +45,7 @@ fn replace_defined(text: &[u8], macros: &MacroTable) -> Vec<u8> {
 
 struct ConditionParser<'t> {
     text: &'t [u8],
+    macros: &'t MacroTable,
     at: usize,
     depth: u32,
 }
@@ -147,6 +148,7 @@ impl ConditionParser<'_> {
     }
 
     fn primary(&mut self) -> Result<i64, String> {
+        let macros = self.macros;
         let rest = self.rest();
         if let [b'\'', byte, b'\'', ..] = *rest {
             self.at += 3;
@@ -161,7 +163,7 @@ impl ConditionParser<'_> {
         if word.is_empty() {
             return Err("Condition lacks an operand".to_owned());
         }
-        let value = if word[0].is_ascii_digit() { integer(word)? } else { 0 };
+        let value = if word[0].is_ascii_digit() { integer(word)? } else { macros.example(word).unwrap_or(0) };
         let is_call = !word[0].is_ascii_digit() && behind.first() == Some(&b'(');
         self.at += length;
         if is_call {
@@ -187,7 +189,7 @@ impl ConditionParser<'_> {
     }
 }
 
-fn integer(word: &[u8]) -> Result<i64, String> {
+pub(super) fn integer(word: &[u8]) -> Result<i64, String> {
     let text = String::from_utf8_lossy(word).to_ascii_lowercase();
     let digits = text.trim_end_matches(['l', 'u']);
     let value = match digits.strip_prefix("0x") {

@@ -1,10 +1,11 @@
 //! Included files: the search for them, and the bounds on how they include each other.
 
+use std::collections::HashMap;
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
 use super::expand::unquoted_name;
-use crate::source::prescan::Prescanner;
+use crate::source::prescan::{HeaderChoice, PrescanOptions, Prescanner};
 use crate::source::prescanned::{IncludeObstacle, SourceNote};
 use crate::source::span::Span;
 
@@ -44,10 +45,13 @@ impl Prescanner<'_> {
 
     fn include(&mut self, name: &[u8], span: Span, by_include_line: bool) {
         let name = String::from_utf8_lossy(name).trim().to_owned();
-        let (path, bytes) = match self.find(&name) {
-            Ok(found) => found,
-            Err(obstacle) => return self.not_included(name, span, obstacle),
-        };
+        let including = self.frames.last().and_then(|frame| self.texts.get(frame.text));
+        let including = including.map_or(Path::new(""), |text| &text.path);
+        let IncludedText { path, bytes, rivals } =
+            match find_included(including, &name, self.options, &mut self.known_texts) {
+                Ok(found) => found,
+                Err(obstacle) => return self.not_included(name, span, obstacle),
+            };
         if self.frames.iter().any(|frame| self.texts.get(frame.text).is_some_and(|text| plain(&text.path) == path)) {
             return self.not_included(name, span, IncludeObstacle::IncludesItself);
         }
@@ -61,30 +65,10 @@ impl Prescanner<'_> {
             return self.not_included(name, span, IncludeObstacle::TooMuchText);
         }
         self.open_shared(path, bytes, by_include_line);
-    }
-
-    /// The file and its bytes.
-    fn find(&mut self, name: &str) -> Result<(PathBuf, Rc<Vec<u8>>), IncludeObstacle> {
-        let mut obstacle = IncludeObstacle::NotFound;
-        if name.is_empty() {
-            return Err(obstacle);
+        if !rivals.is_empty() && self.preprocessor.noted_files.insert(name.clone()) {
+            let start = self.texts.last().map_or(0, |text| text.base);
+            self.notes.add(Span::new(start, start), SourceNote::AmbiguousInclude { file: name, rivals });
         }
-        let including = self.frames.last().and_then(|frame| self.texts.get(frame.text));
-        let including = including.map_or(Path::new(""), |text| &text.path);
-        let options = self.options;
-        for path in paths_of_included(including, name, &options.include_directories) {
-            let read = || match (options.read)(&path) {
-                Ok(bytes) if (options.may_include)(&path) => Ok(Rc::new(bytes)),
-                Ok(_) => Err(IncludeObstacle::OutOfBounds),
-                Err(_) => Err(IncludeObstacle::NotFound),
-            };
-            match self.known_texts.entry(path.clone()).or_insert_with(read) {
-                Ok(bytes) => return Ok((path, Rc::clone(bytes))),
-                Err(IncludeObstacle::NotFound) => {}
-                Err(other) => obstacle = *other,
-            }
-        }
-        Err(obstacle)
     }
 
     /// Makes one note for each file.
@@ -92,10 +76,50 @@ impl Prescanner<'_> {
         if obstacle != IncludeObstacle::IncludesItself {
             self.preprocessor.missing_includes.push((span, file.clone()));
         }
-        if self.preprocessor.missing.insert(file.clone()) {
+        if self.preprocessor.noted_files.insert(file.clone()) {
             self.notes.add(span, SourceNote::NotIncluded { file, obstacle });
         }
     }
+}
+
+/// The files that were read already, or the reasons why they cannot be included.
+pub(super) type KnownTexts = HashMap<PathBuf, Result<Rc<Vec<u8>>, IncludeObstacle>>;
+
+/// An included file.
+pub(super) struct IncludedText {
+    pub path: PathBuf,
+    pub bytes: Rc<Vec<u8>>,
+    /// See [`HeaderChoice::rivals`].
+    pub rivals: Vec<PathBuf>,
+}
+
+/// Finds and reads the file that an include line names: on the search path, or else in the project.
+pub(super) fn find_included(
+    including: &Path,
+    name: &str,
+    options: &PrescanOptions,
+    known_texts: &mut KnownTexts,
+) -> Result<IncludedText, IncludeObstacle> {
+    let mut obstacle = IncludeObstacle::NotFound;
+    if name.is_empty() {
+        return Err(obstacle);
+    }
+    let on_path = paths_of_included(including, name, &options.include_directories);
+    let on_path = on_path.map(|path| HeaderChoice { path, rivals: Vec::new() });
+    let in_project = std::iter::once(name).filter_map(&*options.find_header);
+    for HeaderChoice { path, rivals } in on_path.chain(in_project) {
+        let read = || match (options.read)(&path) {
+            Ok(bytes) if (options.may_include)(&path) => Ok(Rc::new(bytes)),
+            Ok(_) => Err(IncludeObstacle::OutOfBounds),
+            Err(_) => Err(IncludeObstacle::NotFound),
+        };
+        match known_texts.entry(path.clone()).or_insert_with(read) {
+            Ok(bytes) => return Ok(IncludedText { path, bytes: Rc::clone(bytes), rivals }),
+            Err(IncludeObstacle::NotFound) => {}
+            Err(other) => obstacle = *other,
+        }
+    }
+    Err(obstacle)
 }
 
 /// Where a file that another one includes may be: first in the directory of that one, then in those that were given.

@@ -140,6 +140,8 @@ fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<BodyPiece> {
 /// The macros that are defined.
 pub(super) struct MacroTable {
     macros: HashMap<Vec<u8>, Rc<Macro>>,
+    /// The macros that have a value in conditions only, and are not expanded in Fortran text.
+    examples: HashMap<Vec<u8>, i64>,
     /// The bytes that names begin with, and (as bits) the lengths that they have: most names are not looked up.
     first_bytes: [bool; 256],
     beginnings: Vec<u8>,
@@ -154,6 +156,7 @@ impl Default for MacroTable {
     fn default() -> Self {
         MacroTable {
             macros: HashMap::new(),
+            examples: HashMap::new(),
             first_bytes: [false; 256],
             beginnings: Vec::new(),
             lengths: 0,
@@ -173,14 +176,26 @@ impl MacroTable {
         }
     }
 
+    /// Defines a macro that has a value in conditions only.
+    pub fn define_example(&mut self, name: &[u8], value: i64) {
+        self.macros.remove(name);
+        self.examples.insert(name.to_vec(), value);
+    }
+
+    /// Returns the value of a macro that [`MacroTable::define_example`] defined.
+    pub fn example(&self, name: &[u8]) -> Option<i64> {
+        self.examples.get(name).copied()
+    }
+
     /// Removes a macro.
     pub fn undefine(&mut self, name: &[u8]) {
+        self.examples.remove(name);
         self.macros.remove(name);
     }
 
     /// Whether a macro of this name is defined.
     pub fn is_defined(&self, name: &[u8]) -> bool {
-        self.macros.contains_key(name) || name == b"__LINE__" || name == b"__FILE__"
+        self.macros.contains_key(name) || self.examples.contains_key(name) || name == b"__LINE__" || name == b"__FILE__"
     }
 
     /// Makes `__LINE__` and `__FILE__` known.

@@ -6,6 +6,7 @@
 //!
 //! Names that are not defined count as 0 in conditions, as in C. Nothing is predefined but `__LINE__` and `__FILE__`.
 
+mod branches;
 mod c_syntax;
 mod conditionals;
 mod expand;
@@ -17,6 +18,7 @@ mod kinds;
 mod macros;
 mod uses;
 
+pub use super::preprocess::branches::{BranchModel, BranchScope, LineRole, line_role};
 pub use super::preprocess::includes::paths_of_included;
 pub use super::preprocess::kinds::{HIDDEN_STATEMENT, is_preprocessed};
 
@@ -27,6 +29,7 @@ use std::path::Path;
 use memchr::memmem;
 
 use super::classes::{first_nonblank, trim_end};
+use super::configuration::MacroSetting;
 use super::preprocess::conditionals::Conditional;
 use super::preprocess::identifier::split_word;
 use super::preprocess::kinds::{is_fypp, is_pfunit};
@@ -59,7 +62,7 @@ pub(super) struct Preprocessor {
     /// Text of a macro call whose arguments go on in the next line.
     pending: PendingUse,
     /// Names of files that a note was made about.
-    missing: HashSet<String>,
+    noted_files: HashSet<String>,
 }
 
 impl Preprocessor {
@@ -71,6 +74,14 @@ impl Preprocessor {
         for definition in &options.defines {
             let (name, value) = definition.split_once('=').unwrap_or((definition, "1"));
             self.macros.define(Macro::object(name.trim().as_bytes(), value.as_bytes()));
+        }
+        for one in &options.configuration.overrides {
+            let name = one.name.as_bytes();
+            match one.setting {
+                MacroSetting::Undefined => self.macros.undefine(name),
+                MacroSetting::Exact(value) => self.macros.define(Macro::object(name, value.to_string().as_bytes())),
+                MacroSetting::Example(value) => self.macros.define_example(name, value),
+            }
         }
         let is_place = |at: usize| bytes[..at].ends_with(b"__LIN") || bytes[..at].ends_with(b"__FIL");
         if memmem::find_iter(bytes, b"E__").any(is_place) {
@@ -103,7 +114,7 @@ impl Prescanner<'_> {
         {
             return true;
         }
-        if self.is_directive_line(line) {
+        if is_directive_line(line, self.form) {
             self.directive_line(line, offset, bytes, frame);
             return true;
         }
@@ -114,20 +125,10 @@ impl Prescanner<'_> {
         self.stops_compiler(line, offset)
     }
 
-    /// Whether a line is one for the preprocessor. Some preprocessors take a `#` that is indented, too; in free form,
-    /// and in the label field of fixed form, it can't be anything else.
-    fn is_directive_line(&self, line: &[u8]) -> bool {
-        if line.first() == Some(&b'#') {
-            return true;
-        }
-        if !matches!(line.first(), Some(b' ' | b'\t')) {
-            return false;
-        }
-        let Some(first) = first_nonblank(line).filter(|&first| line[first] == b'#') else { return false };
-        if self.form == SourceForm::Fixed && (first >= LABEL_FIELD || line[..first].contains(&b'\t')) {
-            return false;
-        }
-        DIRECTIVES.contains(&split_word(&line[first + 1..]).0)
+    /// Returns whether the configuration skips the `#define` or `#undef` at an offset of the current text.
+    fn is_overridden_option(&self, offset: u32, frame: &ScanFrame) -> bool {
+        let mut skipped = self.options.configuration.overrides.iter().flat_map(|one| &one.skipped_options);
+        skipped.any(|(path, start)| *start == offset && *path == self.texts[frame.text].path)
     }
 
     fn directive_line(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) {
@@ -149,6 +150,7 @@ impl Prescanner<'_> {
             return;
         }
         match name {
+            b"define" | b"undef" if self.is_overridden_option(offset - frame.base, frame) => {}
             b"define" => match Macro::parse(rest) {
                 Ok(definition) => self.preprocessor.macros.define(definition),
                 Err(reason) => self.preprocessor_note(span, reason.to_owned()),
@@ -167,6 +169,22 @@ impl Prescanner<'_> {
     fn preprocessor_note(&mut self, span: Span, reason: String) {
         self.notes.add(span, SourceNote::Preprocessor { reason });
     }
+}
+
+/// Whether a line is one for the preprocessor. Some preprocessors take a `#` that is indented, too; in free form, and
+/// in the label field of fixed form, it can't be anything else.
+fn is_directive_line(line: &[u8], form: SourceForm) -> bool {
+    if line.first() == Some(&b'#') {
+        return true;
+    }
+    if !matches!(line.first(), Some(b' ' | b'\t')) {
+        return false;
+    }
+    let Some(first) = first_nonblank(line).filter(|&first| line[first] == b'#') else { return false };
+    if form == SourceForm::Fixed && (first >= LABEL_FIELD || line[..first].contains(&b'\t')) {
+        return false;
+    }
+    DIRECTIVES.contains(&split_word(&line[first + 1..]).0)
 }
 
 /// Columns of a label in fixed form.

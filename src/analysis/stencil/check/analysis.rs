@@ -1,13 +1,15 @@
 //! The analysis `check`: every specification of a file against its code.
 
+use rustc_hash::FxHashMap;
+
 use super::check;
 use super::input::{CheckInput, CheckRequest, Checked, ClaimFilter, Require};
 use crate::analysis::stencil::computations::FileFunctions;
 use crate::analysis::stencil::{Depth, StencilOptions, Stencils, summarise};
 use crate::analysis::{Analysis, Context};
-use crate::diagnostics::{Finding, Rule};
+use crate::diagnostics::{Finding, Location, Rule};
 use crate::solve::Solver;
-use crate::workspace::{FileView, SummaryLookup};
+use crate::workspace::{FileView, SummaryLookup, analyse_branches};
 
 /// What `check` can be asked.
 #[derive(Clone, Debug, Default)]
@@ -27,6 +29,26 @@ pub struct CheckOutcome {
     pub specifications: usize,
     /// Number of them that were verified and hold.
     pub holding: usize,
+    /// The location of each attached specification, and whether it holds.
+    pub verdicts: Vec<(Location, bool)>,
+}
+
+impl CheckOutcome {
+    /// Adds the verdicts of a further configuration to the outcome of a file's primary configuration. A specification
+    /// holds if it does so in every configuration that has it.
+    pub fn add_verdicts(&mut self, view: &FileView<'_>, further: Vec<(Location, bool)>) {
+        let mut holds: FxHashMap<Location, bool> = further.iter().cloned().collect();
+        for (location, verdict) in &mut self.verdicts {
+            *verdict &= holds.remove(location).unwrap_or(true);
+        }
+        for (location, verdict) in further.into_iter().filter(|(location, _)| holds.contains_key(location)) {
+            // The primary configuration has counted those in the inactive branches of the files that it includes.
+            self.specifications += usize::from(view.texts().of_path(&location.path).is_none());
+            self.verdicts.push((location, verdict));
+        }
+        self.specifications = self.specifications.max(self.verdicts.len());
+        self.holding = self.verdicts.iter().filter(|(_, holds)| *holds).count();
+    }
 }
 
 /// Checks specifications.
@@ -55,6 +77,12 @@ impl Analysis for Check {
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> CheckOutcome {
         self.check(view, context, None)
     }
+
+    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> CheckOutcome) -> CheckOutcome {
+        let (mut merged, further) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        further.into_iter().for_each(|outcome| merged.add_verdicts(view, outcome.verdicts));
+        merged
+    }
 }
 
 impl Check {
@@ -79,9 +107,9 @@ impl Check {
         };
         let scopes = file.scopes();
         let front_end = view.front_end_findings();
-        let Checked { findings, specifications, holding, .. } =
+        let Checked { findings, specifications, holding, verdicts, .. } =
             check(file.check_input(&scopes), &mut self.stencils.solver(), request, front_end);
-        CheckOutcome { findings, specifications, holding }
+        CheckOutcome { findings, specifications, holding, verdicts }
     }
 
     /// What is to be said of a file's specifications by another analysis.

@@ -48,7 +48,7 @@ pub fn findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
 
 /// S009, and how many of the findings are on stencil and access specifications.
 pub fn in_inactive_branches(tree: &Tree, request: CheckRequest<'_>) -> (Vec<AttributedFinding>, usize) {
-    let message = "The specification is not checked, because it is in an inactive preprocessor branch";
+    let message = "The specification is not checked, because no configuration compiles its branch";
     let texts = &tree.source.texts;
     let is_checked_here = |span: &Span| {
         let path = &texts.text_at(span.start).path;

@@ -82,4 +82,6 @@ pub struct Checked {
     pub specifications: usize,
     /// Number of them that were verified and hold for each of their arrays.
     pub holding: usize,
+    /// The location of each attached specification, and whether it holds.
+    pub verdicts: Vec<(Location, bool)>,
 }

@@ -34,7 +34,7 @@ use super::computations::{ArrayAccess, Computation};
 use super::infer::{Approximation, Covered, Language, regions_of, specifications_of};
 use super::rules;
 use super::spec::SpelledName;
-use crate::diagnostics::{Allowances, Finding, Level, Note, Rule};
+use crate::diagnostics::{Allowances, Finding, Level, Location, Note, Rule};
 use crate::region::{Component, Interval, Unf};
 use crate::solve::{Answer, Solver};
 use crate::syntax::StatementId;
@@ -93,12 +93,16 @@ pub fn check(
     found.extend(comments::missing(input, &covered, request.require, &found));
     let found = silence(input, found, request);
     let attached = input.specifications.attached.len();
+    let verdicts = input.specifications.attached.iter().enumerate().map(|(number, attached)| {
+        (Location::from_span(&input.scopes.tree.source.texts, whole_span(&attached.text)), !wrong.contains(&number))
+    });
     Checked {
         broken: broken(input, &found),
         findings: reported(input, found, request),
         covered,
         specifications: attached + input.specifications.lost + in_inactive_branches,
         holding: attached - wrong.len(),
+        verdicts: verdicts.collect(),
     }
 }
 

@@ -34,6 +34,8 @@ pub enum Reason {
     /// The statement stands in an included file that is not annotated: it is none of those given, or files that include
     /// it read differently there.
     InsideInclude,
+    /// The configurations of the preprocessor that compile the statement give it different specifications.
+    ConfigurationsDiffer,
     /// More flows to the computation than is followed: a statement from too many iterations, or the unit's budget is
     /// used up.
     SearchLimit,
@@ -41,7 +43,7 @@ pub enum Reason {
 
 impl Reason {
     /// Every reason.
-    pub const ALL: [Reason; 16] = [
+    pub const ALL: [Reason; 17] = [
         Reason::AbsoluteOnly,
         Reason::NonNeighbourIndex,
         Reason::SymbolicOffset,
@@ -57,6 +59,7 @@ impl Reason {
         Reason::SeveralStatementsOnLine,
         Reason::InsideMacro,
         Reason::InsideInclude,
+        Reason::ConfigurationsDiffer,
         Reason::SearchLimit,
     ];
 
@@ -78,6 +81,7 @@ impl Reason {
             Reason::SeveralStatementsOnLine => "several-statements-on-line",
             Reason::InsideMacro => "inside-macro",
             Reason::InsideInclude => "inside-include",
+            Reason::ConfigurationsDiffer => "configurations-differ",
             Reason::SearchLimit => "search-limit",
         }
     }
@@ -104,6 +108,7 @@ impl Reason {
             Reason::InsideInclude => {
                 "the statement is in an included file that is not an input, or whose includers read it differently"
             }
+            Reason::ConfigurationsDiffer => "the reads depend on which preprocessor branches are compiled",
             Reason::SearchLimit => "too many assignments flow into this one",
         }
     }

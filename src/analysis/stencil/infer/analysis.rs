@@ -3,16 +3,17 @@
 use std::path::Path;
 
 use super::included::{Agreement, IncludedInsertions, Inclusion, inclusions};
-use super::{Covered, Inference, InferenceFilter, insertions};
+use super::outcome::InferOutcome;
+use super::{Inference, InferenceFilter, branches, insertions};
 use crate::analysis::stencil::check::{self, CheckRequest, Checked, Require};
 use crate::analysis::stencil::computations::FileFunctions;
 use crate::analysis::stencil::{Depth, StencilOptions, Stencils, rules, summarise};
 use crate::analysis::{Analysis, Context};
-use crate::diagnostics::edit::{LineInsertion, wrapped};
+use crate::diagnostics::edit::wrapped;
 use crate::diagnostics::{self, Finding, Rule, Severity};
 use crate::source::SourceNote;
 use crate::syntax::Tree;
-use crate::workspace::{FileView, PerFile, SummaryLookup};
+use crate::workspace::{FileView, PerFile, SummaryLookup, analyse_branches};
 
 /// What `infer` can be asked.
 #[derive(Clone, Debug)]
@@ -32,25 +33,6 @@ impl Default for InferOptions {
         let (stencils, narrowing) = (StencilOptions::default(), InferenceFilter::default());
         InferOptions { stencils, marker: '=', line_length: None, narrowing }
     }
-}
-
-/// What `infer` says of a file.
-#[derive(Clone, Debug)]
-pub struct InferOutcome {
-    /// The computations with their specifications.
-    pub inference: Inference,
-    /// What there is to report, in order of place.
-    pub findings: Vec<Finding>,
-    /// The comment lines to be inserted; specifications that are there already and mean the same are left out. Empty
-    /// where something is wrong with those that are there.
-    pub insertions: Vec<LineInsertion>,
-    /// Those for included files of which this file is the first that includes them.
-    pub included: Vec<IncludedInsertions>,
-    /// The arrays of which a specification in the file speaks already.
-    pub covered: Covered,
-    /// The codes of the rules that forbid every insertion, as something in the file is an error by them, also if it is
-    /// not reported.
-    pub forbidden_by: Vec<&'static str>,
 }
 
 /// Infers specifications.
@@ -101,6 +83,11 @@ impl Analysis for Infer {
             forbidden_by: checked.broken.into_iter().map(|rule| rule.code).collect(),
         }
     }
+
+    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> InferOutcome) -> InferOutcome {
+        let (primary, further) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        branches::merge(view, primary, further)
+    }
 }
 
 impl Infer {
@@ -121,6 +108,21 @@ impl Infer {
         (file.inference, checked)
     }
 
+    /// Returns the inclusions in all configurations of a file; `None` if errors forbid insertions.
+    fn inclusions_of(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> Option<Vec<Inclusion>> {
+        let mut all = Vec::new();
+        for view in view.configurations() {
+            let summaries = context.summaries.in_configuration(view.configuration());
+            let (inference, checked) = self.look(&view, &Context { summaries, ..*context });
+            all.extend(self.inclusions_in(&view, &inference, &checked)?);
+        }
+        Some(all)
+    }
+
+    fn inclusions_in(&self, view: &FileView<'_>, inference: &Inference, checked: &Checked) -> Option<Vec<Inclusion>> {
+        checked.broken.is_empty().then(|| inclusions(view.tree(), inference, &checked.covered, self.marker))
+    }
+
     /// Takes out what is inferred in included files where the files that include them do not agree; gives what is to be
     /// inserted there.
     fn agreed(
@@ -131,21 +133,20 @@ impl Infer {
         checked: &Checked,
     ) -> Vec<IncludedInsertions> {
         let tree = view.tree();
-        let of_view = |view: &FileView<'_>, inference: &Inference, checked: &Checked| {
-            checked.broken.is_empty().then(|| inclusions(view.tree(), inference, &checked.covered, self.marker))
-        };
         let of_other = |path: &Path| {
-            self.inclusions.get(path, |path| {
-                let other = context.project.read(path).ok()?;
-                let (inference, checked) = self.look(&other, context);
-                of_view(&other, &inference, &checked)
-            })
+            self.inclusions.get(path, |path| self.inclusions_of(&context.project.read(path).ok()?, context))
         };
         let agreement = Agreement { project: context.project, inclusions: &of_other };
         if agreement.concerned(tree, inference).is_empty() {
             return Vec::new();
         }
-        let own = self.inclusions.get(view.path(), |_| of_view(view, inference, checked));
+        let own = if !view.configuration().is_primary() {
+            of_other(view.path())
+        } else if view.configurations().len() > 1 {
+            self.inclusions.get(view.path(), |_| self.inclusions_of(view, context))
+        } else {
+            self.inclusions.get(view.path(), |_| self.inclusions_in(view, inference, checked))
+        };
         agreement.apply(tree, agreement.concerned(tree, inference));
         let mut included = own.map_or_else(Vec::new, |own| agreement.insertions(tree, view.path(), &own));
         if self.narrowing != InferenceFilter::default() {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::insertions::{Covered, lines_above};
-use super::{Inference, InferredComputation, Reason, Unspecified};
+use super::{Inference, InferredComputation, Reason};
 use crate::diagnostics::edit::LineInsertion;
 use crate::source::Span;
 use crate::syntax::Tree;
@@ -82,10 +82,7 @@ impl Agreement<'_> {
         for computation in concerned {
             let (path, start, _) = tree.source.texts.locate(tree.statements[computation.above].span);
             if !self.holds(path, start.line) {
-                let span = computation.span;
-                let names = computation.specifications.drain(..).flat_map(|specification| specification.variables);
-                let without = |variable| Unspecified { variable, reason: Reason::InsideInclude, span };
-                computation.unspecified.extend(names.map(without));
+                computation.withdraw(Reason::InsideInclude);
             }
         }
     }
@@ -107,12 +104,14 @@ impl Agreement<'_> {
     /// include one does.
     pub fn insertions(&self, tree: &Tree, including: &Path, own: &[Inclusion]) -> Vec<IncludedInsertions> {
         let mut found: Vec<IncludedInsertions> = Vec::new();
-        for Inclusion { path, lines, .. } in own {
+        for Inclusion { path, .. } in own {
             let is_first = self.project.includers(path).first().is_some_and(|first| first == including);
             if !is_first || self.project.is_given(path) || found.iter().any(|one| one.path == *path) {
                 continue;
             }
-            let agreed = lines.iter().filter(|(line, lines)| !lines.is_empty() && self.holds(path, **line));
+            // Each configuration, and each inclusion, may compile other lines of the file.
+            let lines: BTreeMap<_, _> = own.iter().filter(|one| one.path == *path).flat_map(|one| &one.lines).collect();
+            let agreed = lines.into_iter().filter(|(line, lines)| !lines.is_empty() && self.holds(path, **line));
             let insertions: Vec<LineInsertion> = agreed.flat_map(|(_, lines)| lines.clone()).collect();
             let text = tree.source.texts.of_path(path).filter(|_| !insertions.is_empty());
             found.extend(text.map(|text| IncludedInsertions {

@@ -3,20 +3,23 @@
 //! Result: [`Inference`], plain data that the renderers and the editor read.
 
 mod analysis;
+mod branches;
 mod convert;
 mod included;
 mod insertions;
 mod narrowing;
+mod outcome;
 mod place;
 mod report;
 #[cfg(test)]
 mod tests;
 
-pub use analysis::{Infer, InferOptions, InferOutcome};
+pub use analysis::{Infer, InferOptions};
 pub use convert::{DraftCache, InferenceOptions, Language, infer, regions_of, scheme, specifications_of};
 pub use included::IncludedInsertions;
 pub use insertions::{Covered, InsertionPoint, insertion_point, insertions, remaining};
 pub use narrowing::InferenceFilter;
+pub use outcome::InferOutcome;
 pub use place::{InsertionPoints, is_included_or_expanded};
 pub use report::{ComputationRecord, ListedComputation, ReportSelection};
 
@@ -57,6 +60,15 @@ pub struct InferredComputation {
     pub borders: Vec<Border>,
     /// The reads of the arrays that can be described, if they were asked for.
     pub reads: Vec<ListedRead>,
+}
+
+impl InferredComputation {
+    /// Removes the specifications, and lists their arrays as unspecified for a reason.
+    fn withdraw(&mut self, reason: Reason) {
+        let span = self.span;
+        let names = self.specifications.drain(..).flat_map(|specification| specification.variables);
+        self.unspecified.extend(names.map(|variable| Unspecified { variable, reason, span }));
+    }
 }
 
 /// One read of an array.

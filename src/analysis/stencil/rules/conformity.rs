@@ -69,6 +69,7 @@ end subroutine
     ),
     good_example: Example::File(SPECIFIED_LOOP),
     fix: Some("Replace the specification by the inferred one"),
+    needs_all_configurations: true,
     ..Rule::DEFAULT
 };
 
@@ -328,6 +329,7 @@ nontrivial` reports only arrays whose specification would say more than `pointed
     is_fix_safe: true,
     commands: &["check", "lint"],
     options: &["--require", "all"],
+    needs_all_configurations: true,
     ..Rule::DEFAULT
 };
 

@@ -113,5 +113,6 @@ end subroutine
     ),
     good_example: Example::File(SPECIFIED_LOOP),
     fix: Some("Replace the specification by the inferred one"),
+    needs_all_configurations: true,
     ..Rule::DEFAULT
 };

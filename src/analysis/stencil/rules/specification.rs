@@ -144,6 +144,7 @@ subroutine step(a, b, n)
 end subroutine
 ",
     ),
+    needs_all_configurations: true,
     ..Rule::DEFAULT
 };
 
@@ -270,19 +271,18 @@ pub static INACTIVE_SPECIFICATION: Rule = Rule {
     name: "inactive-specification",
     level: Level::Error,
     explanation: "\
-**What it does.** Reports a specification in a preprocessor branch (`#ifdef`) that is inactive with the current
-macros.
+**What it does.** Reports a specification in a preprocessor branch that no configuration compiles. The branch may be
+under `#if 0`, lead to an `#error`, or be beyond `max-configurations`; or the run has `--primary-only`.
 
 **Why it matters.** The code in that branch is not analysed, so the specification is not checked.
 
-**Options.** Check the file again with the macros that select the branch (`-D NAME`). If your runs together cover
-every branch, turn this rule off in the configuration.",
+**Options.** Select the branch with `-D NAME`, raise `max-configurations`, or remove the specification.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
   integer :: n, i
   real :: a(n), b(n)
-#ifdef WIDE
+#if 0
   do i = 2, n
     != stencil readOnce, backward(depth=1, dim=1) :: a
     b(i) = a(i) + a(i-1)
@@ -293,7 +293,6 @@ end subroutine
     ),
     good_example: Example::File(
         "\
-#define WIDE
 subroutine step(a, b, n)
   integer :: n, i
   real :: a(n), b(n)
@@ -307,5 +306,6 @@ end subroutine
 ",
     ),
     commands: &["check", "lint"],
+    needs_all_configurations: true,
     ..Rule::DEFAULT
 };

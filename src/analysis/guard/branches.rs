@@ -1,0 +1,43 @@
+//! Merges the snapshots of all configurations of a file, so that a use in any branch is compared.
+
+use std::sync::Arc;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::snapshot::{StatementSnapshot, UnitSnapshot};
+
+/// Adds the units, arrays and statements that only a further configuration has. A declaration or a statement that
+/// several configurations have is kept in the form of the first.
+pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, further: Vec<UnitSnapshot>) {
+    for mut new in further {
+        let Some(unit) = units.iter_mut().find(|unit| unit.name == new.name && unit.kind == new.kind) else {
+            units.push(new);
+            continue;
+        };
+        let known: FxHashSet<&str> = unit.arrays.iter().map(|array| array.array.as_str()).collect();
+        new.arrays.retain(|array| !known.contains(array.array.as_str()));
+        unit.arrays.extend(new.arrays);
+        unit.statements = Arc::new(interleaved(&unit.statements, &new.statements));
+        unit.not_understood = unit.not_understood.max(new.not_understood);
+    }
+}
+
+/// Returns the union of two sequences of statements, in source order.
+fn interleaved(known: &[StatementSnapshot], further: &[StatementSnapshot]) -> Vec<StatementSnapshot> {
+    let start = |statement: &StatementSnapshot| statement.place.0.clone().map(|(path, start, _)| (path, start));
+    let positions: FxHashMap<_, usize> = known.iter().map(start).zip(0..).collect();
+    let (mut merged, mut copied) = (Vec::new(), 0);
+    for statement in further {
+        let own = start(statement);
+        let position = positions.get(&own);
+        let is_earlier = |other: &&StatementSnapshot| {
+            own.as_ref().zip(start(other)).is_some_and(|(own, other)| own.0 == other.0 && other.1 < own.1)
+        };
+        let end = position.map_or_else(|| copied + known[copied..].iter().take_while(is_earlier).count(), |at| at + 1);
+        merged.extend_from_slice(&known[copied..end.max(copied)]);
+        copied = end.max(copied);
+        merged.extend(position.is_none().then(|| statement.clone()));
+    }
+    merged.extend_from_slice(&known[copied..]);
+    merged
+}

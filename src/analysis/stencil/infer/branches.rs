@@ -1,0 +1,90 @@
+//! Merges the inference of all configurations of a file. A statement is annotated if they agree on its comments.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::{InferOutcome, InferredComputation, Reason};
+use crate::diagnostics::edit::LineInsertion;
+use crate::source::Span;
+use crate::syntax::StatementId;
+use crate::workspace::FileView;
+
+/// Merges the outcomes of the further configurations into that of the primary one.
+///
+/// Spans then refer to [`FileView::all_texts`]. The statements of each further configuration are numbered after those
+/// of the one before it.
+pub(super) fn merge(view: &FileView<'_>, mut merged: InferOutcome, further: Vec<InferOutcome>) -> InferOutcome {
+    if further.is_empty() {
+        return merged;
+    }
+    let views = view.configurations();
+    let outcomes: Vec<&InferOutcome> = [&merged].into_iter().chain(&further).collect();
+    let (insertions, disputed) = agreed_insertions(&views, &outcomes);
+    merged.insertions = insertions;
+    withdraw_disputed(view, &mut merged.inference.computations, &disputed);
+    let translate = view.all_texts().translation(view.texts());
+    let mut seen: FxHashSet<Span> = merged.inference.computations.iter().map(|one| translate(one.span)).collect();
+    let mut first_id = view.tree().statements.len() as u32;
+    for (further_view, mut outcome) in views[1..].iter().zip(further) {
+        withdraw_disputed(further_view, &mut outcome.inference.computations, &disputed);
+        let translate = view.all_texts().translation(further_view.texts());
+        let renumber = |statement: StatementId| StatementId::from_raw(first_id + statement.raw());
+        let new = outcome.inference.computations.into_iter().filter(|one| seen.insert(translate(one.span)));
+        merged.inference.computations.extend(new.map(|one| relocated(one, &translate, &renumber)));
+        merged.covered.extend(outcome.covered.into_iter().map(|(statement, arrays)| (renumber(statement), arrays)));
+        outcome.included.retain(|new| merged.included.iter().all(|known| known.path != new.path));
+        merged.included.extend(outcome.included);
+        let is_reported = |code: &&str| merged.findings.iter().any(|finding| finding.rule.code == *code);
+        outcome.forbidden_by.retain(|code| is_reported(code) && !merged.forbidden_by.contains(code));
+        merged.forbidden_by.extend(outcome.forbidden_by);
+        first_id += further_view.tree().statements.len() as u32;
+    }
+    if !merged.forbidden_by.is_empty() {
+        merged.insertions.clear();
+    }
+    merged.inference.computations.sort_by_key(|computation| computation.span);
+    merged
+}
+
+/// Returns the insertions on which all configurations that compile their line agree, and the other lines.
+fn agreed_insertions(views: &[FileView<'_>], outcomes: &[&InferOutcome]) -> (Vec<LineInsertion>, FxHashSet<u32>) {
+    fn by_line(outcome: &InferOutcome) -> FxHashMap<u32, &[LineInsertion]> {
+        let groups = outcome.insertions.chunk_by(|one, next| one.before_line == next.before_line);
+        groups.map(|group| (group[0].before_line, group)).collect()
+    }
+    let proposals: Vec<_> = outcomes.iter().map(|outcome| by_line(outcome)).collect();
+    let mut lines: Vec<u32> = proposals.iter().flat_map(FxHashMap::keys).copied().collect();
+    lines.sort_unstable();
+    lines.dedup();
+    let (mut agreed, mut disputed) = (Vec::new(), FxHashSet::default());
+    for line in lines {
+        let voters = views.iter().zip(&proposals).filter(|(view, _)| view.is_active(view.path(), line));
+        let mut votes = voters.map(|(_, proposal)| proposal.get(&line).copied().unwrap_or_default());
+        match votes.next() {
+            Some(first) if votes.all(|vote| vote == first) => agreed.extend_from_slice(first),
+            _ => drop(disputed.insert(line)),
+        }
+    }
+    (agreed, disputed)
+}
+
+fn withdraw_disputed(view: &FileView<'_>, computations: &mut [InferredComputation], disputed: &FxHashSet<u32>) {
+    for computation in computations {
+        let span = view.tree().statements[computation.above].span;
+        if view.texts().in_root(span) && disputed.contains(&view.texts().root().line_at(span.start)) {
+            computation.withdraw(Reason::ConfigurationsDiffer);
+        }
+    }
+}
+
+fn relocated(
+    mut computation: InferredComputation,
+    translate: &dyn Fn(Span) -> Span,
+    renumber: &dyn Fn(StatementId) -> StatementId,
+) -> InferredComputation {
+    let InferredComputation { statement, above, span, unspecified, borders, reads, .. } = &mut computation;
+    (*statement, *above, *span) = (renumber(*statement), renumber(*above), translate(*span));
+    unspecified.iter_mut().for_each(|array| array.span = translate(array.span));
+    borders.iter_mut().for_each(|border| border.span = translate(border.span));
+    reads.iter_mut().for_each(|read| read.span = translate(read.span));
+    computation
+}

@@ -1,0 +1,40 @@
+//! Finds the build description of a run.
+
+use std::path::{Path, PathBuf};
+
+use super::config::MANIFEST_NAME;
+use crate::diagnostics::paths;
+use crate::workspace::{BuildDescription, SourceRoots};
+
+/// The value of `--compile-commands` that turns the search off.
+pub const NO_DATABASE: &str = "none";
+
+/// Reads the `fpm.toml` and the `compile_commands.json` of each of the `directories`. A `database` that was named takes
+/// the place of those that would be found. Found files are only read if they lie within the `roots`.
+///
+/// # Errors
+///
+/// When a compilation database can't be read or is malformed.
+pub fn describe(
+    directories: &[PathBuf],
+    database: Option<&Path>,
+    roots: &SourceRoots,
+) -> anyhow::Result<BuildDescription> {
+    let here = std::env::current_dir().unwrap_or_default();
+    let readable = |path: PathBuf| roots.enclose(&path).then(|| paths::below(&here, &path));
+    let mut build = BuildDescription::default();
+    for directory in directories {
+        if let Some(manifest) = readable(directory.join(MANIFEST_NAME)) {
+            build.add_manifest(&manifest);
+        }
+        if database.is_none()
+            && let Some(found) = BuildDescription::find_database(directory).and_then(readable)
+        {
+            build.add_database(&found)?;
+        }
+    }
+    if let Some(named) = database.filter(|&path| path != Path::new(NO_DATABASE)) {
+        build.add_database(named)?;
+    }
+    Ok(build)
+}

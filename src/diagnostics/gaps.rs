@@ -1,0 +1,26 @@
+//! Findings that report a gap in the analysis and not a defect of the program. The coverage line counts them.
+
+use super::{Finding, Levels, Rule, Severity};
+
+/// Decides which gaps are only counted. The default reports all of them as findings.
+#[derive(Clone, Debug, Default)]
+pub struct GapPolicy {
+    /// The rules that the coverage line stands for, unless the configuration gives them a level.
+    pub summarised: Vec<&'static Rule>,
+    /// Whether their findings are reported too, as notes.
+    pub is_listed: bool,
+}
+
+impl GapPolicy {
+    /// Removes the summarised findings, or turns them into notes.
+    pub fn apply(&self, levels: &Levels, findings: &mut Vec<Finding>) {
+        findings.retain_mut(|finding| {
+            let is_summarised =
+                self.summarised.contains(&finding.rule) && !levels.is_configured(finding.rule, &finding.location.path);
+            if is_summarised {
+                finding.severity = Severity::Note;
+            }
+            self.is_listed || !is_summarised
+        });
+    }
+}

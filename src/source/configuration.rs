@@ -1,0 +1,66 @@
+//! Configurations: the ways in which the preprocessor can be run on one file.
+//!
+//! The *primary* configuration is the one that the user, the build description and the source define. A *further*
+//! configuration overrides some macros in order to activate other branches.
+
+use std::path::PathBuf;
+
+/// The state that a further configuration gives to a macro.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum MacroSetting {
+    /// The macro is not defined.
+    Undefined,
+    /// The macro is defined as a number that a conditional compares it with, like the 4 in `#if ORDER == 4`.
+    Exact(i64),
+    /// The macro is defined, and conditionals see this number. It is not expanded in Fortran text, because the number
+    /// is only an example: `#ifdef NX` does not say that `real a(NX)` has one element.
+    Example(i64),
+}
+
+/// The override of one macro. It acts like `-D` or `-U`.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct MacroOverride {
+    /// The name of the macro.
+    pub name: String,
+    /// Its state at the start of the file.
+    pub setting: MacroSetting,
+    /// The `#define` and `#undef` lines in headers of options that are skipped: the file and the line's byte offset.
+    pub skipped_options: Vec<(PathBuf, u32)>,
+}
+
+/// A configuration of the preprocessor. The default is the primary configuration.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub struct Configuration {
+    /// The differences from the primary configuration, at most one for each macro.
+    pub overrides: Vec<MacroOverride>,
+}
+
+impl Configuration {
+    /// Returns whether no macro is overridden.
+    pub fn is_primary(&self) -> bool {
+        self.overrides.is_empty()
+    }
+
+    /// Returns the overrides in words, such as `MASKING and UV_COR are defined and ORDER is 4`.
+    pub fn description(&self) -> String {
+        let (mut defined, mut clauses) = (Vec::new(), Vec::new());
+        for MacroOverride { name, setting, .. } in &self.overrides {
+            match setting {
+                MacroSetting::Example(1) => defined.push(name.clone()),
+                MacroSetting::Undefined => clauses.push(format!("{name} is not defined")),
+                MacroSetting::Exact(value) | MacroSetting::Example(value) => clauses.push(format!("{name} is {value}")),
+            }
+        }
+        if !defined.is_empty() {
+            let verb = if defined.len() == 1 { "is" } else { "are" };
+            clauses.insert(0, format!("{} {verb} defined", enumeration(defined)));
+        }
+        enumeration(clauses)
+    }
+}
+
+/// Joins items with commas and a final "and".
+fn enumeration(mut items: Vec<String>) -> String {
+    let last = items.pop().unwrap_or_default();
+    if items.is_empty() { last } else { format!("{} and {last}", items.join(", ")) }
+}

@@ -1,0 +1,255 @@
+//! Boolean circuits of AND gates and negations, and a search for inputs that make gates true.
+//!
+//! The search is Goel's PODEM. All inputs start false. While a required gate is false, the search follows the cheapest
+//! path from that gate to an input and sets the input; it backtracks if no path is left. Unlike a general SAT solver,
+//! it therefore sets few inputs, and configurations stay close to the primary one.
+
+use std::ops::Not;
+
+use rustc_hash::FxHashMap;
+
+use crate::limits;
+
+/// Maximum number of inputs that are tried for one gate.
+const MAX_DECISIONS: usize = 256;
+/// The cost of a node whose value cannot be changed.
+const IMPOSSIBLE: u32 = u32::MAX;
+
+/// A node of a circuit or its negation. The lowest bit is the negation.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct Gate(u32);
+
+impl Gate {
+    pub const FALSE: Gate = Gate(0);
+    pub const TRUE: Gate = Gate(1);
+
+    fn node(self) -> usize {
+        self.0 as usize / 2
+    }
+}
+
+impl Not for Gate {
+    type Output = Gate;
+
+    fn not(self) -> Gate {
+        Gate(self.0 ^ 1)
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+enum CircuitNode {
+    False,
+    Input,
+    /// The second operand is the newer one.
+    And(Gate, Gate),
+}
+
+/// A circuit. Operands precede the nodes that use them, and equal nodes are shared.
+#[derive(Debug)]
+pub struct Circuit {
+    nodes: Vec<CircuitNode>,
+    conjunctions: FxHashMap<(Gate, Gate), Gate>,
+}
+
+impl Circuit {
+    pub fn new() -> Self {
+        Circuit { nodes: vec![CircuitNode::False], conjunctions: FxHashMap::default() }
+    }
+
+    pub fn input(&mut self) -> Gate {
+        self.nodes.push(CircuitNode::Input);
+        Gate(2 * (self.nodes.len() as u32 - 1))
+    }
+
+    pub fn and(&mut self, left: Gate, right: Gate) -> Gate {
+        let (older, newer) = (left.min(right), left.max(right));
+        if older == Gate::FALSE || older == !newer {
+            return Gate::FALSE;
+        }
+        if older == Gate::TRUE || older == newer {
+            return newer;
+        }
+        *self.conjunctions.entry((older, newer)).or_insert_with(|| {
+            self.nodes.push(CircuitNode::And(older, newer));
+            Gate(2 * (self.nodes.len() as u32 - 1))
+        })
+    }
+
+    pub fn or(&mut self, left: Gate, right: Gate) -> Gate {
+        !self.and(!left, !right)
+    }
+
+    /// Returns for each node whether one of the gates depends on it.
+    fn cone(&self, gates: &[Gate]) -> Vec<bool> {
+        let mut is_needed = vec![false; self.nodes.len()];
+        gates.iter().for_each(|gate| is_needed[gate.node()] = true);
+        for (index, node) in self.nodes.iter().enumerate().rev() {
+            if let (true, CircuitNode::And(left, right)) = (is_needed[index], node) {
+                (is_needed[left.node()], is_needed[right.node()]) = (true, true);
+            }
+        }
+        is_needed
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+struct NodeState {
+    value: bool,
+    /// An estimate of the number of inputs that must be set to change the value.
+    cost: u32,
+}
+
+const FREE: NodeState = NodeState { value: false, cost: 1 };
+const SET: NodeState = NodeState { value: true, cost: IMPOSSIBLE };
+const CLEARED: NodeState = NodeState { value: false, cost: IMPOSSIBLE };
+
+/// Values for the inputs of a circuit, and the gates that they must keep true.
+#[derive(Debug)]
+pub struct CircuitSearch<'c> {
+    circuit: &'c Circuit,
+    /// For each node, whether the observed gates depend on it. Only these nodes are evaluated.
+    is_needed: Vec<bool>,
+    conjunctions: Vec<(usize, Gate, Gate)>,
+    states: Vec<NodeState>,
+    required: Vec<Gate>,
+    /// The number of nodes evaluated so far.
+    pub steps: usize,
+}
+
+impl<'c> CircuitSearch<'c> {
+    /// Starts with all inputs false. Only the `observed` gates may be required or queried later.
+    pub fn new(circuit: &'c Circuit, observed: &[Gate]) -> Self {
+        let is_needed = circuit.cone(observed);
+        let conjunctions = circuit.nodes.iter().enumerate().filter_map(|(index, node)| match *node {
+            CircuitNode::And(left, right) if is_needed[index] => Some((index, left, right)),
+            _ => None,
+        });
+        let conjunctions = conjunctions.collect();
+        let states = vec![FREE; circuit.nodes.len()];
+        let mut search = CircuitSearch { circuit, is_needed, conjunctions, states, required: Vec::new(), steps: 0 };
+        search.restart(&[]);
+        search
+    }
+
+    /// Forgets all requirements, and sets exactly these inputs.
+    pub fn restart(&mut self, inputs: &[Gate]) {
+        self.required.clear();
+        self.states.fill(FREE);
+        self.states[Gate::FALSE.node()] = CLEARED;
+        inputs.iter().for_each(|input| self.states[input.node()] = SET);
+        self.evaluate();
+    }
+
+    /// Returns the current value of an input or an observed gate.
+    pub fn holds(&self, gate: Gate) -> bool {
+        self.states[gate.node()].value != (gate.0 & 1 == 1)
+    }
+
+    /// Returns whether an observed gate depends on an input.
+    pub fn depends_on(&self, input: Gate) -> bool {
+        self.is_needed[input.node()]
+    }
+
+    /// Sets further inputs so that these gates and all those required earlier are true. Returns false, and changes
+    /// nothing, if no such inputs are found.
+    pub fn require(&mut self, gates: &[Gate]) -> bool {
+        let earlier = self.required.len();
+        self.required.extend(gates);
+        // The inputs that this call has decided. Each is tried as `SET` first and as `CLEARED` second.
+        let mut decided: Vec<usize> = Vec::new();
+        let mut decisions = 0;
+        loop {
+            let failing = self.required.iter().copied().filter(|&gate| !self.holds(gate));
+            let Some(hardest) = failing.max_by_key(|&gate| self.cost(gate)) else {
+                // An input that was cleared as a dead end may still serve a later requirement.
+                decided.retain(|&input| !self.states[input].value);
+                self.release(&decided);
+                return true;
+            };
+            if self.cost(hardest) != IMPOSSIBLE && !limits::exceeds!(decisions, MAX_DECISIONS) {
+                let input = self.cheapest_input(hardest);
+                self.states[input] = SET;
+                decided.push(input);
+                decisions += 1;
+            } else if let Some(last) = decided.iter().rposition(|&input| self.states[input].value) {
+                decided.drain(last + 1..).for_each(|input| self.states[input] = FREE);
+                self.states[decided[last]] = CLEARED;
+            } else {
+                self.required.truncate(earlier);
+                self.release(&decided);
+                return false;
+            }
+            self.evaluate();
+        }
+    }
+
+    fn release(&mut self, inputs: &[usize]) {
+        if !inputs.is_empty() {
+            inputs.iter().for_each(|&input| self.states[input] = FREE);
+            self.evaluate();
+        }
+    }
+
+    fn cost(&self, gate: Gate) -> u32 {
+        self.states[gate.node()].cost
+    }
+
+    fn evaluate(&mut self) {
+        self.steps += self.conjunctions.len() + self.required.len();
+        for &(index, left, right) in &self.conjunctions {
+            let (value, cost) = match (self.holds(left), self.holds(right)) {
+                (true, true) => (true, self.cost(left).min(self.cost(right))),
+                (true, false) => (false, self.cost(right)),
+                (false, true) => (false, self.cost(left)),
+                (false, false) => match (self.cost(left), self.cost(right)) {
+                    (IMPOSSIBLE, _) | (_, IMPOSSIBLE) => (false, IMPOSSIBLE),
+                    (left, right) => (false, left.saturating_add(right).min(IMPOSSIBLE - 1)),
+                },
+            };
+            self.states[index] = NodeState { value, cost };
+        }
+    }
+
+    /// Returns a free input on the cheapest path to changing a gate. The gate's cost must not be `IMPOSSIBLE`.
+    fn cheapest_input(&self, mut gate: Gate) -> usize {
+        while let CircuitNode::And(older, newer) = self.circuit.nodes[gate.node()] {
+            let takes_older = match (self.holds(older), self.holds(newer)) {
+                (true, true) => self.cost(older) < self.cost(newer),
+                (older_holds, _) => !older_holds,
+            };
+            gate = if takes_older { older } else { newer };
+        }
+        gate.node()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    proptest! {
+        #[test]
+        fn the_search_agrees_with_enumeration(operands in prop::collection::vec((0..64_usize, 0..64_usize), 1..24)) {
+            let mut circuit = Circuit::new();
+            let inputs: Vec<Gate> = (0..4).map(|_| circuit.input()).collect();
+            let mut gates: Vec<Gate> = inputs.iter().flat_map(|&input| [input, !input]).collect();
+            for (left, right) in operands {
+                let gate = circuit.and(gates[left % gates.len()], gates[right % gates.len()]);
+                gates.extend([gate, !gate]);
+            }
+            let mut search = CircuitSearch::new(&circuit, &gates);
+            for &goal in &gates {
+                let is_satisfiable = (0..16).any(|bits| {
+                    let set: Vec<Gate> = (0..4).filter(|bit| bits >> bit & 1 == 1).map(|bit| inputs[bit]).collect();
+                    search.restart(&set);
+                    search.holds(goal)
+                });
+                search.restart(&[]);
+                prop_assert_eq!(search.require(&[goal]), is_satisfiable);
+                prop_assert_eq!(search.holds(goal), is_satisfiable);
+            }
+        }
+    }
+}

@@ -1,0 +1,105 @@
+//! The Boolean structure of the condition of a conditional.
+
+use crate::source::preprocess::identifier::{is_word_byte, split_word};
+
+/// Deeper conditions are left to the evaluator as a whole.
+const MAX_DEPTH: u32 = 32;
+
+/// A condition of `#if`, `#ifdef`, `#ifndef` or `#elif`.
+#[derive(Debug)]
+pub enum BranchCondition {
+    Defined(Vec<u8>),
+    Not(Box<BranchCondition>),
+    All(Vec<BranchCondition>),
+    Any(Vec<BranchCondition>),
+    /// Any other expression, such as `ORDER == 4`. It holds if it is not zero.
+    Integer(Vec<u8>),
+}
+
+impl BranchCondition {
+    /// Parses the text after the name of the directive.
+    pub fn parse(directive: &[u8], text: &[u8]) -> Self {
+        let defined = || BranchCondition::Defined(split_word(text).0.to_vec());
+        match directive {
+            b"ifdef" => defined(),
+            b"ifndef" => BranchCondition::Not(Box::new(defined())),
+            _ => parse_expression(text, 0),
+        }
+    }
+
+    /// Calls `visit` with each [`BranchCondition::Integer`] in the condition.
+    pub fn visit_integers<'c>(&'c self, visit: &mut dyn FnMut(&'c [u8])) {
+        match self {
+            BranchCondition::Defined(_) => {}
+            BranchCondition::Not(operand) => operand.visit_integers(visit),
+            BranchCondition::All(operands) | BranchCondition::Any(operands) => {
+                operands.iter().for_each(|operand| operand.visit_integers(visit));
+            }
+            BranchCondition::Integer(text) => visit(text),
+        }
+    }
+}
+
+/// Returns the names and numbers in a text.
+pub fn words(text: &[u8]) -> impl Iterator<Item = &[u8]> {
+    text.split(|&byte| !is_word_byte(byte)).filter(|word| !word.is_empty() && *word != b"defined")
+}
+
+fn parse_expression(text: &[u8], depth: u32) -> BranchCondition {
+    let text = text.trim_ascii();
+    if depth > MAX_DEPTH || text.contains(&b'?') {
+        return BranchCondition::Integer(text.to_vec());
+    }
+    let operands = |operator: &[u8]| {
+        let parts = split_outside_parentheses(text, operator);
+        (parts.len() > 1).then(|| parts.into_iter().map(|part| parse_expression(part, depth + 1)).collect())
+    };
+    operands(b"||")
+        .map(BranchCondition::Any)
+        .or_else(|| operands(b"&&").map(BranchCondition::All))
+        .or_else(|| parse_operand(text, depth))
+        .unwrap_or_else(|| BranchCondition::Integer(text.to_vec()))
+}
+
+/// Parses a text that has no binary operator outside parentheses; returns `None` for any other text.
+fn parse_operand(text: &[u8], depth: u32) -> Option<BranchCondition> {
+    let text = text.trim_ascii();
+    if let Some(operand) = text.strip_prefix(b"!").filter(|_| depth <= MAX_DEPTH) {
+        return Some(BranchCondition::Not(Box::new(parse_operand(operand, depth + 1)?)));
+    }
+    if let Some(inside) = inside_parentheses(text) {
+        return Some(parse_expression(inside, depth + 1));
+    }
+    match split_word(text) {
+        (b"defined", operand) => match split_word(inside_parentheses(operand.trim_ascii()).unwrap_or(operand)) {
+            (name, rest) if rest.trim_ascii().is_empty() => Some(BranchCondition::Defined(name.to_vec())),
+            _ => None,
+        },
+        (word, []) => Some(BranchCondition::Integer(word.to_vec())),
+        _ => None,
+    }
+}
+
+/// Returns the inside of a text that is enclosed by one pair of parentheses.
+fn inside_parentheses(text: &[u8]) -> Option<&[u8]> {
+    let inside = text.strip_prefix(b"(")?.strip_suffix(b")")?;
+    let mut depth = 0_i64;
+    let stays_inside = inside.iter().all(|&byte| {
+        depth += i64::from(byte == b'(') - i64::from(byte == b')');
+        depth >= 0
+    });
+    stays_inside.then_some(inside)
+}
+
+fn split_outside_parentheses<'t>(text: &'t [u8], operator: &[u8]) -> Vec<&'t [u8]> {
+    let (mut parts, mut start, mut depth) = (Vec::new(), 0, 0_i64);
+    for (at, &byte) in text.iter().enumerate() {
+        depth += i64::from(byte == b'(') - i64::from(byte == b')');
+        if depth == 0 && at >= start && byte == operator[0] && text[at..].starts_with(operator) {
+            parts.push(&text[start..at]);
+            start = at + operator.len();
+        }
+    }
+    parts.push(&text[start..]);
+    parts
+}

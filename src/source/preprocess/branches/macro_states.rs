@@ -1,0 +1,282 @@
+//! The symbolic table of macros: for each macro, the overrides under which it has each definition.
+
+use std::path::PathBuf;
+use std::rc::Rc;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::circuit::{Circuit, Gate};
+use super::condition::{BranchCondition, words};
+use super::outline::{MacroDirective, OutlineItem};
+use super::unit::UnitOutline;
+use crate::limits;
+use crate::source::configuration::{MacroOverride, MacroSetting};
+use crate::source::preprocess::expression::{evaluate, integer};
+use crate::source::preprocess::macros::{Macro, MacroTable};
+
+/// Maximum number of values that are tried for one macro, and of definitions that are tracked for it.
+const MAX_VALUES: usize = 24;
+/// Maximum number of partial combinations of definitions that are visited for one integer condition.
+const MAX_COMBINATIONS: usize = 512;
+/// Macros that no Fortran build can set.
+const RESERVED: [&[u8]; 3] = [b"__cplusplus", b"__FILE__", b"__LINE__"];
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+enum MacroValue {
+    Undefined,
+    Number(i64),
+    /// The text after the name in `#define`.
+    Text(Rc<[u8]>),
+}
+
+/// The state of a macro at one point of the translation unit.
+#[derive(Debug)]
+struct SymbolicMacro {
+    is_defined: Gate,
+    is_overridden: Gate,
+    /// Its values, under mutually exclusive conditions. Empty unless an integer condition may read the macro.
+    values: Vec<(Gate, MacroValue)>,
+}
+
+/// The states of all macros, and the circuit that expresses them.
+pub struct MacroStates<'u> {
+    pub circuit: Circuit,
+    /// The inputs of the circuit. Of several overrides of one macro, the first whose input is set applies.
+    pub inputs: Vec<(Gate, MacroOverride)>,
+    /// The values in the primary configuration at the start of the file.
+    predefined: FxHashMap<&'u [u8], MacroValue>,
+    /// The macros that integer conditions may read, with the values that are worth trying.
+    candidates: FxHashMap<&'u [u8], Vec<MacroSetting>>,
+    options: FxHashMap<&'u [u8], Vec<(PathBuf, u32)>>,
+    /// The macros that are never overridden.
+    fixed: FxHashSet<&'u [u8]>,
+    states: FxHashMap<Vec<u8>, SymbolicMacro>,
+}
+
+impl<'u> MacroStates<'u> {
+    /// Returns the states at the start of a file. `defines` are the macros of `-D`.
+    pub fn new(unit: &'u UnitOutline, defines: &'u [String]) -> Self {
+        let defines = defines.iter().map(|define| define.split_once('=').unwrap_or((define, "1")));
+        let defines: Vec<(&[u8], &[u8])> =
+            defines.map(|(name, value)| (name.trim().as_bytes(), value.as_bytes())).collect();
+        let mut options: FxHashMap<&[u8], Vec<(PathBuf, u32)>> = FxHashMap::default();
+        for (text, item) in unit.items() {
+            if let OutlineItem::Macro(directive) = item
+                && directive.is_option
+                && text > 0
+            {
+                options.entry(&directive.name).or_default().push((unit.texts[text].0.clone(), directive.offset));
+            }
+        }
+        let guards = unit.texts.iter().skip(1).filter_map(|(_, outline)| outline.include_guard());
+        let text = |value: &[u8]| MacroValue::Text([b" ", value].concat().into());
+        MacroStates {
+            circuit: Circuit::new(),
+            inputs: Vec::new(),
+            predefined: defines.iter().map(|&(name, value)| (name, text(value))).collect(),
+            candidates: candidate_settings(unit, defines),
+            options,
+            fixed: guards.chain(RESERVED).collect(),
+            states: FxHashMap::default(),
+        }
+    }
+
+    /// Applies a `#define` or `#undef` that is reached under a condition.
+    pub fn apply(&mut self, directive: &MacroDirective, is_in_header: bool, is_reached: Gate) {
+        let is_overridden = self.state(&directive.name).is_overridden;
+        let is_skipped = if directive.is_option && is_in_header { is_overridden } else { Gate::FALSE };
+        let circuit = &mut self.circuit;
+        let applies = circuit.and(is_reached, !is_skipped);
+        let Some(state) = self.states.get_mut(&directive.name) else { return };
+        state.is_defined = match directive.definition {
+            Some(_) => circuit.or(applies, state.is_defined),
+            None => circuit.and(!applies, state.is_defined),
+        };
+        if !state.values.is_empty() {
+            let text = directive.definition.as_ref().map(|_| MacroValue::Text(directive.value().into()));
+            assign(circuit, &mut state.values, applies, text.unwrap_or(MacroValue::Undefined));
+        }
+    }
+
+    /// Returns the gate that is true if a condition holds at the current point.
+    pub fn condition(&mut self, condition: &BranchCondition) -> Gate {
+        match condition {
+            BranchCondition::Defined(name) => self.state(name).is_defined,
+            BranchCondition::Not(operand) => !self.condition(operand),
+            BranchCondition::All(operands) => operands.iter().fold(Gate::TRUE, |all, operand| {
+                let operand = self.condition(operand);
+                self.circuit.and(all, operand)
+            }),
+            // Among equally cheap operands the search prefers the newest gate, which is then the first operand.
+            BranchCondition::Any(operands) => operands.iter().rev().fold(Gate::FALSE, |any, operand| {
+                let operand = self.condition(operand);
+                self.circuit.or(any, operand)
+            }),
+            BranchCondition::Integer(text) => self.integer_condition(text),
+        }
+    }
+
+    /// Evaluates an integer condition for each combination of the values of the macros that it reads.
+    fn integer_condition(&mut self, text: &[u8]) -> Gate {
+        let mut holds = Gate::FALSE;
+        let mut pending: Vec<(Gate, Vec<(Vec<u8>, MacroValue)>)> = vec![(Gate::TRUE, Vec::new())];
+        let mut visited = 0;
+        while let Some((applies, chosen)) = pending.pop() {
+            visited += 1;
+            if limits::exceeds!(visited, MAX_COMBINATIONS) {
+                break;
+            }
+            let bodies = chosen.iter().filter_map(|(_, value)| match value {
+                MacroValue::Text(body) => Some(&body[..]),
+                MacroValue::Undefined | MacroValue::Number(_) => None,
+            });
+            let mut names = bodies.chain([text]).flat_map(words).filter(|word| !word[0].is_ascii_digit());
+            let Some(name) = names.find(|name| chosen.iter().all(|(known, _)| known != name)) else {
+                if is_true_with(text, &chosen) {
+                    holds = self.circuit.or(holds, applies);
+                }
+                continue;
+            };
+            for (gate, value) in self.state(name).values.clone() {
+                let applies = self.circuit.and(applies, gate);
+                if applies != Gate::FALSE {
+                    pending.push((applies, [&chosen[..], &[(name.to_vec(), value)]].concat()));
+                }
+            }
+        }
+        holds
+    }
+
+    fn state(&mut self, name: &[u8]) -> &SymbolicMacro {
+        if !self.states.contains_key(name) {
+            let state = self.initial_state(name);
+            self.states.insert(name.to_vec(), state);
+        }
+        &self.states[name]
+    }
+
+    /// Creates the inputs that override a macro, and returns its state at the start of the file.
+    fn initial_state(&mut self, name: &[u8]) -> SymbolicMacro {
+        let predefined = self.predefined.get(name).cloned();
+        let (candidates, options) = (self.candidates.get(name), self.options.get(name));
+        let mut settings = Vec::new();
+        if !self.fixed.contains(name) {
+            settings.extend(candidates.map_or(&[MacroSetting::Example(1)][..], Vec::as_slice));
+            settings.extend((predefined.is_some() || options.is_some()).then_some(MacroSetting::Undefined));
+        }
+        let mut state = SymbolicMacro {
+            is_defined: if predefined.is_some() { Gate::TRUE } else { Gate::FALSE },
+            is_overridden: Gate::FALSE,
+            values: candidates
+                .map_or_else(Vec::new, |_| vec![(Gate::TRUE, predefined.unwrap_or(MacroValue::Undefined))]),
+        };
+        let (circuit, first_input) = (&mut self.circuit, self.inputs.len());
+        // The settings are applied from the last to the first, so that the first takes precedence.
+        for &setting in settings.iter().rev() {
+            let input = circuit.input();
+            let (is_defined, value) = match setting {
+                MacroSetting::Undefined => (circuit.and(!input, state.is_defined), MacroValue::Undefined),
+                MacroSetting::Exact(number) | MacroSetting::Example(number) => {
+                    (circuit.or(input, state.is_defined), MacroValue::Number(number))
+                }
+            };
+            state.is_defined = is_defined;
+            if options.is_some() {
+                state.is_overridden = circuit.or(state.is_overridden, input);
+            }
+            if candidates.is_some() {
+                assign(circuit, &mut state.values, input, value);
+            }
+            let (name, skipped_options) = (String::from_utf8_lossy(name).into(), options.cloned().unwrap_or_default());
+            self.inputs.push((input, MacroOverride { name, setting, skipped_options }));
+        }
+        self.inputs[first_input..].reverse();
+        state
+    }
+}
+
+/// Gives a macro a value under a condition. It keeps its other values where the condition does not hold.
+fn assign(circuit: &mut Circuit, values: &mut Vec<(Gate, MacroValue)>, applies: Gate, value: MacroValue) {
+    values.iter_mut().for_each(|(gate, _)| *gate = circuit.and(*gate, !applies));
+    values.retain(|(gate, _)| *gate != Gate::FALSE);
+    if let Some((gate, _)) = values.iter_mut().find(|(_, known)| *known == value) {
+        *gate = circuit.or(*gate, applies);
+    } else if !limits::exceeds!(values.len(), 2 * MAX_VALUES) {
+        values.push((applies, value));
+    }
+}
+
+fn is_true_with(text: &[u8], values: &[(Vec<u8>, MacroValue)]) -> bool {
+    let mut table = MacroTable::default();
+    table.set_fuel(text.len());
+    for (name, value) in values {
+        match value {
+            MacroValue::Undefined => {}
+            MacroValue::Number(number) => table.define_example(name, *number),
+            MacroValue::Text(text) => {
+                Macro::parse(&[name, &text[..]].concat()).map_or((), |parsed| table.define(parsed))
+            }
+        }
+    }
+    evaluate(text, &mut table).is_ok_and(|value| value != 0)
+}
+
+/// Returns the macros that integer conditions read, directly or through other macros, with the settings to try: the
+/// numbers in these conditions and their neighbours.
+fn candidate_settings<'u>(
+    unit: &'u UnitOutline,
+    mut bodies: Vec<(&'u [u8], &'u [u8])>,
+) -> FxHashMap<&'u [u8], Vec<MacroSetting>> {
+    let mut numbers: FxHashMap<&[u8], Vec<MacroSetting>> = FxHashMap::default();
+    let mut pending: Vec<&[u8]> = Vec::new();
+    let mut visit = |text: &'u [u8]| {
+        let is_equality = text.windows(2).any(|pair| matches!(pair, b"==" | b"!="));
+        let literals: Vec<i64> = words(text).filter_map(|word| integer(word).ok()).take(MAX_VALUES).collect();
+        for name in words(text).filter(|word| !word[0].is_ascii_digit()) {
+            let setting = if is_equality { MacroSetting::Exact } else { MacroSetting::Example };
+            numbers.entry(name).or_default().extend(literals.iter().copied().map(setting));
+            pending.push(name);
+        }
+    };
+    for (_, item) in unit.items() {
+        if let OutlineItem::If(condition) | OutlineItem::Else(Some(condition)) = item {
+            condition.visit_integers(&mut visit);
+        } else if let OutlineItem::Macro(directive) = item {
+            bodies.push((&directive.name, directive.value()));
+        }
+    }
+    let mut names_in_bodies: FxHashMap<&[u8], Vec<&[u8]>> = FxHashMap::default();
+    for (name, body) in bodies {
+        names_in_bodies.entry(name).or_default().extend(words(body).filter(|word| !word[0].is_ascii_digit()));
+    }
+    while let Some(name) = pending.pop() {
+        numbers.entry(name).or_default();
+        pending.extend(names_in_bodies.remove(name).unwrap_or_default());
+    }
+    numbers.values_mut().for_each(|settings| *settings = with_neighbours(settings));
+    numbers
+}
+
+/// Returns the settings with distinct numbers, followed by examples that satisfy the other comparisons.
+fn with_neighbours(settings: &[MacroSetting]) -> Vec<MacroSetting> {
+    let number = |setting: &MacroSetting| match *setting {
+        MacroSetting::Exact(number) | MacroSetting::Example(number) => number,
+        MacroSetting::Undefined => 0,
+    };
+    let neighbours = settings.iter().map(number).flat_map(|number| [number.saturating_add(1), number - 1]);
+    let examples = [1, 0].into_iter().chain(neighbours).map(MacroSetting::Example);
+    let mut distinct: Vec<MacroSetting> = Vec::new();
+    for setting in settings.iter().copied().chain(examples) {
+        if distinct.iter().all(|known| number(known) != number(&setting))
+            && !limits::reached!(MAX_VALUES, distinct.len() == MAX_VALUES)
+        {
+            distinct.push(setting);
+        }
+    }
+    // A macro that only has to be defined should not get a value that is expanded in the code.
+    if distinct.iter().any(|setting| matches!(setting, MacroSetting::Exact(_))) {
+        distinct.retain(|setting| *setting != MacroSetting::Example(1));
+        distinct.insert(0, MacroSetting::Example(1));
+    }
+    distinct
+}

@@ -1,0 +1,20 @@
+//! Chooses the further configurations of a file by solving the conditions of its branches.
+//!
+//! 1. `outline` reduces a text to its directives and the runs of lines between them.
+//! 2. `unit` puts the outlines of a file and of everything that it may include into one sequence.
+//! 3. `macro_states` and `model` run the preprocessor symbolically on that sequence. Each run of lines gets a *presence
+//!    condition*: a gate of a Boolean `circuit` whose inputs are the possible overrides of macros.
+//! 4. `plan` greedily packs the presence conditions into a few configurations.
+//!
+//! The model only proposes configurations. The prescanner decides which lines each of them really activates.
+
+mod circuit;
+mod condition;
+mod macro_states;
+mod model;
+mod outline;
+mod plan;
+mod unit;
+
+pub use model::{BranchModel, BranchScope};
+pub use outline::{LineRole, line_role};

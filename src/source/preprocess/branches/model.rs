@@ -1,0 +1,122 @@
+//! The presence conditions of the lines of a translation unit.
+
+use std::ops::RangeInclusive;
+use std::path::{Path, PathBuf};
+
+use rustc_hash::FxHashSet;
+
+use super::circuit::{Circuit, Gate};
+use super::condition::{BranchCondition, words};
+use super::macro_states::MacroStates;
+use super::outline::OutlineItem;
+use super::unit::{UnitOutline, UnitStep};
+use crate::source::configuration::MacroOverride;
+use crate::source::prescan::PrescanOptions;
+use crate::source::prescanned::SourceForm;
+
+/// The branches that a set of configurations is to activate. Each scope includes the one before it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum BranchScope {
+    /// The text of the file itself, and of included files that hold procedures. Headers of declarations are omitted,
+    /// since every file that includes them would otherwise be analysed again for each of their branches.
+    Code,
+    /// Everything that can change a declaration: also headers, and the definitions of macros that the file uses.
+    Declarations,
+}
+
+/// Consecutive lines with one presence condition.
+#[derive(Debug)]
+pub(super) struct GuardedLines {
+    /// An index into [`BranchModel::paths`].
+    pub text: usize,
+    pub lines: RangeInclusive<u32>,
+    pub code_lines: usize,
+    pub is_active: Gate,
+    /// The smallest scope that has these lines.
+    pub scope: BranchScope,
+}
+
+/// The conditions under which the lines of a file and of its included files are compiled.
+#[derive(Debug)]
+pub struct BranchModel {
+    pub(super) circuit: Circuit,
+    pub(super) inputs: Vec<(Gate, MacroOverride)>,
+    pub(super) paths: Vec<PathBuf>,
+    pub(super) runs: Vec<GuardedLines>,
+    /// The conditions under which an `#error` is reached.
+    pub(super) errors: Vec<Gate>,
+}
+
+/// A conditional whose `#endif` has not been reached.
+struct OpenConditional {
+    /// The presence condition of the lines around it.
+    outside: Gate,
+    /// The condition under which it is reached and none of its branches so far is taken.
+    remaining: Gate,
+}
+
+impl BranchModel {
+    /// Builds the model of a file in the given source form. `options` must be those of the primary configuration.
+    pub fn new(path: &Path, bytes: &[u8], form: SourceForm, options: &PrescanOptions) -> Self {
+        let unit = UnitOutline::new(path, bytes, form, options);
+        let mut macros = MacroStates::new(&unit, &options.defines);
+        let used_names = std::cell::LazyCell::new(|| words(bytes).collect::<FxHashSet<&[u8]>>());
+        let (mut runs, mut errors) = (Vec::new(), Vec::new());
+        let mut is_active = Gate::TRUE;
+        // The open conditionals of the current text, and those of the texts that include it.
+        let (mut open, mut including): (Vec<OpenConditional>, Vec<_>) = (Vec::new(), Vec::new());
+        for &step in &unit.steps {
+            let (text, index) = match step {
+                UnitStep::Item(text, index) => (text, index),
+                UnitStep::Enter => {
+                    including.push((std::mem::take(&mut open), is_active));
+                    continue;
+                }
+                UnitStep::Leave => {
+                    (open, is_active) = including.pop().unwrap_or((Vec::new(), Gate::TRUE));
+                    continue;
+                }
+            };
+            let outline = &unit.texts[text].1;
+            match &outline.items[index] {
+                OutlineItem::If(condition) => {
+                    let mut conditional = OpenConditional { outside: is_active, remaining: is_active };
+                    is_active = conditional.next_branch(Some(condition), &mut macros);
+                    open.push(conditional);
+                }
+                OutlineItem::Else(condition) => {
+                    is_active =
+                        open.last_mut().map_or(is_active, |open| open.next_branch(condition.as_ref(), &mut macros));
+                }
+                OutlineItem::Endif => is_active = open.pop().map_or(is_active, |closed| closed.outside),
+                OutlineItem::Include(_) => {}
+                OutlineItem::Error => errors.push(is_active),
+                OutlineItem::Macro(directive) => {
+                    macros.apply(directive, text > 0, is_active);
+                    let is_conditional = is_active != Gate::TRUE && is_active != Gate::FALSE;
+                    if is_conditional && !directive.value().is_empty() && used_names.contains(&directive.name[..]) {
+                        let (lines, scope) = (directive.line..=directive.line, BranchScope::Declarations);
+                        runs.push(GuardedLines { text, lines, code_lines: 1, is_active, scope });
+                    }
+                }
+                OutlineItem::Text { lines, code_lines } => {
+                    let is_code = text == 0 || outline.has_procedures;
+                    let scope = if is_code { BranchScope::Code } else { BranchScope::Declarations };
+                    runs.push(GuardedLines { text, lines: lines.clone(), code_lines: *code_lines, is_active, scope });
+                }
+            }
+        }
+        let paths = unit.texts.iter().map(|(path, _)| path.clone()).collect();
+        BranchModel { circuit: macros.circuit, inputs: macros.inputs, paths, runs, errors }
+    }
+}
+
+impl OpenConditional {
+    /// Returns the presence condition of the next branch. `#else` has no condition.
+    fn next_branch(&mut self, condition: Option<&BranchCondition>, macros: &mut MacroStates<'_>) -> Gate {
+        let holds = condition.map_or(Gate::TRUE, |condition| macros.condition(condition));
+        let is_active = macros.circuit.and(self.remaining, holds);
+        self.remaining = macros.circuit.and(self.remaining, !holds);
+        is_active
+    }
+}

@@ -1,0 +1,226 @@
+//! The outline of one text: its directives in all branches, and the runs of lines between them.
+
+use std::ops::RangeInclusive;
+
+use memchr::memmem;
+use rustc_hash::FxHashMap;
+
+use super::condition::BranchCondition;
+use crate::source::preprocess::conditionals::is_character_constant;
+use crate::source::preprocess::identifier::split_word;
+use crate::source::preprocess::{is_directive_line, without_c_comments};
+use crate::source::prescanned::SourceForm;
+use crate::source::span::line_end;
+
+/// The first words of lines which show that an included file holds more than declarations.
+const PROCEDURE_WORDS: [&[u8]; 6] = [b"call", b"do", b"function", b"module", b"program", b"subroutine"];
+
+/// The significance of a line for the choice of configurations.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LineRole {
+    /// A line for the preprocessor.
+    Directive,
+    /// A blank line or an ordinary comment.
+    Comment,
+    /// A comment that may be a specification or an OpenMP or OpenACC directive.
+    Annotation,
+    /// Fortran text.
+    Code,
+}
+
+/// Classifies a line by its first characters.
+pub fn line_role(line: &[u8], form: SourceForm) -> LineRole {
+    let text = line.trim_ascii();
+    let is_fixed_comment = form == SourceForm::Fixed && matches!(line.first(), Some(b'c' | b'C' | b'*' | b'd' | b'D'));
+    match text {
+        _ if is_directive_line(line, form) => LineRole::Directive,
+        [] => LineRole::Comment,
+        [sign, ..] if *sign != b'!' && !is_fixed_comment => LineRole::Code,
+        [_, b'=' | b'$' | b'!' | b'<' | b'>', ..] => LineRole::Annotation,
+        _ => LineRole::Comment,
+    }
+}
+
+/// A `#define` or `#undef`.
+#[derive(Debug)]
+pub struct MacroDirective {
+    pub name: Vec<u8>,
+    /// The text after `#define`; `None` for `#undef`.
+    pub definition: Option<Vec<u8>>,
+    /// The byte offset of the line.
+    pub offset: u32,
+    pub line: u32,
+    /// Whether it selects an option that users are meant to edit, if the text is a header.
+    pub is_option: bool,
+}
+
+impl MacroDirective {
+    /// Returns the parameters and the body.
+    pub fn value(&self) -> &[u8] {
+        self.definition.as_ref().map_or(&[], |definition| &definition[self.name.len()..])
+    }
+}
+
+/// A directive, or a run of other lines.
+#[derive(Debug)]
+pub enum OutlineItem {
+    If(BranchCondition),
+    /// `#elif`, or `#else` if there is no condition.
+    Else(Option<BranchCondition>),
+    Endif,
+    Macro(MacroDirective),
+    /// The operand of `#include` or of an INCLUDE line.
+    Include(Vec<u8>),
+    /// `#error`, or a character constant that stops the compiler in the same way.
+    Error,
+    /// Lines with code or annotations. Only the code is counted, so that the comments which `infer` inserts do not
+    /// change the choice of configurations.
+    Text {
+        lines: RangeInclusive<u32>,
+        code_lines: usize,
+    },
+}
+
+/// The outline of a text.
+#[derive(Debug, Default)]
+pub struct TextOutline {
+    pub items: Vec<OutlineItem>,
+    /// Whether the text holds executable code, and not only declarations.
+    pub has_procedures: bool,
+}
+
+impl TextOutline {
+    pub fn new(bytes: &[u8], form: SourceForm) -> Self {
+        let mut outline = TextOutline::default();
+        let line_end = line_end(bytes);
+        let (mut offset, mut in_c_comment, mut is_continued) = (0, false, false);
+        let mut lines = (1..).zip(bytes.split(|&byte| byte == line_end));
+        while let Some((number, line)) = lines.next() {
+            let start = offset;
+            offset += line.len() + 1;
+            if in_c_comment || line.trim_ascii_start().starts_with(b"/*") {
+                in_c_comment = memmem::find(line, b"*/").is_none();
+                continue;
+            }
+            match line_role(line, form) {
+                LineRole::Comment => {}
+                LineRole::Annotation => outline.add_text(number, 0),
+                LineRole::Code => {
+                    outline.add_code(line, number, is_continued, form);
+                    is_continued = line.contains(&b'&');
+                }
+                LineRole::Directive => {
+                    let mut text = line.trim_ascii().to_vec();
+                    while text.pop_if(|last| *last == b'\\').is_some()
+                        && let Some((_, next)) = lines.next()
+                    {
+                        offset += next.len() + 1;
+                        text.extend_from_slice(next.trim_ascii_end());
+                    }
+                    let (name, rest) = split_word(&text[1..]);
+                    let (rest, is_unclosed) = without_c_comments(rest, name == b"define");
+                    in_c_comment = is_unclosed;
+                    outline.add_directive(name, rest.trim_ascii(), start as u32, number);
+                }
+            }
+        }
+        outline.mark_options();
+        outline
+    }
+
+    /// Returns the macro of the `#ifndef` and `#define` with which the text protects itself from a second inclusion.
+    pub fn include_guard(&self) -> Option<&[u8]> {
+        let [OutlineItem::If(BranchCondition::Not(tested)), OutlineItem::Macro(directive), rest @ ..] = &self.items[..]
+        else {
+            return None;
+        };
+        let is_tested = matches!(&**tested, BranchCondition::Defined(name) if *name == directive.name);
+        let encloses_all = branch_lengths(&self.items)[0] == self.items.len() - 1 && rest.len() > 1;
+        (is_tested && encloses_all).then_some(&directive.name)
+    }
+
+    fn add_text(&mut self, number: u32, code: usize) {
+        match self.items.last_mut() {
+            Some(OutlineItem::Text { lines, code_lines }) => {
+                *lines = *lines.start()..=number;
+                *code_lines += code;
+            }
+            _ => self.items.push(OutlineItem::Text { lines: number..=number, code_lines: code }),
+        }
+    }
+
+    fn add_code(&mut self, line: &[u8], number: u32, is_continued: bool, form: SourceForm) {
+        if is_character_constant(line) && !is_continued && (form == SourceForm::Free || line.starts_with(b"      ")) {
+            return self.items.push(OutlineItem::Error);
+        }
+        self.add_text(number, 1);
+        let (word, rest) = split_word(line);
+        self.has_procedures = self.has_procedures || PROCEDURE_WORDS.iter().any(|one| one.eq_ignore_ascii_case(word));
+        if word.eq_ignore_ascii_case(b"include") && matches!(rest.trim_ascii_start(), [b'\'' | b'"', ..]) {
+            self.items.push(OutlineItem::Include(rest.to_vec()));
+        }
+    }
+
+    fn add_directive(&mut self, directive: &[u8], rest: &[u8], offset: u32, line: u32) {
+        let item = match directive {
+            b"if" | b"ifdef" | b"ifndef" => OutlineItem::If(BranchCondition::parse(directive, rest)),
+            b"elif" => OutlineItem::Else(Some(BranchCondition::parse(directive, rest))),
+            b"else" => OutlineItem::Else(None),
+            b"endif" => OutlineItem::Endif,
+            b"error" => OutlineItem::Error,
+            b"include" => {
+                // The line stands for the included text, which may be shared with other files.
+                self.add_text(line, 1);
+                OutlineItem::Include(rest.to_vec())
+            }
+            b"define" | b"undef" => {
+                let definition = (directive == b"define").then(|| rest.to_vec());
+                let name = split_word(rest).0.to_vec();
+                OutlineItem::Macro(MacroDirective { name, definition, offset, line, is_option: false })
+            }
+            _ => return,
+        };
+        self.items.push(item);
+    }
+
+    /// Finds the options: macros that are set once, without a value, in the main part of the text. A directive in a
+    /// smaller branch derives one macro from another, and overriding it would give an inconsistent configuration.
+    fn mark_options(&mut self) {
+        let lengths = branch_lengths(&self.items);
+        let mut in_main_part: Vec<usize> = Vec::new();
+        let mut counts: FxHashMap<&[u8], usize> = FxHashMap::default();
+        let mut index = 0;
+        while let Some(item) = self.items.get(index) {
+            if let OutlineItem::Macro(directive) = item {
+                *counts.entry(&directive.name).or_default() += 1;
+                in_main_part.push(index);
+            }
+            let is_small_branch = lengths[index] <= 2 || 2 * lengths[index] <= self.items.len();
+            index += if is_small_branch { lengths[index].max(1) } else { 1 };
+        }
+        in_main_part.retain(|&index| {
+            matches!(&self.items[index], OutlineItem::Macro(one) if counts[&one.name[..]] == 1 && one.value().is_empty())
+        });
+        for index in in_main_part {
+            if let OutlineItem::Macro(directive) = &mut self.items[index] {
+                directive.is_option = true;
+            }
+        }
+    }
+}
+
+/// Returns for each item that opens a branch the distance to the item that ends the branch, and 0 for other items.
+fn branch_lengths(items: &[OutlineItem]) -> Vec<usize> {
+    let (mut lengths, mut open) = (vec![0; items.len()], Vec::new());
+    for (index, item) in items.iter().enumerate() {
+        if matches!(item, OutlineItem::Else(_) | OutlineItem::Endif)
+            && let Some(start) = open.pop()
+        {
+            lengths[start] = index - start;
+        }
+        if matches!(item, OutlineItem::If(_) | OutlineItem::Else(_)) {
+            open.push(index);
+        }
+    }
+    lengths
+}

@@ -1,0 +1,111 @@
+//! The outlines of a file and of all the files that it includes in any branch.
+
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+use rustc_hash::FxHashMap;
+
+use super::outline::{OutlineItem, TextOutline};
+use crate::limits;
+use crate::source::preprocess::expand::unquoted_name;
+use crate::source::preprocess::includes::{KnownTexts, find_included};
+use crate::source::prescan::PrescanOptions;
+use crate::source::prescanned::SourceForm;
+
+/// No further file is included once the sequence has this many steps.
+const MAX_STEPS: usize = 200_000;
+/// Maximum depth of inclusion.
+const MAX_DEPTH: usize = 32;
+
+/// A step through the translation unit.
+#[derive(Clone, Copy, Debug)]
+pub enum UnitStep {
+    /// An included text begins.
+    Enter,
+    /// An item of a text: indices into [`UnitOutline::texts`] and into that text's items.
+    Item(usize, usize),
+    /// An included text ends.
+    Leave,
+}
+
+/// The outline of a translation unit.
+#[derive(Debug)]
+pub struct UnitOutline {
+    /// The named file first, then each included file once.
+    pub texts: Vec<(PathBuf, Rc<TextOutline>)>,
+    /// The items in the order in which the preprocessor would see them if all branches were active.
+    pub steps: Vec<UnitStep>,
+}
+
+impl UnitOutline {
+    pub fn new(path: &Path, bytes: &[u8], form: SourceForm, options: &PrescanOptions) -> Self {
+        let texts = vec![(path.to_path_buf(), Rc::new(TextOutline::new(bytes, form)))];
+        let defines = options.defines.iter().filter_map(|define| define.split_once('='));
+        let mut reader = OutlineReader {
+            unit: UnitOutline { texts, steps: Vec::new() },
+            form,
+            options,
+            known_texts: KnownTexts::default(),
+            file_macros: defines.map(|(name, value)| (name.into(), value.into())).collect(),
+            open: Vec::new(),
+        };
+        reader.read(0);
+        reader.unit
+    }
+
+    /// Returns the items of all texts, each once, with the index of its text.
+    pub fn items(&self) -> impl Iterator<Item = (usize, &OutlineItem)> {
+        self.texts
+            .iter()
+            .enumerate()
+            .flat_map(|(text, (_, outline))| outline.items.iter().map(move |item| (text, item)))
+    }
+}
+
+struct OutlineReader<'o> {
+    unit: UnitOutline,
+    form: SourceForm,
+    options: &'o PrescanOptions,
+    known_texts: KnownTexts,
+    /// The latest values of the macros that may name a file in `#include MACRO`.
+    file_macros: FxHashMap<Vec<u8>, Vec<u8>>,
+    /// The texts that are being read, outermost first.
+    open: Vec<usize>,
+}
+
+impl OutlineReader<'_> {
+    fn read(&mut self, text: usize) {
+        self.open.push(text);
+        let outline = Rc::clone(&self.unit.texts[text].1);
+        for (index, item) in outline.items.iter().enumerate() {
+            self.unit.steps.push(UnitStep::Item(text, index));
+            if let OutlineItem::Macro(directive) = item
+                && unquoted_name(directive.value()).is_some()
+            {
+                self.file_macros.insert(directive.name.clone(), directive.value().to_vec());
+            }
+            if let OutlineItem::Include(operand) = item
+                && let Some(included) = self.find(text, operand)
+                && !self.open.contains(&included)
+                && !limits::exceeds!(self.open.len(), MAX_DEPTH)
+                && !limits::exceeds!(self.unit.steps.len(), MAX_STEPS)
+            {
+                self.unit.steps.push(UnitStep::Enter);
+                self.read(included);
+                self.unit.steps.push(UnitStep::Leave);
+            }
+        }
+        self.open.pop();
+    }
+
+    /// Returns the index of the text that an include line refers to.
+    fn find(&mut self, including: usize, operand: &[u8]) -> Option<usize> {
+        let name = unquoted_name(self.file_macros.get(operand).map_or(operand, Vec::as_slice))?;
+        let (name, texts) = (String::from_utf8_lossy(name), &mut self.unit.texts);
+        let found = find_included(&texts[including].0, name.trim(), self.options, &mut self.known_texts).ok()?;
+        texts.iter().position(|(path, _)| *path == found.path).or_else(|| {
+            texts.push((found.path, Rc::new(TextOutline::new(&found.bytes, self.form))));
+            Some(texts.len() - 1)
+        })
+    }
+}

@@ -1,0 +1,190 @@
+//! Runs an analysis on every configuration of a file, and merges the findings.
+//!
+//! A further configuration sets many unrelated switches at once, because each one costs a whole analysis. Such a
+//! combination may never be built. So a finding that the primary configuration does not have must be *confirmed*: the
+//! file is analysed again with only the overrides that one branch needs. These overrides are also the condition that
+//! the finding states.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::view::FileView;
+use crate::diagnostics::{Finding, Location, Severity, rules};
+use crate::limits;
+use crate::source::Configuration;
+
+/// Maximum number of additional analyses of a file in which a finding is tried with the overrides of its own branch.
+const MAX_CONFIRMATIONS: usize = 32;
+/// The overrides of other branches are only tried while there have been fewer additional analyses than this.
+const MAX_SEARCHES_FOR_A_CAUSE: usize = 10;
+
+/// Analyses every configuration of a file. Returns the outcome of the primary configuration, which holds the merged
+/// findings of all, and the outcomes of the further configurations in the order of [`FileView::configurations`].
+pub fn analyse_branches<O>(
+    view: &FileView<'_>,
+    analyse: &dyn Fn(&FileView<'_>) -> O,
+    findings: fn(&mut O) -> &mut Vec<Finding>,
+) -> (O, Vec<O>) {
+    let mut primary = analyse(view);
+    let mut further: Vec<O> = view.configurations()[1..].iter().map(analyse).collect();
+    if !further.is_empty() {
+        let take = |outcome: &mut O| std::mem::take(findings(outcome));
+        let lists = [&mut primary].into_iter().chain(&mut further).map(take).collect();
+        *findings(&mut primary) = merge(view, lists, &|view| take(&mut analyse(view)));
+    }
+    (primary, further)
+}
+
+/// Returns the merged findings of all configurations of a file.
+pub fn findings_in_all_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> Vec<Finding>) -> Vec<Finding> {
+    analyse_branches(view, analyse, |findings| findings).0
+}
+
+/// The identity of a finding across configurations. Its message may differ, for example in the value of a bound.
+#[derive(Clone, PartialEq, Eq, Hash)]
+enum FindingIdentity {
+    Cause(&'static str, String),
+    Place(&'static str, Location, Location),
+}
+
+fn identity(finding: &Finding) -> FindingIdentity {
+    match &finding.cause {
+        Some(cause) => FindingIdentity::Cause(finding.rule.code, cause.clone()),
+        None => FindingIdentity::Place(finding.rule.code, finding.location.clone(), finding.suspect().clone()),
+    }
+}
+
+/// The findings of one configuration, grouped by identity.
+type FindingGroups = FxHashMap<FindingIdentity, Vec<Finding>>;
+
+fn grouped(findings: impl Iterator<Item = Finding>) -> FindingGroups {
+    let mut groups = FindingGroups::default();
+    findings.for_each(|finding| groups.entry(identity(&finding)).or_default().push(finding));
+    groups
+}
+
+/// Merges the findings of the configurations of a file, and sorts them by location.
+fn merge(
+    view: &FileView<'_>,
+    lists: Vec<Vec<Finding>>,
+    analyse: &dyn Fn(&FileView<'_>) -> Vec<Finding>,
+) -> Vec<Finding> {
+    let views = view.configurations();
+    let groups: Vec<FindingGroups> = lists.iter().map(|list| grouped(list.iter().cloned())).collect();
+    let mut confirmation = FindingConfirmation { view, analyse, analysed: Vec::new(), parsed: Vec::new() };
+    let (mut merged, mut reported) = (Vec::new(), FxHashSet::default());
+    for ((own_view, own_groups), list) in views.iter().zip(&groups).zip(&lists) {
+        let mut visited = FxHashSet::default();
+        for finding in list {
+            let key = identity(finding);
+            if reported.contains(&key) || !visited.insert(key.clone()) {
+                continue;
+            }
+            // The same finding in each configuration that compiles its line.
+            let counterparts = (views.iter().zip(&groups))
+                .filter(|(view, _)| view.is_active(&finding.location.path, finding.location.start.line))
+                .map(|(_, groups)| groups.get(&key).and_then(|group| group.first()));
+            let counterparts: Vec<Option<&Finding>> = counterparts.collect();
+            let accepted = if finding.rule.needs_all_configurations {
+                let agrees = |other: &Option<&Finding>| other.is_some_and(|other| other.notes == finding.notes);
+                counterparts.iter().all(agrees).then(|| own_groups[&key].clone())
+            } else if own_view.configuration().is_primary() || is_about_other_file(view, finding) {
+                Some(own_groups[&key].clone())
+            } else {
+                confirmation.confirm(own_view, &own_groups[&key])
+            };
+            let Some(mut accepted) = accepted else { continue };
+            // A comment is only rewritten if the new text is right in every configuration.
+            let fix = &accepted[0].fix;
+            if !counterparts.iter().all(|other| other.is_some_and(|other| other.fix == *fix)) {
+                accepted.iter_mut().for_each(|finding| finding.fix = None);
+            }
+            merged.extend(accepted);
+            reported.insert(key);
+        }
+    }
+    merged.sort_by(|left, right| (&left.location, left.rule).cmp(&(&right.location, right.rule)));
+    merged
+}
+
+/// Returns whether a finding is about reading a module or an included file. Many files report the same one, and a
+/// condition would make these copies differ.
+fn is_about_other_file(view: &FileView<'_>, finding: &Finding) -> bool {
+    rules::ALL.contains(&finding.rule) && (finding.cause.is_some() || finding.location.path != view.path())
+}
+
+/// The additional analyses of one file.
+struct FindingConfirmation<'c> {
+    view: &'c FileView<'c>,
+    analyse: &'c dyn Fn(&FileView<'_>) -> Vec<Finding>,
+    analysed: Vec<(Configuration, FindingGroups)>,
+    /// The findings of the front end. They are confirmed without the analysis, which costs much more.
+    parsed: Vec<(Configuration, FindingGroups)>,
+}
+
+impl FindingConfirmation<'_> {
+    /// Returns a group of findings of a further configuration with their condition, or `None` if they need a
+    /// combination of switches that no conditional names.
+    fn confirm(&mut self, further: &FileView<'_>, group: &[Finding]) -> Option<Vec<Finding>> {
+        let finding = group.first()?;
+        let marks = finding.marks.iter().map(|mark| &mark.location);
+        let places = [finding.suspect(), &finding.location].into_iter().chain(marks);
+        let places: Vec<_> = places.map(|location| (location.path.as_path(), location.start.line)).collect();
+        let combinations = self.view.branch_model().named_combinations(further.configuration(), &places);
+        for (attempt, combination) in combinations.into_iter().enumerate() {
+            if combination == *further.configuration() {
+                return self.is_reliable(further, finding).then(|| with_condition(group, &combination));
+            }
+            let is_front_end = rules::ALL.contains(&finding.rule);
+            let results = if is_front_end { &self.parsed } else { &self.analysed };
+            let (count, known) = (results.len(), results.iter().position(|(known, _)| *known == combination));
+            if known.is_none() && attempt == 0 && limits::reached!(MAX_CONFIRMATIONS, count >= MAX_CONFIRMATIONS) {
+                // A wrong specification must never pass in silence.
+                return keeps_severity(finding).then(|| with_condition(group, further.configuration()));
+            }
+            if known.is_none() && attempt > 0 && limits::exceeds!(count, MAX_SEARCHES_FOR_A_CAUSE) {
+                continue;
+            }
+            if known.is_none() {
+                self.analyse_in(combination, is_front_end);
+            }
+            let results = if is_front_end { &self.parsed } else { &self.analysed };
+            let (combination, groups) = &results[known.unwrap_or(count)];
+            if let Some(confirmed) = groups.get(&identity(finding)) {
+                // The findings of the front end alone lack the severities that the analysis has given them.
+                return Some(with_condition(if is_front_end { group } else { confirmed }, combination));
+            }
+        }
+        None
+    }
+
+    /// Runs the analysis, or only the front end, on the file in a configuration, and stores the findings.
+    fn analyse_in(&mut self, configuration: Configuration, is_front_end: bool) {
+        let view = self.view.in_configuration(configuration.clone());
+        let findings = if is_front_end { view.front_end_findings() } else { (self.analyse)(&view) };
+        let groups = grouped(findings.into_iter().filter(|finding| self.is_reliable(&view, finding)));
+        let results = if is_front_end { &mut self.parsed } else { &mut self.analysed };
+        results.push((configuration, groups));
+    }
+
+    /// Returns false for a finding about the code of a configuration whose constructs do not nest: it cannot be built.
+    fn is_reliable(&self, further: &FileView<'_>, finding: &Finding) -> bool {
+        rules::ALL.contains(&finding.rule) || further.tree().unbalanced.len() <= self.view.tree().unbalanced.len()
+    }
+}
+
+/// Returns whether a finding is as serious in a configuration that may never be built as in any other. This holds for
+/// wrong specifications (S) and stale uses (G).
+fn keeps_severity(finding: &Finding) -> bool {
+    finding.rule.code.starts_with(['S', 'G'])
+}
+
+fn with_condition(findings: &[Finding], configuration: &Configuration) -> Vec<Finding> {
+    let mut findings = findings.to_vec();
+    for finding in &mut findings {
+        finding.remark(format!("This occurs when {}", configuration.description()));
+        if !keeps_severity(finding) {
+            finding.severity = finding.severity.min(Severity::Warning);
+        }
+    }
+    findings
+}

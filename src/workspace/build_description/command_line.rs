@@ -1,0 +1,105 @@
+//! The compiler options that decide how a file is read: those of gfortran, ifx, flang, nvfortran and Cray.
+
+use std::path::{Path, PathBuf};
+
+use crate::diagnostics::paths;
+use crate::source::FormChoice;
+use crate::workspace::forms::FixedLineLength;
+
+/// The options with which a file is compiled. All paths are absolute.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct CompilerOptions {
+    /// Macros, as `NAME` or `NAME=VALUE`.
+    pub defines: Vec<String>,
+    pub include_directories: Vec<PathBuf>,
+    pub form: Option<FormChoice>,
+    pub fixed_line_length: Option<FixedLineLength>,
+    /// The directory to which module files are written.
+    pub module_directory: Option<PathBuf>,
+    /// The object file.
+    pub output: Option<PathBuf>,
+}
+
+impl CompilerOptions {
+    /// Reads the arguments of a compiler that runs in `directory`. Unknown options are ignored.
+    pub fn parse(arguments: &[String], directory: &Path) -> Self {
+        let mut options = CompilerOptions::default();
+        let path = |text: &str| paths::real(&directory.join(text));
+        let mut arguments = arguments.iter().map(String::as_str).peekable();
+        while let Some(argument) = arguments.next() {
+            let next = arguments.peek().copied().unwrap_or_default();
+            options.form = form(argument, next).or(options.form);
+            options.fixed_line_length = line_length(argument, next).or(options.fixed_line_length);
+            // `-o` takes a separate operand only, because `-openmp` and others begin with it.
+            let option =
+                ["-D", "-U", "-I", "-J", "-module-dir", "-module"].into_iter().find(|one| argument.starts_with(one));
+            let Some(option) = option.or((argument == "-o").then_some("-o")) else { continue };
+            let operand = match &argument[option.len()..] {
+                "" => arguments.next().unwrap_or_default(),
+                joined => joined,
+            };
+            match option {
+                "-D" => options.defines.push(operand.to_owned()),
+                "-U" => options.defines.retain(|define| macro_name(define) != operand),
+                "-I" => options.include_directories.push(path(operand)),
+                "-o" => options.output = Some(path(operand)),
+                _ => options.module_directory = Some(path(operand.trim_start_matches('='))),
+            }
+        }
+        options
+    }
+}
+
+/// Returns the name in `NAME` or `NAME=VALUE`.
+pub fn macro_name(define: &str) -> &str {
+    define.split_once('=').map_or(define, |(name, _)| name).trim()
+}
+
+fn form(argument: &str, next: &str) -> Option<FormChoice> {
+    match (argument, next) {
+        ("-ffixed-form" | "-fixed" | "-FI" | "-nofree" | "-Mfixed" | "-Mnofree" | "-Mnofreeform" | "-ffixed", _)
+        | ("-f", "fixed") => Some(FormChoice::Fixed),
+        ("-ffree-form" | "-free" | "-FR" | "-nofixed" | "-Mfree" | "-Mfreeform" | "-ffree", _) | ("-f", "free") => {
+            Some(FormChoice::Free)
+        }
+        _ => None,
+    }
+}
+
+fn line_length(argument: &str, next: &str) -> Option<FixedLineLength> {
+    let length = match (argument, next) {
+        ("-extend-source" | "-extend_source" | "-N", "72" | "80" | "132" | "255" | "1023") => next,
+        ("-extend-source" | "-extend_source" | "-Mextend", _) => "132",
+        ("-noextend-source", _) => "72",
+        ("-72" | "-80" | "-132", _) => &argument[1..],
+        _ => {
+            ["-ffixed-line-length-", "-ffixed-line-length=", "-N"].iter().find_map(|one| argument.strip_prefix(one))?
+        }
+    };
+    match length {
+        "none" | "0" => Some(FixedLineLength::Unlimited),
+        _ => length.parse().ok().filter(|&columns| columns > 6).map(FixedLineLength::Columns),
+    }
+}
+
+/// Splits a command into arguments, as a POSIX shell does with quotes and backslashes. Nothing is expanded.
+pub fn split_command(command: &str) -> Vec<String> {
+    let (mut arguments, mut current, mut quote) = (Vec::new(), None::<String>, None);
+    let mut characters = command.chars().peekable();
+    while let Some(character) = characters.next() {
+        match (quote, character) {
+            (None, _) if character.is_whitespace() => arguments.extend(current.take()),
+            (None, '"' | '\'') => quote = Some(character),
+            (Some(open), _) if open == character => quote = None,
+            // Other backslashes stay, since they separate the parts of a path on Windows.
+            (None | Some('"'), '\\') => {
+                let is_escapable =
+                    |next: &char| "\"\\$`".contains(*next) || quote.is_none() && " '()<>".contains(*next);
+                current.get_or_insert_default().push(characters.next_if(is_escapable).unwrap_or('\\'));
+            }
+            _ => current.get_or_insert_default().push(character),
+        }
+    }
+    arguments.extend(current);
+    arguments
+}

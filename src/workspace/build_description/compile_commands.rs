@@ -1,0 +1,69 @@
+//! Reads a JSON compilation database, as CMake, Meson and Bear write it.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::anyhow;
+use serde::Deserialize;
+
+use super::command_line::{CompilerOptions, split_command};
+use crate::diagnostics::paths;
+
+/// The name of the database.
+const FILE_NAME: &str = "compile_commands.json";
+
+#[derive(Deserialize)]
+struct DatabaseEntry {
+    directory: PathBuf,
+    file: PathBuf,
+    command: Option<String>,
+    arguments: Option<Vec<String>>,
+    output: Option<PathBuf>,
+}
+
+/// An entry that has a command.
+#[derive(Deserialize)]
+#[serde(try_from = "DatabaseEntry")]
+struct CheckedEntry(DatabaseEntry);
+
+impl TryFrom<DatabaseEntry> for CheckedEntry {
+    type Error = &'static str;
+
+    fn try_from(entry: DatabaseEntry) -> Result<Self, Self::Error> {
+        let has_command = entry.command.is_some() || entry.arguments.is_some();
+        has_command.then_some(CheckedEntry(entry)).ok_or("the entry has neither 'command' nor 'arguments'")
+    }
+}
+
+/// Returns the database of a project: the one in its root, or else the one in the first of its `build*` directories.
+pub fn find(project: &Path) -> Option<PathBuf> {
+    let entries = std::fs::read_dir(project).into_iter().flatten().flatten();
+    let is_build = |name: &str| name.trim_start_matches('_').starts_with("build");
+    let builds = entries.filter(|entry| is_build(&entry.file_name().to_string_lossy()));
+    let mut directories: Vec<PathBuf> = builds.map(|entry| entry.path()).collect();
+    directories.sort();
+    directories.insert(0, project.to_path_buf());
+    directories.into_iter().map(|directory| directory.join(FILE_NAME)).find(|file| file.is_file())
+}
+
+/// Returns the real path and the options of each entry, in order.
+///
+/// # Errors
+///
+/// When the text is not a compilation database. The message names the file and the position.
+pub fn parse(path: &Path, bytes: &[u8]) -> anyhow::Result<Vec<(PathBuf, CompilerOptions)>> {
+    let entries: Vec<CheckedEntry> = serde_json::from_slice(bytes).map_err(|error| {
+        let text = error.to_string().replace('`', "'");
+        let reason = text.rsplit_once(" at line ").map_or(text.as_str(), |(reason, _)| reason);
+        let (line, column) = (error.line().max(1), error.column().max(1));
+        anyhow!("{}:{line}:{column}: {reason} ('--compile-commands none' ignores this file)", path.display())
+    })?;
+    let read = |CheckedEntry(entry)| {
+        let DatabaseEntry { directory, file, command, arguments, output } = entry;
+        let directory = path.parent().unwrap_or(Path::new("")).join(directory);
+        let arguments = arguments.or_else(|| command.as_deref().map(split_command)).unwrap_or_default();
+        let mut options = CompilerOptions::parse(&arguments, &directory);
+        options.output = options.output.or_else(|| output.map(|output| paths::real(&directory.join(output))));
+        (paths::real(&directory.join(file)), options)
+    };
+    Ok(entries.into_iter().map(read).collect())
+}

@@ -1,0 +1,115 @@
+//! The compiler options of each file of a project.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::anyhow;
+use rustc_hash::FxHashMap;
+
+use super::command_line::CompilerOptions;
+use super::{compile_commands, fpm};
+use crate::diagnostics::counts::grouped;
+use crate::diagnostics::paths;
+use crate::names::{BuildTarget, BuildTargets};
+use crate::workspace::{discovery, files};
+
+/// The build's options for each file. The default knows of no file.
+#[derive(Debug, Default)]
+pub struct BuildDescription {
+    /// The options of each compilation of a file, by the file's real path.
+    compilations: FxHashMap<PathBuf, Vec<CompilerOptions>>,
+    /// The real paths of fpm packages, with the options for their files.
+    packages: Vec<(PathBuf, CompilerOptions)>,
+    /// The compilation databases that were read.
+    pub databases: Vec<PathBuf>,
+    /// A sentence for each part of the description that was skipped.
+    pub warnings: Vec<String>,
+}
+
+impl BuildDescription {
+    /// Returns the `compile_commands.json` in the root of a project or in one of its `build*` directories.
+    pub fn find_database(project: &Path) -> Option<PathBuf> {
+        compile_commands::find(project)
+    }
+
+    /// Adds the entries of a `compile_commands.json`. Entries for Fortran files that do not exist are skipped, and
+    /// counted in a warning.
+    ///
+    /// # Errors
+    ///
+    /// When the file can't be read or is malformed.
+    pub fn add_database(&mut self, path: &Path) -> anyhow::Result<()> {
+        let unreadable = |error| anyhow!("cannot read '{}': {}", path.display(), discovery::reason(&error));
+        let mut missing = 0;
+        for (file, options) in compile_commands::parse(path, &files::read(path).map_err(unreadable)?)? {
+            if file.is_file() {
+                self.compilations.entry(file).or_default().push(options);
+            } else if discovery::is_fortran(&file) {
+                missing += 1;
+            }
+        }
+        if missing > 0 {
+            let entries = if missing == 1 { "entry for a missing file" } else { "entries for missing files" };
+            self.warnings.push(format!("'{}': skipped {} {entries}", path.display(), grouped(missing)));
+        }
+        self.databases.push(path.to_path_buf());
+        Ok(())
+    }
+
+    /// Adds the options in an `fpm.toml`. A malformed manifest is skipped, with a warning if it seems to set macros.
+    pub fn add_manifest(&mut self, path: &Path) {
+        let Ok(text) = files::read_text(path) else { return };
+        let directory = paths::real(paths::resolved(path).parent().unwrap_or(path));
+        match fpm::parse(&directory, &text) {
+            Some(options) => self.packages.push((directory, options)),
+            None if text.contains("macros") => {
+                self.warnings.push(format!("'{}' is not valid TOML, so its macros are not used", path.display()));
+            }
+            None => {}
+        }
+    }
+
+    /// Returns the include directories of all compilations.
+    pub fn include_directories(&self) -> Vec<PathBuf> {
+        let all = self.compilations.values().flatten().flat_map(|options| &options.include_directories);
+        let mut directories: Vec<PathBuf> = all.cloned().collect();
+        directories.sort();
+        directories.dedup();
+        directories
+    }
+
+    /// Returns the options of a file: those of its first entry in a database, or else those of its fpm package.
+    pub(in crate::workspace) fn options(&self, file: &Path) -> Option<&CompilerOptions> {
+        if self.compilations.is_empty() && self.packages.is_empty() {
+            return None;
+        }
+        let file = paths::real(file);
+        let packages = self.packages.iter().filter(|(directory, _)| file.starts_with(directory));
+        let package = packages.max_by_key(|(directory, _)| directory.as_os_str().len()).map(|(_, options)| options);
+        self.compilations.get(&file).and_then(|all| all.first()).or(package)
+    }
+}
+
+impl BuildTargets for BuildDescription {
+    fn target(&self, file: &Path) -> Option<BuildTarget> {
+        if self.compilations.is_empty() {
+            return None;
+        }
+        let all = self.compilations.get(&paths::real(file))?;
+        let written = |options: &CompilerOptions| {
+            [options.output.as_deref().and_then(target_directory), options.module_directory.clone()]
+                .into_iter()
+                .flatten()
+        };
+        let first = all.first()?;
+        Some(BuildTarget {
+            written: all.iter().flat_map(written).collect(),
+            searched: written(first).chain(first.include_directories.iter().cloned()).collect(),
+        })
+    }
+}
+
+/// Returns the directory that holds the objects of one target. CMake calls it `TARGET.dir` and Meson `TARGET.p`.
+fn target_directory(object: &Path) -> Option<PathBuf> {
+    let is_target = |directory: &&Path| directory.extension().is_some_and(|suffix| suffix == "dir" || suffix == "p");
+    object.ancestors().skip(1).find(is_target).or(object.parent()).map(Path::to_path_buf)
+}

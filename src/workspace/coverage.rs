@@ -1,0 +1,144 @@
+//! How much of the input was analysed. A run without findings means little if most of the code was skipped.
+
+use std::collections::BTreeSet;
+
+use super::view::FileView;
+use crate::diagnostics::counts::{Additive, grouped};
+use crate::names::NameNote;
+use crate::source::{LineRole, SourceNote, line_role};
+
+/// The coverage of one file or of a whole run, in all configurations. Lines of included files are not counted.
+#[derive(Clone, Debug, Default)]
+pub struct Coverage {
+    files: usize,
+    /// All lines, including comments and blank lines.
+    lines: usize,
+    /// Lines in branches that have code and that no configuration activates.
+    unreached_lines: usize,
+    /// Whether further configurations were allowed.
+    has_all_branches: bool,
+    /// Lines of statements that could not be parsed in any configuration.
+    unparsed_lines: usize,
+    /// Files in whose primary configuration the start or the end of a construct has no counterpart.
+    unbalanced_files: usize,
+    missing_modules: BTreeSet<String>,
+    missing_includes: BTreeSet<String>,
+}
+
+/// The treatment of a line in one configuration, from the worst to the best.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum LineCoverage {
+    Inactive,
+    Unparsed,
+    Analysed,
+}
+
+impl Coverage {
+    /// Measures one file.
+    pub fn new(view: &FileView<'_>) -> Self {
+        let mut coverage = Coverage {
+            files: 1,
+            has_all_branches: view.project().options().max_configurations > 0,
+            unbalanced_files: usize::from(!view.tree().unbalanced.is_empty()),
+            ..Coverage::default()
+        };
+        let mut best = vec![LineCoverage::Inactive; view.texts().root().line_count() as usize];
+        for view in view.configurations() {
+            best.iter_mut().zip(line_coverage(&view)).for_each(|(best, line)| *best = line.max(*best));
+            coverage.missing_modules.extend(view.names().notes.iter().filter_map(|(_, note)| {
+                if let NameNote::ModuleNotFound(module) = note { Some(module.to_ascii_lowercase()) } else { None }
+            }));
+            coverage.missing_includes.extend(view.tree().source.notes.iter().filter_map(|(_, note)| {
+                if let SourceNote::NotIncluded { file, .. } = note { Some(file.clone()) } else { None }
+            }));
+        }
+        Coverage {
+            lines: best.len(),
+            unreached_lines: unreached_lines(view, &best),
+            unparsed_lines: best.iter().filter(|&&line| line == LineCoverage::Unparsed).count(),
+            ..coverage
+        }
+    }
+
+    /// Returns a text such as `3 files, 2,670 lines; 98 % analysed (39 lines are in branches that no configuration
+    /// reaches)`. Unless `lists_details` is set, it mentions `-v` if that option would explain some gaps.
+    pub fn sentence(&self, lists_details: bool) -> String {
+        let analysed = self.lines.saturating_sub(self.unreached_lines + self.unparsed_lines);
+        // Rounded down, so that 100 % means every line.
+        let percent = (100 * analysed).checked_div(self.lines).unwrap_or(100);
+        let branches = if self.has_all_branches {
+            "in branches that no configuration reaches"
+        } else {
+            "in inactive preprocessor branches"
+        };
+        let gaps = [
+            (self.unreached_lines, "line is", "lines are", branches),
+            (self.unparsed_lines, "line", "lines", "could not be parsed"),
+            (self.unbalanced_files, "file has", "files have", "unbalanced constructs"),
+            (self.missing_modules.len(), "module is", "modules are", "missing"),
+            (self.missing_includes.len(), "include file is", "include files are", "missing"),
+        ];
+        let has_details = gaps[1..].iter().any(|&(count, ..)| count > 0);
+        let gaps: Vec<String> = gaps
+            .into_iter()
+            .filter(|&(count, ..)| count > 0)
+            .map(|(count, singular, plural, rest)| format!("{} {rest}", quantity(count, singular, plural)))
+            .collect();
+        let (files, lines) = (quantity(self.files, "file", "files"), quantity(self.lines, "line", "lines"));
+        let gaps = if gaps.is_empty() { String::new() } else { format!(" ({})", gaps.join("; ")) };
+        let hint = if has_details && !lists_details { "; -v shows the details" } else { "" };
+        format!("{files}, {lines}; {percent} % analysed{gaps}{hint}")
+    }
+}
+
+impl Additive for Coverage {
+    fn add(&mut self, other: &Self) {
+        self.files += other.files;
+        self.lines += other.lines;
+        self.unreached_lines += other.unreached_lines;
+        self.has_all_branches |= other.has_all_branches;
+        self.unparsed_lines += other.unparsed_lines;
+        self.unbalanced_files += other.unbalanced_files;
+        self.missing_modules.extend(other.missing_modules.iter().cloned());
+        self.missing_includes.extend(other.missing_includes.iter().cloned());
+    }
+}
+
+/// Returns the treatment of each line of the file in one configuration.
+fn line_coverage(view: &FileView<'_>) -> Vec<LineCoverage> {
+    let (tree, texts) = (view.tree(), view.texts());
+    let root = texts.root();
+    let mut lines = vec![LineCoverage::Analysed; root.line_count() as usize];
+    let unparsed = tree.not_understood().map(|(span, _)| (span, LineCoverage::Unparsed));
+    let inactive = tree.source.inactive.iter().map(|&span| (span, LineCoverage::Inactive));
+    for (span, treatment) in unparsed.chain(inactive).filter(|&(span, _)| texts.in_root(span)) {
+        let (first, last) = (root.line_at(span.start), root.line_at(span.end.saturating_sub(1)));
+        lines.get_mut(first as usize - 1..last as usize).unwrap_or_default().fill(treatment);
+    }
+    lines
+}
+
+/// Counts the lines that are inactive in every configuration. Directives are not counted, and neither are the lines
+/// between two directives if they are all comments: there is nothing in them to analyse.
+fn unreached_lines(view: &FileView<'_>, lines: &[LineCoverage]) -> usize {
+    let (root, form) = (view.texts().root(), view.tree().source.form);
+    let (mut count, mut comments, mut has_code, mut continues_directive) = (0, 0, false, false);
+    for (number, &treatment) in (1..).zip(lines) {
+        let line = (treatment == LineCoverage::Inactive).then(|| root.line(number));
+        let role = line.filter(|_| !continues_directive).map_or(LineRole::Directive, |line| line_role(line, form));
+        continues_directive = role == LineRole::Directive && line.is_some_and(|line| line.ends_with(b"\\"));
+        match role {
+            LineRole::Directive => (comments, has_code) = (0, false),
+            LineRole::Comment if !has_code => comments += 1,
+            LineRole::Comment | LineRole::Annotation | LineRole::Code => {
+                count += std::mem::take(&mut comments) + 1;
+                has_code = true;
+            }
+        }
+    }
+    count
+}
+
+fn quantity(count: usize, singular: &str, plural: &str) -> String {
+    format!("{} {}", grouped(count as u64), if count == 1 { singular } else { plural })
+}

@@ -1,0 +1,111 @@
+//! Finds included files that are not on the search path, so that a first run needs no `-I`.
+
+use std::cmp::Reverse;
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+
+use rustc_hash::FxHashMap;
+use twox_hash::XxHash3_128;
+
+use super::discovery::{self, Exclusions};
+use super::files;
+use crate::diagnostics::paths;
+use crate::source::HeaderChoice;
+
+/// The search for included files in some directory trees. The default finds nothing.
+#[derive(Clone, Debug, Default)]
+pub struct HeaderSearch(Option<Arc<HeaderIndex>>);
+
+/// The files of one name, sorted by path, each with a hash of its text.
+type HeaderCandidates = Arc<Vec<(PathBuf, u128)>>;
+
+#[derive(Debug)]
+struct HeaderIndex {
+    /// Absolute paths without symbolic links.
+    directories: Vec<PathBuf>,
+    exclusions: Arc<Exclusions>,
+    working_directory: PathBuf,
+    /// All files by their names. The directories are walked when the first include file is missing.
+    files: OnceLock<FxHashMap<OsString, Vec<PathBuf>>>,
+    /// The candidates for each name that was looked up.
+    candidates: Mutex<FxHashMap<String, HeaderCandidates>>,
+}
+
+impl HeaderSearch {
+    /// Creates a search below these directories. It skips the subdirectories that the search for sources skips.
+    pub fn new(directories: &[PathBuf], exclusions: Arc<Exclusions>) -> Self {
+        let mut directories: Vec<PathBuf> = directories.iter().map(|directory| paths::real(directory)).collect();
+        directories.sort();
+        directories.dedup();
+        HeaderSearch(Some(Arc::new(HeaderIndex {
+            directories,
+            exclusions,
+            working_directory: std::env::current_dir().unwrap_or_default(),
+            files: OnceLock::new(),
+            candidates: Mutex::default(),
+        })))
+    }
+
+    /// Returns the directories that are searched.
+    pub fn directories(&self) -> &[PathBuf] {
+        self.0.as_ref().map_or(&[], |index| &index.directories)
+    }
+
+    /// Returns a search with the same exclusions below other directories.
+    #[must_use]
+    pub fn below(&self, directories: &[PathBuf]) -> Self {
+        let moved = |index: &Arc<HeaderIndex>| HeaderSearch::new(directories, Arc::clone(&index.exclusions));
+        self.0.as_ref().map(moved).unwrap_or_default()
+    }
+
+    /// Returns the file that `name` means when `source` is compiled: the nearest one in the directory tree, and of
+    /// equally near ones the first by path. Its path is relative if it is below the working directory.
+    pub(super) fn find(&self, source: &Path, name: &str) -> Option<HeaderChoice> {
+        let index = self.0.as_ref()?;
+        let candidates = index.candidates(name);
+        let shown = |path: &Path| paths::below(&index.working_directory, path);
+        if let [(only, _)] = &candidates[..] {
+            return Some(HeaderChoice { path: shown(only), rivals: Vec::new() });
+        }
+        candidates.first()?;
+        let source = paths::real(source);
+        let (nearest, hash) = candidates.iter().min_by_key(|(path, _)| {
+            let shared = path.components().zip(source.components()).take_while(|(one, other)| one == other).count();
+            (Reverse(shared), path.components().count())
+        })?;
+        let is_beside_source = nearest.parent() == source.parent();
+        let rivals = candidates.iter().filter(|(_, other)| other != hash && !is_beside_source);
+        Some(HeaderChoice { path: shown(nearest), rivals: rivals.map(|(path, _)| shown(path)).collect() })
+    }
+}
+
+impl HeaderIndex {
+    fn candidates(&self, name: &str) -> HeaderCandidates {
+        let known = || self.candidates.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(candidates) = known().get(name) {
+            return Arc::clone(candidates);
+        }
+        let suffix = paths::below(Path::new(""), Path::new(name));
+        let namesakes = suffix.file_name().and_then(|file_name| self.files().get(file_name));
+        let matching = namesakes.into_iter().flatten().filter(|path| path.ends_with(&suffix));
+        let hashed = matching.filter_map(|path| Some((path.clone(), XxHash3_128::oneshot(&files::read(path).ok()?))));
+        let candidates: HeaderCandidates = Arc::new(hashed.collect());
+        known().insert(name.to_owned(), Arc::clone(&candidates));
+        candidates
+    }
+
+    fn files(&self) -> &FxHashMap<OsString, Vec<PathBuf>> {
+        self.files.get_or_init(|| {
+            let walk = |directory: &PathBuf| discovery::files_of_any_kind(directory, &self.exclusions);
+            let mut all: Vec<PathBuf> = self.directories.iter().flat_map(walk).collect();
+            all.sort();
+            all.dedup();
+            let mut by_name: FxHashMap<OsString, Vec<PathBuf>> = FxHashMap::default();
+            for path in all {
+                by_name.entry(path.file_name().unwrap_or_default().to_owned()).or_default().push(path);
+            }
+            by_name
+        })
+    }
+}
