@@ -7,6 +7,7 @@ use std::path::Path;
 
 use camfort_rs::names::{self, ModuleIndex};
 use camfort_rs::source::{FormChoice, PrescanOptions, prescan};
+use camfort_rs::syntax::directives::Directives;
 use camfort_rs::syntax::print::unparse;
 use camfort_rs::syntax::{Tree, nesting};
 use camfort_rs::workspace::{self, SourceOptions};
@@ -27,6 +28,14 @@ fuzz_target!(|bytes: &[u8]| {
         let size = tree.source.texts.all().iter().map(|text| text.bytes.len() + 1).sum::<usize>() as u32;
         for statement in &tree.statements {
             assert!(statement.span.start <= statement.span.end && statement.span.end <= size, "{statement:?}");
+        }
+        let directives = Directives::parse(&tree);
+        for directive in &directives.all {
+            assert!(directive.span.start <= directive.span.end && directive.span.end <= size, "{directive:?}");
+        }
+        for region in &directives.regions {
+            let statements = &region.statements;
+            assert!(statements.start <= statements.end && statements.end <= tree.statements.next_idx(), "{region:?}");
         }
         if form == FormChoice::Free || !is_of_template {
             survives(&tree);

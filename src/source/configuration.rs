@@ -33,6 +33,8 @@ pub struct MacroOverride {
 pub struct Configuration {
     /// The differences from the primary configuration, at most one for each macro.
     pub overrides: Vec<MacroOverride>,
+    /// Whether lines after the sentinel `!$` are code, and `_OPENMP` is defined.
+    pub has_openmp: bool,
 }
 
 impl Configuration {

@@ -10,6 +10,7 @@ mod classes;
 mod comments;
 mod configuration;
 mod cook;
+pub mod directives;
 pub mod dump;
 mod fixed;
 pub mod form;

@@ -19,6 +19,7 @@ use std::sync::Arc;
 use super::comments::{is_conditional_line, is_directive};
 use super::configuration::Configuration;
 use super::cook::{Cooker, CookingEnd};
+use super::directives::split_sentinel;
 use super::form::{form_of_extension, guess_form, may_be_in};
 use super::notes::Notes;
 use super::preprocess::Preprocessor;
@@ -68,8 +69,6 @@ pub struct PrescanOptions {
     pub defines: Vec<String>,
     /// Macros that are defined outside of the file and stand for types.
     pub types: Vec<String>,
-    /// Whether lines behind the sentinel `!$` are code.
-    pub openmp: bool,
     /// How included files are read.
     pub read: ReadFile,
     /// Which of them are.
@@ -88,7 +87,6 @@ impl Default for PrescanOptions {
             include_directories: Vec::new(),
             defines: Vec::new(),
             types: Vec::new(),
-            openmp: false,
             read: Arc::new(|path: &Path| std::fs::read(path)),
             may_include: Arc::new(|_: &Path| true),
             find_header: Arc::new(|_: &str| None),
@@ -371,8 +369,11 @@ impl<'o> Prescanner<'o> {
     pub(super) fn comment_line(&mut self, line: &[u8], sign: usize, offset: u32) {
         let span = Span::new(offset + sign as u32, offset + line.len() as u32);
         let statements_before = self.cooker.started();
-        if is_directive(&line[sign..]) {
-            self.cooker.directives.push(Directive { span, statements_before });
+        let parallel = split_sentinel(&line[sign..]).map(|(_, text)| text);
+        // In fixed form any character may follow the sentinel, as the continuation mark.
+        if is_directive(&line[sign..]) || parallel.is_some() && self.form == SourceForm::Fixed && sign == 0 {
+            let expansion = parallel.and_then(|text| self.preprocessor.expansion(text));
+            self.cooker.directives.push(Directive { span, statements_before, expansion });
         } else {
             self.cooker.comments.push(Comment { span, statements_before, own_line: true });
         }
@@ -395,7 +396,7 @@ impl<'o> Prescanner<'o> {
 
     /// Whether a comment, given from its sign on, is code that is compiled with OpenMP only, and that is asked for.
     pub(super) fn is_conditional_code(&self, comment: &[u8]) -> bool {
-        self.options.openmp && is_conditional_line(comment)
+        self.options.configuration.has_openmp && is_conditional_line(comment)
     }
 
     fn into_result(self) -> Prescanned {

@@ -78,12 +78,14 @@ pub struct Comment {
 }
 
 /// A directive line (`!$omp …`, `!$acc …`, `!dir$ …`, `!gcc$ …`, …): kept apart from comments, not interpreted.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct Directive {
     /// From the sign to the end of the line.
     pub span: Span,
     /// Number of statements that start before it.
     pub statements_before: u32,
+    /// The text after the sentinel with its macros expanded, if it is an OpenMP or OpenACC line that uses a macro.
+    pub expansion: Option<Vec<u8>>,
 }
 
 /// Why a file is not included.

@@ -5,6 +5,7 @@
 //! [`StatementKind::Unparsed`].
 
 pub mod ast;
+pub mod directives;
 pub mod nesting;
 pub mod parse;
 pub mod print;

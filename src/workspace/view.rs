@@ -10,7 +10,7 @@ use super::project::{Project, fingerprint};
 use super::{front_end, reading};
 use crate::diagnostics::Finding;
 use crate::names::{self, Resolved};
-use crate::source::{BranchModel, BranchScope, Configuration, SourceText, SourceTexts, Span};
+use crate::source::{BranchModel, BranchScope, Configuration, SourceText, SourceTexts, Span, is_conditional_line};
 use crate::syntax::Tree;
 
 /// A file of a project, or a text that stands for one, in one configuration. Its tree and its names are computed on
@@ -75,6 +75,15 @@ impl<'p> FileView<'p> {
     pub fn tree(&self) -> &Tree {
         let parse = || reading::parse_in(self.path(), self.bytes(), self.project.options(), self.configuration());
         self.data.tree.get_or_init(|| tracing::debug_span!("parse").in_scope(parse))
+    }
+
+    /// Returns the view of a build with OpenMP, if the file has directives and such a build reads other text.
+    pub fn with_openmp(&self) -> Option<FileView<'p>> {
+        let source = &self.tree().source;
+        let has_sentinel = || source.comments.iter().any(|one| is_conditional_line(source.texts.bytes(one.span)));
+        let has_macro = |text: &SourceText| memchr::memmem::find(&text.bytes, b"_OPENMP").is_some();
+        let differs = !source.directives.is_empty() && (has_sentinel() || source.texts.all().iter().any(has_macro));
+        differs.then(|| self.in_configuration(Configuration { has_openmp: true, ..self.configuration().clone() }))
     }
 
     /// What its names mean.

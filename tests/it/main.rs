@@ -14,6 +14,7 @@ mod call_forms;
 mod check_command;
 mod cli;
 mod config;
+mod directives;
 mod docs;
 mod edit;
 mod engines;

@@ -83,6 +83,10 @@ impl Preprocessor {
                 MacroSetting::Example(value) => self.macros.define_example(name, value),
             }
         }
+        if options.configuration.has_openmp {
+            // The date of OpenMP 5.2.
+            self.macros.define(Macro::object(b"_OPENMP", b"202111"));
+        }
         let is_place = |at: usize| bytes[..at].ends_with(b"__LIN") || bytes[..at].ends_with(b"__FIL");
         if memmem::find_iter(bytes, b"E__").any(is_place) {
             self.macros.enable_places();
@@ -103,6 +107,14 @@ impl Preprocessor {
     /// Whether text may use a macro.
     pub fn uses_macro(&self, text: &[u8]) -> bool {
         self.macros.is_used_in(text)
+    }
+
+    /// Returns a text with its macros expanded, unless it uses none or they cannot be expanded.
+    pub fn expansion(&mut self, text: &[u8]) -> Option<Vec<u8>> {
+        if !self.uses_macro(text) {
+            return None;
+        }
+        self.macros.expand_text(text).ok().filter(|expanded| expanded != text)
     }
 }
 

@@ -124,7 +124,8 @@ fn floods_are_summarised() {
 fn sentinel_lines_are_code_only_on_request() {
     let source = "a = 1\n!$ b = 2 &\n!$ & + 3\n!$omp barrier\n";
     cooked(Free, source, &["a=1"]);
-    cooked_with(&PrescanOptions { openmp: true, ..options(Free) }, source, &["a=1", "b=2+3"]);
+    let configuration = crate::source::Configuration { has_openmp: true, ..Default::default() };
+    cooked_with(&PrescanOptions { configuration, ..options(Free) }, source, &["a=1", "b=2+3"]);
 }
 
 #[test]

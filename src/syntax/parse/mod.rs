@@ -23,7 +23,7 @@ mod literal;
 mod lookahead;
 mod macro_led;
 mod macro_word;
-mod reference;
+pub(super) mod reference;
 mod select;
 mod specification;
 pub mod statement;

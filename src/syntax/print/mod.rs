@@ -17,6 +17,7 @@
 #![deny(clippy::wildcard_enum_match_arm)]
 
 mod control;
+mod directive;
 mod entities;
 mod expression;
 mod io;

@@ -2,18 +2,31 @@
 //!
 //! A line for each statement: its place, by its indentation what it belongs to, the name of its form as in
 //! [`StatementKind`], and its text, fully bracketed. Of a statement that was not understood its cooked text is given,
-//! and the reason.
+//! and the reason. OpenMP and OpenACC directives have a line each, too.
 
 use std::fmt::{self, Write};
 
+use super::directive::directive_text;
 use super::{MAX_DEPTH, Style, Writer, depths};
 use crate::syntax::ast::statement::StatementKind;
 use crate::syntax::ast::tree::Tree;
+use crate::syntax::directives::Directives;
 
 /// The text of a tree.
 pub fn tree_text(tree: &Tree) -> String {
     let mut text = String::new();
+    let directives = Directives::parse(tree);
+    let mut pending = directives.all.iter_enumerated().peekable();
+    let mut write_directives = |text: &mut String, next: usize, depth: usize| {
+        while let Some((id, directive)) = pending.next_if(|(_, directive)| directive.next.index() <= next) {
+            let (_, start, _) = tree.source.texts.locate(directive.lines[0]);
+            let place = format!("{}:{}", start.line, start.column);
+            let indentation = "  ".repeat(depth.min(MAX_DEPTH));
+            let _ = writeln!(text, "{place:<8} {indentation}Directive  {}", directive_text(tree, &directives, id));
+        }
+    };
     for ((statement, depth), id) in tree.statements.iter().zip(depths(tree)).zip(0..) {
+        write_directives(&mut text, id, depth);
         let (_, start, _) = tree.source.texts.locate(statement.span);
         let place = format!("{}:{}", start.line, start.column);
         let indentation = "  ".repeat(depth.min(MAX_DEPTH));
@@ -30,6 +43,7 @@ pub fn tree_text(tree: &Tree) -> String {
         // Writing to a string does not fail.
         let _ = writeln!(text, "{place:<8} {indentation}{form}  {label}{}", writer.text());
     }
+    write_directives(&mut text, tree.statements.len(), 0);
     text
 }
 

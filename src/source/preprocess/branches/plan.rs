@@ -116,7 +116,7 @@ impl BranchModel {
         let set = self.inputs.iter().filter(|(gate, _)| inputs.contains(gate));
         let mut overrides: Vec<MacroOverride> = set.map(|(_, one)| one.clone()).collect();
         overrides.dedup_by(|later, first| later.name == first.name);
-        Configuration { overrides }
+        Configuration { overrides, has_openmp: false }
     }
 }
 

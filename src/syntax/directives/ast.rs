@@ -1,0 +1,194 @@
+//! The abstract syntax of directives.
+
+use std::ops::Range;
+
+use oxc_index::define_index_type;
+
+use crate::source::Span;
+use crate::source::directives::DirectiveApi;
+use crate::syntax::ast::expression::{Expression, ExpressionKind, Reference};
+use crate::syntax::ast::names::Identifier;
+use crate::syntax::ast::tree::StatementId;
+
+define_index_type! {
+    /// Index of a directive in [`Directives::all`](super::Directives::all).
+    pub struct DirectiveId = u32;
+}
+
+/// One directive.
+#[derive(Clone, Debug)]
+pub struct ParsedDirective {
+    /// Its standard.
+    pub api: DirectiveApi,
+    /// Whether it starts with END.
+    pub is_end: bool,
+    /// The parts of its name, outermost first. Empty if the name is not understood.
+    pub leaves: Vec<DirectiveLeaf>,
+    /// Its clauses. A list directly after the name, as in `threadprivate(a)`, is a clause with the directive's name.
+    pub clauses: Vec<Clause>,
+    /// Its lines, each from the sentinel to the end of the line. There is at least one.
+    pub lines: Vec<Span>,
+    /// The text from its name to its last clause.
+    pub span: Span,
+    /// The statement after it. At the end of a file, this is the number of statements.
+    pub next: StatementId,
+    /// Whether a macro gives some of its text.
+    pub is_from_macro: bool,
+    /// Why it is not understood. The clauses before the fault are kept.
+    pub fault: Option<DirectiveFault>,
+}
+
+impl ParsedDirective {
+    /// Tests whether a leaf is part of the directive's name.
+    pub fn has(&self, leaf: DirectiveLeaf) -> bool {
+        self.leaves.contains(&leaf)
+    }
+
+    /// Returns the first clause with a name.
+    pub fn clause(&self, name: &str) -> Option<&Clause> {
+        self.clauses.iter().find(|clause| clause.name == name)
+    }
+
+    /// Returns the name of the directive in lower case, without END: `parallel do`.
+    pub fn name(&self) -> String {
+        self.leaves.iter().map(|leaf| leaf.name()).collect::<Vec<_>>().join(" ")
+    }
+}
+
+/// The reason why a directive is not understood.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum DirectiveFault {
+    /// The directive's name is not in the standard. The value is the word in lower case.
+    UnknownName(String),
+    /// A clause is not in the standard.
+    UnknownClause(String, Span),
+    /// The text breaks the grammar. The value is a sentence.
+    Syntax(String),
+}
+
+/// A clause: `name`, `name(items)` or `name(modifiers: items)`.
+#[derive(Clone, Debug)]
+pub struct Clause {
+    /// The name in lower case. The `present_or_` forms of OpenACC have their modern names.
+    pub name: &'static str,
+    /// The cooked text before the colon, such as `+` or `always,to`. For a clause whose arguments are not interpreted,
+    /// this is all text in the parentheses.
+    pub modifiers: String,
+    /// The variables, array sections or expressions.
+    pub items: Vec<Expression>,
+    /// The common blocks in a list of variables.
+    pub blocks: Vec<Identifier>,
+    /// Whether the items are variables.
+    pub lists_variables: bool,
+    /// From the name to the closing parenthesis.
+    pub span: Span,
+}
+
+impl Clause {
+    /// Returns the items that are names, perhaps with subscripts or components.
+    pub fn references(&self) -> impl Iterator<Item = &Reference> {
+        self.items.iter().filter_map(|item| match &item.kind {
+            ExpressionKind::Reference(reference) => Some(reference),
+            _ => None,
+        })
+    }
+
+    /// Tests whether a word is one of the modifiers.
+    pub fn has_modifier(&self, word: &str) -> bool {
+        self.modifiers.split([',', ' ']).any(|modifier| modifier == word)
+    }
+}
+
+/// A directive name that is not combined.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[allow(missing_docs, reason = "each is named after its directive")]
+pub enum DirectiveLeaf {
+    Atomic,
+    Barrier,
+    Critical,
+    Distribute,
+    Do,
+    Flush,
+    Kernels,
+    Loop,
+    Masked,
+    Master,
+    Ordered,
+    Parallel,
+    Section,
+    Sections,
+    Serial,
+    Simd,
+    Single,
+    Target,
+    Task,
+    Taskgroup,
+    Taskloop,
+    Taskwait,
+    Teams,
+    Threadprivate,
+    Workshare,
+    /// Another directive that governs the statements up to its END directive, such as `target data`.
+    OtherBlock(&'static str),
+    /// A directive that transforms the loop after it: `tile` or `unroll`.
+    Transformation(&'static str),
+    /// Another directive that governs no statements, such as `update`.
+    OtherStandalone(&'static str),
+}
+
+impl DirectiveLeaf {
+    /// Returns the name in lower case.
+    pub fn name(self) -> &'static str {
+        match self {
+            DirectiveLeaf::Atomic => "atomic",
+            DirectiveLeaf::Barrier => "barrier",
+            DirectiveLeaf::Critical => "critical",
+            DirectiveLeaf::Distribute => "distribute",
+            DirectiveLeaf::Do => "do",
+            DirectiveLeaf::Flush => "flush",
+            DirectiveLeaf::Kernels => "kernels",
+            DirectiveLeaf::Loop => "loop",
+            DirectiveLeaf::Masked => "masked",
+            DirectiveLeaf::Master => "master",
+            DirectiveLeaf::Ordered => "ordered",
+            DirectiveLeaf::Parallel => "parallel",
+            DirectiveLeaf::Section => "section",
+            DirectiveLeaf::Sections => "sections",
+            DirectiveLeaf::Serial => "serial",
+            DirectiveLeaf::Simd => "simd",
+            DirectiveLeaf::Single => "single",
+            DirectiveLeaf::Target => "target",
+            DirectiveLeaf::Task => "task",
+            DirectiveLeaf::Taskgroup => "taskgroup",
+            DirectiveLeaf::Taskloop => "taskloop",
+            DirectiveLeaf::Taskwait => "taskwait",
+            DirectiveLeaf::Teams => "teams",
+            DirectiveLeaf::Threadprivate => "threadprivate",
+            DirectiveLeaf::Workshare => "workshare",
+            DirectiveLeaf::OtherBlock(name)
+            | DirectiveLeaf::Transformation(name)
+            | DirectiveLeaf::OtherStandalone(name) => name,
+        }
+    }
+
+    /// Tests whether the directive applies to the DO construct after it.
+    pub fn governs_loop(self) -> bool {
+        use DirectiveLeaf::{Distribute, Do, Loop, Simd, Taskloop, Transformation};
+        matches!(self, Distribute | Do | Loop | Simd | Taskloop | Transformation(_))
+    }
+}
+
+/// A directive with the statements that it governs.
+#[derive(Clone, Debug)]
+pub struct DirectiveRegion {
+    /// The opening directive.
+    pub directive: DirectiveId,
+    /// The END directive, if there is one.
+    pub end: Option<DirectiveId>,
+    /// The governed statements. For a loop directive, these are the statements of the DO construct.
+    pub statements: Range<StatementId>,
+    /// The index of the innermost region of the same standard around it.
+    pub parent: Option<usize>,
+    /// False if this region or one around it is not properly nested, or has a directive that is not understood.
+    pub is_understood: bool,
+}

@@ -1,0 +1,213 @@
+//! The nom parsers of a directive's name and clauses.
+//!
+//! Blanks between the words of a name are optional in both source forms (`enddo`, `paralleldo`), and fixed form has no
+//! blanks at all. So the longest known word that starts the text is taken, whatever follows it.
+
+use nom::Parser;
+use nom::branch::alt;
+use nom::combinator::opt;
+use nom::sequence::delimited;
+
+use super::ast::{Clause, DirectiveFault, DirectiveLeaf, ParsedDirective};
+use super::vocabulary::{self, ClauseSyntax};
+use crate::source::directives::{DirectiveApi, JoinedDirective};
+use crate::source::{Span, is_name_byte};
+use crate::syntax::ast::expression::{Expression, ExpressionKind};
+use crate::syntax::ast::names::Identifier;
+use crate::syntax::ast::tree::StatementId;
+use crate::syntax::parse::expression::expression;
+use crate::syntax::parse::lexical::{
+    Input, ParseContext, Parsed, blank, comma_list, fail, identifier, optional, parenthesised, symbol, word_length,
+};
+use crate::syntax::parse::reference::reference;
+
+/// Parses one directive.
+pub(super) fn directive(cx: &ParseContext<'_>, joined: JoinedDirective) -> ParsedDirective {
+    let mut directive = ParsedDirective {
+        api: joined.api,
+        is_end: false,
+        leaves: Vec::new(),
+        clauses: Vec::new(),
+        span: joined.lines.first().copied().unwrap_or_default(),
+        lines: joined.lines,
+        next: StatementId::from_raw(joined.statements_before),
+        is_from_macro: false,
+        fault: None,
+    };
+    directive.fault = match joined.text {
+        Ok(text) => {
+            cx.begin_statement(text.end);
+            directive.span = cx.source.span(text.start, text.end);
+            directive.is_from_macro = text.from_macro;
+            name_and_clauses(cx, cx.source.text(&text), &mut directive).err()
+        }
+        Err(reason) => Some(DirectiveFault::Syntax(reason.to_owned())),
+    };
+    directive
+}
+
+fn name_and_clauses(
+    cx: &ParseContext<'_>,
+    input: Input<'_>,
+    directive: &mut ParsedDirective,
+) -> Result<(), DirectiveFault> {
+    let api = directive.api;
+    let after_end = words("end", input);
+    directive.is_end = after_end.is_some();
+    let start = after_end.unwrap_or(input);
+    let mut rest = start;
+    let mut candidates = vocabulary::directive_names(api);
+    while let Some((after, leaf)) = longest_leaf(candidates, rest) {
+        directive.leaves.push(leaf);
+        candidates = vocabulary::inner_leaves(api, leaf);
+        rest = after;
+    }
+    let Some(&last) = directive.leaves.last() else { return Err(DirectiveFault::UnknownName(first_word(start))) };
+    if let Some(syntax) = vocabulary::argument_syntax(last).filter(|_| rest.starts_with(b"(")) {
+        rest = clause(cx, last.name(), syntax, (start, rest), directive)?;
+    }
+    loop {
+        rest = optional(",", rest).0;
+        if rest.is_empty() {
+            return Ok(());
+        }
+        let (after, name, syntax) = clause_name(cx, api, rest)?;
+        let syntax = if last.name().ends_with("metadirective") { ClauseSyntax::Uninterpreted } else { syntax };
+        rest = clause(cx, vocabulary::modern_name(name), syntax, (rest, after), directive)?;
+    }
+}
+
+/// Eats words with optional blanks between and after them.
+fn words<'i>(words: &str, input: Input<'i>) -> Option<Input<'i>> {
+    words.split(' ').try_fold(input, |rest, word| rest.strip_prefix(word.as_bytes()).map(blank))
+}
+
+fn longest_leaf<'i>(candidates: &[DirectiveLeaf], input: Input<'i>) -> Option<(Input<'i>, DirectiveLeaf)> {
+    let matches = candidates.iter().filter_map(|&leaf| Some((words(leaf.name(), input)?, leaf)));
+    matches.min_by_key(|(rest, _)| rest.len())
+}
+
+fn first_word(input: Input<'_>) -> String {
+    String::from_utf8_lossy(&input[..word_length(input).max(1).min(input.len())]).into_owned()
+}
+
+/// Eats the name of a clause. In free form it must be a whole word.
+fn clause_name<'i>(
+    cx: &ParseContext<'_>,
+    api: DirectiveApi,
+    input: Input<'i>,
+) -> Result<(Input<'i>, &'static str, ClauseSyntax), DirectiveFault> {
+    let length = word_length(input);
+    if length == 0 {
+        return Err(DirectiveFault::Syntax(format!("Expected a clause, but found '{}'", first_word(input))));
+    }
+    let fits = |name: &str| input.starts_with(name.as_bytes()) && (cx.fixed_form() || name.len() == length);
+    match vocabulary::clauses(api).filter(|(name, _)| fits(name)).max_by_key(|(name, _)| name.len()) {
+        Some((name, syntax)) => Ok((blank(&input[name.len()..]), name, syntax)),
+        None => Err(DirectiveFault::UnknownClause(first_word(input), cx.span(input, &input[length..]))),
+    }
+}
+
+/// Parses the arguments of a clause and adds it to the directive. The inputs are before and after its name.
+fn clause<'i>(
+    cx: &ParseContext<'_>,
+    name: &'static str,
+    syntax: ClauseSyntax,
+    (start, input): (Input<'i>, Input<'i>),
+    directive: &mut ParsedDirective,
+) -> Result<Input<'i>, DirectiveFault> {
+    let mut clause = Clause {
+        name,
+        modifiers: String::new(),
+        items: Vec::new(),
+        blocks: Vec::new(),
+        lists_variables: matches!(syntax, ClauseSyntax::Variables | ClauseSyntax::VariablesFirst),
+        span: Span::default(),
+    };
+    let has_arguments = match syntax {
+        ClauseSyntax::Flag => false,
+        ClauseSyntax::OptionalExpressions | ClauseSyntax::Uninterpreted => input.starts_with(b"("),
+        ClauseSyntax::Variables | ClauseSyntax::VariablesFirst | ClauseSyntax::Expressions => true,
+    };
+    let parsed = if has_arguments {
+        parenthesised(cx, input, |input| arguments(cx, syntax, input, &mut clause))
+    } else {
+        Ok((input, ()))
+    };
+    let (rest, ()) = parsed.map_err(|error| {
+        let expected = match error {
+            nom::Err::Error(error) | nom::Err::Failure(error) => error.expected,
+            nom::Err::Incomplete(_) => "more text",
+        };
+        let quote = if expected.bytes().any(is_name_byte) { "" } else { "'" };
+        DirectiveFault::Syntax(format!("Expected {quote}{expected}{quote} in the {} clause", name.to_uppercase()))
+    })?;
+    clause.span = cx.span(start, rest);
+    directive.clauses.push(clause);
+    Ok(rest)
+}
+
+/// Parses the text between the parentheses of a clause.
+fn arguments<'i>(cx: &ParseContext<'_>, syntax: ClauseSyntax, input: Input<'i>, clause: &mut Clause) -> Parsed<'i, ()> {
+    let (length, colon) = extent(input);
+    let text = |length: usize| String::from_utf8_lossy(&input[..length]).into_owned();
+    let mut rest = input;
+    if syntax == ClauseSyntax::Uninterpreted {
+        clause.modifiers = text(length);
+        return Ok((&input[length..], ()));
+    }
+    if let Some(colon) = colon.filter(|_| syntax != ClauseSyntax::VariablesFirst) {
+        clause.modifiers = text(colon);
+        rest = &input[colon + 1..];
+    }
+    let lists_variables = clause.lists_variables;
+    let (rest, items) = comma_list(rest, |input| list_item(cx, lists_variables, input))?;
+    for item in items {
+        match item {
+            ClauseItem::Block(name) => clause.blocks.push(name),
+            ClauseItem::Value(value) => clause.items.push(value),
+        }
+    }
+    let has_step = syntax == ClauseSyntax::VariablesFirst && rest.starts_with(b":");
+    Ok((if has_step { &input[length..] } else { rest }, ()))
+}
+
+enum ClauseItem {
+    Block(Identifier),
+    Value(Expression),
+}
+
+fn list_item<'i>(cx: &ParseContext<'_>, is_variable: bool, input: Input<'i>) -> Parsed<'i, ClauseItem> {
+    let slash = |input| symbol("/", input);
+    let block = delimited(slash, |input| identifier(cx, input), slash).map(ClauseItem::Block);
+    let value = |input: Input<'i>| -> Parsed<'i, Expression> {
+        if !is_variable {
+            return expression(cx, input);
+        }
+        match opt(|input| reference(cx, input)).parse(input)? {
+            (rest, Some(variable)) => {
+                Ok((rest, Expression { kind: ExpressionKind::Reference(variable), span: cx.span(input, rest) }))
+            }
+            (_, None) => fail(input, "a variable"),
+        }
+    };
+    alt((block, value.map(ClauseItem::Value))).parse(input)
+}
+
+/// Returns the length of a text up to its first unmatched closing parenthesis, and the position of its last colon
+/// outside of inner parentheses.
+fn extent(input: Input<'_>) -> (usize, Option<usize>) {
+    let (mut depth, mut colon, mut quote) = (0_usize, None, None);
+    for (at, &byte) in input.iter().enumerate() {
+        match (quote, byte) {
+            (Some(open), _) if open == byte => quote = None,
+            (None, b'\'' | b'"') => quote = Some(byte),
+            (None, b'(' | b'[') => depth += 1,
+            (None, b')' | b']') if depth == 0 => return (at, colon),
+            (None, b')' | b']') => depth -= 1,
+            (None, b':') if depth == 0 => colon = Some(at),
+            _ => {}
+        }
+    }
+    (input.len(), colon)
+}

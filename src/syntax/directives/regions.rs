@@ -1,0 +1,183 @@
+//! Attaches directives to the statements that they govern.
+
+use oxc_index::IndexVec;
+
+use super::ast::{DirectiveId, DirectiveLeaf, DirectiveRegion, ParsedDirective};
+use crate::source::directives::DirectiveApi;
+use crate::syntax::ast::tree::{ConstructKind, StatementId, Tree};
+
+/// Returns the regions of a file in the order of their opening directives.
+pub(super) fn attach(tree: &Tree, directives: &IndexVec<DirectiveId, ParsedDirective>) -> Vec<DirectiveRegion> {
+    let mut regions = Vec::new();
+    let mut stacks = DirectiveApi::ALL.map(|_| Vec::new());
+    for (id, directive) in directives.iter_enumerated() {
+        let open = &mut stacks[directive.api as usize];
+        RegionBuilder { tree, directives, regions: &mut regions, open }.add(id, directive);
+    }
+    for open in &mut stacks {
+        let mut builder = RegionBuilder { tree, directives, regions: &mut regions, open };
+        while !builder.open.is_empty() {
+            builder.close_innermost();
+        }
+    }
+    // A fault anywhere in a nest of regions can change the meaning of all of them.
+    for index in (0..regions.len()).rev() {
+        if let Some(parent) = regions[index].parent.filter(|_| !regions[index].is_understood) {
+            regions[parent].is_understood = false;
+        }
+    }
+    for index in 0..regions.len() {
+        if regions[index].parent.is_some_and(|parent| !regions[parent].is_understood) {
+            regions[index].is_understood = false;
+        }
+    }
+    regions
+}
+
+/// A region that later directives may belong to.
+struct OpenRegion {
+    index: usize,
+    /// Whether it lasts until its END directive. Otherwise its statements are known and the END directive is optional.
+    needs_end: bool,
+}
+
+/// The state of the attachment for one standard.
+struct RegionBuilder<'b> {
+    tree: &'b Tree,
+    directives: &'b IndexVec<DirectiveId, ParsedDirective>,
+    regions: &'b mut Vec<DirectiveRegion>,
+    /// The open regions, outermost first.
+    open: &'b mut Vec<OpenRegion>,
+}
+
+impl RegionBuilder<'_> {
+    fn add(&mut self, id: DirectiveId, directive: &ParsedDirective) {
+        while self.open.last().is_some_and(|open| self.has_ended(open, directive)) {
+            self.close_innermost();
+        }
+        // A metadirective may stand for any other directive.
+        if directive.fault.is_some() || directive.leaves.iter().any(|leaf| leaf.name().ends_with("metadirective")) {
+            self.distrust_innermost();
+        }
+        let Some(&last) = directive.leaves.last() else {
+            // These may be the lost clauses of the directive before, or open a region around the directives after.
+            if !directive.is_end {
+                let end = self.construct_end(directive.next, ConstructKind::Do).unwrap_or(directive.next);
+                self.push(id, end, false);
+            }
+            return;
+        };
+        if directive.is_end {
+            if !matches!(last, DirectiveLeaf::OtherStandalone(_)) {
+                self.end(id, directive);
+            }
+        } else if last.governs_loop() {
+            let end = self.construct_end(directive.next, ConstructKind::Do);
+            self.push(id, end.unwrap_or(directive.next), false);
+            if end.is_none() {
+                self.distrust_innermost();
+            }
+        } else if last == DirectiveLeaf::Atomic {
+            let count = if directive.clause("capture").is_some() { 2 } else { 1 };
+            self.push(id, (directive.next + count).min(self.tree.statements.next_idx()), false);
+        } else if last == DirectiveLeaf::Section {
+            self.end_section(directive.next);
+            self.push(id, self.unit_end(directive.next), true);
+        } else if opens_block(directive, last) {
+            self.push(id, self.unit_end(directive.next), true);
+        }
+    }
+
+    /// Tests whether an open region ends before a directive.
+    fn has_ended(&self, open: &OpenRegion, directive: &ParsedDirective) -> bool {
+        let region = &self.regions[open.index];
+        let opening = &self.directives[region.directive];
+        let is_own_end = directive.is_end && directive.leaves == opening.leaves;
+        // The END directive may still follow the BLOCK construct, also much later.
+        let block_end = self.block_end(region).filter(|_| open.needs_end);
+        let end = block_end.unwrap_or(region.statements.end);
+        // The END directive of ATOMIC COMPARE follows an IF construct.
+        let may_end_later = opening.has(DirectiveLeaf::Atomic) || open.needs_end && block_end.is_some();
+        if is_own_end { directive.next > end && !may_end_later } else { directive.next >= end }
+    }
+
+    /// Closes a region that has no END directive.
+    fn close_innermost(&mut self) {
+        let Some(open) = self.open.pop().filter(|open| open.needs_end) else { return };
+        match self.block_end(&self.regions[open.index]) {
+            Some(end) => self.regions[open.index].statements.end = end,
+            None => self.regions[open.index].is_understood = false,
+        }
+    }
+
+    fn end(&mut self, id: DirectiveId, directive: &ParsedDirective) {
+        if directive.has(DirectiveLeaf::Sections) {
+            self.end_section(directive.next);
+        }
+        let innermost = self.open.last().map(|open| &mut self.regions[open.index]);
+        match innermost.filter(|region| self.directives[region.directive].leaves == directive.leaves) {
+            Some(region) => {
+                region.end = Some(id);
+                region.statements.end = directive.next;
+                self.open.pop();
+            }
+            None => self.distrust_innermost(),
+        }
+    }
+
+    fn end_section(&mut self, end: StatementId) {
+        let innermost = self.open.last().map(|open| &mut self.regions[open.index]);
+        if let Some(section) = innermost.filter(|region| self.directives[region.directive].has(DirectiveLeaf::Section))
+        {
+            section.statements.end = end;
+            self.open.pop();
+        }
+    }
+
+    fn push(&mut self, id: DirectiveId, end: StatementId, needs_end: bool) {
+        let directive = &self.directives[id];
+        let parent = self.open.last().map(|open| open.index);
+        self.open.push(OpenRegion { index: self.regions.len(), needs_end });
+        let is_understood = directive.fault.is_none();
+        self.regions.push(DirectiveRegion {
+            directive: id,
+            end: None,
+            statements: directive.next..end,
+            parent,
+            is_understood,
+        });
+    }
+
+    fn distrust_innermost(&mut self) {
+        if let Some(open) = self.open.last() {
+            self.regions[open.index].is_understood = false;
+        }
+    }
+
+    /// Returns the end of a region that consists of a BLOCK construct. Since OpenMP 5.1 it needs no END directive.
+    fn block_end(&self, region: &DirectiveRegion) -> Option<StatementId> {
+        let opening = &self.directives[region.directive];
+        let is_divided = opening.has(DirectiveLeaf::Section) || opening.has(DirectiveLeaf::Sections);
+        let end = self.construct_end(region.statements.start, ConstructKind::Block);
+        end.filter(|_| opening.api == DirectiveApi::OpenMp && !is_divided)
+    }
+
+    /// Returns the statement after a construct of some kind, if a statement opens one.
+    fn construct_end(&self, first: StatementId, kind: ConstructKind) -> Option<StatementId> {
+        let construct = &self.tree.constructs[(*self.tree.construct_of.get(first)?)?];
+        (construct.kind == kind && construct.headers.first() == Some(&first)).then(|| construct.last + 1)
+    }
+
+    /// Returns the statement after the unit of a statement.
+    fn unit_end(&self, statement: StatementId) -> StatementId {
+        let unit = self.tree.unit_of.get(statement).copied().flatten();
+        unit.map_or(statement, |unit| self.tree.units[unit].last + 1)
+    }
+}
+
+/// Tests whether a directive governs the statements up to its END directive.
+fn opens_block(directive: &ParsedDirective, last: DirectiveLeaf) -> bool {
+    use DirectiveLeaf::{Barrier, Flush, Ordered, OtherStandalone, Taskwait, Threadprivate};
+    let is_doacross = last == Ordered && directive.clause("depend").or(directive.clause("doacross")).is_some();
+    !is_doacross && !matches!(last, Barrier | Flush | Taskwait | Threadprivate | OtherStandalone(_))
+}
