@@ -1,5 +1,6 @@
 //! Bytes to what must hold, in both forms, preprocessed or not (the first bit of the first byte says which): shapes,
 //! requirements, and reading plans, each of which the bytes behind the first zero, or all of them, are held against.
+//! The P rules run too.
 
 #![no_main]
 
@@ -8,7 +9,7 @@ use std::path::Path;
 use camfort_rs::analysis::inputs::{DataPath, InputOptions, Inputs, check, plan_text};
 use camfort_rs::analysis::requires::{RequireOptions, Requires};
 use camfort_rs::analysis::shapes::{ShapeOptions, Shapes};
-use camfort_rs::analysis::{RULES, analyse};
+use camfort_rs::analysis::{RULES, analyse, parallel};
 use camfort_rs::diagnostics::Levels;
 use camfort_rs::solve::DecisionProcedure;
 use camfort_rs::source::FormChoice;
@@ -25,6 +26,7 @@ fuzz_target!(|bytes: &[u8]| {
         let project = Project::load(&[], SourceOptions { form, ..SourceOptions::default() });
         let view = project.view(path, bytes);
         analyse::<Shapes>(&view, ShapeOptions { solver, possible: true, rules, levels: levels.clone() });
+        parallel::findings(&view);
         let failures = Default::default();
         analyse::<Requires>(
             &view,

@@ -16,6 +16,7 @@ pub mod guard;
 pub mod inputs;
 pub mod lint;
 pub mod loops;
+pub mod parallel;
 pub mod requires;
 mod session;
 pub mod shapes;
@@ -40,6 +41,7 @@ pub const RULES: Registry = Registry::new(&[
     twins::RULES,
     loops::RULES,
     undefined::RULES,
+    parallel::RULES,
 ])
 .with_retired(axes::RETIRED);
 

@@ -269,6 +269,18 @@ impl Resolved {
         used
     }
 
+    /// Tests whether IMPLICIT NONE applies in a statement and certainly nothing declares a name there. The name need
+    /// not occur in any statement; `names` must extend the table of the tree.
+    pub fn is_undeclared(&self, statement: StatementId, name: Name, names: &NameTable) -> bool {
+        let scopes = || std::iter::successors(Some(self.scope_of(statement)), |&scope| self.parent_scope(scope));
+        let mut rules = scopes().map(|scope| &self.scopes.get(scope).implicit);
+        let is_declared =
+            |symbol: &Symbol| symbol.declared.is_some() || symbol.use_associated || symbol.type_.is_some();
+        rules.find(|rules| rules.none || !rules.letters.is_empty()).is_some_and(|rules| rules.none)
+            && !self.symbol_at(statement, name).is_some_and(|symbol| is_declared(self.symbol(symbol)))
+            && scopes().all(|scope| matches!(self.find_used(scope, name, names), LookUp::Absent))
+    }
+
     /// Looks a name up in what a scope uses.
     pub(super) fn find_used<'a>(&'a self, scope: ScopeId, name: Name, names: &'a NameTable) -> LookUp<'a> {
         let (Some(current), Some(targets)) = (self.scopes.all.get(scope), self.targets.get(scope)) else {

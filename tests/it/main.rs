@@ -39,6 +39,8 @@ mod lint_command;
 mod log;
 mod mutants;
 mod oracle;
+mod parallel;
+mod parallel_oracle;
 mod parse_cases;
 mod positions;
 mod preserving;

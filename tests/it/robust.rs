@@ -311,6 +311,7 @@ proptest! {
             let edited = edit::apply(&bytes, &result.insertions);
             let original = edit::without_insertions(&edited, &result.insertions);
             prop_assert_eq!(original.as_deref(), Some(bytes.as_slice()));
+            camfort_rs::analysis::parallel::findings(&view);
             analyse::<Check>(&view, CheckOptions::default());
         }
     }

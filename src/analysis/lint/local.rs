@@ -1,6 +1,6 @@
 //! The rule families that need only one file and the declarations that it uses.
 
-use crate::analysis::{loops, twins, undefined};
+use crate::analysis::{loops, parallel, twins, undefined};
 use crate::diagnostics::{Allowances, Finding, Levels, Location, Registry, Rule};
 use crate::source::Span;
 use crate::workspace::{FileView, findings_in_all_branches};
@@ -16,6 +16,7 @@ struct LocalFamily {
 const FAMILIES: &[LocalFamily] = &[
     LocalFamily { rules: loops::RULES, findings: loops::findings },
     LocalFamily { rules: twins::RULES, findings: twins::findings },
+    LocalFamily { rules: parallel::RULES, findings: parallel::findings },
     LocalFamily { rules: undefined::RULES, findings: undefined::findings },
 ];
 

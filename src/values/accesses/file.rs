@@ -12,7 +12,10 @@ use super::{uses, walk};
 use crate::limits;
 use crate::names::{BaseType, Resolved, SymbolId};
 use crate::procedures::{Dependencies, FileProcedures, HiddenText, ProcedureLocation, Summaries};
-use crate::syntax::{DimensionSpec, DummyArgument, Identifier, Intent, Tree, UnitId, UnitKind};
+use crate::symbolic::Term;
+use crate::syntax::{
+    DimensionSpec, DummyArgument, Expression, Identifier, Intent, StatementId, Tree, UnitId, UnitKind,
+};
 
 /// The maximum depth of the constructs in a unit that is analysed. The work grows with its square.
 const MAX_DEPTH: usize = 100;
@@ -50,14 +53,22 @@ impl<'t> FileAccesses<'t> {
     /// Returns the accesses of a unit. If its constructs are nested too deeply, it has none and all its variables have
     /// [escaped](UnitAccesses::escaped).
     pub fn unit(&self, id: UnitId) -> &UnitAccesses {
-        self.units[id].get_or_init(|| {
-            let uses = uses::collect(&self.procedures, id, &|symbol| self.summary_of(symbol));
-            if limits::reached!(MAX_DEPTH, self.is_too_deep(id)) {
-                let escaped = uses.uses.iter().map(|used| used.symbol).chain(uses.escaped).collect();
-                return UnitAccesses { escaped, ..UnitAccesses::default() };
-            }
-            walk::walk(&self.procedures, id, &uses, &self.changed_inside(id))
-        })
+        self.units[id].get_or_init(|| self.unit_with_values(id, &[]).0)
+    }
+
+    /// Analyses a unit anew, and also evaluates integer expressions that are not part of its statements, such as those
+    /// of directives. Each is evaluated before the statement that comes with it; they must be in source order.
+    pub fn unit_with_values(
+        &self,
+        id: UnitId,
+        probes: &[(StatementId, &Expression)],
+    ) -> (UnitAccesses, Vec<Option<Term>>) {
+        let uses = uses::collect(&self.procedures, id, &|symbol| self.summary_of(symbol));
+        if limits::reached!(MAX_DEPTH, self.is_too_deep(id)) {
+            let escaped = uses.uses.iter().map(|used| used.symbol).chain(uses.escaped).collect();
+            return (UnitAccesses { escaped, ..UnitAccesses::default() }, Vec::new());
+        }
+        walk::walk(&self.procedures, id, &uses, &self.changed_inside(id), probes)
     }
 
     fn is_too_deep(&self, id: UnitId) -> bool {

@@ -28,7 +28,7 @@ mod walk;
 
 pub use file::FileAccesses;
 pub use model::{
-    AccessKind, AccessLoop, AccessLoopId, AccessSubscript, DataAccess, LoopCounter, SymbolicRange, UnitAccesses,
-    ValueInfo, ValueOrigin,
+    AccessKind, AccessLoop, AccessLoopId, AccessSubscript, DataAccess, LoopCounter, StatementPoint, SymbolicRange,
+    UnitAccesses, ValueInfo, ValueOrigin,
 };
 pub use section::AccessSection;

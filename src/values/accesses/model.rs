@@ -117,6 +117,17 @@ pub struct AccessLoop {
     pub is_left_early: bool,
 }
 
+/// The context in which a statement starts.
+#[derive(Clone, Debug)]
+pub struct StatementPoint {
+    /// The statement.
+    pub statement: StatementId,
+    /// The innermost loop around it.
+    pub innermost: Option<AccessLoopId>,
+    /// Its guard.
+    pub guard: Condition,
+}
+
 /// The counter of a loop.
 #[derive(Clone, Debug)]
 pub struct LoopCounter {
@@ -197,6 +208,7 @@ pub struct UnitAccesses {
     /// Whether the unit has an ENTRY statement.
     pub has_entry: bool,
     pub(super) values: Vec<ValueInfo>,
+    pub(super) points: Vec<StatementPoint>,
 }
 
 impl UnitAccesses {
@@ -204,6 +216,12 @@ impl UnitAccesses {
     pub fn within(&self, statements: RangeInclusive<StatementId>) -> &[DataAccess] {
         let from_first = &self.accesses[self.accesses.partition_point(|one| one.statement < *statements.start())..];
         &from_first[..from_first.partition_point(|one| one.statement <= *statements.end())]
+    }
+
+    /// Returns the context of a statement, followed by that of the action of a one-line IF or FORALL.
+    pub fn points(&self, statement: StatementId) -> &[StatementPoint] {
+        let from_first = &self.points[self.points.partition_point(|point| point.statement < statement)..];
+        &from_first[..from_first.partition_point(|point| point.statement == statement)]
     }
 
     /// Returns a loop and the loops around it, inner loops first.

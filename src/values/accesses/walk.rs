@@ -5,26 +5,29 @@ use std::ops::RangeInclusive;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::control::{ControlState, CounterStart, UnitLabels};
-use super::model::UnitAccesses;
+use super::model::{StatementPoint, UnitAccesses};
 use super::subscripts::AccessRecorder;
 use super::uses::{UnitUses, VariableUse};
 use super::values::{ChangedStorage, KnownValue, ScalarState};
 use crate::flow::canonical;
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::FileProcedures;
-use crate::symbolic::Condition;
+use crate::symbolic::{Condition, Term};
 use crate::syntax::{
     CaseRange, ConcurrentHeader, Construct, ConstructKind, DoControl, Expression, Identifier, Reference, StatementId,
     StatementKind, Tree, UnitId, declarative,
 };
 
 /// Returns the accesses of a unit. `changed_inside` holds the variables that its internal procedures may change.
+///
+/// Also returns the value of each of the `probes` before its statement, if it is an integer. They are in source order.
 pub(super) fn walk<'t>(
     procedures: &FileProcedures<'t>,
     unit: UnitId,
     uses: &UnitUses<'t>,
     changed_inside: &FxHashSet<SymbolId>,
-) -> UnitAccesses {
+    probes: &[(StatementId, &Expression)],
+) -> (UnitAccesses, Vec<Option<Term>>) {
     let (tree, resolved, statements) = (procedures.tree, procedures.resolved, procedures.statements(unit));
     let mut change_counts = FxHashMap::default();
     for used in uses.uses.iter().filter(|used| used.kind.may_change()) {
@@ -41,10 +44,18 @@ pub(super) fn walk<'t>(
         cases: FxHashMap::default(),
         possible_stops: Vec::new(),
         has_entry: false,
+        points: Vec::new(),
     };
-    statements.iter().for_each(|&id| walker.statement(id));
-    let AccessWalker { labels, control, recorder, possible_stops, has_entry, .. } = walker;
-    UnitAccesses {
+    let mut probed = Vec::new();
+    for &id in statements {
+        walker.control.scalars.statement = id;
+        while let Some((_, expression)) = probes.get(probed.len()).filter(|(statement, _)| *statement <= id) {
+            probed.push(walker.control.scalars.term(expression));
+        }
+        walker.statement(id);
+    }
+    let AccessWalker { labels, control, recorder, possible_stops, has_entry, points, .. } = walker;
+    let unit = UnitAccesses {
         accesses: recorder.accesses,
         loops: control.loops,
         bounds: recorder.bounds,
@@ -53,7 +64,9 @@ pub(super) fn walk<'t>(
         possible_stops,
         has_entry,
         values: control.scalars.values,
-    }
+        points,
+    };
+    (unit, probed)
 }
 
 struct AccessWalker<'a, 't> {
@@ -69,12 +82,12 @@ struct AccessWalker<'a, 't> {
     cases: FxHashMap<StatementId, Condition>,
     possible_stops: Vec<(StatementId, Condition)>,
     has_entry: bool,
+    points: Vec<StatementPoint>,
 }
 
 impl<'a, 't> AccessWalker<'a, 't> {
     fn statement(&mut self, id: StatementId) {
         let kind = &self.tree.statements[id].kind;
-        self.control.scalars.statement = id;
         // A jump to END IF arrives after the branches have joined.
         if matches!(kind, StatementKind::End { .. }) && self.control.innermost() == Some((id, false)) {
             self.record_possible_stop(id - 1);
@@ -154,6 +167,8 @@ impl<'a, 't> AccessWalker<'a, 't> {
 
     fn execute(&mut self, id: StatementId, kind: &'t StatementKind, uses: &'a [VariableUse<'t>]) {
         use StatementKind as Kind;
+        let (innermost, guard) = (self.control.scalars.scope, self.control.guard.clone());
+        self.points.push(StatementPoint { statement: id, innermost, guard });
         match kind {
             Kind::Assignment { target, value } => self.assign(id, target, value, uses),
             Kind::If { .. } | Kind::Forall { .. } => self.one_line(id, kind, uses),

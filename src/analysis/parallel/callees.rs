@@ -1,0 +1,185 @@
+//! The procedure references of a statement, and the writes that a procedure of the same file performs for its caller.
+
+use super::file::ParallelFile;
+use crate::intrinsics::{self, IntrinsicClass};
+use crate::limits;
+use crate::names::{PartClass, SymbolId, SymbolKind};
+use crate::procedures::ProcedureLocation;
+use crate::symbolic::{Condition, any_place};
+use crate::syntax::directives::DirectiveApi;
+use crate::syntax::visit::{Access, walk_references};
+use crate::syntax::{DummyArgument, Reference, StatementId, UnitId};
+use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, UnitAccesses, ValueOrigin};
+
+/// The maximum number of procedures that are searched for static variables, starting from one call.
+const MAX_CALLEES: usize = 32;
+
+/// A reference to a procedure that is not a pure intrinsic.
+pub struct ProcedureCall<'t> {
+    pub statement: StatementId,
+    pub reference: &'t Reference,
+    /// The name of the procedure in lower case.
+    pub name: &'t str,
+    /// The procedure, unless it is bound to a type.
+    pub symbol: Option<SymbolId>,
+    /// Its body, if that is in this file.
+    pub unit: Option<UnitId>,
+}
+
+impl ProcedureCall<'_> {
+    /// Tests whether the call acquires a lock of OpenMP.
+    pub fn acquires_lock(&self) -> bool {
+        matches!(self.name, "omp_set_lock" | "omp_set_nest_lock" | "omp_test_lock" | "omp_test_nest_lock")
+    }
+
+    /// Tests whether the call releases a lock of OpenMP.
+    pub fn releases_lock(&self) -> bool {
+        matches!(self.name, "omp_unset_lock" | "omp_unset_nest_lock")
+    }
+}
+
+/// Returns the procedure references of a statement.
+pub fn calls<'t>(file: &ParallelFile<'t>, statement: StatementId) -> Vec<ProcedureCall<'t>> {
+    let (tree, resolved) = (file.tree, file.resolved);
+    let mut calls = Vec::new();
+    walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, access| {
+        let Some(last) = reference.parts.last() else { return };
+        let name = tree.names.text(last.name.name);
+        let is_function = || match resolved.classify(tree, statement, reference).pop() {
+            Some(PartClass::Intrinsic) => {
+                intrinsics::function(name).is_none_or(|row| row.class == IntrinsicClass::Impure)
+            }
+            class => matches!(class, Some(PartClass::Function | PartClass::StatementFunction | PartClass::Unknown)),
+        };
+        if access == Access::Called || !last.lists.is_empty() && !access.is_of_variable() && is_function() {
+            let symbol = resolved.symbol_at(statement, last.name.name).filter(|_| reference.parts.len() == 1);
+            let location = symbol.and_then(|symbol| file.accesses.procedures.location(symbol));
+            let unit = if let Some(ProcedureLocation::Here(unit)) = location { Some(unit) } else { None };
+            calls.push(ProcedureCall { statement, reference, name, symbol, unit });
+        }
+    });
+    calls
+}
+
+/// Tests whether a procedure has OpenMP directives or calls, by which it may synchronise or divide its work.
+pub fn is_thread_aware(file: &ParallelFile<'_>, unit: UnitId) -> bool {
+    let (bounds, all) = (&file.tree.units[unit], &file.directives.all.raw);
+    let own = all[all.partition_point(|directive| directive.next <= bounds.first)..].iter();
+    let mut own = own.take_while(|directive| directive.next <= bounds.last);
+    let has_library_call = |id: StatementId| {
+        let text = file.tree.source.statements.get(id.index()).map(|logical| file.tree.source.text(logical));
+        text.is_some_and(|text| {
+            ["omp_set_", "omp_get_thread"].iter().any(|start| memchr::memmem::find(text, start.as_bytes()).is_some())
+        })
+    };
+    own.any(|directive| directive.api == DirectiveApi::OpenMp && directive.clause("threadprivate").is_none())
+        || file.accesses.procedures.statements(unit).iter().copied().any(has_library_call)
+}
+
+/// A write in a called procedure.
+#[derive(Clone, Copy)]
+pub struct CalleeWrite<'f> {
+    pub access: &'f DataAccess,
+    /// Whether every call performs it.
+    pub is_unconditional: bool,
+    /// Whether the procedure also reads the variable.
+    pub is_read: bool,
+    /// Whether the statement itself reads the variable.
+    pub is_update: bool,
+    /// Whether the statement only combines constants and other saved, common or module variables.
+    pub is_from_static_data: bool,
+}
+
+/// Returns the first write of a procedure to the dummy argument for the actual argument at a position.
+pub fn dummy_write<'f>(
+    file: &'f ParallelFile<'_>,
+    call: &ProcedureCall<'_>,
+    position: usize,
+) -> Option<CalleeWrite<'f>> {
+    let (tree, id) = (file.tree, call.unit?);
+    let dummies = &tree.subprogram(id)?.dummies;
+    let name = |dummy: &DummyArgument| if let DummyArgument::Name(name) = dummy { Some(*name) } else { None };
+    let names = dummies.iter().map(|dummy| name(dummy).map_or("*", |name| tree.names.text(name.name)));
+    let index = call.reference.arguments().nth(position)?.dummy(position, names, &tree.names)?;
+    let symbol = file.symbol(tree.units[id].last, name(dummies.get(index)?)?)?;
+    let unit = file.accesses.unit(id);
+    let is_own = |access: &&DataAccess| access.variable.symbol == symbol && access.variable.components.is_empty();
+    let writes = unit.accesses.iter().filter(is_own).filter(|access| access.kind == AccessKind::Write);
+    let access = writes.min_by_key(|access| access.guard != Condition::True)?;
+    (!file.resolved.symbol(symbol).is_value).then(|| callee_write(file, unit, access, true))
+}
+
+fn callee_write<'f>(
+    file: &ParallelFile<'_>,
+    unit: &UnitAccesses,
+    access: &'f DataAccess,
+    is_always_called: bool,
+) -> CalleeWrite<'f> {
+    let is_own_read = |other: &DataAccess| other.variable == access.variable && other.kind.may_read();
+    let operands = unit.within(access.statement..=access.statement);
+    let is_update = operands.iter().any(is_own_read);
+    CalleeWrite {
+        access,
+        is_unconditional: is_always_called && access.guard == Condition::True,
+        is_read: unit.accesses.iter().any(is_own_read),
+        is_update,
+        is_from_static_data: !is_update
+            && operands.iter().all(|operand| file.is_static(operand.variable.symbol))
+            && unit.accesses.iter().all(|other| {
+                other.variable != access.variable || !other.kind.may_write() || other.statement == access.statement
+            }),
+    }
+}
+
+/// Returns one write for each saved, common or module variable that a procedure or its callees in the file write at
+/// the same elements in every call.
+pub fn static_writes<'f>(file: &'f ParallelFile<'_>, first: UnitId) -> Vec<CalleeWrite<'f>> {
+    let mut writes: Vec<CalleeWrite<'f>> = Vec::new();
+    let mut units = vec![(first, true)];
+    let mut next = 0;
+    while let Some(&(id, is_always_called)) = units.get(next).filter(|_| !limits::exceeds!(next, MAX_CALLEES)) {
+        next += 1;
+        if is_thread_aware(file, id) {
+            continue;
+        }
+        let unit = file.accesses.unit(id);
+        for access in unit.accesses.iter().filter(|access| is_static_write(file, unit, access)) {
+            let is_unconditional = is_always_called && access.guard == Condition::True;
+            match writes.iter_mut().find(|known| known.access.variable == access.variable) {
+                Some(known) if is_unconditional && !known.is_unconditional => {
+                    *known = callee_write(file, unit, access, true)
+                }
+                Some(_) => {}
+                None => writes.push(callee_write(file, unit, access, is_always_called)),
+            }
+        }
+        for call in file.accesses.procedures.statements(id).iter().flat_map(|&statement| calls(file, statement)) {
+            if let Some(callee) = call.unit.filter(|&callee| units.iter().all(|&(known, _)| known != callee)) {
+                let is_reached = unit.points(call.statement).last().is_some_and(|point| point.guard == Condition::True);
+                units.push((callee, is_always_called && is_reached));
+            }
+        }
+    }
+    writes
+}
+
+fn is_static_write(file: &ParallelFile<'_>, unit: &UnitAccesses, access: &DataAccess) -> bool {
+    let variable = file.resolved.symbol(access.variable.symbol);
+    let starts_at_constant = |place| {
+        let value = unit.value(place);
+        let counter = value.scope.filter(|_| value.origin == ValueOrigin::Counter).map(|id| &unit.loops[id].counter);
+        counter.and_then(Option::as_ref).is_some_and(|counter| counter.first.as_constant().is_some())
+    };
+    let is_same_in_every_call = |subscript: &AccessSubscript| match subscript {
+        AccessSubscript::Index(index) => !any_place(index, &mut |place| !starts_at_constant(place)),
+        AccessSubscript::Range(range) => range.lower.as_ref().is_none_or(|lower| lower.as_constant().is_some()),
+        AccessSubscript::Within(_) => false,
+    };
+    access.kind == AccessKind::Write
+        && !access.is_by_callee
+        && matches!(variable.kind, SymbolKind::Variable)
+        && file.is_static(access.variable.symbol)
+        && !(variable.is_volatile || variable.is_doubtful)
+        && access.variable.components.is_empty()
+        && access.subscripts.iter().all(is_same_in_every_call)
+}

@@ -1,0 +1,338 @@
+//! The dependence test: whether two executions certainly access one element, and in which iterations.
+//!
+//! It is not enough that the subscripts can be equal: `a(i+m) = a(i)` is correct if `m` is large. So each counter is
+//! written as its first value plus a number of steps. If all other values then cancel from the difference of the two
+//! subscripts, a solution in the numbers of steps is a conflict for all sufficiently large loop bounds. A parallel loop
+//! is also counted from its end, which decides `a(n)` and `a(n+1-i)`.
+
+use rustc_hash::FxHashMap;
+
+use super::invariance::Invariance;
+use crate::limits;
+use crate::solve::conditions::{ConditionSolver, Model, Satisfiable};
+use crate::symbolic::{
+    Atom, Condition, Relation, SymbolicVariable, Term, any_place, constant, difference, place_term, substitute,
+};
+use crate::syntax::StatementId;
+use crate::values::accesses::{AccessLoopId, AccessSubscript, DataAccess, LoopCounter, UnitAccesses};
+
+/// The maximum number of pairs of accesses that are examined in one construct.
+const MAX_PAIRS: usize = 20_000;
+
+/// The number of steps that a parallel loop of unknown length is assumed to have at least.
+const LONG_LOOP: i64 = 4096;
+
+/// The number of steps within which a conflict must occur in a loop of unknown length. It is much less than
+/// `LONG_LOOP`, so a conflict that needs one particular length is not found.
+const NEAR_START: i64 = 32;
+
+/// An access with the loops whose iterations run in parallel.
+#[derive(Clone, Copy)]
+pub struct ParallelAccess<'a> {
+    pub access: &'a DataAccess,
+    pub loops: &'a [AccessLoopId],
+}
+
+/// The pairs of iterations that may run at the same time.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Concurrency {
+    /// Any two.
+    Any,
+    /// Two with different numbers.
+    Different,
+    /// The second is later than the first, and closer to it than the safe length of SIMD, if there is one.
+    Later(Option<i64>),
+}
+
+/// Two executions that access one element.
+pub struct ElementConflict {
+    /// The iteration of each access, such as `j = js+1`. It is empty outside of a parallel loop.
+    pub iterations: [String; 2],
+    /// Whether a guard depends on data that differ between threads or iterations.
+    pub is_data_dependent: bool,
+    /// Whether a guard is a test for equality that may hold in one iteration only.
+    pub is_selective: bool,
+}
+
+/// The dependence test for the accesses of one construct.
+pub struct ConflictFinder<'n, 'f, 't> {
+    pub invariance: Invariance<'n, 'f, 't>,
+    solver: ConditionSolver,
+    pairs: usize,
+}
+
+impl<'n, 'f, 't> ConflictFinder<'n, 'f, 't> {
+    /// Returns a test with a budget of its own.
+    pub fn new(invariance: Invariance<'n, 'f, 't>) -> Self {
+        ConflictFinder { solver: invariance.nest.file.solver(), invariance, pairs: 0 }
+    }
+
+    /// Returns a conflict between two accesses to one variable, if one is certain. Both executions are in the same
+    /// iteration of the loops that start before the statement `start`.
+    pub fn find(
+        &mut self,
+        pair: [ParallelAccess<'_>; 2],
+        start: StatementId,
+        concurrency: Concurrency,
+    ) -> Option<ElementConflict> {
+        if concurrency != Concurrency::Any && is_owned_by_iteration(self.invariance.nest.unit, pair) {
+            return None;
+        }
+        self.pairs += 1;
+        if limits::exceeds!(self.pairs, MAX_PAIRS) {
+            return None;
+        }
+        let may_reverse = concurrency == Concurrency::Different && pair[0].loops == pair[1].loops;
+        let directions: &[[bool; 2]] =
+            if may_reverse { &[[false, false], [true, false], [false, true], [true, true]] } else { &[[false, false]] };
+        for &[first_reversed, second_reversed] in directions {
+            let first = AccessInstance::new(&self.invariance, pair[0], start, false, first_reversed)?;
+            let second = AccessInstance::new(&self.invariance, pair[1], start, true, second_reversed)?;
+            let Some(same_element) = same_element(&first, &second) else { continue };
+            let condition =
+                Condition::all([first.domain()?, second.domain()?, same_element, order(&first, &second, concurrency)?]);
+            let Satisfiable::Model(model) = self.solver.satisfiable(&condition) else { continue };
+            let mut iterations = [first.iteration(&model), second.iteration(&model)];
+            if std::ptr::eq(pair[0].access, pair[1].access) {
+                iterations.sort_by(|one, other| (one.len(), one).cmp(&(other.len(), other)));
+            }
+            return Some(ElementConflict {
+                iterations,
+                is_data_dependent: first.is_data_dependent() || second.is_data_dependent(),
+                is_selective: first.is_selective() || second.is_selective(),
+            });
+        }
+        None
+    }
+}
+
+/// Tests for the usual case, in which each parallel counter is the subscript of one dimension in both accesses.
+fn is_owned_by_iteration(unit: &UnitAccesses, [first, second]: [ParallelAccess<'_>; 2]) -> bool {
+    let owns = |&id: &AccessLoopId| {
+        let counter = unit.loops[id].counter.as_ref().map(|counter| place_term(counter.variable));
+        first.access.subscripts.iter().zip(&second.access.subscripts).any(|(one, other)| {
+            matches!((one, &counter), (AccessSubscript::Index(index), Some(counter)) if index.has_same_terms(counter))
+                && one == other
+        })
+    };
+    first.loops == second.loops && first.loops.iter().all(owns)
+}
+
+/// One execution of an access, in terms of the numbers of steps that its loops have taken.
+struct AccessInstance<'a, 'f, 't> {
+    invariance: &'a Invariance<'a, 'f, 't>,
+    unit: &'a UnitAccesses,
+    of: ParallelAccess<'a>,
+    /// Whether the varying values are represented by their twins.
+    is_twin: bool,
+    /// The value of each counter. The symbolic variable of the counter stands for its number of steps.
+    counters: FxHashMap<SymbolicVariable, Term>,
+    /// The numbers of steps that take every value up to any given one, once the loop bounds are large enough.
+    steps: Vec<SymbolicVariable>,
+    ranges: Vec<Condition>,
+}
+
+impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
+    fn new(
+        invariance: &'a Invariance<'a, 'f, 't>,
+        of: ParallelAccess<'a>,
+        start: StatementId,
+        is_twin: bool,
+        is_reversed: bool,
+    ) -> Option<Self> {
+        let unit = invariance.nest.unit;
+        let (counters, steps, ranges) = (FxHashMap::default(), Vec::new(), Vec::new());
+        let mut execution = AccessInstance { invariance, unit, of, is_twin, counters, steps, ranges };
+        let loops: Vec<AccessLoopId> =
+            unit.chain(of.access.innermost).filter(|&id| unit.loops[id].header >= start).collect();
+        if !of.loops.iter().all(|id| loops.contains(id) && unit.loops[*id].counter.is_some()) {
+            return None;
+        }
+        for id in loops.into_iter().rev() {
+            if let Some(counter) = &unit.loops[id].counter {
+                let is_parallel = of.loops.contains(&id);
+                execution.add_counter(counter, is_parallel, is_parallel && is_reversed)?;
+            }
+        }
+        Some(execution)
+    }
+
+    fn add_counter(&mut self, counter: &LoopCounter, is_parallel: bool, is_reversed: bool) -> Option<()> {
+        let own = self.own(counter.variable);
+        let Some(step) = counter.step else {
+            self.counters.insert(counter.variable, place_term(own));
+            return Some(());
+        };
+        let (first, limit) = (self.term(&counter.first)?, self.term(&counter.limit)?);
+        let is_reversed = is_reversed && matches!(step, 1 | -1);
+        let (first, limit, step) = if is_reversed { (limit, first, -step) } else { (first, limit, step) };
+        let value = first.clone().checked_add_multiple(&place_term(own), step)?;
+        let left = difference(&limit, &value)?.checked_mul(step.signum())?;
+        self.ranges.extend([place_term(own), left].map(|term| Condition::compare(Relation::NotNegative, term)));
+        let length = difference(&limit, &first)?.checked_mul(step.signum())?;
+        if any_place(&length, &mut |variable| !self.steps.contains(&variable)) {
+            self.ranges.push(Condition::at_most(&place_term(own), &constant(NEAR_START))?);
+            // A length such as `min(n, 4)` cannot be large.
+            if is_parallel && length.atoms().all(|atom| matches!(atom, Atom::SymbolicVariable(_))) {
+                self.ranges.push(Condition::at_most(&constant(LONG_LOOP.checked_mul(step.checked_abs()?)?), &length)?);
+            }
+        }
+        if self.is_extensible(&first, &limit) {
+            self.steps.push(own);
+        }
+        self.counters.insert(counter.variable, value);
+        Some(())
+    }
+
+    /// Tests whether a range may be assumed to be long. A block such as `jb : jb+len-1` may not, because its length is
+    /// probably related to the step of `jb`.
+    fn is_extensible(&self, first: &Term, limit: &Term) -> bool {
+        let has_step = |term: &Term| any_place(term, &mut |variable| self.steps.contains(&variable));
+        let has_other = |term: &Term| any_place(term, &mut |variable| !self.steps.contains(&variable));
+        let is_varying = |variable| {
+            !self.steps.contains(&variable) && self.invariance.representative(self.original(variable)).is_none()
+        };
+        let is_block = has_step(limit) && difference(limit, first).is_none_or(|length| has_other(&length));
+        !(is_block || has_step(first) && any_place(limit, &mut { is_varying }))
+    }
+
+    fn own(&self, variable: SymbolicVariable) -> SymbolicVariable {
+        if self.is_twin { self.unit.twin(variable) } else { variable }
+    }
+
+    fn original(&self, variable: SymbolicVariable) -> SymbolicVariable {
+        let offset = self.unit.twin(SymbolicVariable(0)).0;
+        SymbolicVariable(variable.0.checked_sub(offset).unwrap_or(variable.0))
+    }
+
+    fn value(&self, variable: SymbolicVariable) -> Option<Term> {
+        let other = || place_term(self.invariance.representative(variable).unwrap_or(self.own(variable)));
+        Some(self.counters.get(&variable).cloned().unwrap_or_else(other))
+    }
+
+    fn term(&self, term: &Term) -> Option<Term> {
+        substitute(term, &|variable| self.value(variable))
+    }
+
+    fn domain(&self) -> Option<Condition> {
+        let tests = self.invariance.inner_tests(&self.of.access.guard);
+        let tests: Option<Vec<_>> = tests.map(|test| test.substitute(&|variable| self.value(variable))).collect();
+        Some(Condition::all(tests?.into_iter().chain(self.ranges.iter().cloned())))
+    }
+
+    fn is_varying(&self, variable: SymbolicVariable) -> bool {
+        self.invariance.representative(variable).is_none()
+    }
+
+    fn is_data_dependent(&self) -> bool {
+        let mut tests = self.invariance.inner_tests(&self.of.access.guard);
+        tests.any(|test| test.any_place(&mut |variable| self.is_varying(variable)))
+    }
+
+    fn is_selective(&self) -> bool {
+        let is_equality = |test: &Condition| match test {
+            Condition::Compare(Relation::Zero, term) => {
+                let differs = |variable| self.is_varying(variable) || self.counters.contains_key(&variable);
+                // A comparison with a constant tests for a category, such as a type of surface.
+                term.atoms().count() > 1 && any_place(term, &mut { differs })
+            }
+            Condition::Logical(variable, true) => {
+                self.is_varying(*variable) && self.unit.value(*variable).text.contains("==")
+            }
+            _ => false,
+        };
+        self.invariance.inner_tests(&self.of.access.guard).flat_map(Condition::disjuncts).any(is_equality)
+    }
+
+    /// Returns the values of the parallel counters.
+    fn counter_values(&self) -> impl Iterator<Item = (&LoopCounter, &Term)> {
+        let counters = self.of.loops.iter().filter_map(|&id| self.unit.loops[id].counter.as_ref());
+        counters.filter_map(|counter| Some((counter, self.counters.get(&counter.variable)?)))
+    }
+
+    /// Returns the iteration of a solution as text.
+    fn iteration(&self, model: &Model) -> String {
+        let number = |variable: SymbolicVariable| {
+            let is_step = self.counters.contains_key(&self.original(variable));
+            is_step.then(|| constant(model.get(&variable).copied().unwrap_or(0)))
+        };
+        let values =
+            self.counter_values().filter(|(counter, _)| counter.step.is_some()).filter_map(|(counter, value)| {
+                Some(format!(
+                    "{} = {}",
+                    self.unit.value(counter.variable).text,
+                    self.unit.term_text(&substitute(value, &number)?)
+                ))
+            });
+        values.collect::<Vec<_>>().join(", ")
+    }
+
+    /// Returns the least and the greatest index of a subscript. Both are missing for a whole dimension.
+    fn bounds(&self, subscript: &AccessSubscript) -> Option<[Option<Term>; 2]> {
+        let bound = |bound: &Option<Term>| bound.as_ref().map_or(Some(None), |term| self.term(term).map(Some));
+        match subscript {
+            AccessSubscript::Index(index) => self.term(index).map(|index| [Some(index.clone()), Some(index)]),
+            AccessSubscript::Range(range) => {
+                let bounds = [bound(&range.lower)?, bound(&range.upper)?];
+                let is_block = matches!(&bounds, [Some(lower), Some(upper)] if !self.is_extensible(lower, upper));
+                (!is_block).then_some(bounds)
+            }
+            AccessSubscript::Within(_) => None,
+        }
+    }
+}
+
+/// Returns the condition that two executions access one element, unless it depends on more than numbers of steps.
+fn same_element(first: &AccessInstance<'_, '_, '_>, second: &AccessInstance<'_, '_, '_>) -> Option<Condition> {
+    let is_decided = |one: &Option<Term>, other: &Option<Term>| match (one, other) {
+        (Some(one), Some(other)) => difference(one, other).is_some_and(|distance| {
+            !any_place(&distance, &mut |variable| !first.steps.contains(&variable) && !second.steps.contains(&variable))
+        }),
+        (one, other) => one.is_none() && other.is_none(),
+    };
+    let (left, right) = (&first.of.access.subscripts, &second.of.access.subscripts);
+    let mut parts = Vec::new();
+    for (one, other) in left.iter().zip(right) {
+        let (one, other) = (first.bounds(one)?, second.bounds(other)?);
+        if one == [None, None] || other == [None, None] {
+            continue;
+        }
+        if !is_decided(&one[0], &other[0]) && !is_decided(&one[1], &other[1]) {
+            return None;
+        }
+        for (lower, upper) in [(&one[0], &other[1]), (&other[0], &one[1]), (&one[0], &one[1]), (&other[0], &other[1])] {
+            if let (Some(lower), Some(upper)) = (lower, upper) {
+                parts.push(Condition::at_most(lower, upper)?);
+            }
+        }
+    }
+    (left.len() == right.len()).then(|| Condition::all(parts))
+}
+
+/// Returns the condition that two executions may run at the same time.
+fn order(
+    first: &AccessInstance<'_, '_, '_>,
+    second: &AccessInstance<'_, '_, '_>,
+    concurrency: Concurrency,
+) -> Option<Condition> {
+    let mut pairs = first.counter_values().zip(second.counter_values());
+    let steps = |one: &LoopCounter, other: &LoopCounter| {
+        difference(&place_term(second.own(other.variable)), &place_term(first.own(one.variable)))
+    };
+    match concurrency {
+        Concurrency::Any => Some(Condition::True),
+        Concurrency::Different => {
+            let is_one_loop = first.of.loops == second.of.loops;
+            let distances =
+                pairs.map(|(one, other)| if is_one_loop { difference(one.1, other.1) } else { steps(one.0, other.0) });
+            let tests = distances.map(|distance| Some(Condition::compare(Relation::NotZero, distance?)));
+            Some(Condition::any(tests.collect::<Option<Vec<_>>>()?))
+        }
+        Concurrency::Later(safe_length) => {
+            let distance = pairs.next().and_then(|(one, other)| steps(one.0, other.0))?;
+            let is_near =
+                safe_length.map_or(Some(Condition::True), |length| Condition::less(&distance, &constant(length)))?;
+            Some(Condition::all([Condition::less(&constant(0), &distance)?, is_near]))
+        }
+    }
+}

@@ -1,0 +1,177 @@
+//! P006: array sections in data clauses that are smaller than the accesses on the device, or larger than the array.
+
+use super::nest::ConstructNest;
+use super::rules::DATA_CLAUSE_TOO_SMALL;
+use crate::diagnostics::{Finding, Severity};
+use crate::names::SymbolId;
+use crate::source::Span;
+use crate::symbolic::{Condition, Term};
+use crate::syntax::directives::DirectiveLeaf::{Kernels, Parallel, Serial, Target};
+use crate::syntax::directives::{Clause, DirectiveApi};
+use crate::syntax::{ArgumentValue, Expression, StatementId};
+use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, SymbolicRange, UnitAccesses, ValueOrigin};
+
+/// One written bound of a section in a data clause.
+struct SectionBound<'f> {
+    construct: usize,
+    clause: &'f Clause,
+    /// The whole section.
+    item: Span,
+    symbol: SymbolId,
+    dimension: usize,
+    is_upper: bool,
+    expression: &'f Expression,
+}
+
+/// Returns the findings on the data clauses of a nest, at most one for each section.
+pub fn findings(nest: &ConstructNest<'_, '_>) -> Vec<Finding> {
+    let bounds = section_bounds(nest);
+    if bounds.is_empty() {
+        return Vec::new();
+    }
+    let probes: Vec<(StatementId, &Expression)> =
+        bounds.iter().map(|bound| (nest.constructs[bound.construct].statements.start, bound.expression)).collect();
+    let (unit, values) = nest.file.accesses.unit_with_values(nest.id, &probes);
+    let mut findings = Vec::new();
+    let mut reported = None;
+    for (bound, value) in bounds.iter().zip(values) {
+        let Some(value) = value.filter(|_| reported != Some(bound.item)) else { continue };
+        if let Some(finding) = bound.outside_array(nest, &unit, &value).or_else(|| bound.too_small(nest, &unit, &value))
+        {
+            findings.push(finding);
+            reported = Some(bound.item);
+        }
+    }
+    findings
+}
+
+fn is_data_clause(api: Option<DirectiveApi>, clause: &Clause) -> bool {
+    clause.name == "map"
+        || api == Some(DirectiveApi::OpenAcc) && matches!(clause.name, "copy" | "copyin" | "copyout" | "create")
+}
+
+fn section_bounds<'f>(nest: &ConstructNest<'f, '_>) -> Vec<SectionBound<'f>> {
+    let mut bounds = Vec::new();
+    for (index, construct) in nest.understood() {
+        let clauses = construct.directive.into_iter().flat_map(|directive| &directive.clauses);
+        for clause in clauses.filter(|clause| is_data_clause(nest.api, clause)) {
+            for (item, reference) in clause.items.iter().zip(clause.references()) {
+                let [part] = reference.parts.as_slice() else { continue };
+                let Some(symbol) = nest.file.symbol(construct.statements.start, part.name) else { continue };
+                for (dimension, subscript) in part.lists.iter().take(1).flat_map(|list| &list.items).enumerate() {
+                    let ArgumentValue::Section(section) = &subscript.value else { continue };
+                    for (is_upper, expression) in [(false, &section.lower), (true, &section.upper)] {
+                        let bound = |expression| SectionBound {
+                            construct: index,
+                            clause,
+                            item: item.span,
+                            symbol,
+                            dimension,
+                            is_upper,
+                            expression,
+                        };
+                        bounds.extend(expression.as_deref().map(bound));
+                    }
+                }
+            }
+        }
+    }
+    bounds
+}
+
+impl SectionBound<'_> {
+    /// Returns the bound of a range on the same side.
+    fn side<'r>(&self, range: &'r SymbolicRange) -> Option<&'r Term> {
+        if self.is_upper { range.upper.as_ref() } else { range.lower.as_ref() }
+    }
+
+    /// Tests whether an index lies beyond a bound on this side by a constant distance.
+    fn is_beyond(&self, index: &Term, bound: &Term) -> bool {
+        index.distance_from(bound).is_some_and(|distance| if self.is_upper { distance > 0 } else { distance < 0 })
+    }
+
+    fn finding(&self, nest: &ConstructNest<'_, '_>, severity: Severity, message: String) -> Finding {
+        let location = nest.file.location(nest.constructs[self.construct].span);
+        let mut finding = Finding::new(&DATA_CLAUSE_TOO_SMALL, location, message);
+        finding.severity = severity;
+        finding
+    }
+
+    fn outside_array(&self, nest: &ConstructNest<'_, '_>, unit: &UnitAccesses, value: &Term) -> Option<Finding> {
+        let declared = unit.bounds.get(&self.symbol)?.get(self.dimension)?;
+        self.side(declared).filter(|declared| self.is_beyond(value, declared))?;
+        let message = format!("The section '{}' exceeds the bounds of its array", nest.file.text(self.item));
+        let mut finding = self.finding(nest, Severity::Error, message);
+        let label = format!("dimension {} is declared as {}", self.dimension + 1, unit.range_text(declared));
+        finding.blame(nest.file.location(self.expression.span), label);
+        Some(finding)
+    }
+
+    fn too_small(&self, nest: &ConstructNest<'_, '_>, unit: &UnitAccesses, value: &Term) -> Option<Finding> {
+        let (file, construct) = (nest.file, &nest.constructs[self.construct]);
+        if self.is_mapped_elsewhere(nest) {
+            return None;
+        }
+        let outer = unit.points(construct.statements.start).first()?.innermost;
+        let device: &[_] =
+            if nest.api == Some(DirectiveApi::OpenAcc) { &[Parallel, Kernels, Serial] } else { &[Target] };
+        for access in unit.within(construct.statements.start..=construct.statements.end - 1) {
+            let is_certain = matches!(access.kind, AccessKind::Read | AccessKind::Write) && !access.is_masked;
+            if access.variable.symbol != self.symbol
+                || !is_certain
+                || nest.enclosing(nest.innermost(access.statement), device).is_none()
+            {
+                continue;
+            }
+            let hull = unit.hull(access.subscripts.get(self.dimension)?, outer);
+            let Some(extreme) = self.side(&hull).filter(|extreme| self.is_beyond(extreme, value)) else { continue };
+            if !self.is_reached(nest, unit, access, value) {
+                continue;
+            }
+            let (section, clause) = (file.text(self.item), self.clause.name.to_uppercase());
+            let message =
+                format!("The section '{section}' in the {clause} clause lacks elements that the device accesses");
+            let mut finding = self.finding(nest, Severity::Warning, message);
+            finding.blame(file.location(self.expression.span), format!("dimension {} ends here", self.dimension + 1));
+            finding.cite(file.location(access.span), format!("accesses index {}", unit.term_text(extreme)));
+            finding.help(format!("extend the section to '{}'", unit.term_text(extreme)));
+            return Some(finding);
+        }
+        None
+    }
+
+    /// Tests whether another clause of the unit names the array before the construct starts. The array may then be on
+    /// the device already.
+    fn is_mapped_elsewhere(&self, nest: &ConstructNest<'_, '_>) -> bool {
+        let (file, construct) = (nest.file, &nest.constructs[self.construct]);
+        let name = file.resolved.symbol(self.symbol).name;
+        let around = nest.chain(Some(self.construct)).filter_map(|index| nest.constructs[index].directive);
+        let before =
+            nest.directives_in(&(file.tree.units[nest.id].first..construct.statements.start)).map(|(_, one)| one);
+        let lasting =
+            before.filter(|directive| directive.name().ends_with("enter data") || directive.name() == "declare");
+        let mut items = around.chain(lasting).flat_map(|directive| &directive.clauses).flat_map(Clause::references);
+        items.any(|item| item.parts[0].name.name == name && item.parts[0].name.span.start != self.item.start)
+    }
+
+    /// Tests whether the guards and the steps of the loops let an access pass the bound.
+    fn is_reached(&self, nest: &ConstructNest<'_, '_>, unit: &UnitAccesses, access: &DataAccess, bound: &Term) -> bool {
+        let index = match &access.subscripts[self.dimension] {
+            AccessSubscript::Index(index) => Some(index),
+            AccessSubscript::Range(range) => self.side(range),
+            AccessSubscript::Within(_) => None,
+        };
+        let beyond =
+            index.and_then(
+                |index| if self.is_upper { Condition::less(bound, index) } else { Condition::less(index, bound) },
+            );
+        let is_data =
+            |variable| unit.value(variable).origin != ValueOrigin::Counter && !unit.is_fixed_in(variable, None);
+        let has_unit_steps = unit
+            .chain(access.innermost)
+            .all(|id| unit.loops[id].counter.as_ref().is_none_or(|one| matches!(one.step, Some(1 | -1))));
+        has_unit_steps
+            && !access.guard.any_place(&mut { is_data })
+            && beyond.is_some_and(|beyond| nest.file.solver().is_possible(&[unit.domain(access), beyond]))
+    }
+}

@@ -1,0 +1,231 @@
+//! The reads and writes in the constructs of a unit that are certain enough to be part of a reported conflict.
+
+use std::ops::Range;
+
+use rustc_hash::FxHashMap;
+
+use super::callees::{self, CalleeWrite, ProcedureCall};
+use super::nest::ConstructNest;
+use crate::names::{PartClass, SymbolKind};
+use crate::source::Span;
+use crate::syntax::directives::DirectiveLeaf::{Atomic, Critical, Ordered, Task};
+use crate::syntax::visit::walk_references;
+use crate::syntax::{Intent, StatementId, StatementKind, UnitId};
+use crate::values::ArrayKey;
+use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, SymbolicRange};
+
+/// A certain read or write.
+pub struct CertainAccess<'f> {
+    /// The access. Its kind is `Read` or `Write`; pointer assignment and allocation count as writes.
+    pub data: DataAccess,
+    /// The write in a procedure of this file, if a call performs the access.
+    pub callee: Option<CalleeWrite<'f>>,
+    /// Whether the call does not name the variable. The span of `data` is then the name of the procedure.
+    pub is_hidden: bool,
+}
+
+impl CertainAccess<'_> {
+    /// Tests whether this is a write.
+    pub fn is_write(&self) -> bool {
+        self.data.kind == AccessKind::Write
+    }
+}
+
+/// The certain accesses and the calls in the constructs of a nest.
+pub struct NestEffects<'n, 'f, 't> {
+    pub nest: &'n ConstructNest<'f, 't>,
+    /// In the order of execution.
+    accesses: Vec<CertainAccess<'f>>,
+    /// In source order.
+    calls: Vec<ProcedureCall<'t>>,
+    /// The statements between the acquisition and the release of a lock.
+    locked: Vec<Range<StatementId>>,
+}
+
+impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
+    /// Collects the effects of the statements in constructs. A task may conflict with the rest of its unit, too.
+    pub fn new(nest: &'n ConstructNest<'f, 't>) -> Self {
+        let mut effects = NestEffects { nest, accesses: Vec::new(), calls: Vec::new(), locked: Vec::new() };
+        let has_tasks = nest.constructs.iter().any(|construct| construct.has(&[Task]));
+        let mut static_writes = FxHashMap::default();
+        let mut locks = Vec::new();
+        for &statement in nest.file.accesses.procedures.statements(nest.id) {
+            if !has_tasks && nest.innermost(statement).is_none() {
+                continue;
+            }
+            let calls = callees::calls(nest.file, statement);
+            effects.add_statement(statement, &calls);
+            for call in &calls {
+                effects.add_static_writes(call, &mut static_writes);
+                if call.acquires_lock() {
+                    locks.push(statement);
+                } else if call.releases_lock() {
+                    // A lock may be released on several paths.
+                    let start = locks.pop().or(effects.locked.last().map(|last| last.start));
+                    effects.locked.extend(start.map(|start| start..statement));
+                }
+            }
+            effects.calls.extend(calls);
+        }
+        effects
+    }
+
+    fn add_statement(&mut self, statement: StatementId, calls: &[ProcedureCall<'t>]) {
+        let (tree, resolved) = (self.nest.file.tree, self.nest.file.resolved);
+        let kind = &tree.statements[statement].kind;
+        // The access layer does not show substring ranges, image selectors or the subscripts of unknown components.
+        let mut unclear = Vec::new();
+        walk_references(&tree.names, kind, &mut |reference, _| {
+            let is_unclear = |class: &PartClass| matches!(class, PartClass::Unknown | PartClass::Substring);
+            if reference.parts.iter().any(|part| part.image.is_some() || part.lists.len() > 1)
+                || reference.as_name().is_none() && resolved.classify(tree, statement, reference).iter().any(is_unclear)
+            {
+                unclear.push(reference.parts[0].name.span.start);
+            }
+        });
+        for access in self.nest.unit.within(statement..=statement) {
+            let variable = resolved.symbol(access.variable.symbol);
+            let is_plain = matches!(variable.kind, SymbolKind::Variable)
+                && !(variable.is_doubtful || variable.is_volatile || variable.equivalenced);
+            if !is_plain || unclear.contains(&access.span.start) {
+                continue;
+            }
+            let certain =
+                if access.is_by_callee { self.by_callee(access, calls) } else { direct(access, kind.executed()) };
+            self.accesses.extend(certain);
+        }
+    }
+
+    /// Decides whether a call certainly accesses an actual argument.
+    fn by_callee(&self, access: &DataAccess, calls: &[ProcedureCall<'t>]) -> Option<CertainAccess<'f>> {
+        let file = self.nest.file;
+        let (call, position) = calls.iter().find_map(|call| {
+            let mut values = call.reference.arguments().map(|argument| argument.expression());
+            Some((call, values.position(|value| value.is_some_and(|value| value.span.start == access.span.start))?))
+        })?;
+        if call.name.starts_with("omp_") || call.unit.is_some_and(|unit| callees::is_thread_aware(file, unit)) {
+            return None;
+        }
+        let mut data = access.clone();
+        if !access.kind.may_write() {
+            return (access.kind == AccessKind::Read).then_some(CertainAccess { data, callee: None, is_hidden: false });
+        }
+        let callee = callees::dummy_write(file, call, position);
+        if access.kind == AccessKind::MayWrite {
+            let interface = call.symbol.and_then(|symbol| file.resolved.symbol(symbol).kind.interface());
+            let argument = call.reference.arguments().nth(position)?;
+            let dummy = interface.and_then(|interface| interface.dummy_for(argument, position, &file.tree.names));
+            let is_output = dummy.is_some_and(|dummy| dummy.properties.intent == Some(Intent::Out));
+            let is_scalar = access.subscripts.iter().all(|subscript| matches!(subscript, AccessSubscript::Index(_)));
+            if callee.is_none() && !is_output || !is_scalar && (!access.is_whole || self.may_select_elements(call)) {
+                return None;
+            }
+            if !is_scalar {
+                data.subscripts.fill(AccessSubscript::Range(SymbolicRange::default()));
+            }
+        }
+        data.kind = AccessKind::Write;
+        Some(CertainAccess { data, callee, is_hidden: false })
+    }
+
+    /// Tests whether the arguments of a call may tell the callee which part of a whole array belongs to this thread.
+    fn may_select_elements(&self, call: &ProcedureCall<'_>) -> bool {
+        let nest = self.nest;
+        let Some(outermost) = nest.chain(nest.innermost(call.statement)).last() else { return true };
+        let region = nest.accesses_in(&nest.constructs[outermost].statements);
+        nest.unit.within(call.statement..=call.statement).iter().any(|argument| {
+            let symbol = argument.variable.symbol;
+            let is_changed = |other: &DataAccess| {
+                other.variable.symbol == symbol
+                    && (other.kind == AccessKind::Write
+                        || other.kind.may_write() && !nest.is_shared(symbol, other.statement, outermost))
+            };
+            !nest.file.resolved.symbol(symbol).type_.is_some_and(|type_| type_.base.is_data())
+                && region.iter().any(is_changed)
+        })
+    }
+
+    fn add_static_writes(&mut self, call: &ProcedureCall<'_>, known: &mut FxHashMap<UnitId, Vec<CalleeWrite<'f>>>) {
+        let (Some(unit), Some(point)) = (call.unit, self.nest.unit.points(call.statement).last()) else { return };
+        for &write in known.entry(unit).or_insert_with(|| callees::static_writes(self.nest.file, unit)).iter() {
+            let data = DataAccess {
+                statement: call.statement,
+                span: call.reference.parts.last().map_or(Span::default(), |last| last.name.span),
+                subscripts: vec![AccessSubscript::Range(SymbolicRange::default()); write.access.subscripts.len()],
+                innermost: point.innermost,
+                guard: point.guard.clone(),
+                is_by_callee: true,
+                ..write.access.clone()
+            };
+            self.accesses.push(CertainAccess { data, callee: Some(write), is_hidden: true });
+        }
+    }
+
+    /// Returns the accesses of some statements.
+    pub fn within(&self, statements: &Range<StatementId>) -> &[CertainAccess<'f>] {
+        let before = |end: StatementId| self.accesses.partition_point(|access| access.data.statement < end);
+        &self.accesses[before(statements.start)..before(statements.end.max(statements.start))]
+    }
+
+    /// Returns the calls in some statements.
+    pub fn calls_in(&self, statements: &Range<StatementId>) -> &[ProcedureCall<'t>] {
+        let before = |end: StatementId| self.calls.partition_point(|call| call.statement < end);
+        &self.calls[before(statements.start)..before(statements.end.max(statements.start))]
+    }
+
+    /// Returns the accesses to each variable that some statements write, among those that pass a test. The variables
+    /// are in the order of their first accesses.
+    pub fn written_variables(
+        &self,
+        statements: &Range<StatementId>,
+        is_wanted: &dyn Fn(&DataAccess) -> bool,
+    ) -> Vec<Vec<&CertainAccess<'f>>> {
+        let mut indices: FxHashMap<&ArrayKey, usize> = FxHashMap::default();
+        let mut groups: Vec<Vec<&CertainAccess<'f>>> = Vec::new();
+        for access in self.within(statements) {
+            let index = *indices.entry(&access.data.variable).or_insert(groups.len());
+            groups.resize_with(groups.len().max(index + 1), Vec::new);
+            groups[index].push(access);
+        }
+        for group in &mut groups {
+            if group.iter().any(|access| access.is_write()) {
+                group.retain(|access| is_wanted(&access.data));
+            }
+        }
+        groups.retain(|group| group.iter().any(|access| access.is_write()));
+        groups
+    }
+
+    /// Tests whether mutual exclusion protects a statement from the other threads of the construct `outer`. Between
+    /// teams only ATOMIC does.
+    pub fn is_protected(&self, statement: StatementId, outer: usize, is_across_teams: bool) -> bool {
+        let leaves: &[_] = if is_across_teams { &[Atomic] } else { &[Atomic, Critical, Ordered] };
+        self.nest.inside(statement, outer).any(|index| self.nest.constructs[index].has(leaves))
+            || !is_across_teams && self.locked.iter().any(|locked| locked.contains(&statement))
+    }
+}
+
+/// Decides whether a statement itself certainly performs an access.
+fn direct<'f>(access: &DataAccess, statement: &StatementKind) -> Option<CertainAccess<'f>> {
+    let mut data = access.clone();
+    let is_io = matches!(statement, StatementKind::InputOutput(_));
+    let is_write = match access.kind {
+        AccessKind::Read => return Some(CertainAccess { data, callee: None, is_hidden: false }),
+        AccessKind::MayRead | AccessKind::Inquire => false,
+        // The variable of an implied DO is private, and cannot be told from a scalar input item here.
+        AccessKind::Write => !(is_io && access.subscripts.is_empty()),
+        AccessKind::Allocate | AccessKind::Deallocate => {
+            data.subscripts.fill(AccessSubscript::Range(SymbolicRange::default()));
+            access.variable.components.is_empty()
+        }
+        AccessKind::MayWrite => {
+            if let StatementKind::PointerAssignment { target, .. } = statement {
+                target.parts[0].name.span.start == access.span.start
+            } else {
+                is_io
+            }
+        }
+    };
+    data.kind = AccessKind::Write;
+    is_write.then_some(CertainAccess { data, callee: None, is_hidden: false })
+}

@@ -1,0 +1,111 @@
+//! The facts about a file that all of its constructs share.
+
+use std::sync::Arc;
+
+use super::threadprivate::{Threadprivate, common_members};
+use crate::diagnostics::{Finding, Location, Rule, Severity};
+use crate::flow::canonical;
+use crate::names::{Resolved, SymbolId};
+use crate::solve::DecisionProcedure;
+use crate::solve::conditions::{ConditionSolver, SharedAnswers};
+use crate::source::{Span, is_name_byte};
+use crate::syntax::directives::{Clause, Directives};
+use crate::syntax::{ConcurrentHeader, DoControl, Identifier, StatementId, StatementKind, Tree};
+use crate::values::ArrayKey;
+use crate::values::accesses::{DataAccess, FileAccesses};
+use crate::workspace::FileView;
+
+/// A file under analysis.
+pub struct ParallelFile<'t> {
+    pub tree: &'t Tree,
+    pub resolved: &'t Resolved,
+    pub directives: Directives,
+    pub accesses: FileAccesses<'t>,
+    pub threadprivate: Threadprivate<'t>,
+    answers: Arc<SharedAnswers>,
+}
+
+impl<'t> ParallelFile<'t> {
+    /// Collects the facts about a file. Returns `None` if it has neither directives nor DO CONCURRENT.
+    pub fn new(view: &'t FileView<'_>) -> Option<Self> {
+        let tree = view.tree();
+        let directives = Directives::parse(tree);
+        let has_concurrent = || tree.statements.iter().any(|statement| concurrent_header(&statement.kind).is_some());
+        if directives.all.is_empty() && !has_concurrent() {
+            return None;
+        }
+        let (resolved, threadprivate) = (view.names(), Threadprivate::new(view, &directives));
+        let accesses = FileAccesses::new(tree, resolved);
+        Some(ParallelFile { tree, resolved, directives, accesses, threadprivate, answers: Arc::default() })
+    }
+
+    /// Returns a solver with a budget of its own.
+    pub fn solver(&self) -> ConditionSolver {
+        ConditionSolver::new(DecisionProcedure::default(), Arc::clone(&self.answers))
+    }
+
+    /// Returns the variable that a name means in a statement.
+    pub fn symbol(&self, statement: StatementId, name: Identifier) -> Option<SymbolId> {
+        self.resolved.symbol_at(statement, name.name).map(|symbol| canonical(self.resolved, symbol))
+    }
+
+    /// Tests whether a variable has one instance in the program, rather than one for each call.
+    pub fn is_static(&self, symbol: SymbolId) -> bool {
+        let variable = self.resolved.symbol(symbol);
+        variable.is_saved || variable.in_common || variable.use_associated
+    }
+
+    /// Returns the names that a clause lists, including the members of common blocks but not components.
+    pub fn listed_names(&self, clause: &Clause) -> Vec<Identifier> {
+        let variables = clause.references().filter(|reference| reference.parts.len() == 1);
+        let mut names: Vec<Identifier> = variables.map(|reference| reference.parts[0].name).collect();
+        for block in &clause.blocks {
+            names.extend(common_members(self.tree, block.name).map(|name| Identifier { name, span: block.span }));
+        }
+        names
+    }
+
+    /// Returns the value of a clause that has one constant integer argument.
+    pub fn constant(&self, statement: StatementId, clause: &Clause) -> Option<i64> {
+        self.resolved.constant(self.tree, statement, clause.items.first()?)
+    }
+
+    /// Tests whether an inactive preprocessor branch that starts within a span mentions a word.
+    pub fn is_in_inactive_text(&self, word: &str, within: Span) -> bool {
+        let branches = self.tree.source.inactive.iter().filter(|span| (within.start..within.end).contains(&span.start));
+        let mut words =
+            branches.flat_map(|&span| self.tree.source.texts.bytes(span).split(|&byte| !is_name_byte(byte)));
+        words.any(|other| other.eq_ignore_ascii_case(word.as_bytes()))
+    }
+
+    /// Returns the name of a variable with its components, in the letter case of the source where that is possible.
+    pub fn name(&self, access: &DataAccess) -> String {
+        let ArrayKey { symbol, components } = &access.variable;
+        let parts = [self.resolved.symbol(*symbol).name].into_iter().chain(components.iter().copied());
+        let name = parts.map(|part| self.tree.names.text(part)).collect::<Vec<_>>().join("%");
+        let written = self.text(access.span);
+        written.get(..name.len()).filter(|start| start.eq_ignore_ascii_case(&name)).map_or(name, str::to_owned)
+    }
+
+    /// Returns the source text under a span.
+    pub fn text(&self, span: Span) -> String {
+        String::from_utf8_lossy(self.tree.source.texts.bytes(span)).into_owned()
+    }
+
+    /// Returns the location of a span.
+    pub fn location(&self, span: Span) -> Location {
+        Location::from_span(&self.tree.source.texts, span)
+    }
+
+    /// Returns a finding on a statement.
+    pub fn finding(&self, rule: &'static Rule, severity: Severity, statement: StatementId, message: String) -> Finding {
+        let mut finding = Finding::new(rule, self.location(self.tree.statements[statement].span), message);
+        finding.severity = severity;
+        finding
+    }
+}
+
+/// Returns the header of a DO CONCURRENT statement.
+pub fn concurrent_header(kind: &StatementKind) -> Option<&ConcurrentHeader> {
+    if let StatementKind::Do { control: DoControl::Concurrent(header), .. } = kind { Some(header) } else { None }
+}

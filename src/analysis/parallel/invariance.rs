@@ -1,0 +1,107 @@
+//! Decides which symbolic values are the same for all threads and iterations of a construct.
+//!
+//! The access layer assumes that a call may change its arguments and all module variables. In a parallel region that
+//! would itself be a race, so here a shared variable is invariant unless it is certainly written.
+
+use std::cell::RefCell;
+
+use rustc_hash::FxHashMap;
+
+use super::effects::NestEffects;
+use super::nest::{ConstructNest, ParallelConstruct};
+use crate::names::{SymbolId, SymbolKind};
+use crate::symbolic::{Condition, SymbolicVariable, place_term};
+use crate::syntax::Name;
+use crate::syntax::directives::DirectiveApi;
+use crate::syntax::directives::DirectiveLeaf::{Parallel, Teams};
+use crate::values::ArrayKey;
+use crate::values::accesses::{ValueInfo, ValueOrigin};
+
+/// The invariant values of one construct.
+pub struct Invariance<'n, 'f, 't> {
+    pub nest: &'n ConstructNest<'f, 't>,
+    construct: &'n ParallelConstruct<'f>,
+    /// The guard of the construct itself.
+    entry: Condition,
+    /// For each variable that changes in the construct, the components that do.
+    changed: FxHashMap<SymbolId, Vec<Vec<Name>>>,
+    /// The first symbolic variable that was seen for each invariant expression.
+    representatives: RefCell<FxHashMap<(&'f str, &'f [ArrayKey]), SymbolicVariable>>,
+}
+
+impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
+    /// Finds the variables that change in a construct.
+    pub fn new(effects: &NestEffects<'n, 'f, 't>, index: usize) -> Self {
+        let (nest, construct) = (effects.nest, &effects.nest.constructs[index]);
+        let has_explicit_sharing = nest.api == Some(DirectiveApi::OpenMp) && construct.has(&[Parallel, Teams]);
+        let possible = nest.accesses_in(&construct.statements).iter().filter(|access| {
+            let is_shared = || has_explicit_sharing && nest.is_shared(access.variable.symbol, access.statement, index);
+            access.kind.may_change() && !(access.is_by_callee && is_shared())
+        });
+        let certain = effects.within(&construct.statements).iter().filter(|access| access.is_write());
+        let mut changed: FxHashMap<SymbolId, Vec<Vec<Name>>> = FxHashMap::default();
+        for ArrayKey { symbol, components } in possible.chain(certain.map(|one| &one.data)).map(|one| &one.variable) {
+            let known = changed.entry(*symbol).or_default();
+            if !known.contains(components) {
+                known.push(components.clone());
+            }
+        }
+        let entry = nest.unit.points(construct.statements.start).first();
+        let entry = entry.map_or(Condition::True, |point| point.guard.clone());
+        Invariance { nest, construct, entry, changed, representatives: RefCell::default() }
+    }
+
+    /// Tests whether a variable may have different values for different threads or iterations.
+    pub fn is_changed(&self, variable: &ArrayKey) -> bool {
+        let overlaps =
+            |components: &Vec<Name>| components.iter().zip(&variable.components).all(|(one, other)| one == other);
+        match self.nest.file.resolved.symbol(variable.symbol).kind {
+            SymbolKind::Parameter(_) => false,
+            SymbolKind::Variable => {
+                self.changed.get(&variable.symbol).is_some_and(|changed| changed.iter().any(overlaps))
+                    || self.nest.file.threadprivate.may_apply(variable.symbol)
+            }
+            _ => true,
+        }
+    }
+
+    /// Returns one symbolic variable for all those that stand for the same invariant, or `None` if the value varies.
+    /// A loop counter counts as invariant.
+    pub fn representative(&self, variable: SymbolicVariable) -> Option<SymbolicVariable> {
+        let ValueInfo { origin, scope, text, operands, .. } = self.nest.unit.value(variable);
+        let is_in_loop = scope.is_some_and(|id| self.construct.statements.contains(&self.nest.unit.loops[id].header));
+        if *origin == ValueOrigin::Counter {
+            return Some(variable);
+        }
+        if !is_in_loop && (!self.construct.loops.is_empty() || matches!(origin, ValueOrigin::Entry(_))) {
+            let is_threadprivate = |operand: &ArrayKey| self.nest.file.threadprivate.may_apply(operand.symbol);
+            return (!operands.iter().any(is_threadprivate)).then_some(variable);
+        }
+        if operands.is_empty() || operands.iter().any(|operand| self.is_changed(operand)) {
+            return None;
+        }
+        Some(if is_in_loop {
+            *self.representatives.borrow_mut().entry((text, operands)).or_insert(variable)
+        } else {
+            variable
+        })
+    }
+
+    /// Returns the parts of a guard that are tested inside the construct.
+    pub fn inner_tests<'c>(&'c self, guard: &'c Condition) -> impl Iterator<Item = &'c Condition> {
+        guard.conjuncts().iter().filter(|test| **test != Condition::True && !self.entry.conjuncts().contains(test))
+    }
+
+    /// Returns the parts of a guard that are the same for all iterations, in terms of representatives.
+    pub fn invariant_part(&self, guard: &Condition) -> Condition {
+        let is_invariant = |variable: SymbolicVariable| {
+            let value = self.nest.unit.value(variable);
+            let is_own_counter = value.origin == ValueOrigin::Counter
+                && value.scope.is_some_and(|id| self.construct.statements.contains(&self.nest.unit.loops[id].header));
+            !is_own_counter && self.representative(variable).is_some()
+        };
+        let tests = guard.conjuncts().iter().filter(|test| !test.any_place(&mut |variable| !is_invariant(variable)));
+        let replace = |variable| self.representative(variable).map(place_term);
+        Condition::all(tests.filter_map(|test| test.substitute(&replace)).collect::<Vec<_>>())
+    }
+}

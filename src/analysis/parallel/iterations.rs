@@ -1,0 +1,283 @@
+//! P001 and P002: conflicts between the iterations of one parallel loop.
+
+use rustc_hash::FxHashSet;
+
+use super::conflict::{Concurrency, ConflictFinder, ElementConflict, ParallelAccess};
+use super::effects::{CertainAccess, NestEffects};
+use super::invariance::Invariance;
+use super::nest::{ConstructNest, ParallelConstruct};
+use super::rules::LOOP_CARRIED_DEPENDENCE;
+use super::shared_write::SharedWrite;
+use super::team::{has_one_thread, has_several_teams};
+use crate::diagnostics::{Finding, Severity};
+use crate::names::SymbolId;
+use crate::syntax::directives::DirectiveApi;
+use crate::syntax::directives::DirectiveLeaf::{
+    Distribute, Do, Kernels, Loop, Parallel, Serial, Simd, Taskloop, Teams,
+};
+use crate::values::accesses::{AccessSubscript, DataAccess};
+
+/// Returns the conflicts in the parallel loops of a nest, at most one for each variable in an outermost loop.
+pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
+    let nest = effects.nest;
+    let mut findings = Vec::new();
+    let mut reported = FxHashSet::default();
+    for (index, construct) in nest.understood().filter(|(_, construct)| !construct.loops.is_empty()) {
+        let Some(kind) = LoopKind::new(nest, index) else { continue };
+        let is_shared = |access: &DataAccess| {
+            let symbol = access.variable.symbol;
+            let may_be_shared = nest.file.is_static(symbol)
+                || nest.file.resolved.symbol(symbol).is_dummy && !access.subscripts.is_empty();
+            nest.unit.is_inside(access.innermost, construct.loops.last().copied())
+                && nest.is_shared(symbol, access.statement, kind.binding)
+                && (kind.sharing != ImplicitSharing::Unknown || may_be_shared)
+        };
+        let finder = ConflictFinder::new(Invariance::new(effects, kind.binding));
+        let mut parallel = ParallelLoop { effects, index, construct, kind, finder };
+        for accesses in effects.written_variables(&construct.statements, &is_shared) {
+            let variable = &accesses[0].data.variable;
+            if !nest.chain(Some(index)).any(|outer| reported.contains(&(outer, variable)))
+                && let Some(finding) = parallel.worst_conflict(&accesses)
+                && !nest.file.threadprivate.may_apply(variable.symbol)
+            {
+                reported.insert((index, variable));
+                findings.push(finding);
+            }
+        }
+    }
+    findings
+}
+
+/// The treatment of a temporary variable that no clause names.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ImplicitSharing {
+    /// It is shared.
+    Shared,
+    /// Compilers give each iteration a copy of a scalar: OpenACC and SIMD.
+    PrivateScalars,
+    /// Each iteration has a copy: DO CONCURRENT.
+    Private,
+    /// It depends on the caller, because the PARALLEL directive is in another procedure.
+    Unknown,
+}
+
+/// The way in which a loop runs in parallel.
+#[derive(Clone, Copy)]
+struct LoopKind {
+    /// The outermost construct whose private variables the iterations do not share.
+    binding: usize,
+    sharing: ImplicitSharing,
+    concurrency: Concurrency,
+    is_across_teams: bool,
+}
+
+impl LoopKind {
+    /// Returns `None` if the iterations of a loop construct run in order, or if the compiler decides.
+    fn new(nest: &ConstructNest<'_, '_>, index: usize) -> Option<LoopKind> {
+        let construct = &nest.constructs[index];
+        let own = LoopKind {
+            binding: index,
+            sharing: ImplicitSharing::Private,
+            concurrency: Concurrency::Different,
+            is_across_teams: false,
+        };
+        let has_any = |names: &[&str]| names.iter().any(|name| construct.clause(name).is_some());
+        match nest.api {
+            None => Some(own),
+            Some(DirectiveApi::OpenAcc) => {
+                let compute = nest.enclosing(Some(index), &[Parallel, Kernels, Serial]);
+                let is_asserted = match compute.map(|compute| &nest.constructs[compute]) {
+                    Some(compute) => compute.has(&[Parallel]) || compute.has(&[Kernels]) && has_any(&["independent"]),
+                    None => has_any(&["gang", "worker", "vector"]),
+                };
+                let is_outermost = nest.enclosing(construct.parent, &[Loop]).is_none() || has_any(&["gang"]);
+                let binding = compute.filter(|_| is_outermost).unwrap_or(index);
+                let sharing =
+                    if compute.is_some() { ImplicitSharing::PrivateScalars } else { ImplicitSharing::Unknown };
+                (is_asserted && !has_any(&["seq", "auto"])).then_some(LoopKind { binding, sharing, ..own })
+            }
+            Some(DirectiveApi::OpenMp) if construct.has(&[Do, Loop, Distribute, Taskloop]) => {
+                let leaves: &[_] = if construct.has(&[Distribute]) { &[Teams] } else { &[Parallel, Teams] };
+                let team = nest.enclosing(Some(index), leaves);
+                let is_across_teams = team.is_some_and(|team| has_several_teams(nest, team));
+                // The threads of a single team still divide the loop of DISTRIBUTE PARALLEL DO.
+                let team = if construct.has(&[Parallel]) && !is_across_teams { Some(index) } else { team };
+                let is_task = construct.has(&[Taskloop]);
+                let binding = team.filter(|_| !is_task).unwrap_or(index);
+                let sharing =
+                    if team.is_some() || is_task { ImplicitSharing::Shared } else { ImplicitSharing::Unknown };
+                let is_doacross = construct.clause("ordered").is_some_and(|clause| !clause.items.is_empty());
+                let is_sequential =
+                    is_doacross || has_any(&["bind"]) || team.is_some_and(|team| has_one_thread(nest, team));
+                (!is_sequential).then_some(LoopKind { binding, sharing, is_across_teams, ..own })
+            }
+            Some(DirectiveApi::OpenMp) => {
+                let safe_length = match construct.clause("safelen") {
+                    Some(clause) => Some(nest.file.constant(construct.statements.start, clause)?),
+                    None => None,
+                };
+                let (sharing, concurrency) = (ImplicitSharing::PrivateScalars, Concurrency::Later(safe_length));
+                (construct.has(&[Simd]) && construct.loops.len() == 1).then_some(LoopKind {
+                    sharing,
+                    concurrency,
+                    ..own
+                })
+            }
+        }
+    }
+}
+
+struct ParallelLoop<'a, 'n, 'f, 't> {
+    effects: &'a NestEffects<'n, 'f, 't>,
+    index: usize,
+    construct: &'n ParallelConstruct<'f>,
+    kind: LoopKind,
+    finder: ConflictFinder<'n, 'f, 't>,
+}
+
+impl<'f> ParallelLoop<'_, '_, 'f, '_> {
+    /// Returns the most certain conflict among the accesses to one variable.
+    fn worst_conflict(&mut self, accesses: &[&CertainAccess<'f>]) -> Option<Finding> {
+        let is_implicitly_private = self.is_implicitly_private(&accesses[0].data);
+        let mut worst: Option<Finding> = None;
+        for (position, &write) in accesses.iter().enumerate().filter(|(_, access)| access.is_write()) {
+            let finding = match self.find(&write.data, &write.data, Concurrency::Different) {
+                Some(_) if is_implicitly_private && self.is_set_first(write.data.variable.symbol) => return None,
+                Some(conflict) => self.shared_write(accesses, write, &conflict, is_implicitly_private),
+                None => self.dependence(accesses, position, is_implicitly_private),
+            };
+            if finding.as_ref().map(|finding| finding.severity) > worst.as_ref().map(|finding| finding.severity) {
+                worst = finding;
+            }
+            if worst.as_ref().is_some_and(|finding| finding.severity == Severity::Error) {
+                break;
+            }
+        }
+        worst
+    }
+
+    /// Tests whether a variable is private as long as each iteration sets it before using it.
+    fn is_implicitly_private(&self, access: &DataAccess) -> bool {
+        let (nest, symbol) = (self.effects.nest, access.variable.symbol);
+        let is_listed = || {
+            nest.chain(Some(self.index))
+                .any(|outer| outer >= self.kind.binding && nest.constructs[outer].listed(symbol).is_some())
+        };
+        match self.kind.sharing {
+            ImplicitSharing::Shared => false,
+            ImplicitSharing::PrivateScalars => access.subscripts.is_empty() && !is_listed(),
+            ImplicitSharing::Private => !is_listed(),
+            ImplicitSharing::Unknown => !nest.file.is_static(symbol),
+        }
+    }
+
+    /// Tests whether an iteration may set a variable before it reads it.
+    fn is_set_first(&self, symbol: SymbolId) -> bool {
+        let mut accesses = self.effects.nest.accesses_in(&self.construct.statements).iter();
+        let first = accesses.find(|access| access.variable.symbol == symbol);
+        self.kind.sharing == ImplicitSharing::Unknown
+            || first.is_none_or(|first| first.is_by_callee || !first.kind.may_read())
+    }
+
+    fn find(&mut self, first: &DataAccess, second: &DataAccess, concurrency: Concurrency) -> Option<ElementConflict> {
+        let pair = [first, second].map(|access| ParallelAccess { access, loops: &self.construct.loops });
+        self.finder.find(pair, self.construct.statements.start, concurrency)
+    }
+
+    fn is_protected(&self, access: &CertainAccess<'_>) -> bool {
+        self.effects.is_protected(access.data.statement, self.index, self.kind.is_across_teams)
+    }
+
+    fn shared_write(
+        &self,
+        accesses: &[&CertainAccess<'f>],
+        write: &CertainAccess<'f>,
+        conflict: &ElementConflict,
+        is_implicitly_private: bool,
+    ) -> Option<Finding> {
+        if self.is_protected(write) {
+            return None;
+        }
+        let (effects, invariance) = (self.effects, &self.finder.invariance);
+        let shared = SharedWrite { effects, invariance, construct: self.index, accesses, write, conflict };
+        // Some compilers detect a reduction or a work array in these loops by themselves.
+        let is_tolerated = is_implicitly_private || self.kind.sharing == ImplicitSharing::PrivateScalars;
+        Some(shared.finding(shared.severity().min(if is_tolerated { Severity::Warning } else { Severity::Error })))
+    }
+
+    /// Returns the most certain conflict of one write with another access.
+    fn dependence(
+        &mut self,
+        accesses: &[&CertainAccess<'f>],
+        position: usize,
+        is_implicitly_private: bool,
+    ) -> Option<Finding> {
+        let write = accesses[position];
+        let mut worst: Option<(Severity, &CertainAccess<'f>, ElementConflict)> = None;
+        for (other_position, &other) in accesses.iter().enumerate().filter(|&(other, _)| other != position) {
+            let is_own_value = || {
+                let mut before = accesses[..other_position].iter();
+                other.is_write()
+                    || before.any(|earlier| earlier.is_write() && earlier.data.subscripts == other.data.subscripts)
+            };
+            if self.is_protected(write) && self.is_protected(other) || is_implicitly_private && is_own_value() {
+                continue;
+            }
+            // SIMD keeps the order of statements, so only a dependence from a later to an earlier access is broken.
+            let is_swapped = self.kind.concurrency != Concurrency::Different && position < other_position;
+            let (first, second) = if is_swapped { (other, write) } else { (write, other) };
+            let Some(mut conflict) = self.find(&first.data, &second.data, self.kind.concurrency) else { continue };
+            if is_swapped {
+                conflict.iterations.reverse();
+            }
+            let severity = if conflict.is_data_dependent
+                || conflict.is_selective
+                || write.data.is_masked
+                || self.is_protected(write)
+            {
+                Severity::Note
+            } else if other.is_write() || write.data.is_by_callee || other.data.is_by_callee || other.data.is_masked {
+                Severity::Warning
+            } else {
+                Severity::Error
+            };
+            if worst.as_ref().is_none_or(|(known, ..)| *known < severity) {
+                worst = Some((severity, other, conflict));
+            }
+        }
+        worst.map(|(severity, other, conflict)| self.dependence_finding(severity, write, other, &conflict))
+    }
+
+    fn dependence_finding(
+        &self,
+        severity: Severity,
+        write: &CertainAccess<'_>,
+        other: &CertainAccess<'_>,
+        conflict: &ElementConflict,
+    ) -> Finding {
+        let file = self.effects.nest.file;
+        let (name, verb) = (file.name(&write.data), if other.is_write() { "writes" } else { "reads" });
+        let part = if write.data.subscripts.is_empty() { "" } else { "an element of " };
+        let message = format!("One parallel iteration writes {part}'{name}' that another one {verb}");
+        let mut finding = file.finding(&LOOP_CARRIED_DEPENDENCE, severity, write.data.statement, message);
+        let [writer, accessor] =
+            conflict.iterations.each_ref().map(|text| format!("iteration {text}").trim_end().to_owned());
+        finding.blame(file.location(other.data.span), format!("{accessor} {verb} it"));
+        finding.cite(file.location(write.data.span), format!("{writer} writes it"));
+        finding.cite(file.location(self.construct.span), "the iterations may run in any order");
+        let offset = |(one, other): (&AccessSubscript, &AccessSubscript)| match (one, other) {
+            (AccessSubscript::Index(one), AccessSubscript::Index(other)) => Some(other.distance_from(one)?.to_string()),
+            _ => (one == other).then(|| "0".to_owned()),
+        };
+        let offsets: Option<Vec<String>> =
+            write.data.subscripts.iter().zip(&other.data.subscripts).map(offset).collect();
+        if let Some(offsets) = offsets.filter(|offsets| offsets.iter().any(|offset| offset != "0")) {
+            finding.remark(format!(
+                "The loop {verb} '{name}' at offset ({}) from the element that it writes",
+                offsets.join(", ")
+            ));
+        }
+        finding.help("write the new values to another array, or run this loop in order");
+        finding
+    }
+}

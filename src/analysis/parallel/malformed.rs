@@ -1,0 +1,80 @@
+//! P007: directives that do not parse, and clauses that name undeclared variables.
+
+use super::file::ParallelFile;
+use super::rules::MALFORMED_DIRECTIVE;
+use crate::diagnostics::{Finding, Severity};
+use crate::source::Span;
+use crate::syntax::directives::{DirectiveFault, ParsedDirective, clause_names, directive_names};
+
+/// Returns the findings on the directives of a file.
+pub fn findings(file: &ParallelFile<'_>) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    // The template may supply any part of a directive.
+    if file.tree.source.is_fypp {
+        return findings;
+    }
+    for directive in &file.directives.all {
+        match &directive.fault {
+            Some(fault) => findings.push(fault_finding(file, directive, fault)),
+            None if file.tree.source.missing_includes.is_empty() => findings.extend(undeclared(file, directive)),
+            None => {}
+        }
+    }
+    findings
+}
+
+fn fault_finding(file: &ParallelFile<'_>, directive: &ParsedDirective, fault: &DirectiveFault) -> Finding {
+    let (noun, word, known) = match fault {
+        DirectiveFault::UnknownName(word) => {
+            ("directive", word, directive_names(directive.api).iter().map(|leaf| leaf.name()).collect())
+        }
+        DirectiveFault::UnknownClause(word, _) => ("clause", word, clause_names(directive.api)),
+        DirectiveFault::Syntax(reason) => {
+            let mut finding = Finding::new(&MALFORMED_DIRECTIVE, file.location(directive.span), reason);
+            // The combination of preprocessor branches may be one that no build selects.
+            let next = file.tree.statements.get(directive.next).map_or(u32::MAX, |next| next.span.start);
+            let previous = directive.next.index().checked_sub(1).and_then(|index| file.tree.statements.raw.get(index));
+            let gap = previous.map_or(0, |previous| previous.span.end)..next;
+            if file.tree.source.inactive.iter().any(|branch| gap.contains(&branch.start)) {
+                finding.severity = Severity::Note;
+            }
+            return finding;
+        }
+    };
+    let mut finding =
+        Finding::new(&MALFORMED_DIRECTIVE, file.location(directive.span), format!("Unknown {noun} '{word}'"));
+    if let DirectiveFault::UnknownClause(_, span) = fault {
+        finding.blame(file.location(*span), "not a clause of the standard");
+    }
+    finding.severity = Severity::Note;
+    if let Some(similar) = known.into_iter().find(|known| known.len() > 4 && strsim::osa_distance(known, word) == 1) {
+        finding.severity = Severity::Warning;
+        finding.help(format!("write '{similar}'"));
+    }
+    finding
+}
+
+fn undeclared(file: &ParallelFile<'_>, directive: &ParsedDirective) -> Vec<Finding> {
+    let (names, mut findings) = (&file.directives.names, Vec::new());
+    // A directive between two units has no scope.
+    if file.tree.units.iter().any(|unit| unit.opening == Some(directive.next))
+        || directive.next >= file.tree.statements.next_idx()
+    {
+        return findings;
+    }
+    for clause in directive.clauses.iter().filter(|clause| clause.lists_variables) {
+        for name in clause.references().map(|reference| reference.parts[0].name) {
+            let text = names.text(name.name);
+            if file.resolved.is_undeclared(directive.next, name.name, names)
+                && !file.is_in_inactive_text(text, Span::new(0, u32::MAX))
+            {
+                let message = format!("'{text}' in the {} clause is not declared", clause.name.to_uppercase());
+                let mut finding = Finding::new(&MALFORMED_DIRECTIVE, file.location(directive.span), message);
+                finding.blame(file.location(name.span), "no declaration is visible here");
+                finding.help(format!("remove '{text}' from the clause"));
+                findings.push(finding);
+            }
+        }
+    }
+    findings
+}

@@ -1,0 +1,66 @@
+//! The P rules: data races and wrong clauses in OpenMP, OpenACC and DO CONCURRENT, found one file at a time.
+//!
+//! - *construct*: a directive with its statements, or a DO CONCURRENT loop;
+//! - *team*: the threads of a PARALLEL construct, or the teams of a TEAMS construct;
+//! - *invariant*: a value that is the same for all threads and iterations of a construct;
+//! - *conflict*: two executions that may overlap in time and access one element, at least one of them by a write.
+//!
+//! Entry point: [`findings`]. A conflict is reported only if it occurs for all sufficiently large loop bounds, so an
+//! offset of unknown size or a subscript from an index array never causes a finding.
+//!
+//! `nest` applies the data-sharing rules, `effects` lists the certain reads and writes, and `conflict` asks the solver.
+//! Each of the other files with a `findings` function holds one or two rules.
+
+mod callees;
+mod clauses;
+mod conflict;
+mod device;
+mod effects;
+mod file;
+mod invariance;
+mod iterations;
+mod malformed;
+mod nest;
+mod private;
+mod rules;
+mod shared_write;
+mod tasks;
+mod team;
+mod threadprivate;
+mod uniform;
+
+pub use rules::RULES;
+
+use rustc_hash::FxHashSet;
+
+use crate::diagnostics::Finding;
+use crate::workspace::FileView;
+use effects::NestEffects;
+use file::ParallelFile;
+use nest::ConstructNest;
+
+/// Returns the findings of rules P001 to P007 in a file, in source order.
+pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
+    let with_openmp = view.with_openmp();
+    let Some(file) = ParallelFile::new(with_openmp.as_ref().unwrap_or(view)) else { return Vec::new() };
+    let mut findings = malformed::findings(&file);
+    for unit in file.tree.executable_units() {
+        for nest in ConstructNest::all(&file, unit) {
+            let effects = NestEffects::new(&nest);
+            findings.extend(iterations::findings(&effects));
+            findings.extend(team::findings(&effects));
+            findings.extend(tasks::findings(&effects));
+            findings.extend(private::findings(&effects));
+            findings.extend(device::findings(&nest));
+        }
+    }
+    // A loop may have directives of both standards, and several regions may call one procedure.
+    findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));
+    let mut seen = FxHashSet::default();
+    findings.retain(|finding| {
+        let token = finding.suspect();
+        seen.insert((finding.rule.code, token.path.clone(), token.start, finding.message.clone()))
+    });
+    findings.sort_by(|left, right| (&left.location, left.rule).cmp(&(&right.location, right.rule)));
+    findings
+}

@@ -1,0 +1,314 @@
+//! The constructs of a unit, and the data-sharing attributes that they give to variables.
+
+use std::ops::Range;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::file::{ParallelFile, concurrent_header};
+use crate::names::{ScopeKind, SymbolId};
+use crate::source::Span;
+use crate::syntax::directives::DirectiveLeaf::{self, Parallel, Target, Task, Taskloop, Teams};
+use crate::syntax::directives::{Clause, DirectiveApi, DirectiveId, DirectiveRegion, ParsedDirective};
+use crate::syntax::{ConcurrentHeader, Identifier, StatementId, UnitId};
+use crate::values::accesses::{AccessLoopId, DataAccess, UnitAccesses};
+
+/// A data-sharing attribute. If clauses give a variable several, the greatest one applies.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Sharing {
+    /// SHARED, or a data clause of OpenACC.
+    Shared,
+    /// PRIVATE or LOCAL: a copy that starts undefined and is discarded.
+    Private,
+    /// LASTPRIVATE: a copy that starts undefined.
+    LastPrivate,
+    /// FIRSTPRIVATE, LOCAL_INIT, LINEAR or a reduction: a copy that starts with a value.
+    Initialised,
+}
+
+impl Sharing {
+    fn from_clause(name: &str) -> Option<Sharing> {
+        match name {
+            "shared" | "copy" | "copyout" | "create" | "present" => Some(Sharing::Shared),
+            "private" | "local" => Some(Sharing::Private),
+            "lastprivate" => Some(Sharing::LastPrivate),
+            "firstprivate" | "local_init" | "linear" | "reduction" | "in_reduction" | "reduce" => {
+                Some(Sharing::Initialised)
+            }
+            _ => None,
+        }
+    }
+}
+
+/// An attribute with the text that gives it.
+#[derive(Clone, Copy, Debug)]
+pub struct SharingClause<'f> {
+    pub sharing: Sharing,
+    /// The name in the list, or the whole DEFAULT clause.
+    pub span: Span,
+    /// The clause, if it is that of a directive and lists the variable.
+    pub list: Option<&'f Clause>,
+}
+
+/// A directive with its statements, or a DO CONCURRENT loop.
+pub struct ParallelConstruct<'f> {
+    /// The directive. DO CONCURRENT has none.
+    pub directive: Option<&'f ParsedDirective>,
+    /// The END directive.
+    pub end: Option<&'f ParsedDirective>,
+    /// The directives from the opening one to the END directive.
+    pub directives: Range<DirectiveId>,
+    /// The directive or the DO statement.
+    pub span: Span,
+    pub statements: Range<StatementId>,
+    /// The index of the construct around it.
+    pub parent: Option<usize>,
+    /// The loops whose iterations it distributes, outermost first.
+    pub loops: Vec<AccessLoopId>,
+    pub is_understood: bool,
+    listed: FxHashMap<SymbolId, SharingClause<'f>>,
+    default: Option<SharingClause<'f>>,
+    /// The variables of all loops inside, and the variables with a locality in a DO CONCURRENT inside.
+    counters: FxHashSet<SymbolId>,
+}
+
+impl<'f> ParallelConstruct<'f> {
+    /// Tests whether the name of the directive has one of some leaves.
+    pub fn has(&self, leaves: &[DirectiveLeaf]) -> bool {
+        self.directive.is_some_and(|directive| leaves.iter().any(|&leaf| directive.has(leaf)))
+    }
+
+    /// Returns the first clause with a name, on the directive or on its END directive.
+    pub fn clause(&self, name: &str) -> Option<&'f Clause> {
+        self.directive.into_iter().chain(self.end).find_map(|directive| directive.clause(name))
+    }
+
+    /// Tests whether a variable is the counter of a loop of the construct.
+    pub fn is_counter(&self, symbol: SymbolId) -> bool {
+        self.counters.contains(&symbol)
+    }
+
+    /// Returns the attribute that a clause gives to a variable by name.
+    pub fn listed(&self, symbol: SymbolId) -> Option<SharingClause<'f>> {
+        self.listed.get(&symbol).copied()
+    }
+
+    /// Returns the attribute that a clause gives to a variable by name or by default.
+    pub fn attribute(&self, symbol: SymbolId) -> Option<SharingClause<'f>> {
+        self.listed(symbol).or(self.default.filter(|_| !self.is_counter(symbol)))
+    }
+
+    fn list(&mut self, file: &ParallelFile<'_>, name: Identifier, sharing: Sharing, list: Option<&'f Clause>) {
+        let Some(symbol) = file.symbol(self.statements.start, name) else { return };
+        if self.listed(symbol).is_none_or(|other| other.sharing < sharing) {
+            self.listed.insert(symbol, SharingClause { sharing, span: name.span, list });
+        }
+    }
+}
+
+/// The constructs of one unit that belong to one standard.
+pub struct ConstructNest<'f, 't> {
+    pub file: &'f ParallelFile<'t>,
+    pub id: UnitId,
+    pub unit: &'f UnitAccesses,
+    /// The standard. DO CONCURRENT has none.
+    pub api: Option<DirectiveApi>,
+    /// The constructs in source order.
+    pub constructs: Vec<ParallelConstruct<'f>>,
+}
+
+impl<'f, 't> ConstructNest<'f, 't> {
+    /// Returns the nests of a unit that are not empty.
+    pub fn all(file: &'f ParallelFile<'t>, id: UnitId) -> Vec<Self> {
+        let (tree, directives) = (file.tree, &file.directives);
+        let before = |end: StatementId| directives.regions.partition_point(|region| region.statements.start < end);
+        let regions = before(tree.units[id].first)..before(tree.units[id].last + 1);
+        let mut nests = Vec::new();
+        for api in DirectiveApi::ALL {
+            let own = regions.clone().filter(|&index| {
+                let region = &directives.regions[index];
+                directives.all[region.directive].api == api && tree.unit_of[region.statements.start] == Some(id)
+            });
+            let own: Vec<usize> = own.collect();
+            if !own.is_empty() {
+                let mut nest = ConstructNest::empty(file, id, Some(api));
+                for region in own.iter().map(|&index| &directives.regions[index]) {
+                    nest.add_region(region, region.parent.and_then(|parent| own.binary_search(&parent).ok()));
+                }
+                nests.push(nest);
+            }
+        }
+        let mut concurrent = None;
+        for &statement in file.accesses.procedures.statements(id) {
+            // The clauses of a directive on the loop take the place of its locality.
+            let has_directive =
+                || directives.regions[regions.clone()].iter().any(|one| one.statements.start == statement);
+            if let Some(header) = concurrent_header(&tree.statements[statement].kind).filter(|_| !has_directive()) {
+                concurrent
+                    .get_or_insert_with(|| ConstructNest::empty(file, id, None))
+                    .add_concurrent(statement, header);
+            }
+        }
+        nests.extend(concurrent);
+        nests
+    }
+
+    fn empty(file: &'f ParallelFile<'t>, id: UnitId, api: Option<DirectiveApi>) -> Self {
+        ConstructNest { file, id, unit: file.accesses.unit(id), api, constructs: Vec::new() }
+    }
+
+    fn construct(&self, statements: Range<StatementId>, span: Span, parent: Option<usize>) -> ParallelConstruct<'f> {
+        let mut counters = FxHashSet::default();
+        for inner in self.loops_in(statements.clone()).map(|id| &self.unit.loops[id]) {
+            counters.extend(inner.counter.as_ref().map(|counter| counter.symbol));
+            let header = concurrent_header(&self.file.tree.statements[inner.header].kind);
+            let localities = header.filter(|_| self.api.is_some()).into_iter().flat_map(|header| &header.locality);
+            let locals =
+                localities.filter(|locality| self.file.tree.names.text(locality.keyword.name).starts_with("local"));
+            counters.extend(locals.flat_map(|one| &one.names).filter_map(|&name| self.file.symbol(inner.header, name)));
+        }
+        ParallelConstruct {
+            directive: None,
+            end: None,
+            directives: DirectiveId::new(0)..DirectiveId::new(0),
+            span,
+            statements,
+            parent,
+            loops: Vec::new(),
+            is_understood: true,
+            listed: FxHashMap::default(),
+            default: None,
+            counters,
+        }
+    }
+
+    fn add_region(&mut self, region: &DirectiveRegion, parent: Option<usize>) {
+        let (file, all) = (self.file, &self.file.directives.all);
+        let directive = &all[region.directive];
+        let mut construct = self.construct(region.statements.clone(), directive.span, parent);
+        construct.directive = Some(directive);
+        construct.end = region.end.map(|end| &all[end]);
+        construct.directives = region.directive..region.end.unwrap_or(region.directive);
+        construct.is_understood = region.is_understood && !region.statements.is_empty();
+        for clause in &directive.clauses {
+            if let Some(sharing) = Sharing::from_clause(clause.name) {
+                file.listed_names(clause)
+                    .into_iter()
+                    .for_each(|name| construct.list(file, name, sharing, Some(clause)));
+            } else if clause.name == "default" && directive.api == DirectiveApi::OpenMp {
+                let word = clause.references().next().map(|word| file.directives.names.text(word.parts[0].name.name));
+                let sharing = word.and_then(Sharing::from_clause);
+                construct.default = sharing.map(|sharing| SharingClause { sharing, span: clause.span, list: None });
+            }
+        }
+        if directive.leaves.last().is_some_and(|leaf| leaf.governs_loop()) {
+            let collapsed = directive.clause("collapse").and_then(|clause| file.constant(directive.next, clause));
+            let count = collapsed.and_then(|count| usize::try_from(count).ok()).unwrap_or(1);
+            construct.loops = self.loops_in(region.statements.clone()).take(count).collect();
+        }
+        self.constructs.push(construct);
+    }
+
+    fn add_concurrent(&mut self, statement: StatementId, header: &ConcurrentHeader) {
+        let (file, tree) = (self.file, self.file.tree);
+        let Some(last) = tree.construct_of[statement].map(|construct| tree.constructs[construct].last) else { return };
+        let mut construct =
+            self.construct(statement..last + 1, tree.statements[statement].span, self.innermost(statement));
+        construct.loops = self.loops_in(statement..statement + 1).collect();
+        for locality in &header.locality {
+            if let Some(sharing) = Sharing::from_clause(tree.names.text(locality.keyword.name)) {
+                locality.names.iter().for_each(|&name| construct.list(file, name, sharing, None));
+            }
+        }
+        self.constructs.push(construct);
+    }
+
+    /// Returns the loops that start in some statements.
+    pub fn loops_in(&self, statements: Range<StatementId>) -> impl Iterator<Item = AccessLoopId> + use<> {
+        let before = |end: StatementId| self.unit.loops.raw.partition_point(|inner| inner.header < end);
+        (before(statements.start)..before(statements.end)).map(AccessLoopId::new)
+    }
+
+    /// Returns the accesses of some statements.
+    pub fn accesses_in(&self, statements: &Range<StatementId>) -> &'f [DataAccess] {
+        if statements.is_empty() { &[] } else { self.unit.within(statements.start..=statements.end - 1) }
+    }
+
+    /// Returns the constructs that are understood, with their indices.
+    pub fn understood(&self) -> impl Iterator<Item = (usize, &ParallelConstruct<'f>)> {
+        self.constructs.iter().enumerate().filter(|(_, construct)| construct.is_understood)
+    }
+
+    /// Returns the innermost construct around a statement.
+    pub fn innermost(&self, statement: StatementId) -> Option<usize> {
+        let last = self.constructs.partition_point(|construct| construct.statements.start <= statement).checked_sub(1);
+        self.chain(last).find(|&index| self.constructs[index].statements.contains(&statement))
+    }
+
+    /// Returns a construct and those around it, inner constructs first.
+    pub fn chain(&self, innermost: Option<usize>) -> impl Iterator<Item = usize> + '_ {
+        std::iter::successors(innermost, |&index| self.constructs[index].parent)
+    }
+
+    /// Returns the innermost construct that is or encloses a construct and has one of some leaves.
+    pub fn enclosing(&self, innermost: Option<usize>, leaves: &[DirectiveLeaf]) -> Option<usize> {
+        self.chain(innermost).find(|&index| self.constructs[index].has(leaves))
+    }
+
+    /// Returns the constructs around a statement that lie inside the construct `outer`, inner constructs first.
+    pub fn inside(&self, statement: StatementId, outer: usize) -> impl Iterator<Item = usize> + '_ {
+        self.chain(self.innermost(statement)).take_while(move |&index| index > outer)
+    }
+
+    /// Tests whether all threads of the construct `outer` access the same storage by a name in a statement.
+    /// THREADPRIVATE is not considered.
+    pub fn is_shared(&self, symbol: SymbolId, statement: StatementId, outer: usize) -> bool {
+        !self.inside(statement, outer).chain([outer]).any(|index| self.privatises(index, symbol))
+    }
+
+    /// Tests whether a construct gives each of its threads, tasks or iterations a copy of a variable.
+    pub fn privatises(&self, index: usize, symbol: SymbolId) -> bool {
+        let (construct, variable) = (&self.constructs[index], self.file.resolved.symbol(symbol));
+        if let ScopeKind::Block(block) = self.file.resolved.scope_kind(variable.scope)
+            && construct.statements.contains(&self.file.tree.constructs[block].last)
+        {
+            return !self.file.is_static(symbol);
+        }
+        if construct.listed(symbol).is_none() && self.may_list_unseen(index, symbol) {
+            return true;
+        }
+        if let Some(attribute) = construct.attribute(symbol) {
+            return attribute.sharing != Sharing::Shared;
+        }
+        let has_own_counters = self.api != Some(DirectiveApi::OpenMp) || construct.has(&[Parallel, Teams, Task]);
+        if construct.is_counter(symbol) && (has_own_counters || !construct.loops.is_empty()) {
+            return true;
+        }
+        if construct.has(&[Task, Taskloop]) && !construct.has(&[Parallel]) {
+            // A task shares only what the whole team shares.
+            return match self.enclosing(construct.parent, &[Parallel]) {
+                Some(team) => self.chain(construct.parent).any(|outer| outer >= team && self.privatises(outer, symbol)),
+                None => !self.file.is_static(symbol),
+            };
+        }
+        construct.has(&[Target]) && !construct.has(&[Parallel, Teams]) && construct.loops.is_empty()
+    }
+
+    /// Tests whether a continuation line of a directive in an inactive preprocessor branch may list a variable.
+    pub fn may_list_unseen(&self, index: usize, symbol: SymbolId) -> bool {
+        let (file, construct) = (self.file, &self.constructs[index]);
+        let lines = Span::new(construct.span.start, file.tree.statements[construct.statements.start].span.start);
+        file.is_in_inactive_text(file.tree.names.text(file.resolved.symbol(symbol).name), lines)
+    }
+
+    /// Returns the directives, other than END directives, that stand before, between or directly after some statements.
+    pub fn directives_in(
+        &self,
+        statements: &Range<StatementId>,
+    ) -> impl Iterator<Item = (DirectiveId, &'f ParsedDirective)> + use<'f> {
+        let (all, api) = (&self.file.directives.all, self.api);
+        let first = all.raw.partition_point(|directive| directive.next < statements.start);
+        let end = all.raw.partition_point(|directive| directive.next <= statements.end);
+        let ids = (first..end).map(DirectiveId::new);
+        ids.map(|id| (id, &all[id])).filter(move |(_, directive)| Some(directive.api) == api && !directive.is_end)
+    }
+}

@@ -1,0 +1,268 @@
+//! P003 and P004: values that do not enter or leave a construct because a variable is private.
+
+use std::ops::Range;
+
+use rustc_hash::FxHashMap;
+
+use super::clauses::suggest_clause;
+use super::effects::NestEffects;
+use super::invariance::Invariance;
+use super::nest::{ConstructNest, Sharing, SharingClause};
+use super::rules::{PRIVATE_NOT_INITIALISED, PRIVATE_VALUE_LOST};
+use crate::diagnostics::{Finding, Severity};
+use crate::names::{SymbolId, SymbolKind};
+use crate::symbolic::Condition;
+use crate::syntax::StatementId;
+use crate::syntax::directives::DirectiveApi;
+use crate::syntax::directives::DirectiveLeaf::{Parallel, Teams};
+use crate::values::accesses::{AccessKind, DataAccess};
+
+/// Returns the findings on the private variables of the constructs of a nest.
+pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
+    let (nest, file) = (effects.nest, effects.nest.file);
+    let mut findings = Vec::new();
+    for (index, construct) in nest.understood() {
+        let mut positions: FxHashMap<SymbolId, usize> = FxHashMap::default();
+        let mut variables: Vec<PrivateVariable<'_, '_, '_, '_>> = Vec::new();
+        for access in nest.accesses_in(&construct.statements).iter().filter(|access| access.guard != Condition::False) {
+            let symbol = access.variable.symbol;
+            let is_undefined =
+                |clause: &SharingClause<'_>| matches!(clause.sharing, Sharing::Private | Sharing::LastPrivate);
+            let Some(clause) = construct.attribute(symbol).filter(is_undefined) else { continue };
+            // The bounds of a loop are evaluated before it makes its copies, but after a team has made them.
+            let is_bound =
+                access.statement == construct.statements.start && !construct.loops.is_empty() && access.kind.may_read();
+            if is_bound
+                && !(nest.api == Some(DirectiveApi::OpenMp)
+                    && construct.has(&[Parallel, Teams])
+                    && clause.list.is_none())
+                || nest.inside(access.statement, index).any(|inner| has_own_copy(nest, inner, symbol))
+            {
+                continue;
+            }
+            let position = *positions.entry(symbol).or_insert(variables.len());
+            if position == variables.len() {
+                variables.push(PrivateVariable { effects, nest, index, symbol, clause, accesses: Vec::new() });
+            }
+            variables[position].accesses.push(access);
+        }
+        for variable in variables.iter().filter(|variable| variable.is_visible()) {
+            let finding = variable.uninitialised().or_else(|| variable.lost());
+            findings.extend(finding.filter(|_| !file.threadprivate.may_apply(variable.symbol)));
+        }
+    }
+    findings
+}
+
+/// Tests whether the accesses in a construct are to a copy that does not start with the outer value.
+fn has_own_copy(nest: &ConstructNest<'_, '_>, index: usize, symbol: SymbolId) -> bool {
+    nest.constructs[index].attribute(symbol).is_some_and(|clause| clause.sharing == Sharing::Private)
+}
+
+/// Tests whether a write that stands after a read may still be executed before it, in a loop within some statements.
+fn may_precede(
+    nest: &ConstructNest<'_, '_>,
+    write: &DataAccess,
+    read: &DataAccess,
+    statements: &Range<StatementId>,
+) -> bool {
+    let unit = nest.unit;
+    let common = unit.common_loop(write.innermost, read.innermost);
+    let is_dominated = unit.is_inside(write.innermost, read.innermost)
+        && write.guard.evidently_implies(&read.guard)
+        && !read.is_masked;
+    unit.cycle_around(read.statement).is_some()
+        || !is_dominated && common.is_some_and(|id| statements.contains(&unit.loops[id].header))
+}
+
+/// Returns the read that certainly uses the value which a variable has after a construct.
+pub fn read_after<'f>(effects: &NestEffects<'_, 'f, '_>, index: usize, symbol: SymbolId) -> Option<&'f DataAccess> {
+    let (nest, construct) = (effects.nest, &effects.nest.constructs[index]);
+    let rest = construct.statements.end..nest.file.tree.units[nest.id].last + 1;
+    let own_constructs =
+        |access: &DataAccess| nest.chain(nest.innermost(access.statement)).take_while(|&other| other > index);
+    let mut later = nest.accesses_in(&rest).iter().filter(|access| {
+        access.variable.symbol == symbol
+            && access.kind != AccessKind::Inquire
+            && !own_constructs(access).any(|other| has_own_copy(nest, other, symbol))
+    });
+    let read = later.next().filter(|access| access.kind == AccessKind::Read)?;
+    let entry = nest.unit.points(construct.statements.start).first()?;
+    let is_certain = read.guard.evidently_implies(&entry.guard)
+        && own_constructs(read).all(|other| nest.constructs[other].is_understood)
+        && !later.any(|write| write.kind.may_write() && may_precede(nest, write, read, &rest))
+        && !nest.file.accesses.hidden.may_hide(nest.file.resolved.symbol(symbol).name, rest.start, read.statement);
+    is_certain.then_some(read)
+}
+
+/// A variable of which a construct makes copies that start undefined.
+struct PrivateVariable<'a, 'n, 'f, 't> {
+    effects: &'a NestEffects<'n, 'f, 't>,
+    nest: &'n ConstructNest<'f, 't>,
+    index: usize,
+    symbol: SymbolId,
+    clause: SharingClause<'f>,
+    /// The accesses to the copy, in the order of execution.
+    accesses: Vec<&'f DataAccess>,
+}
+
+impl<'f> PrivateVariable<'_, '_, 'f, '_> {
+    fn statements(&self) -> &Range<StatementId> {
+        &self.nest.constructs[self.index].statements
+    }
+
+    /// Tests whether the list of accesses is complete, and the copy really starts undefined.
+    fn is_visible(&self) -> bool {
+        let (file, statements) = (self.nest.file, self.statements());
+        let variable = file.resolved.symbol(self.symbol);
+        let is_by_default = self.nest.constructs[self.index].listed(self.symbol).is_none();
+        // An array of assumed size is shared whatever the default is.
+        let may_have_assumed_size = variable.is_dummy
+            && self
+                .nest
+                .unit
+                .bounds
+                .get(&self.symbol)
+                .and_then(|bounds| bounds.last())
+                .is_some_and(|last| last.upper.is_none());
+        let is_set_by_type =
+            variable.type_.is_none_or(|type_| type_.derived().is_some()) && !variable.is_dummy && !variable.is_pointer;
+        let has_internal_call = self
+            .effects
+            .calls_in(statements)
+            .iter()
+            .any(|call| call.unit.is_some_and(|unit| file.tree.units[unit].parent == Some(self.nest.id)));
+        matches!(variable.kind, SymbolKind::Variable)
+            && !(variable.is_doubtful || variable.equivalenced || variable.is_volatile || is_set_by_type)
+            && !(is_by_default && (may_have_assumed_size || self.nest.may_list_unseen(self.index, self.symbol)))
+            && !(has_internal_call && file.accesses.changed_inside(self.nest.id).contains(&self.symbol))
+            && !file.accesses.hidden.may_hide(variable.name, statements.start, statements.end - 1)
+    }
+
+    /// Returns the assignment before the construct, if nothing uses its value before the construct starts.
+    fn unused_definition(&self) -> Option<&'f DataAccess> {
+        let before = self.nest.accesses_in(&(self.nest.file.tree.units[self.nest.id].first..self.statements().start));
+        let last = before
+            .iter()
+            .rfind(|access| access.variable.symbol == self.symbol && access.kind != AccessKind::Inquire)?;
+        let is_copy = self.nest.chain(self.nest.innermost(last.statement)).any(|other| {
+            !self.nest.constructs[other].statements.contains(&self.statements().start)
+                && self.nest.privatises(other, self.symbol)
+        });
+        (last.kind == AccessKind::Write && !is_copy).then_some(last)
+    }
+
+    /// P003.
+    fn uninitialised(&self) -> Option<Finding> {
+        let definition = self.unused_definition();
+        let mut invariance = None;
+        for (position, &read) in self.accesses.iter().enumerate().filter(|(_, access)| access.kind.may_read()) {
+            let (before, after) = self.accesses.split_at(position);
+            let is_passed_on = after
+                .iter()
+                .take_while(|other| other.statement == read.statement)
+                .any(|other| other.kind.may_write() && other.span == read.span);
+            if read.kind == AccessKind::MayRead && is_passed_on {
+                return None;
+            }
+            let earlier = before.iter().filter(|write| write.kind.may_write());
+            let carried = after
+                .iter()
+                .filter(|write| write.kind.may_write() && may_precede(self.nest, write, read, self.statements()));
+            let writes: Vec<&DataAccess> = earlier.chain(carried).copied().collect();
+            if writes.is_empty() && read.kind == AccessKind::Read {
+                let is_certain = !read.is_masked && read.statement != self.statements().start;
+                return Some(self.uninitialised_finding(
+                    if is_certain { Severity::Error } else { Severity::Warning },
+                    read,
+                    definition,
+                    None,
+                ));
+            }
+            let Some(definition) = definition.filter(|_| !read.is_masked) else { continue };
+            let invariance = invariance.get_or_insert_with(|| Invariance::new(self.effects, self.index));
+            let skipped = writes.iter().map(|write| invariance.invariant_part(&write.guard).not());
+            let conditions: Vec<Condition> =
+                skipped.chain([&read.guard, &definition.guard].map(|guard| invariance.invariant_part(guard))).collect();
+            if conditions.contains(&Condition::False) {
+                return None;
+            }
+            if self.nest.file.solver().is_possible(&conditions) {
+                return Some(self.uninitialised_finding(
+                    Severity::Warning,
+                    read,
+                    Some(definition),
+                    writes.first().copied(),
+                ));
+            }
+        }
+        None
+    }
+
+    fn uninitialised_finding(
+        &self,
+        severity: Severity,
+        read: &DataAccess,
+        definition: Option<&DataAccess>,
+        write: Option<&DataAccess>,
+    ) -> Finding {
+        let file = self.nest.file;
+        let name = file.name(read);
+        let name = name.split('%').next().unwrap_or_default();
+        let message = match write {
+            Some(_) => format!("'{name}' is private, so the value that it gets before the region is not its default"),
+            None => format!("'{name}' is private, and is read before the region sets it"),
+        };
+        let mut finding = file.finding(&PRIVATE_NOT_INITIALISED, severity, read.statement, message);
+        finding
+            .blame(file.location(read.span), if write.is_some() { "may be undefined here" } else { "undefined here" });
+        finding.cite(file.location(self.clause.span), "the copies start undefined");
+        if let Some(definition) = definition {
+            finding.cite(file.location(definition.span), "this value does not reach the copies");
+        }
+        if let Some(write) = write {
+            finding.cite(file.location(write.span), "the region sets it only under a condition");
+        }
+        let is_input = self.accesses.iter().all(|access| !access.kind.may_change());
+        let construct = &self.nest.constructs[self.index];
+        let opening = match self.nest.api {
+            None => "local_init(",
+            Some(DirectiveApi::OpenMp) if is_input && construct.has(&[Parallel, Teams]) => "shared(",
+            Some(_) => "firstprivate(",
+        };
+        suggest_clause(file, &mut finding, construct, (self.symbol, name), opening);
+        // The region may be meant to set the variable itself.
+        finding.has_other_repairs = definition.is_none() && !is_input;
+        finding
+    }
+
+    /// P004.
+    fn lost(&self) -> Option<Finding> {
+        let (nest, file, construct) = (self.nest, self.nest.file, &self.nest.constructs[self.index]);
+        let variable = file.resolved.symbol(self.symbol);
+        if self.clause.sharing != Sharing::Private || construct.is_counter(self.symbol) {
+            return None;
+        }
+        let write = self.accesses.iter().rfind(|access| access.kind == AccessKind::Write)?;
+        let read = read_after(self.effects, self.index, self.symbol)?;
+        let is_local =
+            file.accesses.procedures.is_local(nest.id, variable) && !variable.in_common && !variable.is_target;
+        if !is_local || file.accesses.changed_inside(nest.id).contains(&self.symbol) || read.variable != write.variable
+        {
+            return None;
+        }
+        let name = file.name(read);
+        let message = format!("'{name}' is read after a region that sets only private copies of it");
+        let mut finding = file.finding(&PRIVATE_VALUE_LOST, Severity::Warning, read.statement, message);
+        finding.blame(file.location(read.span), "has the value from before the region");
+        finding.cite(file.location(self.clause.span), "the copies are discarded");
+        finding.cite(file.location(write.span), "this sets a copy");
+        if nest.api == Some(DirectiveApi::OpenMp) && !construct.loops.is_empty() && read.variable.components.is_empty()
+        {
+            suggest_clause(file, &mut finding, construct, (self.symbol, &name), "lastprivate(");
+        } else {
+            finding.help("store the result in a shared variable");
+        }
+        Some(finding)
+    }
+}

@@ -1,0 +1,194 @@
+//! P001: judges a write that several threads or iterations perform on the same storage, and words the finding.
+
+use super::clauses::suggest_clause;
+use super::conflict::ElementConflict;
+use super::effects::{CertainAccess, NestEffects};
+use super::invariance::Invariance;
+use super::private::read_after;
+use super::rules::SHARED_WRITE;
+use super::uniform::UniformValues;
+use crate::diagnostics::{Finding, Severity};
+use crate::syntax::directives::DirectiveApi;
+use crate::syntax::{BinaryOperator, Expression, ExpressionKind, StatementId, StatementKind};
+use crate::values::accesses::{AccessKind, DataAccess};
+
+/// A write that conflicts with itself.
+pub struct SharedWrite<'a, 'n, 'f, 't> {
+    pub effects: &'a NestEffects<'n, 'f, 't>,
+    pub invariance: &'a Invariance<'n, 'f, 't>,
+    /// The index of the construct whose threads or iterations conflict.
+    pub construct: usize,
+    /// All accesses of the construct to the shared variable.
+    pub accesses: &'a [&'a CertainAccess<'f>],
+    pub write: &'a CertainAccess<'f>,
+    pub conflict: &'a ElementConflict,
+}
+
+impl<'t> SharedWrite<'_, '_, '_, 't> {
+    /// Returns how certainly the race changes a result.
+    pub fn severity(&self) -> Severity {
+        let (nest, write) = (self.effects.nest, &self.write.data);
+        let variable = nest.file.resolved.symbol(write.variable.symbol);
+        let is_local = nest.file.accesses.procedures.is_local(nest.id, variable) && !variable.is_dummy;
+        let is_text = variable.type_.is_some_and(|type_| type_.is_character());
+        let is_number = variable.type_.is_some_and(|type_| type_.base.is_data()) && !is_text;
+        let is_status = !is_number && write.subscripts.is_empty() && !self.is_used_as_value();
+        if self.conflict.is_selective || is_text && is_status {
+            return Severity::Note;
+        }
+        if UniformValues::new(self.effects, self.invariance, self.construct).is_uniform(&write.variable) {
+            // A work array that is cleared and then passed to a procedure is probably filled there.
+            let is_passed = |access: &DataAccess| access.kind == AccessKind::MayWrite && access.is_by_callee;
+            return tier(is_local && is_number && !write.subscripts.is_empty() && self.all_accesses().any(is_passed));
+        }
+        let is_read_elsewhere = || self.reads().any(|read| read.statement != write.statement);
+        match self.write.callee {
+            Some(callee) if self.write.is_hidden => tier(callee.is_unconditional && callee.is_read),
+            Some(callee) if callee.is_unconditional && callee.is_update => Severity::Warning,
+            _ if write.is_by_callee || matches!(self.statement(write.statement), StatementKind::InputOutput(_)) => {
+                tier(!is_status && is_read_elsewhere())
+            }
+            _ if self.reads().next().is_some() => Severity::Error,
+            // A flag, or the result of a search.
+            _ if self.conflict.is_data_dependent => Severity::Note,
+            _ => {
+                let mut later = nest.unit.accesses.iter().skip_while(|other| other.statement <= write.statement);
+                tier(!is_local || later.any(|other| other.variable == write.variable && other.kind.may_read()))
+            }
+        }
+    }
+
+    fn statement(&self, id: StatementId) -> &'t StatementKind {
+        self.effects.nest.file.tree.statements[id].kind.executed()
+    }
+
+    /// Returns all accesses of the construct to the variable or to its components, including the uncertain ones.
+    fn all_accesses(&self) -> impl Iterator<Item = &DataAccess> {
+        let (nest, variable) = (self.effects.nest, &self.write.data.variable);
+        let all = nest.accesses_in(&nest.constructs[self.construct].statements).iter();
+        all.filter(move |one| {
+            one.variable.symbol == variable.symbol && one.variable.components.starts_with(&variable.components)
+        })
+    }
+
+    /// Returns the possible reads of the variable in the construct. A write through a pointer reads the pointer.
+    fn reads(&self) -> impl Iterator<Item = &DataAccess> {
+        let is_pointer = matches!(self.statement(self.write.data.statement), StatementKind::PointerAssignment { .. });
+        self.all_accesses()
+            .filter(move |access| access.kind.may_read() || is_pointer && access.kind == AccessKind::Write)
+    }
+
+    /// Tests whether the variable is used in more than the tests and calls that handle a status code.
+    fn is_used_as_value(&self) -> bool {
+        self.reads().any(|read| {
+            !read.is_by_callee
+                && matches!(self.statement(read.statement), StatementKind::Assignment { .. } | StatementKind::Do { .. })
+        })
+    }
+
+    fn is_needed_later(&self) -> bool {
+        read_after(self.effects, self.construct, self.write.data.variable.symbol).is_some()
+    }
+
+    /// Returns the finding.
+    pub fn finding(&self, severity: Severity) -> Finding {
+        let (nest, file) = (self.effects.nest, self.effects.nest.file);
+        let construct = &nest.constructs[self.construct];
+        let inner = self.write.callee.filter(|_| self.write.is_hidden).map(|callee| callee.access);
+        let site = inner.unwrap_or(&self.write.data);
+        let name = file.name(site);
+        let writers = if construct.loops.is_empty() { "all threads" } else { "several parallel iterations" };
+        let mut finding = file.finding(
+            &SHARED_WRITE,
+            severity,
+            site.statement,
+            format!("'{name}' is shared, but {writers} write it"),
+        );
+        let label = match &self.conflict.iterations {
+            [first, second] if !first.is_empty() => format!("written for {first} and for {second}"),
+            _ => "written without protection".to_owned(),
+        };
+        finding.blame(file.location(site.span), label);
+        if inner.is_some() {
+            finding.cite(file.location(self.write.data.span), "called in parallel here");
+            if file.resolved.symbol(site.variable.symbol).is_saved {
+                finding.remark(format!("'{name}' has the SAVE attribute or an initial value, so all calls share it"));
+            }
+            finding.help(format!("make '{name}' an ordinary local variable, or THREADPRIVATE"));
+            return finding;
+        }
+        match nest.chain(Some(self.construct)).find_map(|index| nest.constructs[index].listed(site.variable.symbol)) {
+            Some(listed) => finding.cite(file.location(listed.span), "the iterations share this variable"),
+            None => finding.cite(file.location(construct.span), format!("no clause names '{name}'")),
+        }
+        match self.missing_clause() {
+            Some(opening) => suggest_clause(file, &mut finding, construct, (site.variable.symbol, &name), &opening),
+            None if construct.loops.is_empty() => {
+                finding.help("divide the work with a DO directive, or enclose it in SINGLE")
+            }
+            None => finding.help("give each iteration its own storage, or protect the accesses"),
+        }
+        finding
+    }
+
+    /// Returns the start of the clause that would remove the race.
+    fn missing_clause(&self) -> Option<String> {
+        let (nest, write) = (self.effects.nest, &self.write.data);
+        if !write.variable.components.is_empty() {
+            return None;
+        }
+        let operators: Option<Vec<_>> = self.accesses.iter().map(|access| self.reduction(&access.data)).collect();
+        if let Some(operators) = operators.filter(|operators| operators.iter().all(|one| *one == operators[0])) {
+            return Some(format!("{}({}:", if nest.api.is_some() { "reduction" } else { "reduce" }, operators[0]));
+        }
+        let is_temporary = self.accesses[0].is_write() && self.reads().next().is_some();
+        let can_keep_last = nest.api == Some(DirectiveApi::OpenMp)
+            && !nest.constructs[self.construct].loops.is_empty()
+            && write.subscripts.is_empty();
+        // An array that all threads fill is rather the result of a loop that lacks its DO directive.
+        let is_local = !nest.file.resolved.symbol(write.variable.symbol).is_dummy
+            && (write.subscripts.is_empty() || !nest.constructs[self.construct].loops.is_empty());
+        match self.is_needed_later() {
+            true => (can_keep_last && self.accesses[0].is_write()).then(|| "lastprivate(".to_owned()),
+            false => {
+                (is_temporary && is_local).then(|| if nest.api.is_some() { "private(" } else { "local(" }.to_owned())
+            }
+        }
+    }
+
+    /// Returns the operator if an access is part of an assignment such as `s = s + x` or `s = max(s, x)`.
+    fn reduction(&self, access: &DataAccess) -> Option<&'static str> {
+        let (nest, file) = (self.effects.nest, self.effects.nest.file);
+        let StatementKind::Assignment { value, .. } = self.statement(access.statement) else { return None };
+        let mut own =
+            nest.unit.within(access.statement..=access.statement).iter().filter(|one| one.variable == access.variable);
+        let (read, write) = (own.next()?, own.next()?);
+        if write.kind != AccessKind::Write || read.subscripts != write.subscripts {
+            return None;
+        }
+        let is_variable = |operand: &Expression| operand.span == read.span;
+        if let ExpressionKind::Reference(function) = &value.kind {
+            let name =
+                ["max", "min"].into_iter().find(|&name| name == file.tree.names.text(function.parts[0].name.name));
+            return name.filter(|_| function.arguments().filter_map(|argument| argument.expression()).any(is_variable));
+        }
+        let ExpressionKind::Binary(operations) = &value.kind else { return None };
+        let operator = match operations.rest.iter().find(|(_, operand)| is_variable(operand)) {
+            Some((BinaryOperator::Subtract, _)) => return None,
+            Some((operator, _)) => operator,
+            None => &operations.rest.first().filter(|_| is_variable(&operations.first))?.0,
+        };
+        match operator {
+            BinaryOperator::Add | BinaryOperator::Subtract => Some("+"),
+            BinaryOperator::Multiply => Some("*"),
+            BinaryOperator::And => Some(".and."),
+            BinaryOperator::Or => Some(".or."),
+            _ => None,
+        }
+    }
+}
+
+/// Returns the severity of a finding with strong or weak evidence.
+pub fn tier(is_strong: bool) -> Severity {
+    if is_strong { Severity::Warning } else { Severity::Note }
+}

@@ -1,0 +1,173 @@
+//! P005 for tasks: conflicts between a task and the statements that follow its creation.
+//!
+//! DEPEND clauses are compared by the names of their variables, so two tasks are taken to be ordered whenever their
+//! subscripts might make them so.
+
+use std::ops::Range;
+
+use super::conflict::{Concurrency, ConflictFinder, ParallelAccess};
+use super::effects::{CertainAccess, NestEffects};
+use super::invariance::Invariance;
+use super::nest::ConstructNest;
+use super::shared_write::tier;
+use super::team::{has_one_thread, unordered_finding};
+use crate::diagnostics::Finding;
+use crate::syntax::directives::DirectiveLeaf::{
+    Barrier, Do, Masked, Master, Parallel, Section, Sections, Single, Task, Taskgroup, Taskwait,
+};
+use crate::syntax::directives::{Clause, DirectiveId, ParsedDirective};
+use crate::syntax::{StatementId, UnitKind};
+
+/// Returns the conflicts of the tasks of a nest, at most one for each task.
+pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
+    let nest = effects.nest;
+    let mut findings = Vec::new();
+    for (index, task) in nest.understood().filter(|(_, construct)| construct.has(&[Task])) {
+        let has_team = match nest.enclosing(task.parent, &[Parallel]) {
+            Some(team) => !has_one_thread(nest, team),
+            None => nest.file.tree.units[nest.id].kind != UnitKind::MainProgram,
+        };
+        let mut outer = nest.chain(task.parent).map(|outer| &nest.constructs[outer]);
+        let has_ordered_parent = outer.any(|outer| outer.clause("depend").or(outer.clause("final")).is_some());
+        if has_team && !has_ordered_parent && task.clause("if").is_none() {
+            findings.extend(DeferredTask::new(effects, index).and_then(|task| task.first_conflict()));
+        }
+    }
+    findings
+}
+
+/// A task with the statements that may run at the same time.
+struct DeferredTask<'a, 'n, 'f, 't> {
+    effects: &'a NestEffects<'n, 'f, 't>,
+    nest: &'n ConstructNest<'f, 't>,
+    index: usize,
+    /// The statements from the end of the task to the first point that may wait for it.
+    concurrent: Range<StatementId>,
+    /// The directives of the later tasks that depend on it, directly or not.
+    successors: Vec<DirectiveId>,
+    /// The first statement of the construct in which one thread creates the task.
+    start: StatementId,
+}
+
+impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
+    fn new(effects: &'a NestEffects<'n, 'f, 't>, index: usize) -> Option<Self> {
+        let (nest, task) = (effects.nest, &effects.nest.constructs[index]);
+        let unit = &nest.file.tree.units[nest.id];
+        let outer = nest.enclosing(task.parent, &[Taskgroup, Single, Master, Masked, Section, Sections, Do, Parallel]);
+        let outer = outer
+            .map_or(unit.first..unit.contains.unwrap_or(unit.last), |outer| nest.constructs[outer].statements.clone());
+        let mut concurrent = task.statements.end..outer.end;
+        // A called procedure may have a TASKWAIT directive.
+        let first_call = effects.calls_in(&concurrent).iter().find(|call| {
+            !call.name.starts_with("omp_")
+                && nest.enclosing(nest.innermost(call.statement), &[Task]) == nest.enclosing(task.parent, &[Task])
+        });
+        concurrent.end = first_call.map_or(concurrent.end, |call| call.statement);
+        let mut ordered = vec![task.directive?];
+        let mut successors = Vec::new();
+        for (id, directive) in nest.directives_in(&concurrent).filter(|(id, _)| *id > task.directives.end) {
+            let is_successor = ordered.iter().any(|earlier| depends_on(nest, directive, earlier));
+            if is_successor {
+                ordered.push(directive);
+                successors.push(id);
+            }
+            let parent = nest.enclosing(task.parent, &[Task]).map(|parent| &nest.constructs[parent]);
+            let is_sibling = parent.is_none_or(|parent| parent.directives.contains(&id));
+            let waits = directive.has(Taskwait) && is_sibling && (is_successor || directive.clause("depend").is_none());
+            if waits || directive.has(Barrier) || is_successor && directive.clause("if").is_some() {
+                concurrent.end = directive.next;
+                break;
+            }
+        }
+        Some(DeferredTask { effects, nest, index, concurrent, successors, start: outer.start })
+    }
+
+    fn first_conflict(&self) -> Option<Finding> {
+        let (nest, task) = (self.nest, &self.nest.constructs[self.index]);
+        let outermost = nest.chain(Some(self.index)).last()?;
+        let mut finder = ConflictFinder::new(Invariance::new(self.effects, outermost));
+        let own = self.effects.within(&task.statements).iter();
+        for first in
+            own.filter(|access| nest.enclosing(nest.innermost(access.data.statement), &[Task]) == Some(self.index))
+        {
+            let repeated = Some(first).filter(|first| first.data.subscripts.is_empty() && self.is_repeated());
+            for second in repeated.into_iter().chain(self.effects.within(&self.concurrent)) {
+                if !self.may_conflict(first, second) {
+                    continue;
+                }
+                let pair = [first, second].map(|access| ParallelAccess { access: &access.data, loops: &[] });
+                let common = nest.unit.common_loop(first.data.innermost, second.data.innermost);
+                let start = common.map_or(self.start, |id| nest.unit.loops[id].header + 1);
+                let Some(conflict) = finder.find(pair, start, Concurrency::Any) else { continue };
+                let mut finding = unordered_finding(
+                    nest,
+                    tier(!conflict.is_data_dependent),
+                    [first, second],
+                    "a task",
+                    &conflict.iterations,
+                );
+                finding.cite(nest.file.location(task.span), "nothing waits for this task");
+                finding.help("add a TASKWAIT directive, or order the tasks with DEPEND clauses");
+                return Some(finding);
+            }
+        }
+        None
+    }
+
+    /// Tests whether a loop creates instances of the task that nothing orders.
+    fn is_repeated(&self) -> bool {
+        let (nest, task) = (self.nest, &self.nest.constructs[self.index]);
+        let around = nest.unit.points(task.statements.start).first().and_then(|point| point.innermost);
+        around.map(|id| &nest.unit.loops[id]).is_some_and(|around| {
+            let statements = around.header + 1..around.last;
+            around.header >= self.start
+                && self.concurrent.end > around.last.min(self.concurrent.start)
+                && nest.directives_in(&statements).all(|(_, one)| one.has(Task) && one.clause("depend").is_none())
+                && self.effects.calls_in(&statements).iter().all(|call| task.statements.contains(&call.statement))
+        })
+    }
+
+    /// Tests whether an access of the task and another access are unordered and concern the same storage.
+    fn may_conflict(&self, first: &CertainAccess<'_>, second: &CertainAccess<'_>) -> bool {
+        let (nest, symbol) = (self.nest, first.data.variable.symbol);
+        if first.data.variable != second.data.variable || !first.is_write() && !second.is_write() {
+            return false;
+        }
+        let is_separate = |own: &CertainAccess<'_>, other: &CertainAccess<'_>| {
+            let constructs = nest.chain(nest.innermost(own.data.statement));
+            let mut own_constructs = constructs.take_while(|&index| {
+                index >= self.index || !nest.constructs[index].statements.contains(&other.data.statement)
+            });
+            own_constructs.any(|index| {
+                let construct = &nest.constructs[index];
+                !construct.is_understood
+                    || nest.privatises(index, symbol)
+                    || self.successors.contains(&construct.directives.start)
+            })
+        };
+        let is_protected = |access: &CertainAccess<'_>| self.effects.is_protected(access.data.statement, 0, false);
+        !(is_separate(first, second)
+            || is_separate(second, first)
+            || is_protected(first) && is_protected(second)
+            || nest.file.threadprivate.may_apply(symbol))
+    }
+}
+
+/// Tests whether the DEPEND clauses of two directives may order them.
+fn depends_on(nest: &ConstructNest<'_, '_>, later: &ParsedDirective, earlier: &ParsedDirective) -> bool {
+    let names = |clause: &Clause| clause.references().map(|item| item.parts[0].name.name).collect::<Vec<_>>();
+    let is_general = |clause: &Clause| {
+        clause.has_modifier("depobj")
+            || names(clause).iter().any(|&name| nest.file.directives.names.text(name) == "omp_all_memory")
+    };
+    let orders = |one: &Clause, other: &Clause| {
+        let is_common = names(one).iter().any(|name| names(other).contains(name));
+        is_general(one) || is_general(other) || is_common && !(one.has_modifier("in") && other.has_modifier("in"))
+    };
+    let is_depend = |clause: &&Clause| clause.name == "depend";
+    later
+        .clauses
+        .iter()
+        .filter(is_depend)
+        .any(|one| earlier.clauses.iter().filter(is_depend).any(|other| orders(one, other)))
+}

@@ -1,0 +1,296 @@
+//! P001 and P005: conflicts between the threads of a team, other than those within one parallel loop.
+//!
+//! Two accesses may overlap in time if no barrier stands between them in the text. A call by all threads counts as a
+//! barrier because the callee may have one, and FLUSH counts because it shows synchronisation by hand.
+
+use std::ops::Range;
+
+use super::conflict::{Concurrency, ConflictFinder, ElementConflict, ParallelAccess};
+use super::effects::{CertainAccess, NestEffects};
+use super::invariance::Invariance;
+use super::nest::{ConstructNest, ParallelConstruct};
+use super::rules::MISSING_BARRIER;
+use super::shared_write::{SharedWrite, tier};
+use crate::diagnostics::{Finding, Severity, Suggestion};
+use crate::symbolic::difference;
+use crate::syntax::StatementId;
+use crate::syntax::directives::DirectiveApi;
+use crate::syntax::directives::DirectiveLeaf::{
+    Barrier, Distribute, Do, Flush, Loop, Masked, Master, OtherBlock, Parallel, Section, Sections, Single, Teams,
+    Workshare,
+};
+use crate::syntax::print::{Style, expression_text};
+use crate::values::accesses::{AccessLoopId, DataAccess};
+
+/// Returns the conflicts in the teams of a nest, at most one for each variable in a team.
+pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
+    let nest = effects.nest;
+    let mut findings = Vec::new();
+    for (index, construct) in nest.understood().filter(|_| nest.api == Some(DirectiveApi::OpenMp)) {
+        let is_team =
+            construct.has(&[Parallel, Teams]) && !construct.has(&[Do, Loop, Distribute, Workshare, Master, Masked]);
+        if !is_team || has_one_thread(nest, index) {
+            continue;
+        }
+        let finder = ConflictFinder::new(Invariance::new(effects, index));
+        let mut team = ThreadTeam { effects, nest, index, barriers: Vec::new(), finder };
+        team.barriers = team.find_barriers();
+        let is_shared = |access: &DataAccess| nest.is_shared(access.variable.symbol, access.statement, index);
+        for accesses in effects.written_variables(&construct.statements, &is_shared) {
+            let finding = team.replicated_write(&accesses).or_else(|| team.missing_barrier(&accesses));
+            findings.extend(finding.filter(|_| !nest.file.threadprivate.may_apply(accesses[0].data.variable.symbol)));
+        }
+    }
+    findings
+}
+
+/// Tests whether a clause limits a PARALLEL construct to one thread, or a TEAMS construct to one team.
+pub fn has_one_thread(nest: &ConstructNest<'_, '_>, index: usize) -> bool {
+    let construct = &nest.constructs[index];
+    let is_one = |name: &str| {
+        construct.clause(name).and_then(|clause| nest.file.constant(construct.statements.start, clause)) == Some(1)
+    };
+    (!construct.has(&[Teams]) || is_one("num_teams")) && (!construct.has(&[Parallel]) || is_one("num_threads"))
+}
+
+/// Tests whether a construct starts several teams, between which CRITICAL and locks do not work.
+pub fn has_several_teams(nest: &ConstructNest<'_, '_>, index: usize) -> bool {
+    let construct = &nest.constructs[index];
+    let count = construct.clause("num_teams").and_then(|clause| nest.file.constant(construct.statements.start, clause));
+    construct.has(&[Teams]) && count != Some(1)
+}
+
+/// The threads that execute a statement.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Executor {
+    /// Every thread executes it.
+    All,
+    /// The primary thread does.
+    Primary,
+    /// The worksharing construct or section with this index assigns its instances to threads.
+    Assigned(usize),
+}
+
+struct ThreadTeam<'a, 'n, 'f, 't> {
+    effects: &'a NestEffects<'n, 'f, 't>,
+    nest: &'n ConstructNest<'f, 't>,
+    index: usize,
+    /// The statements before which the threads may wait for each other.
+    barriers: Vec<StatementId>,
+    finder: ConflictFinder<'n, 'f, 't>,
+}
+
+impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
+    fn statements(&self) -> &'n Range<StatementId> {
+        &self.nest.constructs[self.index].statements
+    }
+
+    fn executor(&self, statement: StatementId) -> Executor {
+        let mut executor = Executor::All;
+        for index in self.nest.inside(statement, self.index).chain([self.index]) {
+            let construct = &self.nest.constructs[index];
+            let is_in_section =
+                matches!(executor, Executor::Assigned(inner) if self.nest.constructs[inner].has(&[Section]));
+            if index != self.index && construct.has(&[Parallel]) && !construct.has(&[Distribute]) {
+                executor = Executor::All;
+            } else if construct.has(&[Master, Masked]) {
+                executor = Executor::Primary;
+            } else if construct.has(&[Do, Loop, Distribute, Single, Section, Workshare])
+                || construct.has(&[Sections]) && !is_in_section
+            {
+                executor = Executor::Assigned(index);
+            }
+        }
+        executor
+    }
+
+    /// Returns the constructs of the team that end with a barrier unless they have NOWAIT.
+    fn worksharing(&self) -> impl Iterator<Item = &'n ParallelConstruct<'f>> + use<'n, 'f, '_> {
+        let inner = self.nest.constructs[self.index + 1..].iter();
+        let inner = inner.take_while(|construct| self.statements().contains(&construct.statements.start));
+        inner.filter(|construct| {
+            construct.has(&[Do, Loop, Single, Sections, Workshare, OtherBlock("scope")]) && !construct.has(&[Parallel])
+        })
+    }
+
+    fn find_barriers(&self) -> Vec<StatementId> {
+        let waiting = self.worksharing().filter(|construct| construct.clause("nowait").is_none());
+        let mut barriers: Vec<StatementId> = waiting.map(|construct| construct.statements.end).collect();
+        let directives = self.nest.directives_in(self.statements()).map(|(_, directive)| directive);
+        barriers.extend(directives.filter(|one| one.has(Barrier) || one.has(Flush)).map(|one| one.next));
+        for call in self.effects.calls_in(self.statements()) {
+            if !call.name.starts_with("omp_") && self.executor(call.statement) == Executor::All {
+                barriers.extend([call.statement, call.statement + 1]);
+            }
+        }
+        barriers
+    }
+
+    fn is_protected(&self, access: &CertainAccess<'_>) -> bool {
+        self.effects.is_protected(access.data.statement, self.index, has_several_teams(self.nest, self.index))
+    }
+
+    /// Returns the most certain finding on a write that all threads perform.
+    fn replicated_write(&mut self, accesses: &[&CertainAccess<'f>]) -> Option<Finding> {
+        let mut worst: Option<Finding> = None;
+        for &write in accesses.iter().filter(|access| access.is_write()) {
+            if self.executor(write.data.statement) != Executor::All || self.is_protected(write) {
+                continue;
+            }
+            let pair = [ParallelAccess { access: &write.data, loops: &[] }; 2];
+            let conflict = self.finder.find(pair, self.statements().start, Concurrency::Any);
+            // A procedure in another file may divide the work among the threads itself.
+            let is_visible = !write.data.is_by_callee || write.callee.is_some();
+            let Some(conflict) = conflict.filter(|conflict| is_visible && !conflict.is_data_dependent) else {
+                continue;
+            };
+            let (effects, invariance) = (self.effects, &self.finder.invariance);
+            let shared =
+                SharedWrite { effects, invariance, construct: self.index, accesses, write, conflict: &conflict };
+            let severity = shared.severity();
+            if worst.as_ref().is_none_or(|known| known.severity < severity) {
+                worst = Some(shared.finding(severity));
+            }
+        }
+        worst
+    }
+
+    fn missing_barrier(&mut self, accesses: &[&CertainAccess<'f>]) -> Option<Finding> {
+        let mut weak = None;
+        for (position, &second) in accesses.iter().enumerate() {
+            let barrier = self.barriers.iter().copied().filter(|&barrier| barrier <= second.data.statement).max();
+            let before = accesses[..position].iter().rev();
+            for &first in before.take_while(|first| barrier.is_none_or(|barrier| first.data.statement >= barrier)) {
+                let Some(conflict) = self.conflict(first, second) else { continue };
+                let is_protected_write = |access: &CertainAccess<'_>| !access.is_write() || self.is_protected(access);
+                let is_weak = conflict.is_data_dependent
+                    || conflict.is_selective
+                    || is_protected_write(first) && is_protected_write(second);
+                let finding = self.finding(tier(!is_weak), first, second, &conflict);
+                if !is_weak {
+                    return Some(finding);
+                }
+                weak.get_or_insert(finding);
+            }
+        }
+        weak
+    }
+
+    /// Returns the conflict between two accesses that different parts of the region perform.
+    fn conflict(&mut self, first: &CertainAccess<'_>, second: &CertainAccess<'_>) -> Option<ElementConflict> {
+        let executors = [first, second].map(|access| self.executor(access.data.statement));
+        let is_by_all =
+            |(access, executor): (&CertainAccess<'_>, Executor)| executor == Executor::All && access.data.is_by_callee;
+        if executors[0] == executors[1]
+            || !first.is_write() && !second.is_write()
+            || self.is_protected(first) && self.is_protected(second)
+            || [first, second].into_iter().zip(executors).any(is_by_all)
+        {
+            return None;
+        }
+        let constructs = executors.map(|executor| match executor {
+            Executor::Assigned(index) => Some(&self.nest.constructs[index]),
+            Executor::All | Executor::Primary => None,
+        });
+        let concurrency = match constructs {
+            [Some(one), Some(other)]
+                if one.has(&[Workshare]) && other.has(&[Workshare]) && !first.data.subscripts.is_empty() =>
+            {
+                return None;
+            }
+            [Some(one), Some(other)] if self.may_have_same_schedule(one, other) => Concurrency::Different,
+            _ => Concurrency::Any,
+        };
+        let loops = constructs.map(|construct| construct.map_or(&[][..], |construct| &construct.loops));
+        let pair = [
+            ParallelAccess { access: &first.data, loops: loops[0] },
+            ParallelAccess { access: &second.data, loops: loops[1] },
+        ];
+        let common = self.nest.unit.common_loop(first.data.innermost, second.data.innermost);
+        let start = common.map_or(self.statements().start, |id| self.nest.unit.loops[id].header + 1);
+        let conflict = self.finder.find(pair, start.max(self.statements().start), concurrency)?;
+        // The guard may select one thread by its number.
+        (!conflict.is_data_dependent || !executors.contains(&Executor::All)).then_some(conflict)
+    }
+
+    /// Tests whether two loops may give iterations with equal numbers to the same thread. Compilers choose the static
+    /// schedule by default.
+    fn may_have_same_schedule(&self, one: &ParallelConstruct<'_>, other: &ParallelConstruct<'_>) -> bool {
+        let schedule = |construct: &ParallelConstruct<'_>| {
+            let items = construct.clause("schedule").map(|clause| clause.items.iter());
+            let text = |item| expression_text(item, &self.nest.file.directives.names, Style::Fortran);
+            items.map_or(vec!["static".to_owned()], |items| items.map(text).collect())
+        };
+        let length = |id: AccessLoopId| {
+            let counter = self.nest.unit.loops[id].counter.as_ref().filter(|counter| counter.step == Some(1))?;
+            difference(&counter.limit, &counter.first)
+        };
+        let differ = |(&one, &other): (&AccessLoopId, &AccessLoopId)| {
+            length(one)
+                .zip(length(other))
+                .and_then(|(one, other)| one.distance_from(&other))
+                .is_some_and(|distance| distance != 0)
+        };
+        !one.loops.is_empty()
+            && one.loops.len() == other.loops.len()
+            && schedule(one) == schedule(other)
+            && !matches!(schedule(one)[0].as_str(), "dynamic" | "guided")
+            && (schedule(one).len() > 1 && one.loops.len() == 1 || !one.loops.iter().zip(&other.loops).any(differ))
+    }
+
+    fn finding(
+        &self,
+        severity: Severity,
+        first: &CertainAccess<'_>,
+        second: &CertainAccess<'_>,
+        conflict: &ElementConflict,
+    ) -> Finding {
+        let file = self.nest.file;
+        let mut finding =
+            unordered_finding(self.nest, severity, [first, second], "another thread", &conflict.iterations);
+        let between = first.data.statement + 1..second.data.statement + 1;
+        let ending = self.worksharing().filter(|construct| between.contains(&construct.statements.end));
+        let in_section =
+            |access: &CertainAccess<'_>| self.nest.enclosing(self.nest.innermost(access.data.statement), &[Sections]);
+        match ending.filter_map(|construct| construct.clause("nowait")).last() {
+            Some(nowait) => {
+                finding.cite(file.location(nowait.span), "the threads do not wait here");
+                finding.help("remove NOWAIT");
+                if !file.text(nowait.span).contains('$') {
+                    finding.suggestions =
+                        vec![Suggestion { location: file.location(nowait.span), replacement: String::new() }];
+                }
+            }
+            None if in_section(first).is_some() && in_section(first) == in_section(second) => {
+                finding.help("put both statements into one section, or protect them");
+            }
+            None if self.nest.constructs[self.index].has(&[Teams]) => {
+                finding.help("start a new TEAMS construct between the two statements")
+            }
+            None => finding.help("add a BARRIER directive between the two statements"),
+        }
+        finding
+    }
+}
+
+/// Returns a finding of P005 on the second of two accesses. `actor` names the thread or task of the first one.
+pub fn unordered_finding(
+    nest: &ConstructNest<'_, '_>,
+    severity: Severity,
+    [first, second]: [&CertainAccess<'_>; 2],
+    actor: &str,
+    iterations: &[String; 2],
+) -> Finding {
+    let file = nest.file;
+    let participle = |access: &CertainAccess<'_>| if access.is_write() { "written" } else { "read" };
+    let (name, verb) = (file.name(&second.data), if first.is_write() { "write" } else { "read" });
+    let message = format!("'{name}' is {} while {actor} may still {verb} it", participle(second));
+    let label = |access, iteration: &str| match iteration {
+        "" => format!("{} here", participle(access)),
+        _ => format!("{} for {iteration}", participle(access)),
+    };
+    let mut finding = file.finding(&MISSING_BARRIER, severity, second.data.statement, message);
+    finding.blame(file.location(second.data.span), label(second, &iterations[1]));
+    finding.cite(file.location(first.data.span), label(first, &iterations[0]));
+    finding
+}

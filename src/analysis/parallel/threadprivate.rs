@@ -1,0 +1,93 @@
+//! The variables that THREADPRIVATE directives name, in this file and in the files of its modules.
+
+use std::cell::RefCell;
+use std::path::{Path, PathBuf};
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::names::SymbolId;
+use crate::source::is_name_byte;
+use crate::syntax::directives::{DirectiveLeaf, Directives};
+use crate::syntax::{Name, StatementKind, Tree};
+use crate::workspace::FileView;
+
+/// The lower-case names that a file may declare THREADPRIVATE, in any of its scopes. `None` stands for any name.
+type ThreadprivateNames = Option<FxHashSet<String>>;
+
+/// Answers whether a variable may be THREADPRIVATE. The file of a module is read when it is first needed.
+pub struct Threadprivate<'t> {
+    view: &'t FileView<'t>,
+    own: ThreadprivateNames,
+    other_files: RefCell<FxHashMap<PathBuf, ThreadprivateNames>>,
+}
+
+impl<'t> Threadprivate<'t> {
+    /// Collects the directives of a file.
+    pub fn new(view: &'t FileView<'t>, directives: &Directives) -> Self {
+        Threadprivate { view, own: declared_names(view.tree(), directives), other_files: RefCell::default() }
+    }
+
+    /// Tests whether each thread may have a copy of a variable.
+    pub fn may_apply(&self, id: SymbolId) -> bool {
+        let (tree, resolved) = (self.view.tree(), self.view.names());
+        let symbol = resolved.symbol(id);
+        let has = |names: &ThreadprivateNames, name: &str| names.as_ref().is_none_or(|names| names.contains(name));
+        if symbol.is_dummy {
+            return false;
+        }
+        if symbol.is_doubtful || symbol.in_common && !tree.source.missing_includes.is_empty() {
+            return true;
+        }
+        match resolved.origin(tree, id).filter(|origin| origin.file != self.view.path()) {
+            Some(origin) => {
+                let mut files = self.other_files.borrow_mut();
+                has(files.entry(origin.file.to_path_buf()).or_insert_with(|| self.read(origin.file)), origin.name)
+            }
+            None => {
+                let original = resolved.origin(tree, id).map(|origin| origin.name);
+                has(&self.own, original.unwrap_or(tree.names.text(symbol.name)))
+            }
+        }
+    }
+
+    fn read(&self, path: &Path) -> ThreadprivateNames {
+        let view = self.view.project().read(path).ok()?;
+        let text = view.bytes().to_ascii_lowercase();
+        let has = |word: &str| memchr::memmem::find(&text, word.as_bytes()).is_some();
+        if !has("threadprivate") && !has("include") {
+            return Some(FxHashSet::default());
+        }
+        declared_names(view.tree(), &Directives::parse(view.tree()))
+    }
+}
+
+fn declared_names(tree: &Tree, directives: &Directives) -> ThreadprivateNames {
+    let mut words: Vec<String> = Vec::new();
+    for directive in directives.all.iter().filter(|directive| directive.has(DirectiveLeaf::Threadprivate)) {
+        let clause = directive.clauses.first()?;
+        let names = clause.references().map(|reference| &reference.parts[0].name).chain(&clause.blocks);
+        words.extend(names.map(|name| directives.names.text(name.name).to_owned()));
+    }
+    // The directive often stands in a branch for `_OPENMP`, or has continuation lines in other branches.
+    for &span in &tree.source.inactive {
+        let text = tree.source.texts.bytes(span).to_ascii_lowercase();
+        if memchr::memmem::find(&text, b"threadprivate").is_some() {
+            let in_branch = text.split(|&byte| !is_name_byte(byte));
+            words.extend(in_branch.map(|word| String::from_utf8_lossy(word).into_owned()));
+        }
+    }
+    let mut names: FxHashSet<String> = words.into_iter().collect();
+    let blocks: Vec<Name> = names.iter().filter_map(|word| tree.names.get(word)).collect();
+    let members = blocks.into_iter().flat_map(|block| common_members(tree, block));
+    names.extend(members.map(|member| tree.names.text(member).to_owned()));
+    Some(names)
+}
+
+/// Returns the names of the variables that any unit of a file puts into a common block.
+pub fn common_members(tree: &Tree, block: Name) -> impl Iterator<Item = Name> + '_ {
+    let groups = tree.statements.iter().flat_map(|statement| {
+        if let StatementKind::Common(groups) = &statement.kind { groups.as_slice() } else { &[] }
+    });
+    let named = groups.filter(move |group| group.name.is_some_and(|name| name.name == block));
+    named.flat_map(|group| &group.entities).map(|entity| entity.name.name)
+}

@@ -1,0 +1,118 @@
+//! Recognises variables to which all threads store the same value, so that the order of their writes does not matter.
+
+use std::ops::Range;
+
+use super::effects::{CertainAccess, NestEffects};
+use super::invariance::Invariance;
+use crate::limits;
+use crate::symbolic::Condition;
+use crate::syntax::print::{Style, expression_text};
+use crate::syntax::{StatementId, StatementKind};
+use crate::values::ArrayKey;
+use crate::values::accesses::{AccessKind, DataAccess};
+
+/// The maximum number of variables through which one value is traced.
+const MAX_TRACED: usize = 64;
+
+/// The search for the origins of the values of one variable.
+pub struct UniformValues<'a, 'n, 'f, 't> {
+    effects: &'a NestEffects<'n, 'f, 't>,
+    invariance: &'a Invariance<'n, 'f, 't>,
+    construct: usize,
+    /// The variables that were traced, and whether they are uniform. A variable is not while it is being traced.
+    traced: Vec<(ArrayKey, bool)>,
+}
+
+impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
+    /// Starts a search in the construct with an index.
+    pub fn new(effects: &'a NestEffects<'n, 'f, 't>, invariance: &'a Invariance<'n, 'f, 't>, construct: usize) -> Self {
+        UniformValues { effects, invariance, construct, traced: Vec::new() }
+    }
+
+    fn statements(&self) -> &'n Range<StatementId> {
+        &self.effects.nest.constructs[self.construct].statements
+    }
+
+    /// Tests whether all writes of an element of a variable store one value that is computed from invariants.
+    pub fn is_uniform(&mut self, variable: &ArrayKey) -> bool {
+        if let Some(&(_, is_uniform)) = self.traced.iter().find(|(known, _)| known == variable) {
+            return is_uniform;
+        }
+        if limits::exceeds!(self.traced.len(), MAX_TRACED) {
+            return false;
+        }
+        let position = self.traced.len();
+        self.traced.push((variable.clone(), false));
+        let all = self.effects.within(self.statements()).iter();
+        let writes: Vec<&CertainAccess<'_>> =
+            all.filter(|one| one.is_write() && one.data.variable == *variable).collect();
+        let is_uniform =
+            !writes.is_empty() && self.agree(&writes) && writes.iter().all(|write| self.has_uniform_operands(write));
+        self.traced[position].1 = is_uniform;
+        is_uniform
+    }
+
+    /// Tests whether any two writes to the same reference have the same source text, or exclude each other.
+    fn agree(&self, writes: &[&CertainAccess<'_>]) -> bool {
+        let file = self.effects.nest.file;
+        let describe = |write: &&CertainAccess<'_>| {
+            let value = match file.tree.statements[write.data.statement].kind.executed() {
+                StatementKind::Assignment { value, .. } | StatementKind::PointerAssignment { value, .. } => {
+                    expression_text(value, &file.tree.names, Style::Fortran)
+                }
+                _ => write.data.statement.index().to_string(),
+            };
+            (file.text(write.data.span).to_lowercase(), value, self.invariance.invariant_part(&write.data.guard))
+        };
+        let writes: Vec<(String, String, Condition)> = writes.iter().map(describe).collect();
+        let mut solver = file.solver();
+        writes.iter().enumerate().all(|(index, (target, value, guard))| {
+            let mut rivals = writes[..index].iter().filter(|other| other.0 == *target && other.1 != *value);
+            rivals.all(|(.., other)| solver.is_impossible(&[guard.clone(), other.clone()]))
+        })
+    }
+
+    fn has_uniform_operands(&mut self, write: &CertainAccess<'_>) -> bool {
+        let (nest, id) = (self.effects.nest, write.data.statement);
+        if let Some(callee) = write.callee.filter(|_| write.is_hidden) {
+            return callee.is_from_static_data;
+        }
+        let is_in_operands = |access: &&DataAccess| match nest.file.tree.statements[id].kind.executed() {
+            StatementKind::Assignment { value, .. } | StatementKind::PointerAssignment { value, .. } => {
+                value.span.encloses(access.span)
+            }
+            _ => true,
+        };
+        let mut calls = self.effects.calls_in(&(id..id + 1)).iter();
+        let is_function_of_operands = match nest.file.tree.statements[id].kind.executed() {
+            StatementKind::Assignment { .. } | StatementKind::PointerAssignment { .. } => calls
+                .all(|call| matches!(call.name, "omp_get_num_threads" | "omp_get_max_threads" | "omp_get_num_teams")),
+            StatementKind::Call { .. } => write.data.is_by_callee && write.data.subscripts.is_empty(),
+            _ => false,
+        };
+        let operands: Vec<&DataAccess> =
+            nest.unit.within(id..=id).iter().filter(|access| access.kind.may_read()).filter(is_in_operands).collect();
+        // A call without inputs, or one that only may read its output, gets its result from elsewhere.
+        let is_output = |operand: &DataAccess| {
+            write.data.is_by_callee && operand.kind == AccessKind::MayRead && operand.span == write.data.span
+        };
+        is_function_of_operands
+            && !(write.data.is_by_callee
+                && (operands.iter().all(|operand| is_output(operand))
+                    || write.callee.is_some_and(|callee| callee.is_read)))
+            && operands.iter().all(|operand| is_output(operand) || self.is_uniform_operand(operand, &write.data))
+    }
+
+    fn is_uniform_operand(&mut self, operand: &DataAccess, write: &DataAccess) -> bool {
+        let (nest, symbol) = (self.effects.nest, operand.variable.symbol);
+        let construct = &nest.constructs[self.construct];
+        if construct.is_counter(symbol) {
+            // The counter of an inner loop selects the element that gets the value.
+            let mut parallel = construct.loops.iter().filter_map(|&id| nest.unit.loops[id].counter.as_ref());
+            return !write.subscripts.is_empty() && parallel.all(|counter| counter.symbol != symbol);
+        }
+        nest.file.resolved.symbol(symbol).is_doubtful
+            || !self.invariance.is_changed(&operand.variable)
+            || self.is_uniform(&operand.variable)
+    }
+}
