@@ -26,6 +26,7 @@ use crate::solve::DecisionProcedure;
 use crate::solve::conditions::{ConditionSolver, SharedAnswers};
 use crate::values::accesses::FileAccesses;
 use crate::workspace::FileView;
+use never::ReadSelection;
 use variable::TrackedVariable;
 
 /// Returns the findings of rules U001 to U004 in a file, in source order.
@@ -48,8 +49,13 @@ fn check(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> Option
     if not_allocated.is_some() || !variable.is_undefined_on_entry {
         return not_allocated;
     }
-    match never::finding(variable) {
-        Some(finding) if finding.severity > Severity::Note => Some(finding),
-        note => elements::finding(variable, solver).or(note).or_else(|| conditional::finding(variable)),
+    let is_certain = |finding: &Finding| finding.severity > Severity::Note;
+    let never_defined = |selection| never::finding(variable, selection);
+    if let Some(finding) = never_defined(ReadSelection::WithoutRecurrences).filter(is_certain) {
+        return Some(finding);
+    }
+    match elements::finding(variable, solver) {
+        Some(finding) if is_certain(&finding) => Some(finding),
+        note => never_defined(ReadSelection::All).or(note).or_else(|| conditional::finding(variable)),
     }
 }

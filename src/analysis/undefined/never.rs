@@ -6,14 +6,25 @@ use crate::diagnostics::{Finding, Severity};
 use crate::symbolic::Condition;
 use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess};
 
+/// The reads that are considered.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum ReadSelection {
+    All,
+    /// All except those in a loop that goes on to define other elements, for which U002 can name the missing ones.
+    WithoutRecurrences,
+}
+
 /// Returns a finding on the first read that no definition can precede.
-pub fn finding(variable: &TrackedVariable<'_>) -> Option<Finding> {
+pub fn finding(variable: &TrackedVariable<'_>, selection: ReadSelection) -> Option<Finding> {
     let mut passed = None;
     for (position, &access) in variable.accesses.iter().enumerate() {
         if access.kind.may_write() && access.guard == Condition::True && !is_update(variable, position) {
             break;
         }
-        let is_harmless = |(write, _)| is_update(variable, write) || always_follows(variable, position, write);
+        let is_harmless = |(write, written): (usize, &DataAccess)| {
+            let is_selected = selection == ReadSelection::All || written.subscripts == access.subscripts;
+            is_update(variable, write) || is_selected && always_follows(variable, position, write)
+        };
         if !access.kind.may_read() || !variable.preceding_writes(position).all(is_harmless) {
             continue;
         }
@@ -54,9 +65,7 @@ fn always_follows(variable: &TrackedVariable<'_>, read: usize, write: usize) -> 
             range.lower.iter().chain(&range.upper).all(|bound| unit.is_fixed_term(bound, None))
         }
     });
-    // A recurrence over different elements lacks only its first element, which U002 names.
     is_later
-        && read.subscripts == write.subscripts
         && !read.is_masked
         && unit.cycle_around(write.statement).is_none()
         && write.guard.evidently_implies(&read.guard)

@@ -137,6 +137,9 @@ impl<'a> TrackedVariable<'a> {
         let mut finding = Finding::new(rule, statement, verdict.message);
         finding.severity = verdict.severity;
         finding.blame(self.location(access.span), verdict.label);
+        if let Some(span) = access.callee_read {
+            finding.cite(self.location(span), "the callee reads it here");
+        }
         finding
     }
 

@@ -96,6 +96,8 @@ pub struct DataAccess {
     pub is_masked: bool,
     /// Whether a called procedure performs the access.
     pub is_by_callee: bool,
+    /// The reference in the callee, if the access is a read that the callee certainly performs.
+    pub callee_read: Option<Span>,
     /// Whether the reference is a name alone, without subscripts or components.
     pub is_whole: bool,
 }

@@ -7,6 +7,7 @@ use super::section::AccessSection;
 use super::uses::{SummarisedCall, VariableUse};
 use super::values::ScalarState;
 use crate::names::{Resolved, SymbolId};
+use crate::source::Span;
 use crate::symbolic::{Condition, SymbolicVariable, Term, constant};
 use crate::syntax::{Argument, ArgumentValue, ArraySpec, DimensionSpec, ExpressionKind, Reference, Tree};
 use crate::values::ArrayKey;
@@ -45,6 +46,8 @@ impl<'t> AccessRecorder<'t> {
 
     /// Records the accesses of one use.
     pub fn record(&mut self, state: &mut ScalarState<'_, '_>, guard: &Condition, used: &VariableUse<'t>) {
+        let summarised =
+            used.callee.as_ref().filter(|_| used.kind == AccessKind::Read).and_then(SummarisedCall::sections);
         let access = DataAccess {
             statement: used.statement,
             span: used.span,
@@ -55,6 +58,7 @@ impl<'t> AccessRecorder<'t> {
             guard: guard.clone(),
             is_masked: used.is_masked,
             is_by_callee: used.is_by_callee,
+            callee_read: summarised.and_then(|dummy| dummy.reads.first()).map(|&(_, span)| span),
             is_whole: used.parts.len() <= 1 && used.parts.iter().all(|part| part.lists.is_empty()),
         };
         let Some(call) = used.callee.as_ref().filter(|_| !access.subscripts.is_empty()) else {
@@ -126,7 +130,11 @@ impl<'t> AccessRecorder<'t> {
         if dummy.bounds.is_empty() {
             return Some(vec![passed.clone()]);
         }
-        let sections: &[AccessSection] = if passed.kind.may_write() { &dummy.writes } else { &dummy.reads };
+        let sections: Vec<(&AccessSection, Option<Span>)> = if passed.kind.may_write() {
+            dummy.writes.iter().map(|section| (section, None)).collect()
+        } else {
+            dummy.reads.iter().map(|(section, span)| (section, Some(*span))).collect()
+        };
         let declared = self.bounds.get(&passed.variable.symbol).filter(|_| passed.variable.components.is_empty())?;
         let mut actual = passed.subscripts.clone();
         for (subscript, bounds) in actual.iter_mut().zip(declared) {
@@ -139,11 +147,11 @@ impl<'t> AccessRecorder<'t> {
             .filter_map(|(variable, key)| Some((*variable, self.input(state, call, key)?)))
             .collect();
         let mut accesses = Vec::new();
-        for section in sections {
+        for (section, callee_read) in sections {
             let subscripts = dummy.translate(section, &actual, &|variable| inputs.get(&variable).cloned())?;
             let is_exact = !subscripts.iter().any(|subscript| matches!(subscript, AccessSubscript::Within(_)));
             let kind = if is_exact && passed.kind.may_write() { AccessKind::Write } else { passed.kind };
-            accesses.push(DataAccess { kind, subscripts, ..passed.clone() });
+            accesses.push(DataAccess { kind, subscripts, callee_read, ..passed.clone() });
         }
         (!accesses.is_empty()).then_some(accesses)
     }

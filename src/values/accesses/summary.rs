@@ -4,6 +4,7 @@ use super::model::{AccessKind, AccessSubscript, DataAccess, SymbolicRange, UnitA
 use super::section::AccessSection;
 use crate::limits;
 use crate::names::SymbolId;
+use crate::source::Span;
 use crate::symbolic::{SymbolicVariable, Term, any_place, difference, substitute, sum};
 use crate::syntax::Name;
 use crate::values::ArrayKey;
@@ -35,8 +36,8 @@ pub(super) struct DummySections {
     /// The declared bounds. A scalar has none.
     pub bounds: Vec<SymbolicRange>,
     pub is_assumed_shape: bool,
-    /// Sections that the procedure certainly reads before it writes any element.
-    pub reads: Vec<AccessSection>,
+    /// Sections that the procedure certainly reads before it writes any element, each with its reference.
+    pub reads: Vec<(AccessSection, Span)>,
     /// Whether the procedure has a read of any kind.
     pub may_read: bool,
     /// Sections that together contain all elements that the procedure may write.
@@ -65,8 +66,8 @@ impl DummySections {
                     && reads.len() < MAX_SECTIONS
                     && !own[index..].iter().any(is_carried)
             };
-            if access.kind == AccessKind::Read && !reads.contains(&section) && is_entry_read() {
-                reads.push(section);
+            if access.kind == AccessKind::Read && reads.iter().all(|(known, _)| *known != section) && is_entry_read() {
+                reads.push((section, access.callee_read.unwrap_or(access.span)));
             } else if access.kind.may_write() && writes.len() <= MAX_SECTIONS && !writes.contains(&section) {
                 writes.push(section);
             }
