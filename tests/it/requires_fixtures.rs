@@ -25,7 +25,7 @@ fn cases() -> Vec<Value> {
 /// Runs the program on the files of a case.
 fn run(case: &Value, arguments: &[&str]) -> Value {
     let mut command = Command::new(env!("CARGO_BIN_EXE_camfort-rs"));
-    command.current_dir(folder()).arg("requires").args(arguments);
+    command.current_dir(folder()).args(["requires", "--isolated"]).args(arguments);
     if let Some(fatal) = case["config"]["fatal"].as_array() {
         let list: Vec<String> = fatal.iter().map(Value::to_string).collect();
         command.arg("--config").arg(format!("requires.fatal = [{}]", list.join(", ")));
