@@ -45,3 +45,12 @@ fn a_directive_that_is_not_understood_silences_its_region() {
         assert!(output.starts_with(expected) && !output.contains("P001"), "{output}");
     }
 }
+
+#[test]
+fn a_race_is_found_in_a_huge_loop_and_deep_tasks_end() {
+    let stores: Vec<String> = (0..3000).map(|value| format!("t = {value}; a(i) = t")).collect();
+    let tasks = "!$omp task\nx = 1\n".repeat(200) + &"!$omp end task\n".repeat(200);
+    let text = format!("{}subroutine deep\n{tasks}end\n", kernel("!$omp parallel do", &stores.join("\n")));
+    let output = Folder::with(&[("a.f90", &text)]).run(&["lint", "--select", "P", "--format", "concise"]).output;
+    assert!(output.lines().count() == 1 && output.contains("P001"), "{output}");
+}

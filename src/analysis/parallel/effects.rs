@@ -6,6 +6,7 @@ use rustc_hash::FxHashMap;
 
 use super::callees::{self, CalleeWrite, ProcedureCall};
 use super::nest::ConstructNest;
+use crate::limits;
 use crate::names::{PartClass, SymbolKind};
 use crate::source::Span;
 use crate::syntax::directives::DirectiveLeaf::{Atomic, Critical, Ordered, Task};
@@ -13,6 +14,9 @@ use crate::syntax::visit::walk_references;
 use crate::syntax::{Intent, StatementId, StatementKind, UnitId};
 use crate::values::ArrayKey;
 use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, SymbolicRange};
+
+/// The maximum number of accesses to one variable in a construct that are compared with each other.
+pub const MAX_ACCESSES: usize = 200;
 
 /// A certain read or write.
 pub struct CertainAccess<'f> {
@@ -190,6 +194,9 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         for group in &mut groups {
             if group.iter().any(|access| access.is_write()) {
                 group.retain(|access| is_wanted(&access.data));
+                if limits::exceeds!(group.len(), MAX_ACCESSES) {
+                    group.truncate(MAX_ACCESSES);
+                }
             }
         }
         groups.retain(|group| group.iter().any(|access| access.is_write()));

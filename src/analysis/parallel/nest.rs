@@ -5,12 +5,16 @@ use std::ops::Range;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::file::{ParallelFile, concurrent_header};
+use crate::limits;
 use crate::names::{ScopeKind, SymbolId};
 use crate::source::Span;
 use crate::syntax::directives::DirectiveLeaf::{self, Parallel, Target, Task, Taskloop, Teams};
 use crate::syntax::directives::{Clause, DirectiveApi, DirectiveId, DirectiveRegion, ParsedDirective};
 use crate::syntax::{ConcurrentHeader, Identifier, StatementId, UnitId};
 use crate::values::accesses::{AccessLoopId, DataAccess, UnitAccesses};
+
+/// The maximum depth of the constructs in a nest that is analysed.
+const MAX_DEPTH: usize = 32;
 
 /// A data-sharing attribute. If clauses give a variable several, the greatest one applies.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -149,6 +153,10 @@ impl<'f, 't> ConstructNest<'f, 't> {
             }
         }
         nests.extend(concurrent);
+        nests.retain(|nest| {
+            let is_too_deep = |index| nest.chain(Some(index)).nth(MAX_DEPTH).is_some();
+            !limits::reached!(MAX_DEPTH, (0..nest.constructs.len()).any(is_too_deep))
+        });
         nests
     }
 
@@ -267,30 +275,36 @@ impl<'f, 't> ConstructNest<'f, 't> {
 
     /// Tests whether a construct gives each of its threads, tasks or iterations a copy of a variable.
     pub fn privatises(&self, index: usize, symbol: SymbolId) -> bool {
+        let construct = &self.constructs[index];
+        self.determined_privacy(index, symbol).unwrap_or_else(|| {
+            if !construct.has(&[Task, Taskloop]) || construct.has(&[Parallel]) {
+                // The variables of a plain TARGET construct may be copies on the device.
+                return construct.has(&[Target]) && !construct.has(&[Parallel, Teams]) && construct.loops.is_empty();
+            }
+            // A task shares only the variables that the whole team shares.
+            let team = self.enclosing(construct.parent, &[Parallel]);
+            let mut outer = self.chain(construct.parent).take_while(|&outer| Some(outer) >= team);
+            team.is_none() && !self.file.is_static(symbol)
+                || outer.any(|outer| self.determined_privacy(outer, symbol) == Some(true))
+        })
+    }
+
+    /// Returns whether a variable is private in a construct, if a clause or a predetermined rule decides that.
+    fn determined_privacy(&self, index: usize, symbol: SymbolId) -> Option<bool> {
         let (construct, variable) = (&self.constructs[index], self.file.resolved.symbol(symbol));
         if let ScopeKind::Block(block) = self.file.resolved.scope_kind(variable.scope)
             && construct.statements.contains(&self.file.tree.constructs[block].last)
         {
-            return !self.file.is_static(symbol);
+            return Some(!self.file.is_static(symbol));
         }
         if construct.listed(symbol).is_none() && self.may_list_unseen(index, symbol) {
-            return true;
+            return Some(true);
         }
         if let Some(attribute) = construct.attribute(symbol) {
-            return attribute.sharing != Sharing::Shared;
+            return Some(attribute.sharing != Sharing::Shared);
         }
         let has_own_counters = self.api != Some(DirectiveApi::OpenMp) || construct.has(&[Parallel, Teams, Task]);
-        if construct.is_counter(symbol) && (has_own_counters || !construct.loops.is_empty()) {
-            return true;
-        }
-        if construct.has(&[Task, Taskloop]) && !construct.has(&[Parallel]) {
-            // A task shares only what the whole team shares.
-            return match self.enclosing(construct.parent, &[Parallel]) {
-                Some(team) => self.chain(construct.parent).any(|outer| outer >= team && self.privatises(outer, symbol)),
-                None => !self.file.is_static(symbol),
-            };
-        }
-        construct.has(&[Target]) && !construct.has(&[Parallel, Teams]) && construct.loops.is_empty()
+        (construct.is_counter(symbol) && (has_own_counters || !construct.loops.is_empty())).then_some(true)
     }
 
     /// Tests whether a continuation line of a directive in an inactive preprocessor branch may list a variable.

@@ -158,6 +158,9 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         let mut invariance = None;
         for (position, &read) in self.accesses.iter().enumerate().filter(|(_, access)| access.kind.may_read()) {
             let (before, after) = self.accesses.split_at(position);
+            if definition.is_none() && before.iter().any(|write| write.kind.may_write()) {
+                return None;
+            }
             let is_passed_on = after
                 .iter()
                 .take_while(|other| other.statement == read.statement)

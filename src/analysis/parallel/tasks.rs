@@ -12,17 +12,24 @@ use super::nest::ConstructNest;
 use super::shared_write::tier;
 use super::team::{has_one_thread, unordered_finding};
 use crate::diagnostics::Finding;
+use crate::limits;
 use crate::syntax::directives::DirectiveLeaf::{
     Barrier, Do, Masked, Master, Parallel, Section, Sections, Single, Task, Taskgroup, Taskwait,
 };
 use crate::syntax::directives::{Clause, DirectiveId, ParsedDirective};
 use crate::syntax::{StatementId, UnitKind};
 
+/// The maximum number of tasks in a unit that are examined.
+const MAX_TASKS: usize = 100;
+
 /// Returns the conflicts of the tasks of a nest, at most one for each task.
 pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
     let nest = effects.nest;
     let mut findings = Vec::new();
-    for (index, task) in nest.understood().filter(|(_, construct)| construct.has(&[Task])) {
+    for (count, (index, task)) in nest.understood().filter(|(_, construct)| construct.has(&[Task])).enumerate() {
+        if limits::exceeds!(count + 1, MAX_TASKS) {
+            break;
+        }
         let has_team = match nest.enclosing(task.parent, &[Parallel]) {
             Some(team) => !has_one_thread(nest, team),
             None => nest.file.tree.units[nest.id].kind != UnitKind::MainProgram,

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::effects::{CertainAccess, NestEffects};
+use super::effects::{CertainAccess, MAX_ACCESSES, NestEffects};
 use super::invariance::Invariance;
 use crate::limits;
 use crate::symbolic::Condition;
@@ -45,7 +45,7 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
         self.traced.push((variable.clone(), false));
         let all = self.effects.within(self.statements()).iter();
         let writes: Vec<&CertainAccess<'_>> =
-            all.filter(|one| one.is_write() && one.data.variable == *variable).collect();
+            all.filter(|one| one.is_write() && one.data.variable == *variable).take(MAX_ACCESSES).collect();
         let is_uniform =
             !writes.is_empty() && self.agree(&writes) && writes.iter().all(|write| self.has_uniform_operands(write));
         self.traced[position].1 = is_uniform;
