@@ -25,7 +25,8 @@ fuzz_target!(|bytes: &[u8]| {
     for form in [FormChoice::Free, FormChoice::Fixed] {
         let project = Project::load(&[], SourceOptions { form, ..SourceOptions::default() });
         let view = project.view(path, bytes);
-        analyse::<Shapes>(&view, ShapeOptions { solver, possible: true, rules, levels: levels.clone() });
+        let options = ShapeOptions { solver, possible: true, facts: Vec::new(), rules, levels: levels.clone() };
+        analyse::<Shapes>(&view, options);
         parallel::findings(&view);
         let failures = Default::default();
         analyse::<Requires>(

@@ -88,6 +88,8 @@ pub struct Config {
     pub requires: RequiresTable,
     /// Axes by name, each with variables that are its sizes, bounds or indices. They override the inferred axes.
     pub axes: BTreeMap<Located<String>, Vec<Located<String>>>,
+    /// Facts about sizes that `shapes` and `lint` cannot derive from the code.
+    pub facts: FactsTable,
     /// Data files for `server` to validate. Each key is an argument of `inputs --check`, and its value is the source
     /// file or directory of the program that reads the data.
     pub inputs: DataTable,
@@ -113,6 +115,16 @@ impl RequiresTable {
     fn or(self, other: RequiresTable) -> RequiresTable {
         RequiresTable { fatal: self.fatal.or(other.fatal), stops: self.stops.or(other.stops) }
     }
+}
+
+/// Facts about sizes, for example those that a library outside the project provides.
+#[derive(Deserialize, Debug, Default)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct FactsTable {
+    /// Linear comparisons of integers that hold on entry to every procedure, such as `g%ied == g%iec + halo`.
+    #[serde(deserialize_with = "list")]
+    pub assume: Option<Located<Vec<Located<String>>>>,
 }
 
 /// Settings for the files that match a glob.
@@ -255,6 +267,7 @@ impl Config {
             error_on_warning: self.error_on_warning.or(other.error_on_warning),
             requires: self.requires.or(other.requires),
             axes,
+            facts: FactsTable { assume: self.facts.assume.or(other.facts.assume) },
             inputs,
         }
     }
@@ -404,9 +417,12 @@ fn first_unknown_key(config: &DeTable<'_>) -> Option<UnknownKey> {
     let in_files = tables.flat_map(unknown_keys::<FilesTable>);
     let requires = config.get("requires").and_then(|requires| requires.get_ref().as_table());
     let in_requires = requires.into_iter().flat_map(unknown_keys::<RequiresTable>);
+    let facts = config.get("facts").and_then(|facts| facts.get_ref().as_table());
+    let in_facts = facts.into_iter().flat_map(unknown_keys::<FactsTable>);
     unknown_keys::<Config>(config)
         .into_iter()
         .chain(in_files)
         .chain(in_requires)
+        .chain(in_facts)
         .min_by_key(|unknown| unknown.span.start)
 }

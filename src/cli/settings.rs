@@ -29,6 +29,7 @@ use crate::analysis::stencil::infer::InferenceFilter;
 use crate::analysis::stencil::{CheckOptions, InferOptions, StencilOptions};
 use crate::diagnostics::{Format, Level, Levels, Rule, paths};
 use crate::engines::backward::{FailureOptions, FatalProcedure};
+use crate::program::data::StatedFact;
 use crate::server::DataSettings;
 use crate::solve::DecisionProcedure;
 use crate::workspace::discovery::Exclusions;
@@ -63,6 +64,8 @@ pub struct Settings {
     pub failures: FailureOptions,
     /// The axes that the configuration states.
     pub axes: StatedAxes,
+    /// The facts about sizes that the configuration states.
+    pub facts: Vec<StatedFact>,
     /// Data files that `server` checks against programs.
     pub data: Vec<DataSettings>,
     /// How results are printed.
@@ -122,6 +125,7 @@ impl Settings {
         let lists_reads = matches!(format, Format::Json | Format::Jsonl);
         let error_on_warning = merge.switch("error-on-warning", flags.error_on_warning, &config.error_on_warning);
         let failures = merge.failures(config)?;
+        let facts = merge.facts(config)?;
         let data = merge.data(config, &directory);
         let axes = merge.axes(config)?;
         let mut levels = merge.levels(config, &directory)?;
@@ -161,6 +165,7 @@ impl Settings {
             require,
             failures,
             axes,
+            facts,
             data,
             format,
             exit: ExitSettings { error_on_warning, exit_zero: flags.exit_zero },
@@ -188,7 +193,7 @@ impl Settings {
     /// What `shapes` is asked.
     pub fn shape_options(&self) -> ShapeOptions {
         let StencilOptions { solver, rules, levels, .. } = self.stencils.clone();
-        ShapeOptions { solver, possible: false, rules, levels }
+        ShapeOptions { solver, possible: false, rules, levels, facts: self.facts.clone() }
     }
 
     /// What `requires` is asked.
@@ -306,6 +311,17 @@ impl SettingsMerge<'_> {
             self.write("requires.stops", string(&name(&stops.value.0)), self.place(stops));
         }
         Ok(options)
+    }
+
+    /// Parses the stated facts. They are shown only if the file has any.
+    fn facts(&mut self, config: &Config) -> anyhow::Result<Vec<StatedFact>> {
+        let Some(assume) = &config.facts.assume else { return Ok(Vec::new()) };
+        let texts: Vec<String> = assume.value.iter().map(|fact| string(&fact.value)).collect();
+        self.write("facts.assume", format!("[{}]", texts.join(", ")), self.place(assume));
+        let parse = |fact: &Located<String>| {
+            StatedFact::parse(&fact.value, self.place(fact)).map_err(|message| self.error(fact, &message))
+        };
+        assume.value.iter().map(parse).collect()
     }
 
     /// Data files and the programs that read them; shown only if the file says it.

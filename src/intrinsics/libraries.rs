@@ -85,7 +85,8 @@ const OTHER: &[(&str, &[usize])] = &[
     ("mpi_init", &[0]), ("mpi_irecv", &[0, 6, 7]), ("mpi_isend", &[6, 7]), ("mpi_recv", &[0, 6, 7]),
     ("mpi_reduce", &[1, 7]), ("mpi_rsend", &[6]), ("mpi_scatter", &[3, 8]), ("mpi_scatterv", &[4, 9]),
     ("mpi_send", &[6]), ("mpi_sendrecv", &[5, 11, 12]), ("mpi_ssend", &[6]), ("mpi_wait", &[0, 1, 2]),
-    ("mpi_waitall", &[1, 2, 3]), ("mpi_wtime", &[]), ("scabs1", &[]), ("scasum", &[]), ("scnrm2", &[]),
+    ("mpi_waitall", &[1, 2, 3]), ("mpi_wtime", &[]), ("nf90_def_dim", &[3]), ("nf90_put_att", &[]),
+    ("nf90_put_var", &[]), ("nf_def_dim", &[3]), ("scabs1", &[]), ("scasum", &[]), ("scnrm2", &[]),
     ("sdsdot", &[]), ("zdrot", &[1, 3]), ("zdscal", &[2]),
 ];
 

@@ -144,6 +144,12 @@ impl Resolved {
         if let Member::Component(component, _) = self.member(type_, name) { Some(component) } else { None }
     }
 
+    /// Returns the component that a name means in a type, with the type that declares it.
+    pub fn component_with_owner(&self, type_: TypeId, name: &str) -> Option<(&TypeComponent, &DerivedTypeTable)> {
+        let Member::Component(component, owner) = self.member(type_, name) else { return None };
+        Some((component, self.derived_type(owner)?))
+    }
+
     /// Whether a component in a reference is a pointer, or may be one, as its type is not known: other names may stand
     /// for what it points to.
     pub fn has_pointer_component(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> bool {

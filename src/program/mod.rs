@@ -6,6 +6,7 @@
 
 pub mod calls;
 mod collector;
+pub mod data;
 mod model;
 
 pub use collector::{Collected, Collector};

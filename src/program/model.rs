@@ -6,18 +6,20 @@ use serde::{Deserialize, Serialize};
 
 use super::calls::{FileLinkage, ProgramCalls};
 use super::collector::Collector;
+use super::data::{self, DataFacts, FileData};
 use crate::workspace::{FileView, Project};
 
 /// The contribution of one file to the [`ProgramModel`].
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct FileModel {
     calls: FileLinkage,
+    data: FileData,
 }
 
 impl FileModel {
     /// Extracts the facts of a file.
     pub fn collect(view: &FileView<'_>) -> Self {
-        FileModel { calls: FileLinkage::collect(view) }
+        FileModel { calls: FileLinkage::collect(view), data: data::collect(view) }
     }
 }
 
@@ -26,6 +28,8 @@ impl FileModel {
 pub struct ProgramModel {
     /// External procedures, and the targets of procedure pointers and dummy procedures.
     pub calls: ProgramCalls,
+    /// The facts about module variables, components and dummy arrays.
+    pub data: DataFacts,
 }
 
 impl ProgramModel {
@@ -38,6 +42,7 @@ impl ProgramModel {
     /// Combines the facts of all files of a project.
     pub fn solve(files: &[(&Path, &FileModel)], project: &Project) -> Self {
         let calls: Vec<_> = files.iter().map(|&(path, model)| (path, &model.calls)).collect();
-        ProgramModel { calls: ProgramCalls::solve(&calls, project.paths()) }
+        let data: Vec<_> = files.iter().map(|&(path, model)| (path, &model.data)).collect();
+        ProgramModel { calls: ProgramCalls::solve(&calls, project.paths()), data: data::solve(&data) }
     }
 }

@@ -66,7 +66,7 @@ impl Default for ServerSettings {
             levels: levels.clone(),
             schema_entry: None,
         };
-        let shapes = ShapeOptions { solver, possible: false, rules, levels };
+        let shapes = ShapeOptions { solver, possible: false, rules, levels, facts: Vec::new() };
         let lint = LintOptions { check: CheckOptions::default(), shapes, requires, axes: Vec::new() };
         let assist = AssistOptions { check: CheckOptions::default(), marker: '=', line_length: None };
         ServerSettings {

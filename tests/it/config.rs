@@ -321,3 +321,17 @@ fn rules_have_other_severities_in_some_files() {
     assert_eq!(folder.text("old/a.f90"), wrong);
     assert_ne!(folder.text("a.f90"), wrong);
 }
+
+#[test]
+fn a_malformed_fact_is_reported_with_its_position() {
+    for (fact, fault) in [
+        ("halo + 1", "is not a comparison"),
+        ("n == (", "is not a comparison"),
+        ("n == nx*ny", "may contain only integers"),
+        ("n + 1 > n", "does not depend on any variable"),
+    ] {
+        let config = format!("[facts]\nassume = [\"n >= 1\",\n  \"{fact}\"]\n");
+        let complaint = complaint_in(&Folder::with(&[("a.f90", KERNEL), ("camfort.toml", &config)]), &["a.f90"]);
+        assert!(complaint.contains(&format!("camfort.toml:3:3: the fact '{fact}' {fault}")), "{complaint}");
+    }
+}

@@ -335,6 +335,7 @@ struct Sessions<'p> {
 impl<'p> Sessions<'p> {
     fn new(project: &'p Project) -> Self {
         let options = |possible| ShapeOptions {
+            facts: Vec::new(),
             solver: DecisionProcedure::Z3,
             possible,
             rules: RULES,

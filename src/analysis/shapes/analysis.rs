@@ -10,8 +10,9 @@ use super::rules;
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::counts::Additive;
 use crate::diagnostics::{Allowances, Entry, Finding, Levels, Registry, Rule};
-use crate::engines::forward::VerdictCounts;
+use crate::engines::forward::{ProgramFacts, VerdictCounts};
 use crate::program::calls::FileCalls;
+use crate::program::data::StatedFact;
 use crate::program::{Collector, ProgramModel};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::SharedAnswers;
@@ -28,6 +29,8 @@ pub struct ShapeOptions {
     pub rules: Registry,
     /// The severities of the rules.
     pub levels: Levels,
+    /// The facts that the configuration states.
+    pub facts: Vec<StatedFact>,
 }
 
 /// What `shapes` says of a file.
@@ -62,7 +65,11 @@ impl Shapes {
         others: &SummaryLookup<'_, ShapesOfFile>,
         solver: DecisionProcedure,
     ) -> String {
-        super::file::dump(view, &self.program, others, solver)
+        super::file::dump(view, &self.program, others, solver, self.facts())
+    }
+
+    fn facts(&self) -> ProgramFacts<'_> {
+        ProgramFacts { derived: &self.program.data, stated: &self.options.facts }
     }
 }
 
@@ -89,13 +96,8 @@ impl Analysis for Shapes {
 
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, ShapesOfFile>) -> ShapesOfFile {
         let ShapeOptions { solver, possible, .. } = self.options;
-        FileShapes::new(
-            view,
-            &self.program,
-            others,
-            FileRequest { solver, answers: self.answers.clone(), possible, dump: false },
-        )
-        .kept()
+        let request = FileRequest { solver, answers: self.answers.clone(), facts: self.facts(), possible, dump: false };
+        FileShapes::new(view, &self.program, others, request).kept()
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, ShapesOfFile>) -> ShapesOutcome {

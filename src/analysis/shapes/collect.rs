@@ -164,7 +164,10 @@ impl DemandCollector {
                     let condition = point.condition(last);
                     before.push(if *operator == BinaryOperator::And { condition } else { condition.not() });
                     let guard = Condition::all(before.iter().cloned());
-                    self.under(guard, |collector| collector.shape(point, operand))
+                    let first = self.found.demands.len();
+                    let shape = self.under(guard, |collector| collector.shape(point, operand));
+                    self.short_circuits(point, first, &before);
+                    shape
                 }
                 BinaryOperator::Power
                 | BinaryOperator::Multiply
@@ -260,6 +263,7 @@ impl DemandCollector {
         {
             return self.intrinsic(point, function, list, span);
         }
+        self.substring(point, reference, &classes, span);
         let mut shape: Extents = Some(Vec::new());
         for (at, (part, class)) in reference.parts.iter().zip(&classes).enumerate() {
             let of_part = match class {

@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::diagnostics::Finding;
 use crate::diagnostics::counts::Additive;
+use crate::diagnostics::{Finding, Severity};
 use crate::engines::forward::{
     Callees, CheckedStatement, DeclaredArrays, DemandSource, Footprint, InitialValues, NotAnalysed, Point,
-    PointVisitor, ProcedureSummary, StatementObligations, SymbolicUnit, UnitParts, Verdict, VerdictCounts,
-    note_provisos, regions,
+    PointVisitor, ProcedureSummary, ProgramFacts, StatementObligations, SymbolicUnit, UnitParts, Verdict,
+    VerdictCounts, note_provisos, regions,
 };
 use crate::flow::{canonical, unit_flow};
 use crate::names::{Resolved, SymbolId};
@@ -29,7 +29,7 @@ use super::kept::{OutOfBoundsFinding, ShapesOfFile};
 use super::listed::{ListedProcedure, UndecidedStatement};
 use super::mitigation::{Mitigation, mitigation, within_actual};
 use super::storage::element_count;
-use super::{rules, statement, text};
+use super::{provenance, rules, statement, text};
 
 /// What statements demand of shapes.
 struct ShapeSource;
@@ -83,11 +83,13 @@ impl UnitShapes {
 
 /// What is asked of a file.
 #[derive(Clone)]
-pub struct FileRequest {
+pub struct FileRequest<'v> {
     /// What decides conditions.
     pub solver: DecisionProcedure,
     /// What was decided in other files.
     pub answers: Arc<SharedAnswers>,
+    /// The facts of the whole program.
+    pub facts: ProgramFacts<'v>,
     /// With examples of what fails for some values.
     pub possible: bool,
     /// With the verdicts as text.
@@ -154,7 +156,7 @@ impl<'v> FileShapes<'v> {
         view: &'v FileView<'_>,
         program: &ProgramModel,
         others: &'v SummaryLookup<'v, ShapesOfFile>,
-        asked: FileRequest,
+        asked: FileRequest<'v>,
     ) -> Self {
         let (tree, resolved) = (view.tree(), view.names());
         let calls = FileCalls::new(view, &program.calls);
@@ -217,12 +219,13 @@ pub fn dump(
     program: &ProgramModel,
     others: &SummaryLookup<'_, ShapesOfFile>,
     solver: DecisionProcedure,
+    facts: ProgramFacts<'_>,
 ) -> String {
     let shapes = FileShapes::new(
         view,
         program,
         others,
-        FileRequest { solver, answers: Arc::default(), possible: false, dump: true },
+        FileRequest { solver, answers: Arc::default(), facts, possible: false, dump: true },
     );
     let texts =
         shapes.outcomes.iter().map(|(&unit, outcome)| format!("{}\n{}", shapes.tree.unit_path(unit), outcome.dump));
@@ -235,7 +238,7 @@ pub(super) struct UnitAnalysis<'v> {
     pub(super) declared: &'v DeclaredArrays<'v>,
     initial: InitialValues<'v>,
     changed_by_internal: &'v BTreeSet<SymbolId>,
-    asked: FileRequest,
+    asked: FileRequest<'v>,
     pub(super) path: &'v Path,
     pub(super) known: &'v RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
     holding: &'v RefCell<BTreeMap<UnitId, Vec<bool>>>,
@@ -329,6 +332,7 @@ impl UnitAnalysis<'_> {
             callees: &callees,
             dummies,
             changed_by_internal: self.changed_by_internal,
+            program: self.asked.facts,
         };
         let solver = ConditionSolver::new(self.asked.solver, self.asked.answers.clone());
         Ok(act(&mut SymbolicUnit::new(parts, regions, solver)))
@@ -345,6 +349,9 @@ impl UnitAnalysis<'_> {
             if let (Some(finding), Some(mitigation)) = (&mut finding, mitigation) {
                 mitigation.apply(finding);
             }
+            if let Some(finding) = &mut finding {
+                provenance::explain(analysed, of, finding);
+            }
             outcome.undecided.extend(text::undecided(analysed, of));
             if let Some(array) = of.leaves_bounds_of().filter(|_| finding.is_some()) {
                 outcome.leaving.push(OutOfBoundsFinding {
@@ -353,6 +360,7 @@ impl UnitAnalysis<'_> {
                     array: array.to_owned(),
                 });
             }
+            let has_error = finding.as_ref().is_some_and(|finding| finding.severity == Severity::Error);
             match of.verdict {
                 Verdict::OnlyIf(_) => outcome.provisional.extend(finding.map(Box::new).map(Provisional::Equality)),
                 _ => {
@@ -361,8 +369,9 @@ impl UnitAnalysis<'_> {
                     outcome.findings.extend(finding);
                 }
             }
-            outcome.findings.extend(text::oddities(analysed, of));
+            outcome.findings.extend(text::oddities(analysed, of, has_error));
         }
+        outcome.findings.extend(provenance::contradictions(analysed));
         if self.asked.dump {
             outcome.dump = crate::engines::forward::dump(analysed, &judged, &text::demand_text);
         }

@@ -6,16 +6,21 @@
 //! finding that probably does no harm becomes a note (`mitigation`).
 
 mod analysis;
+mod arguments;
+mod buffers;
 mod collect;
 mod file;
+mod guards;
 mod intrinsic;
 mod kept;
 mod listed;
 mod mitigation;
+mod provenance;
 mod rules;
 mod statement;
 mod storage;
 mod subscript;
+mod substring;
 mod summary;
 #[cfg(test)]
 mod tests;

@@ -10,12 +10,17 @@ pub const ALL: &[&Rule] = &[
     &OUT_OF_BOUNDS,
     &SECTION_OUT_OF_BOUNDS,
     &EXTENT_NEGATIVE,
+    &DUMMY_BOUNDS_DIFFER,
+    &SUBSTRING_OUT_OF_BOUNDS,
+    &COUNT_EXCEEDS_BUFFER,
     &ONLY_WHEN_SQUARE,
     &ONLY_WHEN_ONE,
     &CONTRADICTORY_SIZES,
     &PERMUTED_EXTENTS,
     &MAY_FAIL,
     &CALL_BREAKS_ASSUMPTION,
+    &RELIES_ON_SHORT_CIRCUIT,
+    &CONTRADICTED_FACT,
 ];
 
 /// What these rules have in common.
@@ -241,6 +246,125 @@ subroutine fill(n, m)
   integer, intent(in) :: n, m
   real, allocatable :: gap(:)
   if (n < m) allocate (gap(m - n))
+end subroutine
+",
+    ),
+    ..OF_SHAPES
+};
+
+/// A007.
+pub static DUMMY_BOUNDS_DIFFER: Rule = Rule {
+    code: "A007",
+    name: "dummy-bounds-differ",
+    level: Level::Warning,
+    explanation: "\
+**What it does.** Reports a whole array that is passed to an explicit-shape dummy argument of the same rank, if the
+two disagree about the position of the elements. Either an extent other than the last differs, or both the lower bound
+and the extent of a dimension differ. Arrays with equal extents are never reported.
+
+**Why it matters.** The procedure sees the elements shifted, and no compiler checks this. A typical cause is a halo
+that only one side declares. Pass a section, or declare the same bounds.",
+    bad_example: Example::File(
+        "\
+subroutine step(t, nx, ny)
+  integer, intent(in) :: nx, ny
+  real, intent(inout) :: t(0:nx+1,ny)
+  call damp(t, nx, ny)
+end subroutine
+
+subroutine damp(a, nx, ny)
+  integer, intent(in) :: nx, ny
+  real, intent(inout) :: a(nx,ny)
+  a = 0.5*a
+end subroutine
+",
+    ),
+    good_example: Example::File(
+        "\
+subroutine step(t, nx, ny)
+  integer, intent(in) :: nx, ny
+  real, intent(inout) :: t(0:nx+1,ny)
+  call damp(t(1:nx,:), nx, ny)
+end subroutine
+
+subroutine damp(a, nx, ny)
+  integer, intent(in) :: nx, ny
+  real, intent(inout) :: a(nx,ny)
+  a = 0.5*a
+end subroutine
+",
+    ),
+    ..OF_SHAPES
+};
+
+/// A008.
+pub static SUBSTRING_OUT_OF_BOUNDS: Rule = Rule {
+    code: "A008",
+    name: "substring-out-of-bounds",
+    explanation: "\
+**What it does.** Reports a substring that starts before the first character or ends after the last character of its
+string. An empty substring may have any bounds. The rule also reports a character argument that is shorter than the
+declared length of its dummy argument. Only constant lengths are checked.
+
+**Why it matters.** The program reads or overwrites the memory next to the string. Declare a dummy argument with
+`len=*` to accept any length.",
+    bad_example: Example::File(
+        "\
+subroutine pairs(card, n)
+  character(len=20), intent(in) :: card
+  integer, intent(inout) :: n
+  integer :: i
+  do i = 1, 20
+    if (card(i:i+1) == '//') n = n + 1
+  end do
+end subroutine
+",
+    ),
+    good_example: Example::File(
+        "\
+subroutine pairs(card, n)
+  character(len=20), intent(in) :: card
+  integer, intent(inout) :: n
+  integer :: i
+  do i = 1, 19
+    if (card(i:i+1) == '//') n = n + 1
+  end do
+end subroutine
+",
+    ),
+    ..OF_SHAPES
+};
+
+/// A009.
+pub static COUNT_EXCEEDS_BUFFER: Rule = Rule {
+    code: "A009",
+    name: "count-exceeds-buffer",
+    explanation: "\
+**What it does.** Reports a call of MPI or of a BLAS vector procedure whose count needs more elements than the buffer
+has. An MPI call is checked if its datatype is a predefined one that matches the type of the buffer. Point-to-point
+receives are not checked, because their count is only an upper limit.
+
+**Why it matters.** The library reads or overwrites memory beyond the array. Run-time bounds checks do not cover
+libraries.",
+    bad_example: Example::File(
+        "\
+subroutine share(h, n, comm)
+  use mpi
+  integer, intent(in) :: n, comm
+  real, intent(inout) :: h(n)
+  integer :: ierr
+  call mpi_bcast(h, n + 2, mpi_real, 0, comm, ierr)
+end subroutine
+",
+    ),
+    good_example: Example::File(
+        "\
+subroutine share(h, n, comm)
+  use mpi
+  integer, intent(in) :: n, comm
+  real, intent(inout) :: h(n)
+  integer :: ierr
+  call mpi_bcast(h, size(h), mpi_real, 0, comm, ierr)
 end subroutine
 ",
     ),
@@ -493,6 +617,74 @@ subroutine ends(t, n, s)
   real, intent(out) :: s
   real, external :: knot
   s = knot(t, n, n)
+end subroutine
+",
+    ),
+    ..OF_SHAPES
+};
+
+/// A022.
+pub static RELIES_ON_SHORT_CIRCUIT: Rule = Rule {
+    code: "A022",
+    name: "relies-on-short-circuit",
+    level: Level::Warning,
+    explanation: "\
+**What it does.** Reports a subscript that an earlier operand of .AND. or .OR. guards, if the subscript is out of
+bounds whenever the guard fails.
+
+**Why it matters.** Fortran does not promise to skip the later operand. The program may read outside the array, and it
+stops if it is compiled with bounds checks. Test the guard in an IF statement of its own.",
+    bad_example: Example::File(
+        "\
+subroutine twice(key, n, m)
+  integer, intent(in) :: n, key(n)
+  integer, intent(inout) :: m
+  integer :: j
+  do j = 1, n
+    if (j > 1 .and. key(j-1) == key(j)) m = m + 1
+  end do
+end subroutine
+",
+    ),
+    good_example: Example::File(
+        "\
+subroutine twice(key, n, m)
+  integer, intent(in) :: n, key(n)
+  integer, intent(inout) :: m
+  integer :: j
+  do j = 2, n
+    if (key(j-1) == key(j)) m = m + 1
+  end do
+end subroutine
+",
+    ),
+    ..OF_SHAPES
+};
+
+/// A023.
+pub static CONTRADICTED_FACT: Rule = Rule {
+    code: "A023",
+    name: "contradicted-fact",
+    options: &["--config", "facts.assume=['halo>=2']"],
+    explanation: "\
+**What it does.** Reports code that contradicts a fact under `[facts] assume` in the configuration. Either a procedure
+leaves the variables of the fact with values for which it is false, or the fact cannot hold together with the named
+constants, the facts derived from the code, or an earlier stated fact.
+
+**Why it matters.** Findings that rest on a wrong fact are wrong too. Correct the fact or the code.",
+    bad_example: Example::File(
+        "\
+subroutine layout(halo)
+  integer, intent(out) :: halo
+  halo = 1
+end subroutine
+",
+    ),
+    good_example: Example::File(
+        "\
+subroutine layout(halo)
+  integer, intent(out) :: halo
+  halo = 2
 end subroutine
 ",
     ),

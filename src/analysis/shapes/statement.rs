@@ -258,7 +258,11 @@ impl DemandCollector {
             self.under(guard, |collector| collector.demand(rule, span, Some(condition), subject));
         }
         self.record_passed_on(point, call);
-        for ExplicitArgument { dummy, actual, extents, accessed } in explicit_arguments(point, call) {
+        self.library_counts(point, call);
+        self.string_lengths(point, call);
+        for argument in explicit_arguments(point, call) {
+            self.dummy_bounds(point, &argument);
+            let ExplicitArgument { dummy, actual, extents, accessed, .. } = argument;
             if let Some(message) = permuted(point, &self.guard(), &dummy, actual, &extents) {
                 self.oddity(&rules::PERMUTED_EXTENTS, actual.span, Condition::False, message);
             }

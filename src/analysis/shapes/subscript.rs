@@ -222,13 +222,14 @@ impl About<'_> {
 }
 
 /// The names of the parts of a reference, in lower case: `grid%t`.
-fn array_name(point: &Point<'_, '_>, array: &Reference) -> String {
+pub fn array_name(point: &Point<'_, '_>, array: &Reference) -> String {
     let names: SmallVec<[&str; 4]> =
         array.parts.iter().map(|part| point.unit.tree.names.text(part.name.name)).collect();
     names.join("%")
 }
 
-fn within(value: &Term, lower: &Term, upper: Option<&Term>) -> Option<Condition> {
+/// Returns the condition that a value lies between two bounds.
+pub fn within(value: &Term, lower: &Term, upper: Option<&Term>) -> Option<Condition> {
     let from = Condition::at_most(lower, value)?;
     let to = upper.map_or(Some(Condition::True), |upper| Condition::at_most(value, upper))?;
     Some(Condition::all([from, to]))

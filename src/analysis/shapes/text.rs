@@ -1,7 +1,7 @@
 //! The words of findings.
 
 use crate::diagnostics::counts::capitalised;
-use crate::diagnostics::{Finding, Location, Mark, Severity};
+use crate::diagnostics::{Finding, Location, Mark, Rule, Severity};
 use crate::engines::forward::{
     BoundedSubscript, CheckedStatement, Equality, Instance, Obligation, Subject, SymbolicUnit, Verdict, is_of_callee,
 };
@@ -37,15 +37,27 @@ pub fn undecided(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Option<U
     })
 }
 
-/// The findings of what a statement does that is not meant.
-pub fn oddities(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Vec<Finding> {
-    let texts = &unit.tree.source.texts;
-    let made = judged.oddities.iter().map(|oddity| {
+/// Returns the findings about the anomalies of a statement, one for each rule. `has_error` says whether the statement
+/// has an error of its own, which is then the only finding about its bounds.
+pub fn oddities(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, has_error: bool) -> Vec<Finding> {
+    let has_rule = |rule: &Rule| judged.oddities.iter().any(|oddity| oddity.rule == rule);
+    let mut findings: Vec<Finding> = Vec::new();
+    for oddity in &judged.oddities {
+        let is_shifted = oddity.rule == &rules::DUMMY_BOUNDS_DIFFER;
+        let is_of_bounds = is_shifted || oddity.rule == &rules::RELIES_ON_SHORT_CIRCUIT;
+        let is_repeated = findings.iter().any(|finding| finding.rule == oddity.rule);
+        if is_of_bounds && (has_error || is_repeated) || is_shifted && has_rule(&rules::PERMUTED_EXTENTS) {
+            continue;
+        }
         let mut finding = Finding::new(oddity.rule, location(unit, judged), oddity.message.clone());
-        finding.marks.push(mark(texts, oddity.span, "here"));
-        finding
-    });
-    made.collect()
+        finding.marks.push(mark(&unit.tree.source.texts, oddity.span, "here"));
+        let array = unit.tree.source.texts.bytes(oddity.span).to_ascii_lowercase();
+        for source in unit.fact_sources(std::slice::from_ref(&oddity.meant), &[&String::from_utf8_lossy(&array)]) {
+            finding.remark(source);
+        }
+        findings.push(finding);
+    }
+    findings
 }
 
 fn location(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Location {
@@ -114,6 +126,11 @@ fn described(unit: &SymbolicUnit<'_>, demand: &Obligation, instance: Option<&Ins
     let places = &unit.places;
     let at = instance.map_or(String::new(), |instance| iteration_text(unit, instance));
     match &demand.subject {
+        Subject::Subscript(of) if demand.rule == &rules::SUBSTRING_OUT_OF_BOUNDS => {
+            let position = places.text(&in_iteration(unit, &of.value, instance));
+            let bounds = bounds_text(unit, of);
+            format!("'{}' uses character {position}{at}, but '{}' has the characters {bounds}", of.reference, of.array)
+        }
         Subject::Subscript(of) => {
             let value = in_iteration(unit, &of.value, instance);
             format!(

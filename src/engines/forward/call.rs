@@ -286,6 +286,8 @@ pub struct ExplicitArgument<'a> {
     pub actual: &'a Expression,
     /// The extents of the dummy argument; negative where an upper bound is that far below the lower bound.
     pub extents: Vec<Term>,
+    /// The lower bounds of the dummy argument.
+    pub lower_bounds: Vec<Term>,
     /// The positions of the last elements of the dummy argument that the procedure may access in this call.
     pub accessed: Vec<Term>,
 }
@@ -323,7 +325,9 @@ pub fn explicit_arguments<'a>(point: &mut Point<'_, '_>, call: &ProcedureCall<'a
         let mut binding = CallSubstitution::new(callee, call.site);
         let extents: Option<Vec<Term>> = distances.iter().map(|distance| binding.term(point, distance)).collect();
         let accessed = binding.accesses(point, &dummy.footprint).into_iter().map(|access| access.position).collect();
-        found.extend(extents.map(|extents| ExplicitArgument { dummy: dummy.name.clone(), actual, extents, accessed }));
+        let lower_bounds: Option<Vec<Term>> = dimensions.iter().map(|it| binding.term(point, &it.lower)).collect();
+        let (Some(extents), Some(lower_bounds)) = (extents, lower_bounds) else { continue };
+        found.push(ExplicitArgument { dummy: dummy.name.clone(), actual, extents, lower_bounds, accessed });
     }
     found
 }

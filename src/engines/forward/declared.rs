@@ -6,6 +6,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::flow::{FlowPosition, UnitFlow, canonical};
 use crate::names::{Resolved, ScopeKind, SymbolId};
+use crate::program::data::variable_name;
 use crate::syntax::visit::walk_references;
 use crate::syntax::{ArraySpec, DimensionSpec, NamedGroup, Reference, StatementId, StatementKind, Tree, UnitId};
 use crate::values::ArrayKey;
@@ -81,12 +82,7 @@ impl<'t> DeclaredArrays<'t> {
         if variable.in_common {
             return self.common.get(&symbol).cloned();
         }
-        if let Some(origin) = resolved.origin(tree, symbol) {
-            return Some(format!("{}::{}", origin.module, origin.name));
-        }
-        let ScopeKind::Unit(unit) = resolved.scope_kind(variable.scope) else { return None };
-        let module = tree.module_name(unit).map_or("", |name| tree.names.text(name));
-        variable.use_associated.then(|| format!("{module}::{}", tree.names.text(variable.name)))
+        variable_name(tree, resolved, symbol)
     }
 
     /// The variables that a unit has in COMMON blocks.

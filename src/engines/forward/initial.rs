@@ -3,9 +3,8 @@
 use rustc_hash::FxHashMap;
 
 use crate::names::{Resolved, ScopeKind, SymbolId, TypeId};
-use crate::syntax::{
-    DataSet, Expression, ExpressionKind, Identifier, Initializer, StatementId, StatementKind, Tree, UnitKind,
-};
+use crate::program::data::data_values;
+use crate::syntax::{Expression, Initializer, StatementId, StatementKind, Tree, UnitKind};
 
 /// Initial values of variables and named constants, and of components.
 #[derive(Debug, Default)]
@@ -50,7 +49,7 @@ impl<'t> InitialValues<'t> {
                     }
                 }
                 StatementKind::Data(sets) => {
-                    for (variable, value) in sets.iter().flat_map(pairs) {
+                    for (variable, value) in sets.iter().flat_map(data_values) {
                         if let Some(symbol) = resolved.symbol_at(id, variable.name) {
                             found.variables.insert(symbol, (id, value));
                         }
@@ -88,20 +87,6 @@ impl<'t> InitialValues<'t> {
     ) -> Option<(StatementId, &'t Expression)> {
         let name = resolved.derived_type(type_)?.name.clone();
         self.components.get(&(name, component.to_owned())).copied()
-    }
-}
-
-/// The scalars of a set of a DATA statement with their values, where each object is a name and has one value.
-fn pairs(set: &DataSet) -> Vec<(Identifier, &Expression)> {
-    let name = |object: &Expression| match &object.kind {
-        ExpressionKind::Reference(reference) => reference.as_name(),
-        _ => None,
-    };
-    let names: Option<Vec<Identifier>> = set.objects.iter().map(name).collect();
-    let has_repeats = set.values.iter().any(|value| matches!(value.kind, ExpressionKind::Repeat(..)));
-    match names {
-        Some(names) if names.len() == set.values.len() && !has_repeats => names.into_iter().zip(&set.values).collect(),
-        _ => Vec::new(),
     }
 }
 

@@ -11,6 +11,8 @@
 //! Glossary. *Place*: an integer (or truth value) of which a unit knows nothing but what is said of it. *Region*: a
 //! loop, or the unit. *Opaque*: not followed. *Exact*: not depending on what is opaque.
 
+mod allocation;
+mod applied;
 mod call;
 mod call_effects;
 mod called;
@@ -27,6 +29,7 @@ mod facts;
 mod footprint;
 mod gap;
 mod harmless;
+mod induction;
 mod initial;
 mod inquiry;
 mod instance;
@@ -35,10 +38,12 @@ mod known;
 mod obligation;
 mod place;
 mod point;
+mod program_facts;
 mod region;
 mod reshape;
 mod returns;
 mod state;
+mod stated;
 mod step;
 mod summarise;
 mod summary;
@@ -48,6 +53,7 @@ mod unit;
 mod verdict;
 mod walk;
 
+pub use applied::{FactContradiction, ProgramFacts};
 pub use call::{
     CallSubstitution, ExplicitArgument, callee_demands, explicit_arguments, note_provisos, passed_footprint,
     result_shape,

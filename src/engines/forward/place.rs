@@ -97,6 +97,11 @@ impl Places {
         self.0[place.0 as usize].definition = Some(definition);
     }
 
+    /// Sets the name of a place in messages.
+    pub fn rename(&mut self, place: SymbolicVariable, text: &str) {
+        self.0[place.0 as usize].text = text.into();
+    }
+
     /// Says that the value of a place is not followed any further, and what was read for it.
     pub fn give_up(&mut self, place: SymbolicVariable, reads: Vec<SymbolicVariable>) {
         self.0[place.0 as usize].origin = PlaceOrigin::Opaque(reads.into());

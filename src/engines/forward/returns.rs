@@ -151,14 +151,14 @@ impl SymbolicUnit<'_> {
         self.note_end(around, &reached);
         let StatementKind::If { condition, .. } = kind else {
             if is_return {
-                self.ways_out.push(reached.clone());
+                self.exits.push((reached.clone(), state.clone()));
             }
             return reached;
         };
         let condition = self.point_at(state, id, around, &reached).condition(condition);
         self.note_end(around, &condition);
         if is_return {
-            self.ways_out.push(Condition::all([reached.clone(), condition.clone()]));
+            self.exits.push((Condition::all([reached.clone(), condition.clone()]), state.clone()));
         }
         Condition::all([reached, condition.not()])
     }
@@ -172,12 +172,12 @@ impl SymbolicUnit<'_> {
     }
 
     /// Notes under what the end of the unit is come to.
-    pub(super) fn note_last(&mut self, block: BlockId, reached: &Condition) {
+    pub(super) fn note_last(&mut self, block: BlockId, reached: &Condition, state: &SymbolicState) {
         let control = &self.flow.control;
         let last = &self.tree.statements[self.flow.statements[control.blocks[block].last]].kind;
         let has_ended = matches!(last, StatementKind::Stop { .. } | StatementKind::Return(_));
         if control.successors(block).next().is_none() && !has_ended {
-            self.ways_out.push(reached.clone());
+            self.exits.push((reached.clone(), state.clone()));
         }
     }
 
@@ -186,7 +186,7 @@ impl SymbolicUnit<'_> {
         let unknown = Returns { condition: Condition::True, is_exact: false };
         // What is an argument depends on where it was entered.
         let is_entry = |id: &StatementId| matches!(self.tree.statements[*id].kind, StatementKind::Entry { .. });
-        let all = Condition::any(self.ways_out.clone());
+        let all = Condition::any(self.exits.iter().map(|(reached, _)| reached.clone()));
         if limits::exceeds!(all.size(), MAX_RETURN) || self.flow.statements.iter().any(is_entry) {
             return unknown;
         }

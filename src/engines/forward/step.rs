@@ -109,6 +109,7 @@ impl<'t> SymbolicUnit<'t> {
         self.havoc_defined(before, state, at, &known);
         if let StatementKind::Call { procedure } = kind {
             self.move_allocation(before, state, id, procedure);
+            self.allocate_by_callee(before, state, at, id);
         }
     }
 
@@ -379,7 +380,8 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Whether a variable keeps its value: a dummy argument with INTENT(IN), or what a loop around counts.
+    /// Whether a variable keeps its value: a dummy argument with INTENT(IN), the variable of an enclosing loop, or a
+    /// module variable that no callee changes.
     fn is_constant_in(&self, symbol: SymbolId, at: &Execution<'_>) -> bool {
         let of = self.resolved.symbol(symbol);
         let is_counter = at.chain.iter().any(|&region| {
@@ -389,7 +391,10 @@ impl<'t> SymbolicUnit<'t> {
                 of.first != at.position && self.counted_by(of.header) == Some(symbol)
             })
         });
-        is_counter || of.intent == Some(Intent::In) || matches!(of.kind, SymbolKind::Parameter(_))
+        is_counter
+            || self.applied.is_fixed(symbol)
+            || of.intent == Some(Intent::In)
+            || matches!(of.kind, SymbolKind::Parameter(_))
     }
 
     /// The variable that a DO statement counts.
@@ -452,7 +457,10 @@ impl<'t> SymbolicUnit<'t> {
                 None if key.components.is_empty() => self.entry_dimensions(&key).map(|dimensions| dimensions.len()),
                 None => None,
             };
-            let new = rank.map(|rank| self.fresh_dimensions(&key, rank, at));
+            let mut new = rank.map(|rank| self.fresh_dimensions(&key, rank, at));
+            if key.components.is_empty() {
+                new = new.map(|unknown| self.with_allocation_bounds(&key, unknown, Some(state)));
+            }
             if new.is_some() || !key.components.is_empty() {
                 state.set_array(key, new);
             }

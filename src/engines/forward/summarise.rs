@@ -12,7 +12,7 @@ use super::footprint::{Footprint, LastAccess};
 use super::place::{PlaceInfo, PlaceOrigin};
 use super::region::LoopRegionId;
 use super::state::DimensionBounds;
-use super::summary::{Assumption, DummySummary, ProcedureSummary, Returns, SummaryParts};
+use super::summary::{Assumption, CalleeAllocation, DummySummary, ProcedureSummary, Returns, SummaryParts};
 use super::unit::SymbolicUnit;
 use super::verdict::{CheckedStatement, Verdict};
 
@@ -82,6 +82,17 @@ impl Numbering {
         crate::symbolic::places_of(term, &mut places);
         self.take(unit, places);
         substitute(term, &|place| self.numbers.get(&place).map(|&number| place_term(number)))
+    }
+
+    fn allocation(
+        &mut self,
+        unit: &mut SymbolicUnit<'_>,
+        mut allocation: CalleeAllocation,
+    ) -> Option<CalleeAllocation> {
+        for (lower, upper) in &mut allocation.bounds {
+            (*lower, *upper) = (self.term(unit, lower)?, self.term(unit, upper)?);
+        }
+        Some(allocation)
     }
 
     fn numbered(&mut self, unit: &mut SymbolicUnit<'_>, condition: &Condition) -> Option<Condition> {
@@ -172,7 +183,8 @@ pub fn summarise(
     // A proviso that cannot be expressed is not known to hold at any call.
     let provisos = judged.iter().filter_map(|of| of.proviso.as_ref());
     let provisos = provisos.map(|proviso| numbering.numbered(unit, proviso).unwrap_or(Condition::False)).collect();
+    let allocations = unit.allocations().into_iter().filter_map(|it| numbering.allocation(unit, it)).collect();
     let places = numbering.places;
     let parts = SummaryParts { dummies, result, ..parts };
-    ProcedureSummary { returns, assumptions, provisos, places, ..ProcedureSummary::expected(parts) }
+    ProcedureSummary { returns, allocations, assumptions, provisos, places, ..ProcedureSummary::expected(parts) }
 }

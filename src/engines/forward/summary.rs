@@ -33,12 +33,25 @@ pub struct ProcedureSummary {
     pub returns: Returns,
     /// The extents of its result, if they are known; empty for a scalar.
     pub result: Option<Vec<Term>>,
+    /// The arrays of its callers that it leaves allocated.
+    pub allocations: Vec<CalleeAllocation>,
     /// What it takes for granted.
     pub assumptions: Vec<Assumption>,
     /// The [provisos](super::Judged::proviso) of its findings, in the order of the statements.
     pub provisos: Vec<Condition>,
     /// The places that the terms here speak of, by their numbers.
     pub places: Vec<PlaceInfo>,
+}
+
+/// An array of the caller to which a procedure gives the same bounds on every path.
+#[derive(Clone, Debug)]
+pub struct CalleeAllocation {
+    /// The dummy argument or module variable.
+    pub root: EntryVariable,
+    /// The components that lead from it to the array.
+    pub components: Vec<String>,
+    /// The lower and the upper bound of each dimension, in terms of entry values.
+    pub bounds: Vec<(Term, Term)>,
 }
 
 /// Under what a procedure comes back, in terms of what there is on entry.
@@ -68,6 +81,7 @@ impl ProcedureSummary {
             has_stop,
             returns: Returns { condition: Condition::True, is_exact: false },
             result,
+            allocations: Vec::new(),
             assumptions: Vec::new(),
             provisos: Vec::new(),
             places: Vec::new(),

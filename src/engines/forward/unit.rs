@@ -13,6 +13,7 @@ use crate::symbolic::{Atom, Condition, SymbolicVariable, Term, constant, differe
 use crate::syntax::{ArraySpec, DimensionSpec, Expression, ExpressionKind, Reference, StatementId, Tree};
 use crate::values::ArrayKey;
 
+use super::applied::{AppliedFacts, ProgramFacts, StatedInUnit};
 use super::called::StatementCalls;
 use super::declared::{DeclaredArrays, Mentioned};
 use super::definition::Deferred;
@@ -63,8 +64,12 @@ pub struct SymbolicUnit<'t> {
     pub(super) unmodelled_end: Option<StatementId>,
     /// What must hold as calls came back.
     pub(super) came_back: FxHashSet<Condition>,
-    /// Under what the ways out of the unit were come to.
-    pub(super) ways_out: Vec<Condition>,
+    /// The path condition and the state at each exit of the unit.
+    pub(super) exits: Vec<(Condition, SymbolicState)>,
+    /// The use of the facts that were derived from the whole program.
+    pub(super) applied: AppliedFacts<'t>,
+    /// The use of the facts of the configuration.
+    pub(super) stated: StatedInUnit<'t>,
     /// Whether what they end is left out of account for now.
     pub takes_calls_to_return: bool,
     /// What was noted to hold.
@@ -106,13 +111,25 @@ pub struct UnitParts<'t> {
     pub dummies: Vec<Option<SymbolId>>,
     /// Variables of this unit or its hosts that internal procedures may change.
     pub changed_by_internal: &'t BTreeSet<SymbolId>,
+    /// The facts of the whole program.
+    pub program: ProgramFacts<'t>,
 }
 
 impl<'t> SymbolicUnit<'t> {
     /// A unit of which nothing is known yet.
     pub fn new(parts: UnitParts<'t>, regions: LoopRegions, solver: ConditionSolver) -> Self {
-        let UnitParts { tree, resolved, flow, declared, initial, source, callees, dummies, changed_by_internal } =
-            parts;
+        let UnitParts {
+            tree,
+            resolved,
+            flow,
+            declared,
+            initial,
+            source,
+            callees,
+            dummies,
+            changed_by_internal,
+            program,
+        } = parts;
         let Mentioned { variables: mentioned, changed_arrays } = Mentioned::new(tree, resolved, flow);
         let mut made = SymbolicUnit {
             tree,
@@ -133,7 +150,9 @@ impl<'t> SymbolicUnit<'t> {
             leading_to_calls: FxHashMap::default(),
             unmodelled_end: None,
             came_back: FxHashSet::default(),
-            ways_out: Vec::new(),
+            exits: Vec::new(),
+            applied: AppliedFacts::new(program, tree.unit_name(flow.unit).map_or("", |name| tree.names.text(name))),
+            stated: StatedInUnit::default(),
             takes_calls_to_return: false,
             facts: Facts::default(),
             calls: FxHashMap::default(),
@@ -153,6 +172,7 @@ impl<'t> SymbolicUnit<'t> {
             Some((name, made.key_of(id, reference)?))
         });
         made.associations = associations.collect();
+        made.find_fixed_variables();
         for (position, &id) in flow.statements.iter_enumerated() {
             let calls = made.found_calls(id);
             if calls.has_stop() {
@@ -210,10 +230,11 @@ impl<'t> SymbolicUnit<'t> {
             Aspect::Present => format!("present({name})"),
             Aspect::Storage => format!("the storage of {name}"),
         };
-        let root = self.root(key.symbol);
-        let origin = PlaceOrigin::Entry(EntryValue { root, components, aspect }.into());
-        let place =
-            self.places.add(PlaceInfo { text: text.into(), region: LoopRegionId::new(0), origin, definition: None });
+        let module_size = if aspect == Aspect::Value { self.module_size(key, &text) } else { None };
+        let place = module_size.unwrap_or_else(|| {
+            let origin = PlaceOrigin::Entry(EntryValue { root: self.root(key.symbol), components, aspect }.into());
+            self.places.add(PlaceInfo { text: text.into(), region: LoopRegionId::new(0), origin, definition: None })
+        });
         if let Aspect::Extent(_) = aspect
             && let Some(definition) = Condition::at_most(&constant(0), &place_term(place))
         {
@@ -221,6 +242,7 @@ impl<'t> SymbolicUnit<'t> {
         }
         self.entry_symbols.insert(place, key.symbol);
         self.entry_places.insert((key.clone(), aspect), place);
+        self.apply_facts(key, aspect, place);
         place
     }
 
@@ -239,11 +261,20 @@ impl<'t> SymbolicUnit<'t> {
         self.declared.global_name(self.tree, self.resolved, symbol).map_or(EntryVariable::Local, EntryVariable::Global)
     }
 
+    /// Returns the symbol of the variable that all units know by a name, if this unit mentions it.
+    pub(super) fn global_symbol(&self, name: &str) -> Option<SymbolId> {
+        let is_this = |root: EntryVariable| matches!(root, EntryVariable::Global(global) if global == name);
+        self.mentioned.keys().copied().find(|&symbol| is_this(self.root(symbol)))
+    }
+
     /// What a variable that all units know by this name is, if this one mentions it.
     pub fn global(&mut self, state: &SymbolicState, name: &str, components: &[String], aspect: Aspect) -> Option<Term> {
-        let symbols: Vec<SymbolId> = self.mentioned.keys().copied().collect();
-        let is_this = |root: EntryVariable| matches!(root, EntryVariable::Global(global) if global == name);
-        let symbol = symbols.into_iter().find(|&symbol| is_this(self.root(symbol)))?;
+        if aspect == Aspect::Value
+            && let Some(value) = self.fixed_value(name)
+        {
+            return Some(value);
+        }
+        let symbol = self.global_symbol(name)?;
         let components = components.iter().map(|component| self.tree.names.get(component)).collect::<Option<_>>()?;
         let key = ArrayKey { symbol, components };
         match aspect {
@@ -284,7 +315,7 @@ impl<'t> SymbolicUnit<'t> {
         let (_, before) = reference.parts.split_last()?;
         let is_one_array = before.iter().all(|part| part.lists.is_empty());
         if is_one_array && let Some(known) = state.arrays.get(&key) {
-            return known.clone();
+            return known.clone().or_else(|| self.dimensions_from_facts(&key, state));
         }
         if reference.parts.len() == 1 {
             return self.entry_dimensions(&key);
@@ -302,7 +333,7 @@ impl<'t> SymbolicUnit<'t> {
         if let Some(known) = self.entry_arrays.get(&key) {
             return known.clone();
         }
-        let made: Option<Dimensions> = (0..usize::from(shape.rank)).map(|at| self.deferred(&key, at)).collect();
+        let made = self.deferred(&key, usize::from(shape.rank));
         self.entry_arrays.insert(key, made.clone());
         made
     }
@@ -333,7 +364,7 @@ impl<'t> SymbolicUnit<'t> {
         match self.declared.spec(key.symbol) {
             Some((statement, spec)) if spec.dimensions.len() == rank => {
                 if is_deferred {
-                    return (0..rank).map(|at| self.deferred(key, at)).collect();
+                    return self.deferred(key, rank);
                 }
                 let owner = self.resolved.scope_kind(of.scope);
                 let is_own = matches!(owner, ScopeKind::Unit(unit) if unit == self.flow.unit);
@@ -345,7 +376,7 @@ impl<'t> SymbolicUnit<'t> {
                     is_dummy || is_overlaid || (in_common && self.declared.is_last_in_common(key.symbol));
                 self.declared_dimensions(&SymbolicState::default(), statement, spec, key, has_open_end)
             }
-            _ if is_deferred => (0..rank).map(|at| self.deferred(key, at)).collect(),
+            _ if is_deferred => self.deferred(key, rank),
             _ if shape.bounds.len() == rank => known,
             _ => None,
         }
@@ -391,11 +422,14 @@ impl<'t> SymbolicUnit<'t> {
         Some(dimensions.into())
     }
 
-    /// A dimension that an allocation or a pointer assignment has given before the unit is entered.
-    fn deferred(&mut self, key: &ArrayKey, at: usize) -> Option<DimensionBounds> {
-        let lower = place_term(self.entry_place(key, Aspect::Lower(at)));
-        let extent = place_term(self.entry_place(key, Aspect::Extent(at)));
-        from_extent(lower, extent)
+    /// Returns the dimensions that an allocation or a pointer assignment gave an array before the unit was entered.
+    fn deferred(&mut self, key: &ArrayKey, rank: usize) -> Option<Dimensions> {
+        let unknown = (0..rank).map(|at| {
+            let lower = place_term(self.entry_place(key, Aspect::Lower(at)));
+            from_extent(lower, place_term(self.entry_place(key, Aspect::Extent(at))))
+        });
+        let unknown = unknown.collect::<Option<Dimensions>>()?;
+        Some(self.with_allocation_bounds(key, unknown, None))
     }
 
     /// A point at which declarations are evaluated.

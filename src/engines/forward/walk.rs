@@ -48,6 +48,7 @@ impl<'t> SymbolicUnit<'t> {
         let flow = self.flow;
         let blocks = &flow.control.blocks;
         let mut ways: BTreeMap<BlockId, Vec<IncomingEdge>> = BTreeMap::new();
+        self.assume_stated_facts();
         let start = self.state_on_entry();
         ways.entry(BlockId::new(0)).or_default().push(IncomingEdge {
             source: None,
@@ -74,7 +75,9 @@ impl<'t> SymbolicUnit<'t> {
                                 &around[..=number],
                             ));
                         }
+                        let before = state.clone();
                         self.begin_region(&mut state, region, &around[..=number]);
+                        self.count_while_loop(&around[..=number], &before, &state);
                     }
                 }
             }
@@ -103,7 +106,7 @@ impl<'t> SymbolicUnit<'t> {
                 }
                 if position == of.last {
                     if !is_counting {
-                        self.note_last(block, &reached);
+                        self.note_last(block, &reached, &state);
                         self.leave_block(block, &around, state.clone(), &reached, &mut ways);
                     }
                     break;
@@ -397,6 +400,9 @@ impl<'t> SymbolicUnit<'t> {
                     if let Some(value) = left_with {
                         behind.set_scalar(key, value);
                     }
+                }
+                if is_integer {
+                    self.advance_counters(region, state, &mut inside, &mut behind);
                 }
                 if is_integer { range } else { Condition::True }
             }

@@ -80,8 +80,13 @@ pub fn verdicts(text: &str, name: &str) -> Verdicts {
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(&path, text.as_bytes());
     assert!(view.not_understood().is_empty(), "{:?}\n{text}", view.not_understood());
-    let options =
-        ShapeOptions { solver: DecisionProcedure::Z3, possible: true, rules: RULES, levels: Levels::default() };
+    let options = ShapeOptions {
+        solver: DecisionProcedure::Z3,
+        possible: true,
+        facts: Vec::new(),
+        rules: RULES,
+        levels: Levels::default(),
+    };
     let session = Session::<Shapes>::new(&project, options.clone());
     let dump = session.ask(|shapes, context| shapes.dump(&view, &context.summaries, DecisionProcedure::Z3));
     let mut found = Verdicts { of: of_dump(&dump), ..Verdicts::default() };

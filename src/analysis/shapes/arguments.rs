@@ -1,0 +1,107 @@
+//! Arguments that do not match their dummy arguments: shifted arrays (A007) and short strings (A008).
+
+use crate::engines::forward::{Amount, CallSubstitution, ExplicitArgument, Point, ProcedureCall, Subject};
+use crate::symbolic::{Condition, Term, constant, sum};
+use crate::syntax::{Expression, ExpressionKind, LiteralKind};
+
+use super::collect::DemandCollector;
+use super::rules;
+
+impl DemandCollector {
+    /// Checks that a whole array and an explicit-shape dummy argument of the same rank agree about the position of the
+    /// elements.
+    pub fn dummy_bounds(&mut self, point: &mut Point<'_, '_>, argument: &ExplicitArgument<'_>) -> Option<()> {
+        let ExplicitArgument { dummy, actual, extents, lower_bounds, .. } = argument;
+        let dimensions = point.whole_array(actual).filter(|dimensions| dimensions.len() == extents.len())?;
+        // An array of one element is a placeholder for an argument that the call does not use.
+        if dimensions.iter().all(|it| it.extent.as_ref().and_then(Term::as_constant).is_some_and(|extent| extent <= 1))
+        {
+            return None;
+        }
+        let mut meant = Vec::new();
+        for (at, dimension) in dimensions.iter().enumerate() {
+            let mut harmless = vec![Condition::equal(&dimension.distance()?, &extents[at])?];
+            // A different extent shifts nothing if the dummy argument has only one column.
+            let later = extents[at + 1..].iter().map(|extent| Condition::at_most(extent, &constant(1)));
+            let mut is_unshifted = later.collect::<Option<Vec<_>>>()?;
+            is_unshifted.push(Condition::equal(&dimension.lower, &lower_bounds[at])?);
+            harmless.push(Condition::all(is_unshifted));
+            meant.push(Condition::any(harmless));
+        }
+        let meant = Some(Condition::all(meant)).filter(|meant| *meant != Condition::True)?;
+        let range = |lower: &Term, extent: &Term| {
+            let upper = point.unit.places.text(&sum(lower, extent)?.checked_add_constant(-1)?);
+            Some(if lower.as_constant() == Some(1) {
+                upper
+            } else {
+                format!("{}:{upper}", point.unit.places.text(lower))
+            })
+        };
+        let own = dimensions.iter().map(|it| range(&it.lower, &it.distance()?)).collect::<Option<Vec<_>>>()?;
+        let wanted = lower_bounds.iter().zip(extents).map(|(lower, extent)| range(lower, extent));
+        let message = format!(
+            "'{}' has the bounds ({}), but the dummy argument '{dummy}' has ({}), so the elements are shifted",
+            point.text(actual.span),
+            own.join(","),
+            wanted.collect::<Option<Vec<_>>>()?.join(",")
+        );
+        let has_elements = extents.iter().filter_map(|extent| Condition::at_most(&constant(1), extent));
+        let has_columns = extents[1..].iter().filter(|extent| extent.as_constant().is_none());
+        let has_columns = has_columns.filter_map(|extent| Condition::at_most(&constant(2), extent));
+        self.under(Condition::all(has_elements.chain(has_columns)), |collector| {
+            collector.oddity(&rules::DUMMY_BOUNDS_DIFFER, actual.span, meant, message);
+        });
+        Some(())
+    }
+
+    /// Checks that each string in a call is as long as its scalar dummy argument (Fortran 2023, 15.5.2.5).
+    pub fn string_lengths(&mut self, point: &Point<'_, '_>, call: &ProcedureCall<'_>) -> Option<()> {
+        let callee = call.callee()?;
+        if !callee.dummies.iter().any(|dummy| dummy.type_.is_some_and(|type_| type_.length.is_some())) {
+            return None;
+        }
+        let binding = CallSubstitution::new(callee, call.site);
+        for (at, dummy) in callee.dummies.iter().enumerate() {
+            let needed = dummy.type_.filter(|type_| type_.is_character()).and_then(|type_| type_.length);
+            let is_scalar = !dummy.is_explicit && dummy.dimensions.is_none();
+            if let (Some(needed), Some(actual), true) = (needed, binding.actual(at), is_scalar)
+                && let Some(length) = string_length(point, actual).filter(|&length| length < needed)
+            {
+                let subject = Subject::Sizes {
+                    there: Amount::new(
+                        format!("argument {} of '{}' has the length", at + 1, callee.name),
+                        constant(length),
+                    ),
+                    needed: Amount::new(
+                        format!("the dummy argument '{}' has the length", dummy.name),
+                        constant(needed),
+                    ),
+                };
+                self.demand(&rules::SUBSTRING_OUT_OF_BOUNDS, actual.span, Some(Condition::False), subject);
+            }
+        }
+        Some(())
+    }
+}
+
+/// Returns the constant length of a character literal or of a scalar variable that is not a dummy argument. The actual
+/// argument of a dummy argument may be longer than its declaration.
+fn string_length(point: &Point<'_, '_>, string: &Expression) -> Option<i64> {
+    let (tree, resolved) = (point.unit.tree, point.unit.resolved);
+    match &string.kind {
+        ExpressionKind::Literal(literal) if literal.kind == LiteralKind::Character => {
+            let text = tree.names.text(literal.text);
+            let quote = text.chars().next().filter(|first| matches!(first, '\'' | '"'))?;
+            let content = text.strip_prefix(quote)?.strip_suffix(quote)?;
+            // A literal that is continued in fixed form includes the blanks up to the end of the line.
+            let (_, start, end) = tree.source.texts.locate(string.span);
+            i64::try_from(content.len() - content.matches(quote).count() / 2).ok().filter(|_| start.line == end.line)
+        }
+        ExpressionKind::Reference(reference) => {
+            let variable = resolved.symbol(point.symbol(reference).filter(|_| reference.as_name().is_some())?);
+            let is_exact = variable.shape.is_none() && !variable.is_dummy && !variable.equivalenced;
+            variable.type_.filter(|type_| is_exact && type_.is_character())?.length
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,121 @@
+//! A009: the counts and buffers of MPI and BLAS calls.
+
+use crate::engines::forward::{Amount, Point, ProcedureCall, Subject};
+use crate::names::{BaseType, SymbolType};
+use crate::program::calls::{CallForm, CallResolution};
+use crate::symbolic::{Condition, constant};
+use crate::syntax::{Expression, ExpressionKind};
+
+use super::collect::DemandCollector;
+use super::rules;
+use super::statement::storage;
+
+/// The unit of a count, with the position of the argument that gives it.
+#[derive(Clone, Copy)]
+enum CountUnit {
+    /// Values of an MPI datatype.
+    Datatype(usize),
+    /// Elements that are a BLAS increment apart.
+    Increment(usize),
+}
+
+/// The positions, from 0, of a buffer and of its count.
+type BufferArguments = (usize, usize, CountUnit);
+
+/// Returns the buffers that a library procedure certainly accesses up to their counts. A buffer that only the root
+/// process uses is omitted, because the other processes may pass a placeholder.
+fn buffers(name: &str) -> &'static [BufferArguments] {
+    use CountUnit::{Datatype, Increment};
+    let blas = name.strip_prefix('i').filter(|rest| rest.ends_with("amax")).unwrap_or(name);
+    match (name.strip_prefix("mpi_"), blas.strip_prefix(['s', 'd', 'c', 'z'])) {
+        (Some("bcast" | "ibcast" | "send" | "bsend" | "rsend" | "ssend" | "isend" | "issend"), _)
+        | (Some("sendrecv" | "sendrecv_replace" | "gather" | "gatherv" | "allgatherv"), _) => &[(0, 1, Datatype(2))],
+        (Some("allgather" | "alltoall"), _) => &[(0, 1, Datatype(2)), (3, 4, Datatype(5))],
+        (Some("allreduce" | "iallreduce" | "scan" | "exscan"), _) => &[(0, 2, Datatype(3)), (1, 2, Datatype(3))],
+        (Some("reduce" | "ireduce"), _) => &[(0, 2, Datatype(3))],
+        (Some("scatter"), _) => &[(3, 4, Datatype(5))],
+        (_, Some("asum" | "nrm2" | "amax")) => &[(1, 0, Increment(2))],
+        (_, Some("scal")) => &[(2, 0, Increment(3))],
+        (_, Some("copy" | "swap" | "dot" | "dotc" | "dotu" | "rot")) => &[(1, 0, Increment(2)), (3, 0, Increment(4))],
+        (_, Some("axpy")) => &[(2, 0, Increment(3)), (4, 0, Increment(5))],
+        _ => &[],
+    }
+}
+
+impl DemandCollector {
+    /// Adds the obligations of a call if it is a call of MPI or BLAS that the project does not define.
+    pub fn library_counts(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
+        let name = call.site.name;
+        let is_library =
+            matches!(call.site.resolution, CallResolution::Library(_)) || call.site.form == CallForm::Undeclared;
+        if buffers(name).is_empty() || !is_library || call.site.has_keywords() {
+            return;
+        }
+        let arguments: Vec<&Expression> =
+            call.site.arguments.iter().map_while(|argument| argument.expression()).collect();
+        for &buffer in buffers(name) {
+            self.buffer(point, name, &arguments, buffer);
+        }
+    }
+
+    fn buffer(
+        &mut self,
+        point: &mut Point<'_, '_>,
+        procedure: &str,
+        arguments: &[&Expression],
+        (buffer, count, unit): BufferArguments,
+    ) -> Option<()> {
+        let (buffer, count) = (*arguments.get(buffer)?, *arguments.get(count).filter(|it| point.is_integer(it))?);
+        let ExpressionKind::Reference(reference) = &buffer.kind else { return None };
+        let variable = point.unit.resolved.symbol(point.symbol(reference)?);
+        // The first array of a COMMON block or of an overlay may stand for all of it.
+        if variable.in_common || variable.equivalenced {
+            return None;
+        }
+        let element = point.unit.resolved.type_of(point.unit.tree, point.statement, reference)?;
+        let count = point.integer(count);
+        let needed = match unit {
+            CountUnit::Datatype(at) if is_whole_elements(&point.text(arguments.get(at)?.span), element) => {
+                count.clone()
+            }
+            CountUnit::Increment(at)
+                if is_complex(element) == procedure.trim_start_matches('i').starts_with(['c', 'z']) =>
+            {
+                let increment = point.integer(arguments.get(at)?).as_constant()?.checked_abs()?;
+                count.clone().checked_add_constant(-1)?.checked_mul(increment)?.checked_add_constant(1)?
+            }
+            CountUnit::Datatype(_) | CountUnit::Increment(_) => return None,
+        };
+        let available = storage(point, buffer)?;
+        let extents = point.shape(buffer).unwrap_or_default();
+        let guard = extents.iter().chain([&count]).filter_map(|size| Condition::at_most(&constant(1), size));
+        let condition = Condition::at_most(&needed, &available);
+        let subject = Subject::Sizes {
+            there: Amount::of_elements(format!("the buffer '{}' has", point.text(buffer.span)), available),
+            needed: Amount::new(format!("'{procedure}' accesses"), needed),
+        };
+        self.under(Condition::all(guard), |collector| {
+            collector.demand(&rules::COUNT_EXCEEDS_BUFFER, buffer.span, condition, subject);
+        });
+        Some(())
+    }
+}
+
+fn is_complex(type_: SymbolType) -> bool {
+    matches!(type_.base, BaseType::Complex | BaseType::DoubleComplex)
+}
+
+/// Returns whether a value of a predefined MPI datatype takes at least one element of a buffer.
+fn is_whole_elements(datatype: &str, element: SymbolType) -> bool {
+    let (has_type, bytes) = match datatype {
+        "mpi_real" | "mpi_real4" => (element.is_real(), 4),
+        "mpi_double_precision" | "mpi_real8" => (element.is_real(), 8),
+        "mpi_integer" | "mpi_integer4" => (element.is_integer(), 4),
+        "mpi_integer8" => (element.is_integer(), 8),
+        "mpi_logical" => (element.base == BaseType::Logical, 4),
+        "mpi_complex" | "mpi_complex8" => (is_complex(element), 8),
+        "mpi_double_complex" | "mpi_complex16" => (is_complex(element), 16),
+        _ => return false,
+    };
+    has_type && element.bytes().is_some_and(|own| own <= bytes)
+}

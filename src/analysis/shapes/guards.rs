@@ -1,0 +1,36 @@
+//! A022: subscripts that are within bounds only if .AND. or .OR. skips an operand.
+
+use crate::engines::forward::{Anomaly, Point, Subject};
+use crate::symbolic::Condition;
+
+use super::collect::DemandCollector;
+use super::rules;
+
+impl DemandCollector {
+    /// Checks the obligations from the index `first` on, which come from one operand of a logical operation. `guards`
+    /// holds, for each earlier operand, the condition under which that operand does not decide the result.
+    pub fn short_circuits(&mut self, point: &Point<'_, '_>, first: usize, guards: &[Condition]) {
+        let outer = self.guard();
+        for demand in self.found.demands[first..].iter().filter(|demand| demand.regions.is_empty()) {
+            let Subject::Subscript(subscript) = &demand.subject else { continue };
+            // An empty section or substring has no bounds to respect.
+            let is_own = |part: &&Condition| !guards.iter().any(|guard| guard.conjuncts().contains(part));
+            let own = Condition::all(demand.guard.conjuncts().iter().filter(is_own).cloned());
+            for guard in guards.iter().filter(|guard| guard.any_place(&mut |place| demand.condition.mentions(place))) {
+                let places = &point.unit.places;
+                let upper = subscript.upper.as_ref().map_or("*".to_owned(), |upper| places.text(upper));
+                self.found.oddities.push(Anomaly {
+                    rule: &rules::RELIES_ON_SHORT_CIRCUIT,
+                    span: demand.span,
+                    guard: Condition::all([outer.clone(), own.clone(), guard.not()]),
+                    meant: demand.condition.clone(),
+                    message: format!(
+                        "'{}' is outside the bounds {}:{upper} when its guard fails, but may still be evaluated",
+                        subscript.reference,
+                        places.text(&subscript.lower)
+                    ),
+                });
+            }
+        }
+    }
+}

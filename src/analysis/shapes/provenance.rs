@@ -1,0 +1,53 @@
+//! Shows the facts of the whole program on which a finding rests, and reports the stated facts that are wrong.
+
+use crate::diagnostics::{Finding, Location};
+use crate::engines::forward::{CheckedStatement, FactContradiction, Obligation, Subject, SymbolicUnit, Verdict};
+use crate::symbolic::Condition;
+
+use super::rules;
+
+/// Maximum number of facts that one finding shows.
+const MAX_SOURCES: usize = 5;
+
+/// Adds a remark to the finding of a statement for each fact that it depends on.
+pub fn explain(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, finding: &mut Finding) {
+    let blamed: Vec<&Obligation> = match (&judged.verdict, &judged.counterexample) {
+        (Verdict::Fails(number, _), _) | (_, Some((number, _))) => vec![&judged.demands[*number]],
+        _ => judged.open.iter().map(|&number| &judged.demands[number]).collect(),
+    };
+    let mut conditions: Vec<Condition> = blamed.iter().map(|demand| demand.condition.clone()).collect();
+    // The range of a loop matters if a subscript depends on its variable.
+    let places = unit.closure(&conditions);
+    let is_related = |part: &&Condition| part.any_place(&mut |place| places.contains(&place));
+    conditions.extend(judged.reached.conjuncts().iter().filter(is_related).cloned());
+    let mut arrays: Vec<&str> = Vec::new();
+    for demand in blamed {
+        match &demand.subject {
+            Subject::Subscript(subscript) => arrays.push(&subscript.array),
+            Subject::Shapes { .. } | Subject::Sizes { .. } | Subject::Callee { .. } => {
+                arrays.extend(judged.arrays.iter().map(|array| array.name.as_str()));
+            }
+        }
+    }
+    for source in unit.fact_sources(&conditions, &arrays).into_iter().take(MAX_SOURCES) {
+        finding.remark(source);
+    }
+}
+
+/// Returns a finding at the first statement of a unit for each stated fact that the unit contradicts.
+pub fn contradictions(unit: &mut SymbolicUnit<'_>) -> Vec<Finding> {
+    let tree = unit.tree;
+    let mut findings = Vec::new();
+    for FactContradiction { fact, is_assigned, sources } in unit.contradicted_facts() {
+        let first = tree.statements[tree.units[unit.flow.unit].first].span;
+        let (text, place, name) = (&fact.text, &fact.place, tree.unit_path(unit.flow.unit));
+        let when = if is_assigned { "is false after" } else { "cannot hold in" };
+        let message = format!("The stated fact '{text}' ({place}) {when} '{name}'");
+        let mut finding =
+            Finding::new(&rules::CONTRADICTED_FACT, Location::from_span(&tree.source.texts, first), message);
+        sources.into_iter().for_each(|source| finding.remark(source));
+        finding.cause = (!is_assigned).then(|| text.clone());
+        findings.push(finding);
+    }
+    findings
+}

@@ -1,0 +1,51 @@
+//! A008: the bounds of substrings.
+
+use crate::engines::forward::{BoundedSubscript, Point, Subject};
+use crate::names::PartClass;
+use crate::source::Span;
+use crate::symbolic::{Condition, constant};
+use crate::syntax::{ArgumentValue, Reference};
+
+use super::collect::DemandCollector;
+use super::rules;
+use super::subscript::{array_name, within};
+
+impl DemandCollector {
+    /// Adds the obligations of a reference if it is a substring. Only a constant length gives an upper bound.
+    pub fn substring(
+        &mut self,
+        point: &mut Point<'_, '_>,
+        reference: &Reference,
+        classes: &[PartClass],
+        span: Span,
+    ) -> Option<()> {
+        let range = match (classes.last()?, reference.parts.last()?.lists.as_slice()) {
+            (PartClass::Substring, [range]) | (PartClass::Array { .. }, [_, range]) => range.items.first()?,
+            _ => return None,
+        };
+        let ArgumentValue::Section(section) = &range.value else { return None };
+        let resolved = point.unit.resolved;
+        let variable = resolved.symbol(point.symbol(reference)?);
+        let type_ = resolved.type_of(point.unit.tree, point.statement, reference).filter(|_| !variable.is_doubtful)?;
+        // Old code declares a dummy argument or an overlay with the length 1 to mean any length.
+        let is_open = |&length: &i64| length == 1 && (variable.is_dummy || variable.equivalenced);
+        let length = type_.length.filter(|length| !is_open(length)).map(constant);
+        let first = section.lower.as_ref().map_or(constant(1), |lower| point.integer(lower));
+        let last = section.upper.as_ref().map(|upper| point.integer(upper)).or_else(|| length.clone())?;
+        self.under(Condition::at_most(&first, &last)?, |collector| {
+            for (value, upper) in [(first.clone(), None), (last.clone(), length.as_ref())] {
+                let condition = within(&value, &constant(1), upper);
+                let subject = Subject::Subscript(BoundedSubscript {
+                    reference: point.text(span),
+                    array: array_name(point, reference),
+                    dimension: (1, 1),
+                    value,
+                    lower: constant(1),
+                    upper: length.clone(),
+                });
+                collector.demand(&rules::SUBSTRING_OUT_OF_BOUNDS, range.span, condition, subject);
+            }
+        });
+        Some(())
+    }
+}

@@ -1,0 +1,79 @@
+//! The arrays that a procedure leaves allocated, and their bounds in its callers.
+
+use crate::symbolic::{Condition, Relation, Term};
+use crate::syntax::{ExpressionKind, StatementId};
+use crate::values::ArrayKey;
+
+use super::call::CallSubstitution;
+use super::place::EntryVariable;
+use super::state::{DimensionBounds, Dimensions, SymbolicState};
+use super::step::Execution;
+use super::summary::CalleeAllocation;
+use super::unit::{SymbolicUnit, explicit_dimension};
+
+impl SymbolicUnit<'_> {
+    /// Returns the arrays of its callers to which the unit gives the same bounds at every exit, in terms of entry
+    /// values. Call it after the walk.
+    pub(super) fn allocations(&mut self) -> Vec<CalleeAllocation> {
+        let exits = self.exits.clone();
+        let Some(((_, first), others)) = exits.split_first() else { return Vec::new() };
+        let mut found = Vec::new();
+        for (key, dimensions) in first.arrays.iter() {
+            let is_agreed = others.iter().all(|(_, other)| other.arrays.get(key) == Some(dimensions));
+            let root = self.root(key.symbol);
+            let Some(dimensions) = dimensions.as_ref().filter(|_| is_agreed && root != EntryVariable::Local) else {
+                continue;
+            };
+            let bounds = dimensions.iter().map(|it| Some((it.lower.clone(), it.upper.clone()?)));
+            let Some(bounds) = bounds.collect::<Option<Vec<_>>>() else { continue };
+            let mut is_of_entry =
+                |term: &Term| self.is_of_entry(&Condition::compare(Relation::NotNegative, term.clone()));
+            if bounds.iter().all(|(lower, upper)| is_of_entry(lower) && is_of_entry(upper)) {
+                let components = key.components.iter().map(|&name| self.tree.names.text(name).to_owned()).collect();
+                found.push(CalleeAllocation { root, components, bounds });
+            }
+        }
+        found
+    }
+
+    /// Gives arrays the bounds with which the subroutine of a CALL statement leaves them.
+    pub(super) fn allocate_by_callee(
+        &mut self,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        at: &Execution<'_>,
+        id: StatementId,
+    ) -> Option<()> {
+        let calls = self.calls(id);
+        let call = calls.all.iter().find(|call| !call.site.is_function)?;
+        let callee = call.callee().filter(|callee| !callee.allocations.is_empty())?;
+        let mut point = self.point(before, at, id);
+        let mut binding = CallSubstitution::new(callee, call.site);
+        for CalleeAllocation { root, components, bounds } in &callee.allocations {
+            let object = match root {
+                EntryVariable::Dummy(position) => binding.actual(*position).and_then(|actual| match &actual.kind {
+                    ExpressionKind::Reference(it) if it.arguments().next().is_none() => point.unit.key_of(id, it),
+                    _ => None,
+                }),
+                EntryVariable::Global(name) => {
+                    point.unit.global_symbol(name).map(|symbol| ArrayKey { symbol, components: Vec::new() })
+                }
+                EntryVariable::Local => None,
+            };
+            let components = components.iter().map(|name| point.unit.tree.names.get(name)).collect::<Option<Vec<_>>>();
+            let (Some(mut key), Some(components)) = (object, components) else { continue };
+            key.components.extend(components);
+            // Later changes are tracked only for the arrays that the unit names.
+            if !point.unit.mentioned.get(&key.symbol).is_some_and(|keys| keys.contains(&key)) {
+                continue;
+            }
+            let mut dimension = |(lower, upper): &(Term, Term)| -> Option<DimensionBounds> {
+                explicit_dimension(binding.term(&mut point, lower)?, binding.term(&mut point, upper)?)
+            };
+            if let Some(dimensions) = bounds.iter().map(&mut dimension).collect::<Option<Dimensions>>() {
+                state.set_array(key, Some(dimensions));
+            }
+        }
+        Some(())
+    }
+}

@@ -1,0 +1,250 @@
+//! The extents of arrays where they are passed to assumed-shape dummy arguments or assigned to allocatable arrays.
+
+use rustc_hash::FxHashMap;
+
+use super::declarations::line_of;
+use super::naming::DataClass;
+use super::record::{ActualSizes, KnownExtents};
+use super::size::{SizeOperand, SizeSum, bounds_distance};
+use super::sums::{SumEvaluator, allocation_bounds};
+use super::writes::WriteKind;
+use crate::intrinsics::ResultShape;
+use crate::names::{InterfaceDummy, SymbolId};
+use crate::syntax::{
+    ArgumentValue, ArraySpec, DimensionSpec, Expression, ExpressionKind, Reference, StatementId, UnitKind,
+};
+
+/// Evaluates the actual arguments of the calls in one file.
+pub struct ActualEvaluator<'e, 't> {
+    pub sums: &'e SumEvaluator<'t>,
+    specs: FxHashMap<SymbolId, (StatementId, &'t ArraySpec)>,
+    /// The extents of local arrays that have been asked for.
+    extents: FxHashMap<SymbolId, Option<KnownExtents>>,
+}
+
+impl<'e, 't> ActualEvaluator<'e, 't> {
+    /// Indexes the array declarations of a file.
+    pub fn new(sums: &'e SumEvaluator<'t>) -> Self {
+        let mut specs = FxHashMap::default();
+        for (id, statement) in sums.tree.statements.iter_enumerated() {
+            for (entity, spec) in statement.kind.shapes() {
+                let symbol = sums.resolved.symbol_at(id, entity.name.name);
+                let is_declared_here = |&it: &SymbolId| sums.resolved.symbol(it).scope == sums.resolved.scope_of(id);
+                specs.extend(symbol.filter(is_declared_here).map(|symbol| (symbol, (id, spec))));
+            }
+        }
+        ActualEvaluator { sums, specs, extents: FxHashMap::default() }
+    }
+
+    /// Returns the sizes that a call passes, or `None` unless its interface may have an assumed-shape dummy argument.
+    pub fn actuals(&mut self, id: StatementId, call: &Reference) -> Option<ActualSizes> {
+        let sums = self.sums;
+        let symbol = sums.symbol(id, call).filter(|_| call.parts.len() == 1)?;
+        let interface = sums.resolved.symbol(symbol).kind.interface()?;
+        if !interface.dummies.iter().any(may_assume_shape) {
+            return None;
+        }
+        let mut found = ActualSizes { line: line_of(sums.tree, id), ..ActualSizes::default() };
+        for (position, argument) in call.arguments().enumerate() {
+            let dummy = interface.dummy_for(argument, position, &sums.tree.names)?;
+            let (actual, name) = (argument.expression()?, || dummy.name.clone());
+            if may_assume_shape(dummy) {
+                found.arrays.push((name(), self.extents(id, actual).unwrap_or_default()));
+            }
+            match &dummy.shape {
+                _ if !dummy.type_.is_some_and(|type_| type_.is_integer()) => {}
+                None => found.scalars.extend(sums.sum(id, actual).map(|sum| (name(), sum))),
+                Some(shape) if matches!(shape.bounds[..], [bounds] if bounds.lower == Some(1)) => {
+                    found.vectors.extend(self.vector(id, actual).map(|vector| (name(), vector)));
+                }
+                Some(_) => {}
+            }
+        }
+        Some(found)
+    }
+
+    /// Returns the extents of the array operands of an expression that is assigned to `target`. Each operand has the
+    /// shape of the expression. Returns `None` if the expression is certainly a scalar.
+    pub fn operand_extents(
+        &mut self,
+        id: StatementId,
+        target: &Reference,
+        value: &Expression,
+    ) -> Option<Vec<KnownExtents>> {
+        let mut found = Vec::new();
+        for operand in self.array_operands(id, value)? {
+            let ExpressionKind::Reference(reference) = &operand.kind else { continue };
+            let extents = self.extents(id, operand).filter(|extents| !extents.is_empty());
+            let extents = extents.or_else(|| self.sibling_extents(id, target, reference));
+            found.extend(extents.or_else(|| self.copy_extents(id, target, reference)));
+        }
+        Some(found)
+    }
+
+    /// Returns the extents with which a local array is allocated, if an assignment can only give it the shape of
+    /// `target` instead. This covers saving an array and restoring it.
+    fn copy_extents(&mut self, id: StatementId, target: &Reference, copy: &Reference) -> Option<KnownExtents> {
+        let original = self.sums.symbol(id, target).filter(|_| target.as_name().is_some())?;
+        let symbol = self.sums.symbol(id, copy).filter(|_| copy.as_name().is_some())?;
+        self.allocated_extents(symbol, Some(original))
+    }
+
+    /// Returns the operands of an elemental expression that may be arrays, or `None` if it is certainly a scalar.
+    fn array_operands<'v>(&self, id: StatementId, value: &'v Expression) -> Option<Vec<&'v Expression>> {
+        let sums = self.sums;
+        let (mut pending, mut found, mut is_scalar) = (vec![value], Vec::new(), true);
+        while let Some(operand) = pending.pop() {
+            let reference = if let ExpressionKind::Reference(it) = &operand.kind { Some(it) } else { None };
+            match (&operand.kind, reference.and_then(|reference| sums.context(id).intrinsic(reference))) {
+                (ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner), _) => pending.push(inner),
+                (ExpressionKind::Binary(operations), _) => pending.extend(operations.operands()),
+                (_, Some((function, list))) if function.shape == ResultShape::Elemental => {
+                    pending.extend(list.items.iter().filter_map(|item| item.expression()));
+                }
+                (_, Some((function, _))) => is_scalar &= function.shape == ResultShape::Scalar,
+                _ if sums.resolved.rank(sums.tree, id, operand) == Some(0) => {}
+                _ => {
+                    is_scalar = false;
+                    found.push(operand);
+                }
+            }
+        }
+        (!is_scalar).then_some(found)
+    }
+
+    /// Returns the extents of a whole array that is a component of the same object as `target`.
+    fn sibling_extents(&self, id: StatementId, target: &Reference, array: &Reference) -> Option<KnownExtents> {
+        let sums = self.sums;
+        let (DataClass::Allocatable(name) | DataClass::Pointer(name)) = sums.class(id, array) else { return None };
+        if array.arguments().next().is_some() || sums.object(id, array) != sums.object(id, target) {
+            return None;
+        }
+        let rank = sums.resolved.shapes(sums.tree, id, array).last().copied()??.rank;
+        Some((0..usize::from(rank)).map(|dimension| extent_of(SizeOperand::Sibling(name.clone()), dimension)).collect())
+    }
+
+    /// Returns the name of a local vector with the lower bound 1 that keeps its values from a statement on.
+    fn vector(&self, id: StatementId, actual: &Expression) -> Option<String> {
+        let ExpressionKind::Reference(reference) = &actual.kind else { return None };
+        let (name, symbol) = (reference.as_name()?, self.sums.symbol(id, reference)?);
+        let bounds = &self.sums.resolved.symbol(symbol).shape.as_ref()?.bounds;
+        let is_vector = matches!(bounds[..], [bounds] if bounds.lower == Some(1));
+        (is_vector && self.sums.is_settled(id, symbol)).then(|| self.sums.tree.names.text(name.name).to_owned())
+    }
+
+    /// Returns the extents of a whole array or of a section of one.
+    fn extents(&mut self, id: StatementId, actual: &Expression) -> Option<KnownExtents> {
+        let ExpressionKind::Reference(reference) = &actual.kind else { return None };
+        let [part] = reference.parts.as_slice() else { return None };
+        let whole = self.whole_extents(id, reference).unwrap_or_default();
+        let Some(list) = part.lists.first() else { return Some(whole) };
+        let mut extents = Vec::new();
+        for (dimension, item) in list.items.iter().enumerate() {
+            match &item.value {
+                ArgumentValue::Section(section) => {
+                    extents.push(match (&section.lower, &section.upper, &section.stride) {
+                        (None, None, None) => whole.get(dimension).cloned().flatten(),
+                        (Some(lower), Some(upper), None) => self.distance(id, Some(lower), upper),
+                        _ => None,
+                    })
+                }
+                ArgumentValue::Expression(it) if self.sums.resolved.rank(self.sums.tree, id, it) == Some(0) => {}
+                _ => return None,
+            }
+        }
+        Some(extents)
+    }
+
+    fn distance(&self, id: StatementId, lower: Option<&Expression>, upper: &Expression) -> Option<SizeSum> {
+        let lower = lower.map_or(Some(SizeSum::constant(1)), |lower| self.sums.sum(id, lower))?;
+        bounds_distance(&lower, &self.sums.sum(id, upper)?)
+    }
+
+    fn whole_extents(&mut self, id: StatementId, array: &Reference) -> Option<KnownExtents> {
+        let symbol = self.sums.symbol(id, array)?;
+        let rank = usize::from(self.sums.resolved.symbol(symbol).shape.as_ref()?.rank);
+        if let DataClass::Allocatable(name) | DataClass::Pointer(name) = self.sums.class(id, array) {
+            return Some(
+                (0..rank).map(|dimension| extent_of(SizeOperand::Variable(name.clone()), dimension)).collect(),
+            );
+        }
+        if !self.sums.is_own_variable(id, symbol) {
+            return None;
+        }
+        if !self.extents.contains_key(&symbol) {
+            // The entry ends a cycle of allocations with MOLD=.
+            self.extents.insert(symbol, None);
+            let extents = self.local_extents(symbol);
+            self.extents.insert(symbol, extents);
+        }
+        self.extents.get(&symbol)?.clone()
+    }
+
+    fn local_extents(&mut self, symbol: SymbolId) -> Option<KnownExtents> {
+        let variable = self.sums.resolved.symbol(symbol);
+        if variable.is_allocatable || variable.is_pointer {
+            return self.allocated_extents(symbol, None);
+        }
+        let &(id, spec) = self.specs.get(&symbol)?;
+        let name = self.sums.tree.names.text(variable.name);
+        let extent = |(dimension, spec): (usize, &DimensionSpec)| match spec {
+            DimensionSpec::Explicit(lower, upper) => self.distance(id, lower.as_ref(), upper),
+            DimensionSpec::Colon(_) => extent_of(SizeOperand::Local(name.to_owned(), None), dimension),
+            DimensionSpec::Star(_) => None,
+        };
+        Some(spec.dimensions.iter().enumerate().map(extent).collect())
+    }
+
+    /// Returns the extents of a local array that has one ALLOCATE statement and cannot get other bounds, except
+    /// those of `original`.
+    fn allocated_extents(&mut self, symbol: SymbolId, original: Option<SymbolId>) -> Option<KnownExtents> {
+        let sums = self.sums;
+        let variable = sums.resolved.symbol(symbol);
+        let mut allocation = None;
+        for write in sums.writes_of(symbol)? {
+            let is_whole = write.reference.as_name().is_some();
+            match write.kind {
+                _ if write.reference.parts.len() > 1 => {}
+                WriteKind::Allocated(model) if allocation.is_none() => allocation = Some((*write, model)),
+                WriteKind::Allocated(_) | WriteKind::Reshaped => return None,
+                WriteKind::Passed(_, true) if is_whole => return None,
+                WriteKind::Assigned(value) if is_whole && variable.is_allocatable => {
+                    let keeps_shape = |operand: &Expression| {
+                        let ExpressionKind::Reference(array) = &operand.kind else { return false };
+                        let array = sums.symbol(write.statement, array).filter(|_| array.as_name().is_some());
+                        array.is_some_and(|array| array == symbol || Some(array) == original)
+                    };
+                    if self.array_operands(write.statement, value).is_some_and(|it| !it.into_iter().any(keeps_shape)) {
+                        return None;
+                    }
+                }
+                WriteKind::Assigned(_)
+                | WriteKind::Released
+                | WriteKind::Passed(..)
+                | WriteKind::Defined
+                | WriteKind::Aliased => {}
+            }
+        }
+        let (write, model) = allocation?;
+        let id = write.statement;
+        // A dummy argument or a saved array may have been allocated in another call, with other sizes.
+        let is_main = sums.tree.unit_of[id].is_some_and(|unit| sums.tree.units[unit].kind == UnitKind::MainProgram);
+        if variable.is_dummy || variable.is_saved && !is_main || !sums.is_own_variable(id, symbol) {
+            return None;
+        }
+        let Some(list) = write.reference.parts.first()?.lists.first() else { return self.extents(id, model?) };
+        let bounds = allocation_bounds(&list.items)?;
+        Some(bounds.chunks(2).map(|pair| self.distance(id, pair[0], pair[1]?)).collect())
+    }
+}
+
+fn extent_of(array: SizeOperand, dimension: usize) -> Option<SizeSum> {
+    Some(SizeSum::atom(SizeOperand::Extent(Box::new(array), dimension)))
+}
+
+/// Returns whether a dummy argument may have an assumed shape. An interface does not distinguish `a(:)` from `a(n)`.
+fn may_assume_shape(dummy: &InterfaceDummy) -> bool {
+    let is_deferred = dummy.properties.allocatable || dummy.properties.pointer;
+    let shape = dummy.shape.as_ref().filter(|shape| !is_deferred && !shape.is_explicit && shape.rank > 0);
+    shape.is_some_and(|shape| shape.bounds.iter().all(|bounds| bounds.upper.is_none()))
+}

@@ -1,0 +1,153 @@
+//! Derives the extents of assumed-shape dummy arguments from all calls of their procedure.
+//!
+//! A caller's facts are needed for the dummy arguments that it passes on, so the procedures are solved in rounds, from
+//! the main program downwards. A recursive procedure never becomes ready and gets no facts.
+
+use super::arguments::DummyEffects;
+use super::facts::{CallerFact, DataFacts, FactOrigin};
+use super::graph::{OrderedCallGraph, ProcedureNode};
+use super::record::ActualSizes;
+use super::size::{SizeOperand, SizeSum, replace_operands, solve_for};
+
+/// Adds the facts from callers. `has_main` says whether the project contains all callers of its public procedures.
+pub fn add_caller_facts(
+    graph: &OrderedCallGraph<'_>,
+    effects: &DummyEffects<'_, '_>,
+    has_main: bool,
+    facts: &mut DataFacts,
+) {
+    // A file contributes its procedures once for each of its configurations.
+    let is_unique = |procedure: &ProcedureNode<'_>| {
+        let mut namesakes = graph.by_name[procedure.data.name.as_str()].iter().map(|&other| &graph.nodes[other]);
+        namesakes.all(|other| other.path == procedure.path && other.data.line == procedure.data.line)
+    };
+    let has_known_calls = |&node: &usize| {
+        let procedure = &graph.nodes[node];
+        (has_main || procedure.data.is_private)
+            && is_unique(procedure)
+            && !procedure.callers.is_empty()
+            && procedure.callers.iter().all(|(_, call)| call.actuals.is_some() && call.callee == procedure.data.name)
+    };
+    let mut pending: Vec<usize> = (0..graph.nodes.len()).filter(has_known_calls).collect();
+    loop {
+        let is_pending = |node: &usize| pending.binary_search(node).is_ok();
+        let (waiting, ready): (Vec<usize>, Vec<usize>) =
+            pending.iter().partition(|&&node| graph.nodes[node].callers.iter().any(|(caller, _)| is_pending(caller)));
+        if ready.is_empty() {
+            return;
+        }
+        for node in ready {
+            let found = CallerSolver { graph, effects, facts }.procedure_facts(node);
+            if !found.is_empty() {
+                facts.from_callers.insert(graph.nodes[node].data.name.clone(), found);
+            }
+        }
+        pending = waiting;
+    }
+}
+
+struct CallerSolver<'s, 'g, 'f> {
+    graph: &'s OrderedCallGraph<'f>,
+    effects: &'s DummyEffects<'g, 'f>,
+    facts: &'s DataFacts,
+}
+
+impl CallerSolver<'_, '_, '_> {
+    fn procedure_facts(&self, node: usize) -> Vec<CallerFact> {
+        let procedure = &self.graph.nodes[node];
+        let calls: Vec<(usize, &ActualSizes)> =
+            procedure.callers.iter().filter_map(|(caller, call)| Some((*caller, call.actuals.as_ref()?))).collect();
+        let Some(&(caller, first)) = calls.first() else { return Vec::new() };
+        let path = self.graph.nodes[caller].path;
+        let has_several_calls =
+            calls.iter().any(|&(other, call)| call.line != first.line || self.graph.nodes[other].path != path);
+        let mut found = Vec::new();
+        for (dummy, extents) in &first.arrays {
+            for (dimension, sum) in extents.iter().enumerate() {
+                let Some(extent) = sum.as_ref().and_then(|sum| self.in_callee(caller, first, sum)) else { continue };
+                let agrees = |&(caller, call): &(usize, &ActualSizes)| {
+                    // An optional argument that is absent has no extents.
+                    let Some((_, extents)) = call.arrays.iter().find(|(name, _)| name == dummy) else { return true };
+                    let own = extents.get(dimension).and_then(|sum| self.resolved(caller, sum.as_ref()?));
+                    own.is_some() && own == self.in_caller(caller, call, &extent)
+                };
+                // A single call with its own array is as suspect as the callee. The preconditions of the callee are
+                // checked at that call, which shows both.
+                let is_passed_on = sum.iter().flat_map(SizeSum::atoms).any(|it| matches!(it, SizeOperand::Extent(..)));
+                let is_evidence = has_several_calls || is_passed_on || uses_elements(&extent);
+                if is_evidence && calls.iter().all(agrees) {
+                    let origin = FactOrigin::new(path, &first.line);
+                    found.push(CallerFact { dummy: dummy.clone(), dimension, extent, origin });
+                }
+            }
+        }
+        found
+    }
+
+    /// Replaces the extents in a sum of a caller by their facts, and checks that all operands keep their values.
+    fn resolved(&self, caller: usize, sum: &SizeSum) -> Option<SizeSum> {
+        let name = &self.graph.nodes[caller].data.name;
+        let sum = replace_operands(sum, &mut |operand| match operand {
+            SizeOperand::Extent(array, dimension) => self.extent(caller, array, *dimension),
+            SizeOperand::Variable(_) | SizeOperand::Local(..) => Some(SizeSum::atom(operand.clone())),
+            SizeOperand::Sibling(_) => None,
+        })?;
+        let is_fixed = |it: &SizeOperand| !matches!(it, SizeOperand::Variable(it) if !self.facts.is_fixed_in(it, name));
+        let is_valid = sum.atoms().all(is_fixed);
+        is_valid.then_some(sum)
+    }
+
+    fn extent(&self, caller: usize, array: &SizeOperand, dimension: usize) -> Option<SizeSum> {
+        match array {
+            SizeOperand::Variable(name) => self.facts.extent(name, dimension),
+            SizeOperand::Local(dummy, _) => {
+                let known = self.facts.caller_facts(&self.graph.nodes[caller].data.name);
+                let extent = &known.iter().find(|fact| fact.dummy == *dummy && fact.dimension == dimension)?.extent;
+                let changes = |operand: &SizeOperand| {
+                    let SizeOperand::Local(name, _) = operand else { return false };
+                    !self.effects.keeps_dummy(caller, name)
+                };
+                (!extent.atoms().any(changes)).then(|| extent.clone())
+            }
+            SizeOperand::Sibling(_) | SizeOperand::Extent(..) => None,
+        }
+    }
+
+    /// Expresses a sum of a caller by the dummy arguments of the callee and by module variables.
+    fn in_callee(&self, caller: usize, call: &ActualSizes, sum: &SizeSum) -> Option<SizeSum> {
+        replace_operands(&self.resolved(caller, sum)?, &mut |operand| {
+            let scalar = call
+                .scalars
+                .iter()
+                .find_map(|(dummy, value)| solve_for(operand, SizeOperand::Local(dummy.clone(), None), value));
+            scalar.or_else(|| match operand {
+                SizeOperand::Variable(_) => Some(SizeSum::atom(operand.clone())),
+                SizeOperand::Local(name, element @ Some(_)) => {
+                    let (dummy, _) = call.vectors.iter().find(|(_, vector)| vector == name)?;
+                    Some(SizeSum::atom(SizeOperand::Local(dummy.clone(), *element)))
+                }
+                SizeOperand::Local(_, None) | SizeOperand::Sibling(_) | SizeOperand::Extent(..) => None,
+            })
+        })
+    }
+
+    /// Expresses a sum of the callee by the actual arguments of a call.
+    fn in_caller(&self, caller: usize, call: &ActualSizes, sum: &SizeSum) -> Option<SizeSum> {
+        let sum = replace_operands(sum, &mut |operand| match operand {
+            SizeOperand::Local(dummy, None) => Some(call.scalars.iter().find(|(name, _)| name == dummy)?.1.clone()),
+            SizeOperand::Local(dummy, element) => {
+                let (_, vector) = call.vectors.iter().find(|(name, _)| name == dummy)?;
+                Some(SizeSum::atom(SizeOperand::Local(vector.clone(), *element)))
+            }
+            SizeOperand::Variable(_) | SizeOperand::Sibling(_) | SizeOperand::Extent(..) => {
+                Some(SizeSum::atom(operand.clone()))
+            }
+        })?;
+        self.resolved(caller, &sum)
+    }
+}
+
+/// Returns whether a sum has an array element. A precondition about array elements is not checked at calls.
+fn uses_elements(sum: &SizeSum) -> bool {
+    sum.atoms().any(|operand| matches!(operand, SizeOperand::Local(_, Some(_))))
+}

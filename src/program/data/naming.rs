@@ -1,0 +1,89 @@
+//! Data names: the names by which all files know a module variable or a component.
+
+use crate::names::{Resolved, ScopeKind, Shape, SymbolId, SymbolKind, SymbolType};
+use crate::syntax::{Name, Tree};
+
+/// The kind of data that a designator refers to, ignoring its subscripts.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum DataClass {
+    /// An integer scalar of a module or of a module's type, with its data name.
+    Size(String),
+    /// An ALLOCATABLE array of a module or of a module's type, with its data name.
+    Allocatable(String),
+    /// A POINTER array of a module or of a module's type, with its data name.
+    Pointer(String),
+    /// The declaration was not found, so the designator may refer to any data with its last name.
+    Unresolved,
+    /// No facts are derived about it.
+    Untracked,
+}
+
+/// Returns `module::name` for an entity of a module, and `None` for any other symbol.
+pub fn variable_name(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> Option<String> {
+    if let Some(origin) = resolved.origin(tree, symbol) {
+        return Some(format!("{}::{}", origin.module, origin.name));
+    }
+    let variable = resolved.symbol(symbol);
+    let ScopeKind::Unit(unit) = resolved.scope_kind(variable.scope) else { return None };
+    let module = tree.module_name(unit).map_or("", |name| tree.names.text(name));
+    variable.use_associated.then(|| format!("{module}::{}", tree.names.text(variable.name)))
+}
+
+/// Returns the data name of a component.
+pub fn component_name(module: &str, type_: &str, component: &str) -> String {
+    format!("{module}::{type_}%{component}")
+}
+
+/// Returns the last name of a data name: `nx` for a variable and `%nx` for a component.
+pub fn last_name(name: &str) -> &str {
+    let start = name.rfind('%').or_else(|| Some(name.rfind(':')? + 1));
+    &name[start.unwrap_or(0)..]
+}
+
+/// Returns the name of the type in the data name of a component.
+pub fn type_name(name: &str) -> Option<&str> {
+    Some(name.split_once("::")?.1.split_once('%')?.0)
+}
+
+/// Classifies the designator `symbol%components`.
+pub fn data_class(tree: &Tree, resolved: &Resolved, symbol: SymbolId, components: &[Name]) -> DataClass {
+    let variable = resolved.symbol(symbol);
+    let Some((&last, parents)) = components.split_last() else {
+        if variable.is_doubtful || matches!(variable.kind, SymbolKind::Unknown) {
+            return DataClass::Unresolved;
+        }
+        if !variable.use_associated || !matches!(variable.kind, SymbolKind::Variable) {
+            return DataClass::Untracked;
+        }
+        let class = class(variable.type_, variable.shape.as_ref(), variable.is_allocatable, variable.is_pointer);
+        return class
+            .and_then(|class| variable_name(tree, resolved, symbol).map(class))
+            .unwrap_or(DataClass::Untracked);
+    };
+    let component_of =
+        |type_: Option<SymbolType>, name: Name| resolved.component_with_owner(type_?.derived()?, tree.names.text(name));
+    let object = parents.iter().fold(variable.type_, |type_, &name| component_of(type_, name)?.0.type_);
+    let Some((component, owner)) = component_of(object, last) else { return DataClass::Unresolved };
+    let properties = component.properties;
+    match (&owner.module, class(component.type_, component.shape.as_ref(), properties.allocatable, properties.pointer))
+    {
+        (Some(module), Some(class)) => class(component_name(module, &owner.name, &component.name)),
+        (None, _) if owner.is_open => DataClass::Unresolved,
+        _ => DataClass::Untracked,
+    }
+}
+
+/// Returns the constructor of the class for a declaration, if such data is tracked.
+fn class(
+    type_: Option<SymbolType>,
+    shape: Option<&Shape>,
+    is_allocatable: bool,
+    is_pointer: bool,
+) -> Option<fn(String) -> DataClass> {
+    match (shape, is_allocatable, is_pointer) {
+        (None, false, false) if type_?.is_integer() => Some(DataClass::Size),
+        (Some(_), true, _) => Some(DataClass::Allocatable),
+        (Some(_), _, true) => Some(DataClass::Pointer),
+        _ => None,
+    }
+}

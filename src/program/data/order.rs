@@ -1,0 +1,135 @@
+//! Decides whether the support of a formula keeps its value after the formula has been evaluated.
+//!
+//! After `allocate (x(n))` the upper bound of `x` is `n` only until `n` changes. A definition of `n` is harmless in
+//! three cases:
+//!
+//! 1. The same procedure goes on to evaluate the formula again, or it also releases the array.
+//! 2. One main program reaches both statements, and the definition cannot be executed after the formula.
+//! 3. The definition cannot be executed after the formula, and every chain of calls that leads to the definition goes
+//!    on to evaluate the formula. This case serves libraries, whose users may call the public procedures in any order.
+//!    It does not apply to components, because such a procedure is called for many objects.
+
+use std::cell::OnceCell;
+
+use fixedbitset::FixedBitSet;
+use rustc_hash::FxHashSet;
+
+use super::graph::OrderedCallGraph;
+use super::position::ControlPosition;
+use super::record::{DataChange, DataDefinition, DataFormula};
+
+/// A definition with the index of its procedure.
+pub type PlacedDefinition<'f> = (usize, &'f DataDefinition);
+
+/// The definitions of one size or array, against which the definitions of its support are checked.
+pub struct FormulaSites<'g, 'f> {
+    graph: &'g OrderedCallGraph<'f>,
+    definitions: &'g [PlacedDefinition<'f>],
+    formulas: Vec<(PlacedDefinition<'f>, &'f DataFormula)>,
+    /// The procedures that evaluate a formula in every call.
+    always_evaluating: OnceCell<FixedBitSet>,
+}
+
+impl<'g, 'f> FormulaSites<'g, 'f> {
+    /// Takes all definitions of one size or array.
+    pub fn new(graph: &'g OrderedCallGraph<'f>, definitions: &'g [PlacedDefinition<'f>]) -> Self {
+        let formula = |&(node, definition): &PlacedDefinition<'f>| match &definition.change {
+            DataChange::Formula(formula) => Some(((node, definition), &**formula)),
+            _ => None,
+        };
+        let formulas = definitions.iter().filter_map(formula).collect();
+        FormulaSites { graph, definitions, formulas, always_evaluating: OnceCell::new() }
+    }
+
+    /// Returns whether the formulas stay true in spite of a definition of their support.
+    pub fn survive(&self, (node, definition): PlacedDefinition<'_>) -> bool {
+        if self.is_repaired(node, definition) {
+            return true;
+        }
+        let graph = self.graph;
+        let is_untimed = graph.untimed[node] || self.formulas.iter().any(|((node, _), _)| graph.untimed[*node]);
+        if is_untimed || self.may_be_evaluated_before(node, &definition.position) {
+            return false;
+        }
+        let mut callers = graph.ancestors(node).ones();
+        callers.any(|caller| graph.nodes[caller].data.is_main && self.may_evaluate(caller))
+            || definition.object.is_empty()
+                && self.is_evaluated_after(node, &definition.position, &mut FxHashSet::default())
+    }
+
+    /// Tests case 1.
+    fn is_repaired(&self, node: usize, definition: &DataDefinition) -> bool {
+        let position = &definition.position;
+        let mut own = self.definitions.iter().filter(|(other, _)| *other == node).map(|&(_, other)| other);
+        // A module variable is the support for every object, and a procedure repairs only one of them.
+        let is_related = |other: &DataDefinition| other.object == definition.object;
+        let releases: Vec<&DataDefinition> =
+            own.clone().filter(|other| other.change == DataChange::Release && is_related(other)).collect();
+        if !own.clone().any(|other| matches!(other.change, DataChange::Formula(_))) {
+            return releases.iter().any(|release| !release.position.excludes(position));
+        }
+        // While an array is being replaced, a callee would see the old array with the new size.
+        let calls_between = |end: u32| {
+            let mut calls = self.graph.nodes[node].data.calls.iter();
+            let is_between = |index: u32| position.index < index && index < end;
+            releases.iter().any(|release| is_between(release.position.index))
+                && calls.any(|call| is_between(call.position.index) && self.graph.calls_any(call, &|_| true))
+        };
+        own.any(|other| {
+            let DataChange::Formula(formula) = &other.change else { return false };
+            let is_before = position.index < formula.since.index && !calls_between(other.position.index);
+            is_related(other)
+                && other.position.accompanies(position)
+                && (is_before || formula.stores.contains(&position.index))
+        })
+    }
+
+    fn may_evaluate(&self, procedure: usize) -> bool {
+        self.formulas.iter().any(|((node, _), _)| self.graph.ancestors(*node)[procedure])
+    }
+
+    /// Returns whether a formula may have been evaluated when a statement of a procedure is executed.
+    fn may_be_evaluated_before(&self, procedure: usize, start: &ControlPosition) -> bool {
+        let graph = self.graph;
+        let (mut pending, mut visited) = (vec![(procedure, start, true)], FxHashSet::default());
+        while let Some((node, position, is_start)) = pending.pop() {
+            let is_direct = self.formulas.iter().any(|((other, definition), formula)| {
+                let is_store = is_start && formula.stores.contains(&position.index) && !position.may_precede(position);
+                let is_before = formula.since.may_precede(position) || definition.position.may_precede(position);
+                *other == node && is_before && !is_store
+            });
+            let is_in_callee = graph.nodes[node].data.calls.iter().any(|call| {
+                let is_before =
+                    call.position.may_precede(position) || is_start && call.position.index == position.index;
+                is_before && graph.calls_any(call, &|callee| self.may_evaluate(callee))
+            });
+            if is_direct || is_in_callee {
+                return true;
+            }
+            if visited.insert(node) {
+                pending.extend(graph.nodes[node].callers.iter().map(|(caller, call)| (*caller, &call.position, false)));
+            }
+        }
+        false
+    }
+
+    /// Returns whether every execution of a statement is followed by the evaluation of a formula.
+    fn is_evaluated_after(&self, node: usize, position: &ControlPosition, visited: &mut FxHashSet<usize>) -> bool {
+        let graph = self.graph;
+        let evaluating = self.always_evaluating.get_or_init(|| {
+            let certain = self.formulas.iter().filter(|((_, definition), _)| definition.position.is_unconditional());
+            graph.callers_of(certain.map(|((node, _), _)| *node).collect(), &|call| call.position.is_unconditional())
+        });
+        let follows = |later: &ControlPosition| position.index < later.index && later.accompanies(position);
+        let mut calls = graph.nodes[node].data.calls.iter();
+        if self.formulas.iter().any(|((other, definition), _)| *other == node && follows(&definition.position))
+            || calls.any(|call| follows(&call.position) && graph.calls_any(call, &|callee| evaluating[callee]))
+        {
+            return true;
+        }
+        let callers = &graph.nodes[node].callers;
+        !callers.is_empty()
+            && visited.insert(node)
+            && callers.iter().all(|(caller, call)| self.is_evaluated_after(*caller, &call.position, visited))
+    }
+}

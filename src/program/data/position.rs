@@ -1,0 +1,119 @@
+//! The order in which the statements of one procedure may be executed.
+
+use std::ops::Range;
+
+use rustc_hash::FxHashMap;
+use serde::{Deserialize, Serialize};
+
+use crate::syntax::{ConstructKind, StatementId, StatementKind, Tree, UnitId};
+
+/// The position of a statement in the control structure of its procedure. All numbers are statement indices.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub struct ControlPosition {
+    /// The statement.
+    pub index: u32,
+    /// The outermost loop around it.
+    repeated: Option<Range<u32>>,
+    /// The innermost branch or loop around it.
+    block: Option<Range<u32>>,
+    /// The earlier branches of the IF and SELECT constructs around it.
+    alternatives: Vec<Range<u32>>,
+}
+
+impl ControlPosition {
+    /// Returns whether this statement may be executed before another one in the same call of their procedure.
+    pub fn may_precede(&self, other: &ControlPosition) -> bool {
+        if let (Some(own), Some(others)) = (&self.repeated, &other.repeated)
+            && own.start < others.end
+            && others.start < own.end
+        {
+            return true;
+        }
+        self.index < other.index && !self.excludes(other)
+    }
+
+    /// Returns whether two statements are in different branches of one construct.
+    pub fn excludes(&self, other: &ControlPosition) -> bool {
+        let (first, second) = if self.index < other.index { (self, other) } else { (other, self) };
+        second.alternatives.iter().any(|branch| branch.contains(&first.index))
+    }
+
+    /// Returns whether this statement is executed whenever another one is, unless the procedure is left early.
+    pub fn accompanies(&self, other: &ControlPosition) -> bool {
+        self.block.as_ref().is_none_or(|block| block.contains(&other.index))
+    }
+
+    /// Returns whether the statement is outside all branches and loops.
+    pub fn is_unconditional(&self) -> bool {
+        self.block.is_none()
+    }
+}
+
+/// Computes the positions of the statements of a file.
+pub struct ControlPositions<'t> {
+    tree: &'t Tree,
+    /// For each unit with labels and jumps, the statements from the first label to the last jump.
+    jump_ranges: FxHashMap<UnitId, Range<u32>>,
+}
+
+impl<'t> ControlPositions<'t> {
+    /// Finds the statements of a file that a jump may repeat.
+    pub fn new(tree: &'t Tree) -> Self {
+        let mut jump_ranges: FxHashMap<UnitId, Range<u32>> = FxHashMap::default();
+        for (id, statement) in tree.statements.iter_enumerated() {
+            let Some(unit) = tree.unit_of[id] else { continue };
+            if statement.label.is_some() && !matches!(statement.kind, StatementKind::Format(_)) {
+                jump_ranges.entry(unit).or_insert(id.raw()..id.raw());
+            }
+            let is_jump = matches!(
+                statement.kind.executed(),
+                StatementKind::GoTo(_)
+                    | StatementKind::ComputedGoTo(..)
+                    | StatementKind::AssignedGoTo(..)
+                    | StatementKind::ArithmeticIf(..)
+            );
+            if is_jump && let Some(range) = jump_ranges.get_mut(&unit) {
+                range.end = id.raw() + 1;
+            }
+        }
+        ControlPositions { tree, jump_ranges }
+    }
+
+    /// Returns the position of a statement.
+    pub fn position(&self, id: StatementId) -> ControlPosition {
+        let (tree, index) = (self.tree, id.raw());
+        let jumps = tree.unit_of[id].and_then(|unit| self.jump_ranges.get(&unit));
+        let mut position = ControlPosition {
+            index,
+            repeated: jumps.filter(|range| range.contains(&index)).cloned(),
+            block: tree.statements[id].kind.action().map(|_| index..index + 1),
+            alternatives: Vec::new(),
+        };
+        for construct in std::iter::successors(tree.construct_of[id], |&inner| tree.constructs[inner].parent) {
+            let construct = &tree.constructs[construct];
+            let Some(first) = construct.headers.first().map(|header| header.raw()) else { continue };
+            let end = construct.last.raw() + 1;
+            match construct.kind {
+                ConstructKind::Do => {
+                    let inner = position.repeated.take().unwrap_or(first..end);
+                    position.repeated = Some(inner.start.min(first)..inner.end.max(end));
+                    position.block.get_or_insert(first..end);
+                }
+                ConstructKind::If
+                | ConstructKind::SelectCase
+                | ConstructKind::SelectRank
+                | ConstructKind::SelectType => {
+                    let next = construct.headers.partition_point(|&header| header < id);
+                    let Some(start) = next.checked_sub(1).map(|at| construct.headers[at].raw()) else { continue };
+                    position.block.get_or_insert(start..construct.headers.get(next).map_or(end, |header| header.raw()));
+                    if start > first {
+                        // The first header is executed on the way to every branch.
+                        position.alternatives.push(first + 1..start);
+                    }
+                }
+                _ => {}
+            }
+        }
+        position
+    }
+}

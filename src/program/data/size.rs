@@ -1,0 +1,85 @@
+//! Linear sums of sizes, as plain data.
+
+use serde::de::Error;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use crate::symbolic::Affine;
+use crate::syntax::{BinaryOperator, Expression, ExpressionKind, UnaryOperator};
+
+/// An integer that a [`SizeSum`] refers to.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+pub enum SizeOperand {
+    /// A module variable, by its data name.
+    Variable(String),
+    /// A component, by its data name, of the object that the sum describes.
+    Sibling(String),
+    /// A variable of one procedure as it is written (`n`, `g%nx`), with a constant subscript if it is a vector.
+    Local(String, Option<i64>),
+    /// The extent of an array in a dimension that counts from 0.
+    Extent(Box<SizeOperand>, usize),
+}
+
+/// A linear sum of sizes.
+pub type SizeSum = Affine<SizeOperand>;
+
+impl Serialize for SizeSum {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        (self.constant_term(), self.terms().collect::<Vec<_>>()).serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for SizeSum {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let (constant, terms) = <(i64, Vec<(SizeOperand, i64)>)>::deserialize(deserializer)?;
+        let add = |sum: SizeSum, (operand, factor)| sum.checked_add_multiple(&SizeSum::atom(operand), factor);
+        terms.into_iter().try_fold(SizeSum::constant(constant), add).ok_or_else(|| D::Error::custom("overflow"))
+    }
+}
+
+/// Converts an expression to a sum. `leaf` converts constants and variables; it is tried on every subexpression first.
+/// Returns `None` if the expression is not linear.
+pub fn linear_sum(expression: &Expression, leaf: &mut dyn FnMut(&Expression) -> Option<SizeSum>) -> Option<SizeSum> {
+    if let Some(sum) = leaf(expression) {
+        return Some(sum);
+    }
+    let operations = match &expression.kind {
+        ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(UnaryOperator::Plus, inner) => {
+            return linear_sum(inner, leaf);
+        }
+        ExpressionKind::Unary(UnaryOperator::Minus, inner) => return linear_sum(inner, leaf)?.checked_mul(-1),
+        ExpressionKind::Binary(operations) => operations,
+        _ => return None,
+    };
+    let mut sum = linear_sum(&operations.first, leaf)?;
+    for (operator, operand) in &operations.rest {
+        let right = linear_sum(operand, leaf)?;
+        sum = match (operator, sum.as_constant()) {
+            (BinaryOperator::Add, _) => sum.checked_add_multiple(&right, 1)?,
+            (BinaryOperator::Subtract, _) => sum.checked_add_multiple(&right, -1)?,
+            (BinaryOperator::Multiply, Some(factor)) => right.checked_mul(factor)?,
+            (BinaryOperator::Multiply, None) => sum.checked_mul(right.as_constant()?)?,
+            _ => return None,
+        };
+    }
+    Some(sum)
+}
+
+/// Replaces every operand of a sum. Returns `None` if `replace` does, or on overflow.
+pub fn replace_operands(sum: &SizeSum, replace: &mut dyn FnMut(&SizeOperand) -> Option<SizeSum>) -> Option<SizeSum> {
+    let mut result = SizeSum::constant(sum.constant_term());
+    for (operand, factor) in sum.terms() {
+        result = result.checked_add_multiple(&replace(operand)?, factor)?;
+    }
+    Some(result)
+}
+
+/// Returns `upper - lower + 1`, which is the extent of a dimension unless it is negative.
+pub fn bounds_distance(lower: &SizeSum, upper: &SizeSum) -> Option<SizeSum> {
+    upper.clone().checked_add_multiple(lower, -1)?.checked_add_constant(1)
+}
+
+/// Solves `name = value` for `operand`, if `value` is that operand plus a constant.
+pub fn solve_for(operand: &SizeOperand, name: SizeOperand, value: &SizeSum) -> Option<SizeSum> {
+    (value.single_term()? == (operand, 1)).then_some(())?;
+    SizeSum::atom(name).checked_add_constant(value.constant_term().checked_neg()?)
+}

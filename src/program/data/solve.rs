@@ -1,0 +1,294 @@
+//! The *solve* phase: derives facts from the definitions in all files.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use rustc_hash::FxHashMap;
+
+use super::arguments::DummyEffects;
+use super::callers::add_caller_facts;
+use super::facts::{DataFact, DataFactKind, DataFacts, FactOrigin, VariableChangers};
+use super::graph::OrderedCallGraph;
+use super::naming::{last_name, type_name};
+use super::order::{FormulaSites, PlacedDefinition};
+use super::record::{DataChange, DataDeclaration, DataDefinition, DataFormula, DataSubject, FileData, InitialData};
+use super::size::{SizeOperand, SizeSum, replace_operands};
+
+/// Maximum length of a chain of relations that is followed to compare two extents.
+const MAX_RELATIONS: usize = 6;
+
+/// Derives the facts about the data of a program from the collected data of all its files.
+pub fn solve(files: &[(&Path, &FileData)]) -> DataFacts {
+    let graph = OrderedCallGraph::new(files);
+    let effects = DummyEffects::new(&graph);
+    let program = DataProgram::new(files, &graph, &effects);
+    let mut facts = DataFacts {
+        procedures: graph.by_name.iter().map(|(name, nodes)| ((*name).to_owned(), nodes.clone())).collect(),
+        leaving: graph.leaving_project(),
+        ..DataFacts::default()
+    };
+    let mains = || graph.nodes.iter().enumerate().filter(|(_, node)| node.data.is_main);
+    let has_main = mains().next().is_some();
+    let is_complete = files.iter().all(|(_, file)| !file.is_incomplete);
+    let is_closed = has_main && is_complete && mains().all(|(index, _)| !facts.leaving[index]);
+    for (&name, data) in &program.data {
+        let is_private = data.declarations.iter().all(|(_, declaration)| declaration.is_private);
+        // A program outside the project may set a public variable, above all one that the project never sets.
+        let has_all_values = is_private || if data.of_value.is_empty() { is_closed } else { has_main };
+        let fact = program.bounds(name, data).or_else(|| program.relation(name, data));
+        let fact = fact.or_else(|| program.range(data).filter(|_| has_all_values));
+        facts.facts.extend(fact.map(|fact| (name.to_owned(), fact)));
+        if type_name(name).is_none() && data.of_value.iter().all(|&(node, _)| !graph.untimed[node]) {
+            let mut nodes: Vec<usize> = data.of_value.iter().map(|&(node, _)| node).collect();
+            nodes.dedup();
+            let procedures = nodes.into_iter().map(|node| Arc::clone(graph.ancestors(node))).collect();
+            facts.changers.insert(name.to_owned(), VariableChangers { procedures, is_private });
+        }
+    }
+    program.drop_reshaped(&mut facts);
+    add_caller_facts(&graph, &effects, has_main, &mut facts);
+    facts
+}
+
+/// The declarations and definitions of one data name. Several modules of one name share their data names.
+#[derive(Default)]
+struct DataHistory<'f> {
+    declarations: Vec<(&'f Path, &'f DataDeclaration)>,
+    /// The definitions that count if it is a size.
+    of_value: Vec<PlacedDefinition<'f>>,
+    /// The definitions that count if it is an array.
+    of_bounds: Vec<PlacedDefinition<'f>>,
+    /// Whether a structure constructor may set it.
+    is_constructed: bool,
+}
+
+impl DataHistory<'_> {
+    /// Returns whether a size gets its values at known statements. A size that the project neither initialises nor
+    /// defines must be set by other code, at an unknown time.
+    fn is_set_in_project(&self) -> bool {
+        let is_initialised = self.declarations.iter().all(|(_, it)| it.initial != InitialData::Undefined);
+        !self.is_constructed && (is_initialised || !self.of_value.is_empty())
+    }
+}
+
+/// The definitions of the whole program, by data name.
+struct DataProgram<'g, 'f> {
+    graph: &'g OrderedCallGraph<'f>,
+    data: FxHashMap<&'f str, DataHistory<'f>>,
+}
+
+impl<'g, 'f> DataProgram<'g, 'f> {
+    fn new(
+        files: &[(&'f Path, &'f FileData)],
+        graph: &'g OrderedCallGraph<'f>,
+        effects: &DummyEffects<'_, '_>,
+    ) -> Self {
+        let mut data: FxHashMap<&str, DataHistory<'_>> = FxHashMap::default();
+        let mut by_last_name: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
+        let mut by_type: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
+        for &(path, file) in files {
+            for declaration in &file.declarations {
+                let name = declaration.name.as_str();
+                let history = data.entry(name).or_default();
+                history.declarations.push((path, declaration));
+                by_last_name.entry(last_name(name)).or_default().push(name);
+                if let Some(type_) = type_name(name) {
+                    by_type.entry(type_).or_default().push(name);
+                    history.is_constructed = graph.targets(type_).is_some();
+                }
+            }
+        }
+        for (node, procedure) in graph.nodes.iter().enumerate() {
+            for definition in &procedure.data.definitions {
+                let names: Vec<&str> = match &definition.subject {
+                    DataSubject::Exact(name) => vec![name],
+                    DataSubject::LastName(name) => {
+                        graph.meanings(name).iter().filter_map(|it| by_last_name.get(it)).flatten().copied().collect()
+                    }
+                    DataSubject::Components(type_) => by_type.get(type_.as_str()).cloned().unwrap_or_default(),
+                };
+                let (of_value, of_bounds) = match &definition.change {
+                    _ if names.is_empty() => continue,
+                    DataChange::Passed(argument) if matches!(definition.subject, DataSubject::Components(_)) => {
+                        (effects.may_overwrite(argument), false)
+                    }
+                    DataChange::Passed(argument) => (effects.may_change_value(argument), effects.may_reshape(argument)),
+                    DataChange::Formula(formula) => (formula.sums.len() == 1, formula.sums.len() > 1),
+                    DataChange::Value => (true, false),
+                    DataChange::ShapeOf(_) | DataChange::Release => (false, true),
+                    DataChange::Unknown => (true, true),
+                };
+                for name in names {
+                    let Some(history) = data.get_mut(name) else { continue };
+                    history.of_value.extend(of_value.then_some((node, definition)));
+                    history.of_bounds.extend(of_bounds.then_some((node, definition)));
+                }
+            }
+        }
+        // A missing include file can change even the private data of its own file.
+        for (_, file) in files.iter().filter(|(_, file)| file.is_incomplete) {
+            for declaration in &file.declarations {
+                data.remove(declaration.name.as_str());
+            }
+        }
+        DataProgram { graph, data }
+    }
+
+    /// Returns the formulas of some definitions and the origin of the first. Returns `None` if a definition has an
+    /// unknown effect, or if there is no formula.
+    fn formulas(&self, definitions: &[PlacedDefinition<'f>]) -> Option<(Vec<&'f DataFormula>, FactOrigin)> {
+        let (mut formulas, mut origin) = (Vec::new(), None);
+        for &(node, definition) in definitions {
+            match &definition.change {
+                DataChange::Formula(formula) => {
+                    origin.get_or_insert_with(|| FactOrigin::new(self.graph.nodes[node].path, &formula.line));
+                    formulas.push(&**formula);
+                }
+                DataChange::ShapeOf(_) | DataChange::Release => {}
+                DataChange::Value | DataChange::Passed(_) | DataChange::Unknown => {
+                    let DataDefinition { subject, change, .. } = definition;
+                    let procedure = &self.graph.nodes[node].data.name;
+                    tracing::debug!(?subject, procedure, ?change, "no fact: a definition has an unknown effect");
+                    return None;
+                }
+            }
+        }
+        Some((formulas, origin?))
+    }
+
+    /// Returns the sums on which all definitions agree and whose support does not change afterwards.
+    fn lasting_sums(
+        &self,
+        name: &str,
+        data: &DataHistory<'f>,
+        definitions: &[PlacedDefinition<'f>],
+    ) -> Option<(Vec<Option<SizeSum>>, FactOrigin)> {
+        if data.is_constructed || data.declarations.iter().any(|(_, it)| it.initial != InitialData::Undefined) {
+            return None;
+        }
+        let (formulas, origin) = self.formulas(definitions)?;
+        let sites = FormulaSites::new(self.graph, definitions);
+        let mut checked: FxHashMap<&str, bool> = FxHashMap::default();
+        let mut sums = Vec::new();
+        for (index, sum) in formulas[0].sums.iter().enumerate() {
+            let is_agreed = formulas.iter().all(|other| other.sums.get(index) == Some(sum));
+            let lasts = is_agreed
+                && sum.iter().flat_map(SizeSum::atoms).all(|operand| {
+                    let (SizeOperand::Variable(support) | SizeOperand::Sibling(support)) = operand else {
+                        return false;
+                    };
+                    *checked.entry(support).or_insert_with(|| {
+                        let history =
+                            self.data.get(support.as_str()).filter(|it| it.is_set_in_project() && support != name);
+                        let harmful = history.map(|history| history.of_value.iter().find(|&&it| !sites.survive(it)));
+                        if let Some(Some((node, definition))) = harmful {
+                            let (procedure, change) = (&self.graph.nodes[*node].data.name, &definition.change);
+                            tracing::debug!(
+                                data = name,
+                                support,
+                                procedure,
+                                ?change,
+                                "no fact: a size may change later"
+                            );
+                        }
+                        matches!(harmful, Some(None))
+                    })
+                });
+            sums.push(sum.clone().filter(|_| lasts));
+        }
+        Some((sums, origin))
+    }
+
+    fn bounds(&self, name: &str, data: &DataHistory<'f>) -> Option<DataFact> {
+        let (bounds, origin) = self.lasting_sums(name, data, &data.of_bounds)?;
+        bounds.iter().any(Option::is_some).then_some(DataFact { kind: DataFactKind::Bounds(bounds), origin })
+    }
+
+    fn relation(&self, name: &str, data: &DataHistory<'f>) -> Option<DataFact> {
+        let (mut sums, origin) = self.lasting_sums(name, data, &data.of_value)?;
+        let sum = sums.pop()?.filter(|sum| sum.as_constant().is_none())?;
+        Some(DataFact { kind: DataFactKind::Relation(sum), origin })
+    }
+
+    /// Returns the fact about a size whose initial value and assigned values are all constant.
+    fn range(&self, data: &DataHistory<'f>) -> Option<DataFact> {
+        let mut values = Vec::new();
+        for (_, declaration) in &data.declarations {
+            match declaration.initial {
+                InitialData::Undefined if data.of_value.is_empty() => return None,
+                InitialData::Undefined => {}
+                InitialData::Constant(value) => values.push(value),
+                InitialData::Unknown => return None,
+            }
+        }
+        let (path, declaration) = data.declarations.first().filter(|_| !data.is_constructed)?;
+        let mut origin = FactOrigin::new(path, &declaration.line);
+        if !data.of_value.is_empty() {
+            let formulas;
+            (formulas, origin) = self.formulas(&data.of_value)?;
+            for formula in formulas {
+                values.push(formula.sums.first()?.as_ref()?.as_constant()?);
+            }
+        }
+        let (least, most) = (*values.iter().min()?, *values.iter().max()?);
+        let is_initial = least == most && data.of_value.is_empty();
+        Some(DataFact {
+            kind: if is_initial { DataFactKind::Initial(least) } else { DataFactKind::Range(least, most) },
+            origin,
+        })
+    }
+
+    /// Removes the bounds of each array that an assignment may reallocate. An assignment keeps the bounds if an operand
+    /// of its right side has the extents of the array.
+    fn drop_reshaped(&self, facts: &mut DataFacts) {
+        loop {
+            let is_reshaped = |name: &&String| {
+                self.data[name.as_str()].of_bounds.iter().any(|(_, definition)| {
+                    let DataChange::ShapeOf(operands) = &definition.change else { return false };
+                    !operands.iter().any(|extents| has_extents(facts, name, extents))
+                })
+            };
+            let arrays = facts.facts.iter().filter(|(_, fact)| matches!(fact.kind, DataFactKind::Bounds(_)));
+            let reshaped: Vec<String> = arrays.map(|(name, _)| name).filter(is_reshaped).cloned().collect();
+            if reshaped.is_empty() {
+                return;
+            }
+            for name in reshaped {
+                tracing::debug!(data = name, "no fact: an assignment may reallocate the array");
+                facts.facts.remove(&name);
+            }
+        }
+    }
+}
+
+/// Returns whether the facts show that an array has some extents.
+fn has_extents(facts: &DataFacts, array: &str, extents: &[Option<SizeSum>]) -> bool {
+    let is_extent = |dimension: usize, extent: &SizeSum| {
+        if let Some((SizeOperand::Extent(other, at), 1)) = extent.single_term()
+            && matches!(&**other, SizeOperand::Variable(name) | SizeOperand::Sibling(name) if name == array)
+            && (*at, extent.constant_term()) == (dimension, 0)
+        {
+            return Some(true);
+        }
+        let surplus = facts.extent(array, dimension)?.checked_add_multiple(extent, -1)?;
+        Some(expanded(facts, &surplus, MAX_RELATIONS)?.as_constant() == Some(0))
+    };
+    let mut dimensions = extents.iter().enumerate();
+    !extents.is_empty() && dimensions.all(|(at, extent)| extent.as_ref().and_then(|it| is_extent(at, it)) == Some(true))
+}
+
+/// Replaces the extents and the sizes in a sum by their facts, at most `depth` times in a row.
+fn expanded(facts: &DataFacts, sum: &SizeSum, depth: usize) -> Option<SizeSum> {
+    replace_operands(sum, &mut |operand| {
+        let (SizeOperand::Variable(name) | SizeOperand::Sibling(name)) =
+            (if let SizeOperand::Extent(array, _) = operand { &**array } else { operand })
+        else {
+            return None;
+        };
+        match (operand, facts.fact(name).map(|fact| &fact.kind)) {
+            (SizeOperand::Extent(_, at), _) => expanded(facts, &facts.extent(name, *at)?, depth.checked_sub(1)?),
+            (_, Some(DataFactKind::Relation(sum))) => expanded(facts, sum, depth.checked_sub(1)?),
+            _ => Some(SizeSum::atom(operand.clone())),
+        }
+    })
+}

@@ -1,0 +1,74 @@
+//! Facts that the user states in the configuration.
+
+use super::size::{SizeOperand, SizeSum, linear_sum};
+use crate::source::{FormChoice, PrescanOptions, prescan};
+use crate::symbolic::Relation;
+use crate::syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, StatementKind, Tree, nesting};
+
+/// A comparison of two linear integer expressions, such as `g%ied == g%iec + halo`.
+#[derive(Clone, Debug)]
+pub struct StatedFact {
+    /// The text in the configuration.
+    pub text: String,
+    /// The place in the configuration, as `path:line`.
+    pub place: String,
+    /// The difference of the two sides. Each operand is a [`SizeOperand::Local`] in lower case.
+    pub sum: SizeSum,
+    /// How the sum compares with 0.
+    pub relation: Relation,
+}
+
+impl StatedFact {
+    /// Parses a fact.
+    ///
+    /// # Errors
+    ///
+    /// Returns a message if the text is not a linear comparison of integers, or if it names no variable.
+    pub fn parse(text: &str, place: String) -> Result<StatedFact, String> {
+        let options = PrescanOptions { form: FormChoice::Free, ..PrescanOptions::default() };
+        let source = format!("fact = {}\n", text.replace(['\n', '\r'], " "));
+        let tree = nesting::parse(prescan("fact.f90", source.into_bytes(), &options));
+        let not_a_comparison = || format!("the fact '{text}' is not a comparison such as 'ied == ie + halo'");
+        let [statement] = tree.statements.as_raw_slice() else { return Err(not_a_comparison()) };
+        let StatementKind::Assignment { value: Expression { kind: ExpressionKind::Binary(comparison), .. }, .. } =
+            &statement.kind
+        else {
+            return Err(not_a_comparison());
+        };
+        let [(operator, right)] = comparison.rest.as_slice() else { return Err(not_a_comparison()) };
+        let (relation, sign, offset) = match operator {
+            BinaryOperator::Equal => (Relation::Zero, 1, 0),
+            BinaryOperator::NotEqual => (Relation::NotZero, 1, 0),
+            BinaryOperator::GreaterEqual => (Relation::NotNegative, 1, 0),
+            BinaryOperator::Greater => (Relation::NotNegative, 1, -1),
+            BinaryOperator::LessEqual => (Relation::NotNegative, -1, 0),
+            BinaryOperator::Less => (Relation::NotNegative, -1, -1),
+            _ => return Err(not_a_comparison()),
+        };
+        let side = |side: &Expression| linear_sum(side, &mut |leaf| operand(&tree, leaf));
+        let difference = || side(&comparison.first)?.checked_add_multiple(&side(right)?, -1);
+        let sum =
+            difference().and_then(|sum| sum.checked_mul(sign)?.checked_add_constant(offset)).ok_or_else(|| {
+                format!("the fact '{text}' may contain only integers, scalar variables, '+', '-' and constant factors")
+            })?;
+        if sum.as_constant().is_some() {
+            return Err(format!("the fact '{text}' does not depend on any variable"));
+        }
+        Ok(StatedFact { text: text.to_owned(), place, sum, relation })
+    }
+}
+
+/// Converts an integer literal or a designator without subscripts. Literals are limited to the default integer range.
+fn operand(tree: &Tree, expression: &Expression) -> Option<SizeSum> {
+    match &expression.kind {
+        ExpressionKind::Literal(literal) => match literal.kind {
+            LiteralKind::Integer(Some(value)) if i32::try_from(value).is_ok() => Some(SizeSum::constant(value)),
+            _ => None,
+        },
+        ExpressionKind::Reference(reference) if reference.parts.iter().all(|it| it.all_lists().next().is_none()) => {
+            let names: Vec<&str> = reference.parts.iter().map(|part| tree.names.text(part.name.name)).collect();
+            Some(SizeSum::atom(SizeOperand::Local(names.join("%"), None)))
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,287 @@
+//! Evaluates the integer expressions of a procedure as sums of sizes.
+//!
+//! A local variable that is assigned once stands for its expression. Any other local variable is an operand of its own,
+//! provided that it cannot change after the statement at hand.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::declarations::line_of;
+use super::naming::{DataClass, data_class};
+use super::position::{ControlPosition, ControlPositions};
+use super::record::DataFormula;
+use super::size::{SizeOperand, SizeSum, linear_sum, replace_operands, solve_for};
+use super::writes::{VariableWrite, WriteKind};
+use crate::names::{Resolved, ScopeKind, SymbolId, SymbolKind};
+use crate::syntax::visit::walk_subexpressions;
+use crate::syntax::{
+    Argument, ArgumentValue, Expression, ExpressionKind, Intent, Name, Reference, StatementId, Tree, UnitId,
+};
+use crate::values::ExpressionContext;
+
+/// Maximum length of a chain of local copies that is substituted.
+const MAX_COPIES: usize = 4;
+
+/// Evaluates the expressions of one file.
+pub struct SumEvaluator<'t> {
+    pub tree: &'t Tree,
+    pub resolved: &'t Resolved,
+    pub positions: ControlPositions<'t>,
+    /// The writes of each variable that does not belong to a module.
+    local_writes: FxHashMap<SymbolId, Vec<&'t VariableWrite<'t>>>,
+    /// The assignments to sizes in each unit, with the data name of the size.
+    stores: FxHashMap<Option<UnitId>, Vec<(String, &'t VariableWrite<'t>)>>,
+    /// The names that inactive or unparsed text may change.
+    hidden: &'t FxHashSet<String>,
+}
+
+/// The state of the evaluation of one formula.
+struct SumContext<'c> {
+    /// The text of the object whose components are siblings.
+    object: &'c str,
+    /// The first statement whose expression was used.
+    since: StatementId,
+    depth: usize,
+}
+
+impl<'t> SumEvaluator<'t> {
+    /// Indexes the writes of a file.
+    pub fn new(
+        tree: &'t Tree,
+        resolved: &'t Resolved,
+        writes: &'t [VariableWrite<'t>],
+        hidden: &'t FxHashSet<String>,
+    ) -> Self {
+        let (local_writes, stores) = Default::default();
+        let mut evaluator =
+            SumEvaluator { tree, resolved, positions: ControlPositions::new(tree), local_writes, stores, hidden };
+        for write in writes {
+            let (statement, reference) = evaluator.selector(write.statement, &write.reference);
+            let Some(symbol) = evaluator.symbol(statement, reference) else { continue };
+            if !resolved.symbol(symbol).use_associated {
+                evaluator.local_writes.entry(symbol).or_default().push(write);
+            }
+            if let WriteKind::Assigned(_) = write.kind
+                && let DataClass::Size(name) = evaluator.class(write.statement, &write.reference)
+            {
+                evaluator.stores.entry(tree.unit_of[write.statement]).or_default().push((name, write));
+            }
+        }
+        evaluator
+    }
+
+    /// Returns the context of the expressions of a statement.
+    pub fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
+        ExpressionContext { tree: self.tree, resolved: self.resolved, statement, paper: false }
+    }
+
+    /// Returns the symbol of the first name of a reference.
+    pub fn symbol(&self, statement: StatementId, reference: &Reference) -> Option<SymbolId> {
+        self.resolved.symbol_at(statement, reference.parts.first()?.name.name)
+    }
+
+    /// Returns the designator that an associate name stands for, with its statement, or else the reference itself.
+    pub fn selector<'r>(&self, statement: StatementId, reference: &'r Reference) -> (StatementId, &'r Reference)
+    where
+        't: 'r,
+    {
+        let tree = self.tree;
+        let kind = self.symbol(statement, reference).map(|symbol| &self.resolved.symbol(symbol).kind);
+        if let Some(&SymbolKind::AssociateName { statement: header, index, .. }) = kind
+            && header < statement
+            && let Some(selector) = tree.statements[header].kind.selectors().nth(index as usize)
+            && let ExpressionKind::Reference(selector) = &selector.kind
+        {
+            return self.selector(header, selector);
+        }
+        (statement, reference)
+    }
+
+    /// Classifies a designator.
+    pub fn class(&self, statement: StatementId, reference: &Reference) -> DataClass {
+        let Some(symbol) = self.symbol(statement, reference) else { return DataClass::Unresolved };
+        let components: Vec<Name> = reference.parts[1..].iter().map(|part| part.name.name).collect();
+        data_class(self.tree, self.resolved, symbol, &components)
+    }
+
+    /// Returns the text of the object of a component, and an empty text for a variable.
+    pub fn object(&self, statement: StatementId, reference: &Reference) -> String {
+        let context = self.context(statement);
+        let mut text = String::new();
+        for part in reference.parts.split_last().map_or(&[][..], |(_, object)| object) {
+            text += self.tree.names.text(part.name.name);
+            part.lists.iter().for_each(|list| text += &context.text(list.span));
+            text.push('%');
+        }
+        text
+    }
+
+    /// Returns the writes of a variable that does not belong to a module, or `None` if some may be unknown.
+    pub fn writes_of(&self, symbol: SymbolId) -> Option<&[&'t VariableWrite<'t>]> {
+        let variable = self.resolved.symbol(symbol);
+        if variable.is_dummy && variable.intent == Some(Intent::In) && !variable.is_pointer {
+            return Some(&[]);
+        }
+        let is_shared = variable.in_common || variable.equivalenced || variable.is_volatile || variable.is_doubtful;
+        let is_known =
+            !is_shared && !variable.use_associated && !self.hidden.contains(self.tree.names.text(variable.name));
+        is_known.then(|| self.local_writes.get(&symbol).map_or(&[][..], Vec::as_slice))
+    }
+
+    /// Returns whether a symbol is a variable that the unit of a statement declares.
+    pub fn is_own_variable(&self, statement: StatementId, symbol: SymbolId) -> bool {
+        let variable = self.resolved.symbol(symbol);
+        let ScopeKind::Unit(unit) = self.resolved.scope_kind(variable.scope) else { return false };
+        Some(unit) == self.tree.unit_of[statement]
+            && !variable.use_associated
+            && matches!(variable.kind, SymbolKind::Variable)
+    }
+
+    /// Returns whether a variable of the unit of a statement keeps its value from that statement on.
+    pub fn is_settled(&self, statement: StatementId, symbol: SymbolId) -> bool {
+        let variable = self.resolved.symbol(symbol);
+        let Some(writes) = self.writes_of(symbol) else { return false };
+        let position = self.positions.position(statement);
+        let is_earlier = |write: &&VariableWrite<'_>| {
+            write.statement < statement
+                && !matches!(write.kind, WriteKind::Aliased)
+                && self.tree.unit_of[write.statement] == self.tree.unit_of[statement]
+                && !position.may_precede(&self.positions.position(write.statement))
+        };
+        self.is_own_variable(statement, symbol) && !variable.is_pointer && writes.iter().all(is_earlier)
+    }
+
+    /// Evaluates an expression in terms of module variables and local variables.
+    pub fn sum(&self, statement: StatementId, expression: &Expression) -> Option<SizeSum> {
+        self.evaluate(statement, expression, &mut SumContext { object: "", since: statement, depth: 0 })
+    }
+
+    fn evaluate(&self, id: StatementId, expression: &Expression, context: &mut SumContext<'_>) -> Option<SizeSum> {
+        linear_sum(expression, &mut |operand| match (self.context(id).constant(operand), &operand.kind) {
+            (Some(value), _) => Some(SizeSum::constant(value)),
+            (None, ExpressionKind::Reference(reference)) => self.operand(id, reference, context),
+            (None, _) => None,
+        })
+    }
+
+    fn operand(&self, id: StatementId, reference: &Reference, context: &mut SumContext<'_>) -> Option<SizeSum> {
+        let symbol = self.symbol(id, reference)?;
+        let is_variable = reference.parts.len() == 1;
+        let class = self.class(id, reference);
+        if let DataClass::Size(name) = &class {
+            if is_variable {
+                return Some(SizeSum::atom(SizeOperand::Variable(name.clone())));
+            }
+            if self.object(id, reference) == context.object {
+                return Some(SizeSum::atom(SizeOperand::Sibling(name.clone())));
+            }
+        }
+        self.resolved.type_of(self.tree, id, reference).filter(|type_| type_.is_integer())?;
+        let variable = self.resolved.symbol(symbol);
+        let (last, object) = reference.parts.split_last()?;
+        let element = match last.lists.as_slice() {
+            [] if is_variable && variable.shape.is_none() => None,
+            [] if matches!(class, DataClass::Size(_)) && object.iter().all(|part| part.lists.is_empty()) => None,
+            [list] if is_variable => match list.items.as_slice() {
+                [subscript] => Some(self.context(id).constant(subscript.expression()?)?),
+                _ => return None,
+            },
+            _ => return None,
+        };
+        if !self.is_settled(id, symbol) || self.resolved.has_pointer_component(self.tree, id, reference) {
+            return None;
+        }
+        let name = self.object(id, reference) + self.tree.names.text(last.name.name);
+        let copied = if reference.as_name().is_some() { self.copied(symbol, context) } else { None };
+        copied.or_else(|| Some(SizeSum::atom(SizeOperand::Local(name, element))))
+    }
+
+    /// Returns the value of the only assignment to a local variable that is undefined before it.
+    fn copied(&self, symbol: SymbolId, context: &mut SumContext<'_>) -> Option<SizeSum> {
+        let variable = self.resolved.symbol(symbol);
+        let [VariableWrite { statement, kind: WriteKind::Assigned(value), .. }] = self.writes_of(symbol)? else {
+            return None;
+        };
+        if variable.is_dummy || variable.is_saved || context.depth >= MAX_COPIES {
+            return None;
+        }
+        let mut inner = SumContext { object: context.object, since: *statement, depth: context.depth + 1 };
+        let sum = self.evaluate(*statement, value, &mut inner)?;
+        if sum.as_constant().is_none() {
+            context.since = context.since.min(inner.since);
+        }
+        Some(sum)
+    }
+
+    /// Returns the formula of a write from the expressions that it evaluates. `None` stands for the lower bound 1.
+    pub fn formula(&self, write: &VariableWrite<'_>, expressions: &[Option<&Expression>]) -> DataFormula {
+        let id = write.statement;
+        let object = self.object(id, &write.reference);
+        let position = self.positions.position(id);
+        let mut context = SumContext { object: &object, since: id, depth: 0 };
+        let (mut sums, mut stores) = (Vec::new(), Vec::new());
+        for expression in expressions {
+            let sum = expression.map_or(Some(SizeSum::constant(1)), |it| self.evaluate(id, it, &mut context));
+            sums.push(sum.and_then(|sum| {
+                replace_operands(&sum, &mut |operand| {
+                    let SizeOperand::Local(..) = operand else { return Some(SizeSum::atom(operand.clone())) };
+                    let (store, sum) = self.stored(write, &position, &object, operand)?;
+                    stores.push(store);
+                    Some(sum)
+                })
+            }));
+        }
+        let since = stores.iter().copied().fold(context.since, Ord::min);
+        let stores = stores.iter().map(|store| store.raw()).collect();
+        DataFormula { sums, since: self.positions.position(since), stores, line: line_of(self.tree, id) }
+    }
+
+    /// Expresses a local variable by a size in which the same procedure stores it: `n` by `f%n` after `f%n = n`.
+    /// Returns the assignment too. A size is expressed only by earlier sizes, so that no two define each other.
+    fn stored(
+        &self,
+        write: &VariableWrite<'_>,
+        position: &ControlPosition,
+        object: &str,
+        local: &SizeOperand,
+    ) -> Option<(StatementId, SizeSum)> {
+        let is_allocation = matches!(write.kind, WriteKind::Allocated(_));
+        self.stores.get(&self.tree.unit_of[write.statement])?.iter().find_map(|(name, store)| {
+            let WriteKind::Assigned(value) = store.kind else { return None };
+            if !is_allocation && store.statement >= write.statement || !mentions(self.tree, value, local) {
+                return None;
+            }
+            let size = match self.object(store.statement, &store.reference) {
+                text if text.is_empty() && object.is_empty() => SizeOperand::Variable(name.clone()),
+                text if text == object => SizeOperand::Sibling(name.clone()),
+                _ => return None,
+            };
+            let sum = solve_for(local, size, &self.sum(store.statement, value)?)?;
+            self.positions.position(store.statement).accompanies(position).then_some((store.statement, sum))
+        })
+    }
+}
+
+/// Returns whether an expression may name a local operand. The test is much cheaper than an evaluation.
+fn mentions(tree: &Tree, expression: &Expression, local: &SizeOperand) -> bool {
+    let SizeOperand::Local(text, _) = local else { return false };
+    let mut found = false;
+    walk_subexpressions(expression, &mut |inner| {
+        if let ExpressionKind::Reference(reference) = &inner.kind {
+            found |= reference.parts.last().is_some_and(|part| text.ends_with(tree.names.text(part.name.name)));
+        }
+    });
+    found
+}
+
+/// Returns the lower and the upper bound of each dimension in ALLOCATE. `None` is an omitted lower bound.
+pub fn allocation_bounds(items: &[Argument]) -> Option<Vec<Option<&Expression>>> {
+    let mut bounds = Vec::new();
+    for item in items {
+        bounds.extend(match &item.value {
+            ArgumentValue::Expression(upper) => [None, Some(upper)],
+            ArgumentValue::Section(section) => [section.lower.as_deref(), Some(section.upper.as_deref()?)],
+            ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => return None,
+        });
+    }
+    Some(bounds)
+}

@@ -1,0 +1,260 @@
+//! The variables that the statements of a file may change, and the procedures that they refer to.
+
+use std::borrow::Cow;
+
+use super::declarations::{data_values, is_null};
+use super::record::{CalleeForm, PassedArgument};
+use crate::intrinsics;
+use crate::names::{PartClass, ProcedureInterface, Resolved, Symbol, SymbolKind};
+use crate::syntax::visit::{Access, walk_expressions, walk_references};
+use crate::syntax::{
+    Expression, ExpressionKind, Identifier, InputOutput, Intent, Name, NamedGroup, Reference, StatementId,
+    StatementKind, Tree, UnitKind,
+};
+
+/// A designator that a statement may change.
+pub struct VariableWrite<'t> {
+    pub statement: StatementId,
+    pub reference: Cow<'t, Reference>,
+    pub kind: WriteKind<'t>,
+}
+
+/// How a statement changes a designator.
+pub enum WriteKind<'t> {
+    Assigned(&'t Expression),
+    /// ALLOCATE, with the expression of SOURCE= or MOLD=.
+    Allocated(Option<&'t Expression>),
+    /// DEALLOCATE, NULLIFY or `=> null()`.
+    Released,
+    /// It gets other bounds by a pointer assignment or by MOVE_ALLOC.
+    Reshaped,
+    /// It is an actual argument. The flag is false if the interface shows that the callee cannot change its bounds.
+    Passed(PassedArgument, bool),
+    /// It gets an unknown value, for example by READ.
+    Defined,
+    /// Its value may change at any time, for example through a pointer.
+    Aliased,
+}
+
+/// A reference that may call a procedure.
+pub struct ProcedureMention<'t> {
+    pub statement: StatementId,
+    pub reference: &'t Reference,
+    /// `None` if the procedure is not called here, but is an actual argument or the target of a pointer.
+    pub form: Option<CalleeForm>,
+}
+
+/// The writes and the procedure references of a tree, in the order of its statements.
+pub struct FileWrites<'t> {
+    tree: &'t Tree,
+    /// `None` for the text of inactive branches, whose names cannot be resolved.
+    resolved: Option<&'t Resolved>,
+    pub writes: Vec<VariableWrite<'t>>,
+    pub uses: Vec<ProcedureMention<'t>>,
+}
+
+impl<'t> FileWrites<'t> {
+    /// Scans a tree. `is_hidden` tests whether a name occurs in text that is not part of the tree.
+    pub fn new(tree: &'t Tree, resolved: Option<&'t Resolved>, is_hidden: &dyn Fn(&str) -> bool) -> Self {
+        let mut found = FileWrites { tree, resolved, writes: Vec::new(), uses: Vec::new() };
+        for (id, statement) in tree.statements.iter_enumerated() {
+            let kind = statement.kind.executed();
+            walk_references(&tree.names, &statement.kind, &mut |reference, access| {
+                found.reference(id, kind, reference, access);
+            });
+            match kind {
+                StatementKind::PointerAssignment { value, .. } => found.write_expression(id, value, WriteKind::Aliased),
+                StatementKind::Assign(_, variable) => found.write_name(id, *variable, WriteKind::Defined),
+                StatementKind::InputOutput(_) => walk_expressions(&tree.names, kind, &mut |item| {
+                    if let ExpressionKind::ImpliedDo(implied) = &item.kind {
+                        found.write_name(id, implied.variable, WriteKind::Defined);
+                    }
+                }),
+                StatementKind::Namelist(groups) => groups.iter().for_each(|group| found.namelist(id, group, is_hidden)),
+                StatementKind::Data(sets) => {
+                    let others = sets.iter().filter(|set| data_values(set).is_empty()).flat_map(|set| &set.objects);
+                    others.for_each(|object| found.write_expression(id, object, WriteKind::Aliased));
+                }
+                // The references of all other statements have been visited.
+                _ => {}
+            }
+        }
+        found
+    }
+
+    fn write_name(&mut self, statement: StatementId, name: Identifier, kind: WriteKind<'t>) {
+        self.writes.push(VariableWrite { statement, reference: Cow::Owned(Reference::of_name(name)), kind });
+    }
+
+    fn write_expression(&mut self, statement: StatementId, expression: &'t Expression, kind: WriteKind<'t>) {
+        if let ExpressionKind::Reference(reference) = &expression.kind {
+            self.writes.push(VariableWrite { statement, reference: Cow::Borrowed(reference), kind });
+        }
+    }
+
+    fn reference(&mut self, id: StatementId, statement: &'t StatementKind, reference: &'t Reference, access: Access) {
+        let kind = match (access, statement) {
+            (Access::Assigned, StatementKind::Assignment { value, .. }) => WriteKind::Assigned(value),
+            (Access::PointerAssigned, StatementKind::PointerAssignment { value, .. }) if is_null(self.tree, value) => {
+                WriteKind::Released
+            }
+            (Access::Allocated, StatementKind::Allocate { options, .. }) => {
+                let is_model = |keyword: Identifier| matches!(self.tree.names.text(keyword.name), "source" | "mold");
+                WriteKind::Allocated(options.iter().find(|(keyword, _)| is_model(*keyword)).map(|(_, model)| model))
+            }
+            (Access::PointerAssigned | Access::Allocated, _) => WriteKind::Reshaped,
+            (Access::Nullified | Access::Deallocated, _) => WriteKind::Released,
+            (Access::Assigned | Access::Input | Access::DoVariable | Access::Specifier | Access::Synchronized, _) => {
+                WriteKind::Defined
+            }
+            (Access::Equivalenced, _) => WriteKind::Aliased,
+            // With resolved names, a write to the associate name counts as a write to the selector.
+            (Access::Selector, _) if self.resolved.is_none() => WriteKind::Aliased,
+            (Access::Called, _) => return self.call(id, reference, true),
+            (Access::Read | Access::Output | Access::Argument | Access::Selector | Access::OutputUnit, _) => {
+                return self.call(id, reference, false);
+            }
+            (
+                Access::Index | Access::Initialized | Access::Listed | Access::Bound | Access::Declared | Access::Named,
+                _,
+            ) => {
+                return;
+            }
+        };
+        self.writes.push(VariableWrite { statement: id, reference: Cow::Borrowed(reference), kind });
+    }
+
+    /// Records a reference if it may refer to a procedure, and the arguments that the procedure may change.
+    fn call(&mut self, id: StatementId, reference: &'t Reference, is_call: bool) {
+        let Some(last) = reference.parts.last() else { return };
+        let symbol = self
+            .resolved
+            .filter(|_| reference.parts.len() == 1)
+            .and_then(|resolved| Some(resolved.symbol(resolved.symbol_at(id, last.name.name)?)));
+        if !is_call && last.lists.is_empty() {
+            if reference.parts.len() == 1 && symbol.is_none_or(may_be_procedure) {
+                self.uses.push(ProcedureMention { statement: id, reference, form: None });
+            }
+            return;
+        }
+        let class = self.resolved.and_then(|resolved| resolved.classify(self.tree, id, reference).last().copied());
+        let form = match class {
+            Some(PartClass::Intrinsic) => return self.intrinsic(id, reference, is_call),
+            Some(PartClass::Function | PartClass::StructureConstructor | PartClass::Unknown) => {
+                direct_form(reference, symbol)
+            }
+            _ if is_call => direct_form(reference, symbol),
+            Some(_) => return,
+            None => CalleeForm::ArrayOrFunction,
+        };
+        self.uses.push(ProcedureMention { statement: id, reference, form: Some(form) });
+        self.arguments(id, reference, form, symbol);
+    }
+
+    fn arguments(&mut self, id: StatementId, call: &'t Reference, form: CalleeForm, symbol: Option<&'t Symbol>) {
+        let names = &self.tree.names;
+        let Some(last) = call.parts.last() else { return };
+        if symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::DerivedType)) {
+            return;
+        }
+        let interface: Option<&ProcedureInterface> = symbol.and_then(|symbol| symbol.kind.interface()).map(|it| &**it);
+        // Only an explicit interface can have ALLOCATABLE or POINTER dummy arguments (Fortran 2023, 15.4.2.2).
+        let is_implicit = symbol.is_some_and(|symbol| {
+            let is_external = !matches!(symbol.kind, SymbolKind::Generic { .. } | SymbolKind::Unknown);
+            is_external && form == CalleeForm::Direct && !symbol.use_associated && !symbol.is_doubtful
+        });
+        let count = call.arguments().count();
+        for (position, argument) in call.arguments().enumerate() {
+            let Some(actual) = argument.expression().map(by_reference) else { continue };
+            let dummy = interface.and_then(|interface| interface.dummy_for(argument, position, names));
+            let properties = dummy.map(|dummy| dummy.properties);
+            let is_input = properties.is_some_and(|it| it.value || it.intent == Some(Intent::In) && !it.pointer);
+            if is_input || !matches!(actual.kind, ExpressionKind::Reference(_)) {
+                continue;
+            }
+            let passed = PassedArgument {
+                callee: names.text(last.name.name).to_owned(),
+                form,
+                position,
+                count,
+                keyword: argument.keyword.map(|keyword| names.text(keyword.name).to_owned()),
+            };
+            let may_reshape = properties.map_or(!is_implicit, |it| it.allocatable || it.pointer);
+            self.write_expression(id, actual, WriteKind::Passed(passed, may_reshape));
+        }
+    }
+
+    fn intrinsic(&mut self, id: StatementId, reference: &'t Reference, is_call: bool) {
+        let names = &self.tree.names;
+        let name = reference.parts.first().map_or("", |part| names.text(part.name.name));
+        let row = if is_call { intrinsics::subroutine(name) } else { None }.or_else(|| intrinsics::procedure(name));
+        for (position, argument) in reference.arguments().enumerate() {
+            let dummy = row.and_then(|row| {
+                row.arguments.get(argument.dummy(position, row.arguments.iter().map(|dummy| dummy.name), names)?)
+            });
+            let kind = match name {
+                "loc" | "c_loc" => WriteKind::Aliased,
+                "move_alloc" | "c_f_pointer" => WriteKind::Reshaped,
+                _ if dummy.map_or(is_call, |dummy| dummy.intent != Intent::In) => WriteKind::Defined,
+                _ => continue,
+            };
+            if let Some(actual) = argument.expression() {
+                self.write_expression(id, actual, kind);
+            }
+        }
+    }
+
+    /// Records the members of a namelist group as defined by each READ of the group. If the group can be read outside
+    /// the statements of its own unit, the members may change at any time.
+    fn namelist(&mut self, id: StatementId, group: &'t NamedGroup, is_hidden: &dyn Fn(&str) -> bool) {
+        let tree = self.tree;
+        let unit = tree.unit_of[id].map(|unit| &tree.units[unit]).filter(|unit| {
+            self.resolved.is_some()
+                && unit.contains.is_none()
+                && !matches!(unit.kind, UnitKind::Module | UnitKind::Submodule)
+        });
+        let (Some(unit), Some(name)) = (unit, group.name.filter(|name| !is_hidden(tree.names.text(name.name)))) else {
+            return group.entities.iter().for_each(|member| self.write_name(id, member.name, WriteKind::Aliased));
+        };
+        for read in (id.raw()..=unit.last.raw()).map(StatementId::from_raw) {
+            if matches!(tree.statements[read].kind.executed(), StatementKind::InputOutput(io) if reads(io, name.name)) {
+                group.entities.iter().for_each(|member| self.write_name(read, member.name, WriteKind::Defined));
+            }
+        }
+    }
+}
+
+/// Returns whether an input statement names a namelist group.
+fn reads(transfer: &InputOutput, group: Name) -> bool {
+    let is_group = |value: &Expression| {
+        let ExpressionKind::Reference(reference) = &value.kind else { return false };
+        reference.as_name().is_some_and(|name| name.name == group)
+    };
+    transfer.operation.is_input() && transfer.control.iter().filter_map(|control| control.value.as_ref()).any(is_group)
+}
+
+/// Returns the operand of `%ref` or `%loc`, or else the expression itself.
+fn by_reference(actual: &Expression) -> &Expression {
+    if let ExpressionKind::PercentFunction(_, inner) = &actual.kind { inner } else { actual }
+}
+
+fn may_be_procedure(symbol: &Symbol) -> bool {
+    let is_procedure = matches!(
+        symbol.kind,
+        SymbolKind::Function { .. }
+            | SymbolKind::Subroutine { .. }
+            | SymbolKind::ExternalProcedure
+            | SymbolKind::Generic { .. }
+            | SymbolKind::Unknown
+    );
+    is_procedure && !symbol.is_dummy
+}
+
+fn direct_form(reference: &Reference, symbol: Option<&Symbol>) -> CalleeForm {
+    let is_indirect = |it: &Symbol| it.is_dummy || it.is_pointer || matches!(it.kind, SymbolKind::ProcedurePointer);
+    match reference.parts.len() {
+        1 if symbol.is_some_and(is_indirect) => CalleeForm::Indirect,
+        1 => CalleeForm::Direct,
+        _ => CalleeForm::Bound,
+    }
+}
