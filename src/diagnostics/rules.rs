@@ -257,7 +257,8 @@ pub static AMBIGUOUS_INCLUDE: Rule = Rule {
 **What it does.** Reports an included file that is not on the include path, if the project has several files of that
 name with different texts. The one that is nearest to the source file in the directory tree is used.
 
-**Why it matters.** If your build uses another one, the analysis may see the wrong sizes and options.
+**Why it matters.** If your build uses another one, the analysis may see the wrong macros and declarations. The values
+of the named constants in the file are treated as unknown, so faults that depend on them are not found.
 
 **Options.** Name the right directory with `-I DIR`, or in `include-paths` in the configuration.",
     bad_example: Example::Sketch("$ ls config/*\nconfig/large/size.h  config/small/size.h\n$ camfort-rs lint\n"),

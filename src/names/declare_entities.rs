@@ -22,9 +22,8 @@ impl DeclarationCollector<'_> {
 
     /// The value of a named constant, or the initial value of a variable.
     fn initial(&mut self, scope: ScopeId, entity: &Entity, is_parameter: bool) {
-        let names = &self.tree.names;
         let value = match &entity.initial {
-            Some(Initializer::Value(value)) if is_parameter => Constant::from_expression(value, names),
+            Some(Initializer::Value(value)) if is_parameter => self.constant_value(entity.name, value),
             Some(_) if !is_parameter => {
                 self.touch(scope, entity.name).properties.saved = true;
                 return;
@@ -33,6 +32,15 @@ impl DeclarationCollector<'_> {
             _ => return,
         };
         self.touch(scope, entity.name).kind = DeclaredKind::Parameter(value);
+    }
+
+    /// Returns the value of a named constant. It is unknown if the project has other versions of the header that
+    /// defines it: such headers hold the sizes of different experiments, and the build may use any of them.
+    fn constant_value(&self, name: Identifier, value: &Expression) -> Constant<Name> {
+        if self.tree.source.is_in_ambiguous_include(name.span) {
+            return Constant::Unknown;
+        }
+        Constant::from_expression(value, &self.tree.names)
     }
 
     /// Declares an entity with the shape behind its name, if any.
@@ -161,7 +169,7 @@ impl DeclarationCollector<'_> {
 
     pub(super) fn parameters(&mut self, scope: ScopeId, values: &[(Identifier, Expression)]) {
         for (name, value) in values {
-            let value = Constant::from_expression(value, &self.tree.names);
+            let value = self.constant_value(*name, value);
             self.touch(scope, *name).kind = DeclaredKind::Parameter(value);
         }
     }

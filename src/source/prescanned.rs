@@ -212,6 +212,13 @@ impl Prescanned {
         if statement.from_macro { None } else { inside.map(byte).collect() }
     }
 
+    /// Returns whether a span is in an included file that was chosen among different files of its name.
+    pub fn is_in_ambiguous_include(&self, span: Span) -> bool {
+        let path = |span: Span| &self.texts.text_at(span.start).path;
+        let mut ambiguous = self.notes.iter().filter(|(_, note)| matches!(note, SourceNote::AmbiguousInclude { .. }));
+        !self.texts.in_root(span) && ambiguous.any(|(start, _)| path(*start) == path(span))
+    }
+
     /// The cooked text of a statement.
     pub fn text(&self, statement: &LogicalStatement) -> &[u8] {
         &self.cooked[statement.start as usize..statement.end as usize]

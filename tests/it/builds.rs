@@ -123,3 +123,15 @@ fn the_include_directory_of_an_fpm_package_settles_an_ambiguity() {
     let ran = shapes(&folder, &[]);
     assert!(ran.output.lines().count() == 1 && ran.output.contains("A004"), "{}", ran.output);
 }
+
+#[test]
+fn the_named_constants_of_an_ambiguous_header_are_unknown() {
+    let folder = Folder::with(&[
+        ("src/a.f90", "subroutine s\n  include 'size.h'\n  real :: a(n)\n  a(5) = 1\n  a(n+1) = 1\nend\n"),
+        ("default/size.h", "integer, parameter :: n = 4\n"),
+        ("experiments/deep/size.h", "integer, parameter :: n = 9\n"),
+    ]);
+    let guessed = shapes(&folder, &[]).output;
+    assert!(!guessed.contains("a.f90:4:") && guessed.contains("a.f90:5:"), "{guessed}");
+    assert!(shapes(&folder, &["-I", "default"]).output.contains("a.f90:4:"));
+}
