@@ -62,6 +62,15 @@ pub fn needs_free_continuation(bytes: &[u8]) -> bool {
     })
 }
 
+/// Returns whether a text is written for both forms: a continued line has `&` in column 73, which fixed form ignores,
+/// and the next line has `&` in column 6.
+pub fn is_written_for_both_forms(bytes: &[u8]) -> bool {
+    memmem::find_iter(bytes, b"\n     &").any(|end| {
+        let start = memchr::memrchr(b'\n', &bytes[..end]).map_or(0, |before| before + 1);
+        trim_end(&bytes[start..end]).get(72..) == Some(&b"&"[..])
+    })
+}
+
 /// The form in which a file should be read first.
 pub fn guess_form(path: &Path, bytes: &[u8]) -> SourceForm {
     let suggested = form_of_extension(path);

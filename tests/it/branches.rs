@@ -223,3 +223,13 @@ fn a_branch_may_have_continuation_lines_that_need_free_form() {
     let ran = shapes(&[("p.F", &text), ("note.h", "      Choose - an application.\n")], &[]);
     assert!(ran.output.lines().count() == 1 && ran.output.starts_with("note.h:1:"), "{}", ran.output);
 }
+
+#[test]
+fn comments_in_a_file_for_both_forms_are_valid_in_both() {
+    let statement = |next: &str| format!("{:72}&\n{next}\n", "        b(i) = a(i) +");
+    let (both, free) = (statement("     &    a(i-1)"), statement("          a(i+1)"));
+    let head = "      subroutine s(a, b)\n      real a(9), b(9)\n      do i = 2, 8\n";
+    let folder = Folder::with(&[("s.F", &format!("{head}{both}#ifdef A\n{free}#endif\n      end do\n      end\n"))]);
+    assert_eq!(folder.run(&["infer"]).status, 0);
+    assert_eq!(folder.text("s.F").matches("\n!= stencil").count(), 2, "{}", folder.text("s.F"));
+}

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{Inference, InferredComputation, InferredSpecification};
 use crate::diagnostics::edit::LineInsertion;
 use crate::source::SourceForm;
+use crate::source::form::{guess_form, is_written_for_both_forms};
 use crate::syntax::{StatementId, Tree};
 
 /// For each statement the arrays (in lower case) that a specification in the file speaks of already.
@@ -54,6 +55,8 @@ pub fn insertion_point(tree: &Tree, computation: &InferredComputation, marker: c
     let text = texts.text_at(span.start);
     let number = text.line_at(span.start - text.base);
     let comment = match tree.source.form {
+        // The build may compile such a file in free form, and so may some configurations here.
+        _ if may_be_compiled_in_both_forms(tree) => format!("!{marker} ").into_bytes(),
         // What is included may be in the other form: an exclamation mark in column 1 is right in both.
         SourceForm::Fixed if !texts.in_root(span) => format!("!{marker} ").into_bytes(),
         SourceForm::Fixed => format!("c{marker} ").into_bytes(),
@@ -64,6 +67,12 @@ pub fn insertion_point(tree: &Tree, computation: &InferredComputation, marker: c
         }
     };
     InsertionPoint { line: number, start: comment }
+}
+
+fn may_be_compiled_in_both_forms(tree: &Tree) -> bool {
+    let (texts, form) = (&tree.source.texts, tree.source.form);
+    texts.all().iter().any(|text| is_written_for_both_forms(&text.bytes))
+        && (form == SourceForm::Fixed || guess_form(&texts.root().path, &texts.root().bytes) == SourceForm::Fixed)
 }
 
 /// The specification without the arrays that are covered; `None` when none is left.
