@@ -251,6 +251,18 @@ fn file_local_rules_run_at_each_edit_and_have_quick_fixes() {
     editor.stop();
 }
 
+#[test]
+fn inactive_branches_have_diagnostics() {
+    let folder = Folder::with(&[("a.F90", "end\n")]);
+    let path = folder.path("a.F90");
+    let mut editor = Editor::start(&folder, Value::Null);
+    editor.open(&path, &format!("#ifdef SLOPES\n{}#endif\n", crate::lint_command::TWIN_SLIP));
+    let diagnostics = editor.diagnostics(&path, 1);
+    assert!(diagnostics.len() == 1 && diagnostics[0]["code"] == "T001", "{diagnostics:?}");
+    assert!(diagnostics[0]["message"].as_str().unwrap().contains("when SLOPES is defined"), "{diagnostics:?}");
+    editor.stop();
+}
+
 /// With the option `guard`, uses of arrays that did not follow a change are told of saved files.
 #[test]
 fn uses_that_did_not_follow_are_told_when_asked() {
