@@ -179,7 +179,7 @@ impl FormArgument {
 /// The preprocessor branches that are analysed.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "the values of the setting")]
-pub enum BranchChoice {
+pub enum AnalysedBranches {
     All,
     Primary,
 }

@@ -14,7 +14,7 @@ use anyhow::{anyhow, bail};
 use serde::Deserialize;
 use toml::de::DeTable;
 
-use super::arguments::{BranchChoice, FormArgument, MarkerArgument, Stops};
+use super::arguments::{AnalysedBranches, FormArgument, MarkerArgument, Stops};
 use super::config_keys::{UnknownKey, unknown_keys};
 use super::config_values::{EnumValue, LineLength, Located, RuleUrl, list};
 use crate::analysis::RULES;
@@ -52,7 +52,7 @@ pub struct Config {
     /// The `compile_commands.json` that gives macros, include paths and source forms, or `none`.
     pub compile_commands: Option<Located<PathBuf>>,
     /// Whether all preprocessor branches are analysed, or only those that the defined macros select.
-    pub branches: Option<Located<EnumValue<BranchChoice>>>,
+    pub branches: Option<Located<EnumValue<AnalysedBranches>>>,
     /// The maximum number of further configurations in which a file is analysed.
     pub max_configurations: Option<Located<NonZeroUsize>>,
     /// Files and directories to skip when searching: a name at any depth, or a path.

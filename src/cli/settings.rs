@@ -12,7 +12,7 @@ use anyhow::ensure;
 use clap::ValueEnum;
 use globset::Glob;
 
-use super::arguments::{BranchChoice, FormArgument, MarkerArgument, Stops};
+use super::arguments::{AnalysedBranches, FormArgument, MarkerArgument, Stops};
 use super::build::{self, NO_DATABASE};
 use super::config::{Config, ConfigFile, FilesTable, RuleTable};
 use super::config_values::{EnumValue, Located, RuleUrl, name, nearest};
@@ -411,11 +411,11 @@ impl SettingsMerge<'_> {
     }
 
     fn max_configurations(&mut self, is_primary_only: bool, config: &Config) -> usize {
-        let flag = is_primary_only.then_some(BranchChoice::Primary);
-        let branches = self.choice("branches", flag, &config.branches, BranchChoice::All);
+        let flag = is_primary_only.then_some(AnalysedBranches::Primary);
+        let branches = self.choice("branches", flag, &config.branches, AnalysedBranches::All);
         let file = config.max_configurations.as_ref().map(|count| count.as_ref().map(|count| count.get()));
         let count = self.one("max-configurations", None, file, DEFAULT_MAX_CONFIGURATIONS, usize::to_string);
-        if branches == BranchChoice::All { count } else { 0 }
+        if branches == AnalysedBranches::All { count } else { 0 }
     }
 
     /// Returns the build description, and the directories from which source may be read. The include paths of a

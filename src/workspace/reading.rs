@@ -186,7 +186,6 @@ impl<'f> PendingFile<'f> {
     fn with_free_continuations(&self, tree: &Tree) -> Option<Tree> {
         let is_needed = self.form == FormChoice::Auto
             && tree.source.form == SourceForm::Fixed
-            && may_be_in(SourceForm::Free, self.text()).0
             && tree.source.texts.all().iter().any(|text| needs_free_continuation(&text.bytes));
         let layout = is_needed.then_some(LineLayout { form: FormChoice::Free, ..self.first_layout() })?;
         let free = nesting::parse(self.prescan(layout));

@@ -31,7 +31,7 @@ fn conditions_are_solved() {
         ("#define ALIAS KIND\n#if ALIAS * 2 == 6 && KIND == 3", "KIND is 3"),
         ("#ifdef A\n#define N 3\n#else\n#define N 2\n#endif\n#if N == 3", "A is defined"),
         ("#ifndef A\n#undef B\n#endif\n#ifdef B", "A and B are defined"),
-        ("#if defined B && !defined A\n#error choose\n#endif\n#ifdef B", "A and B are defined"),
+        ("#if defined B && !defined A\n#error choose\n#endif\n#ifdef B", "B and A are defined"),
     ] {
         let ran = shapes(&[("p.F90", &program(&format!("{condition}\n  a(5) = 1\n#endif")))], &[]);
         assert_eq!((conditions(&ran), ran.status), (vec![expected], 0), "{condition}");

@@ -19,6 +19,10 @@ impl<'t> InitialValues<'t> {
     pub fn new(tree: &'t Tree, resolved: &Resolved) -> Self {
         let mut found = InitialValues::default();
         for (id, statement) in tree.statements.iter_enumerated() {
+            // Another version of the header may give other values.
+            if tree.source.is_in_ambiguous_include(statement.span) {
+                continue;
+            }
             match &statement.kind {
                 StatementKind::TypeDeclaration(declaration) => {
                     let of_type = match resolved.scope_kind(resolved.scope_of(id)) {
