@@ -29,6 +29,9 @@ pub struct PathArguments {
     /// enclosing directory with a `camfort.toml`, `fpm.toml` or `.git`)
     #[arg(long, help_heading = "Files")]
     pub isolated: bool,
+    /// Do not read or write the cache
+    #[arg(long, help_heading = "Files")]
+    pub no_cache: bool,
 }
 
 /// What is passed over.

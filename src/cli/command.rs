@@ -101,6 +101,11 @@ pub enum Command {
     Server(ServerArguments),
     /// Explain a rule, with an example and its correction
     Explain(ExplainArguments),
+    /// Empty the cache
+    ///
+    /// The cache is in the directory that CAMFORT_CACHE_DIR names, or else in `camfort-rs` in the user's cache
+    /// directory. It makes repeated runs faster and never changes their results.
+    Clean,
     /// Print the syntax tree of a file (for bug reports)
     Parse(FileArguments),
     /// Print the result of one analysis phase for a file

@@ -81,6 +81,7 @@ pub fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow::Resul
         stdin_filename: None,
         show_files: false,
         isolated: false,
+        no_cache: true,
         exclude: arguments.exclude.clone(),
     };
     if paths.reads_stdin()? {

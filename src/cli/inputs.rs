@@ -85,6 +85,11 @@ impl Task for InputsTask {
     type Analysis = Inputs;
     type Counts = ();
 
+    /// Data files are not among the recorded inputs of a run.
+    fn is_repeatable(&self) -> bool {
+        false
+    }
+
     fn options(&self) -> InputOptions {
         self.options.clone()
     }

@@ -7,8 +7,10 @@
 
 mod arguments;
 mod build;
+mod caching;
 mod check;
 mod choices;
+mod clean;
 mod command;
 mod completions;
 mod config;
@@ -105,6 +107,7 @@ fn execute(command: Command, terminal: &mut Terminal) -> anyhow::Result<Exit> {
         Command::Parse(arguments) => debug::parse(&arguments, terminal),
         Command::Debug(arguments) => debug::run(&arguments, terminal),
         Command::Explain(arguments) => explain::run(&arguments, terminal),
+        Command::Clean => clean::run(terminal),
         Command::Completions(arguments) => completions::run(&arguments, terminal),
         Command::Man(arguments) => man::run(&arguments),
     }

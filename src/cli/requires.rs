@@ -88,6 +88,11 @@ impl Task for RequiresTask {
     type Analysis = Requires;
     type Counts = RequirementCounts;
 
+    /// An entry procedure is looked up after the run, in results that the task keeps.
+    fn is_repeatable(&self) -> bool {
+        self.entry.is_none()
+    }
+
     fn options(&self) -> RequireOptions {
         self.options.clone()
     }

@@ -12,6 +12,7 @@ use anyhow::{Context, bail};
 
 use super::Exit;
 use super::arguments::{Color, OutputArguments, PathArguments, SourceArguments};
+use super::caching::RunCache;
 use super::config;
 use super::flags::Flags;
 use super::narrowing::{FindingFilter, KnownFindings, NarrowingArguments};
@@ -49,6 +50,12 @@ pub trait Task: Sync {
     /// Returns the values of `--baseline` and `--since`, if the command has these options.
     fn narrowing(&self) -> NarrowingArguments {
         NarrowingArguments::default()
+    }
+    /// Returns whether the output depends on nothing but the arguments, the settings and the source files, and the task
+    /// has no other effect. The output of an earlier run can then be repeated.
+    fn is_repeatable(&self) -> bool {
+        let NarrowingArguments { baseline, since, .. } = self.narrowing();
+        !self.output_settings().writes_files && baseline.is_none() && since.is_none()
     }
     /// How its results are printed.
     fn output_settings(&self) -> &OutputSettings;
@@ -227,18 +234,35 @@ pub fn run<T: Task>(
         settings.source.files = settings.source.files.with_overlay(move |path| (path == name).then(|| text.clone()));
     }
     task.inspect(&found.files)?;
+    let mut cache = if paths.no_cache || from_stdin { None } else { RunCache::open(&mut settings) };
+    if let Some(cache) = cache.as_mut().filter(|_| task.is_repeatable() && found.unreadable.is_empty()) {
+        let rest = (!paths.isolated).then(|| discovery::rest_of_projects(&found.files, &exclusions));
+        let streams = (coloured(options.color), coloured_notes(options.color), io::stdout().is_terminal());
+        if let Some(exit) = cache.repeat(&(&found.files, rest, streams), terminal)? {
+            return Ok(exit);
+        }
+    }
     // From here on no file stops the run, so that a document which is begun will be closed; only an output that can't
     // be written to does.
     let document = Document::new(&task.output_settings().output, task.output_settings().contents);
     terminal.print(document.head().as_bytes())?;
     let mut run = Run { task, terminal, document, summary: Summary::default(), failed: false };
     let needs_whole_program = T::Analysis::NEEDS_WHOLE_PROGRAM;
-    let sources =
-        RunSources { found: &found, paths, exclusions: &exclusions, options: &settings.source, needs_whole_program };
+    let sources = RunSources {
+        found: &found,
+        paths,
+        exclusions: &exclusions,
+        options: &settings.source,
+        needs_whole_program,
+        cache: cache.as_ref(),
+    };
     run.over_files(&sources, &known, &driver, !options.quiet)?;
     let exit = run.close(options, &settings.exit, always_table)?;
     if let Some(sentence) = known.close(exit == Exit::Failure)?.filter(|_| !options.quiet) {
         terminal.note(&sentence);
+    }
+    if let Some(failure) = cache.and_then(|cache| cache.close(exit, terminal)).filter(|_| !options.quiet) {
+        terminal.note(&format!("note: {failure}"));
     }
     Ok(exit)
 }
@@ -251,12 +275,13 @@ struct RunSources<'s> {
     options: &'s SourceOptions,
     /// Whether the analysis needs facts from files that were not named.
     needs_whole_program: bool,
+    cache: Option<&'s RunCache>,
 }
 
 impl RunSources<'_> {
     /// Indexes the project, as it is now or as it was in a revision. Calls `indexed` after each file.
     fn project(&self, revision: Option<&Revision>, driver: &Driver, indexed: impl FnMut()) -> Project {
-        let RunSources { found, paths, exclusions, options, needs_whole_program } = *self;
+        let RunSources { found, paths, exclusions, options, needs_whole_program, .. } = *self;
         let removed =
             |named: &[PathBuf]| revision.map(|old| old.removed_sources(named, exclusions)).unwrap_or_default();
         let files = [found.files.clone(), removed(&paths.named())].concat();
@@ -356,8 +381,10 @@ impl<T: Task> Run<'_, T> {
         if sources.needs_whole_program {
             progress.extend(project.all_paths().count() - project.paths().len());
         }
-        let session =
-            Session::prepared(Collector::parallel(&project, driver, &mut || progress.advance(1)), task.options());
+        let stored = sources.cache.map(|cache| cache.files(&project));
+        let mut advance = || progress.advance(1);
+        let collector = Collector::parallel(&project, driver, &mut advance).with_cache(stored.as_ref());
+        let session = Session::prepared(collector, task.options());
         let base = known.revision().map(|revision| sources.project(Some(revision), driver, || ()));
         let base_session =
             base.as_ref().map(|base| Session::prepared(Collector::parallel(base, driver, &mut || ()), task.options()));

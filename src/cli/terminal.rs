@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use indicatif::{ProgressBar, ProgressStyle};
+use serde::{Deserialize, Serialize};
 
 use super::arguments::Color;
 use crate::diagnostics::edit::NewFile;
@@ -14,18 +15,36 @@ use crate::diagnostics::render::quotation::printable;
 /// A run that is shorter needs no progress bar.
 const PATIENCE: Duration = Duration::from_secs(1);
 
+/// The maximum length of a transcript, in bytes. Longer output is not recorded.
+const MAX_TRANSCRIPT: usize = 32 << 20;
+
 /// The two streams. A reader who closes standard output early (`… | head`) is no error: what follows is dropped.
 #[derive(Debug)]
 pub struct Terminal {
     output_closed: bool,
     /// What stands for standard output.
     output_file: Option<(PathBuf, NewFile)>,
+    transcript: Option<Transcript>,
+}
+
+/// The output of a run on both streams, in order.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct Transcript {
+    parts: Vec<TranscriptPart>,
+    /// The total length of the parts, in bytes.
+    length: usize,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+enum TranscriptPart {
+    Output(Vec<u8>),
+    Lines(String),
 }
 
 impl Terminal {
     /// The streams of this process.
     pub fn new() -> Self {
-        Terminal { output_closed: false, output_file: None }
+        Terminal { output_closed: false, output_file: None, transcript: None }
     }
 
     /// Lets a file, if one is given, stand for standard output from now on.
@@ -63,6 +82,7 @@ impl Terminal {
         if self.output_closed || bytes.is_empty() {
             return Ok(());
         }
+        self.transcribe(bytes.len(), || TranscriptPart::Output(bytes.to_vec()));
         if let Some((_, file)) = &mut self.output_file {
             return file.write_all(bytes);
         }
@@ -86,7 +106,42 @@ impl Terminal {
     /// written, there is nobody left to report it to.
     pub fn lines(&mut self, text: &str) {
         if !text.is_empty() {
+            self.transcribe(text.len(), || TranscriptPart::Lines(text.to_owned()));
             let _ = writeln!(io::stderr().lock(), "{}", text.trim_end_matches('\n'));
+        }
+    }
+
+    /// Starts to record everything that is written.
+    pub fn start_transcript(&mut self) {
+        self.transcript = Some(Transcript::default());
+    }
+
+    /// Ends the recording. Returns `None` if it is incomplete, because the output was too long or was closed.
+    pub fn take_transcript(&mut self) -> Option<Transcript> {
+        self.transcript.take().filter(|_| !self.output_closed)
+    }
+
+    /// Writes recorded output again.
+    ///
+    /// # Errors
+    ///
+    /// If standard output cannot be written.
+    pub fn replay(&mut self, transcript: &Transcript) -> io::Result<()> {
+        for part in &transcript.parts {
+            match part {
+                TranscriptPart::Output(bytes) => self.print(bytes)?,
+                TranscriptPart::Lines(_) if self.output_closed => {}
+                TranscriptPart::Lines(text) => self.lines(text),
+            }
+        }
+        Ok(())
+    }
+
+    fn transcribe(&mut self, length: usize, part: impl FnOnce() -> TranscriptPart) {
+        self.transcript.take_if(|transcript| transcript.length + length > MAX_TRANSCRIPT);
+        if let Some(transcript) = &mut self.transcript {
+            transcript.length += length;
+            transcript.parts.push(part());
         }
     }
 }

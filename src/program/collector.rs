@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::workspace::{Driver, FileView, Project};
+use crate::workspace::{Driver, FileCache, FileView, Project};
 
 /// Visits all files of a project, including those that the run does not report on.
 pub struct Collector<'p, 'c> {
@@ -16,6 +16,7 @@ pub struct Collector<'p, 'c> {
     replacement: Option<&'c FileView<'p>>,
     /// The threads to use; `None` for the calling thread.
     driver: Option<&'c Driver>,
+    cache: Option<&'c FileCache<'c>>,
     /// Called after each file.
     progress: Option<&'c mut dyn FnMut()>,
 }
@@ -35,7 +36,7 @@ impl<T> Collected<T> {
 impl<'p, 'c> Collector<'p, 'c> {
     /// Creates a collector that works on the calling thread.
     pub fn new(project: &'p Project) -> Self {
-        Collector { project, replacement: None, driver: None, progress: None }
+        Collector { project, replacement: None, driver: None, cache: None, progress: None }
     }
 
     /// Creates a collector for the project of a view, in which the view's text takes the place of its file.
@@ -45,7 +46,14 @@ impl<'p, 'c> Collector<'p, 'c> {
 
     /// Creates a collector that works on the threads of a driver, and calls `progress` after each file.
     pub fn parallel(project: &'p Project, driver: &'c Driver, progress: &'c mut dyn FnMut()) -> Self {
-        Collector { project, replacement: None, driver: Some(driver), progress: Some(progress) }
+        Collector { driver: Some(driver), progress: Some(progress), ..Collector::new(project) }
+    }
+
+    /// Makes the collector reuse and store the data of files. A function that is passed to [`Collector::collect`] must
+    /// then depend on nothing but its view, and must be the only one with its result type.
+    #[must_use]
+    pub fn with_cache(self, cache: Option<&'c FileCache<'c>>) -> Self {
+        Collector { cache, ..self }
     }
 
     /// Returns the project whose files are visited.
@@ -59,7 +67,7 @@ impl<'p, 'c> Collector<'p, 'c> {
         &mut self,
         collect: &(dyn Fn(&FileView<'_>) -> T + Sync),
     ) -> Collected<T> {
-        let project = self.project;
+        let (project, cache) = (self.project, self.cache);
         let replaced = self.replacement.map(FileView::path);
         let paths: Vec<&Path> = project.all_paths().filter(|&path| Some(path) != replaced).collect();
         let _phase = tracing::info_span!("collect", files = paths.len()).entered();
@@ -68,7 +76,9 @@ impl<'p, 'c> Collector<'p, 'c> {
         };
         let visit = |&path: &&Path| {
             let Ok(view) = project.read(path) else { return Vec::new() };
-            catch_unwind(AssertUnwindSafe(|| entries(&view))).unwrap_or_default()
+            let compute = || entries(&view);
+            let cached = || cache.map_or_else(compute, |cache| cache.get_or_compute(&view, &compute));
+            catch_unwind(AssertUnwindSafe(cached)).unwrap_or_default()
         };
         let mut files = Vec::with_capacity(paths.len() + 1);
         let mut take = |file: Vec<(PathBuf, T)>| {

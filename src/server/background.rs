@@ -25,7 +25,8 @@ use crate::analysis::lint::{Lint, LintOptions};
 use crate::analysis::stencil::Check;
 use crate::analysis::{Analysis, Session};
 use crate::diagnostics::Finding;
-use crate::workspace::{Project, files, findings_in_all_branches};
+use crate::program::Collector;
+use crate::workspace::{FileCache, Project, files, findings_in_all_branches};
 
 /// After so long without a change, nobody is typing.
 const IDLE: Duration = Duration::from_millis(400);
@@ -183,21 +184,24 @@ pub struct Look<'l> {
 impl Look<'_> {
     /// Looks at the documents that wait, until there will be none.
     pub fn run(&self, waiting: &WaitingDocuments) {
+        let cache = FileCache::in_memory();
         while let Some(path) = waiting.next() {
             let Some(document) = self.documents.get(&path) else { continue };
             // An internal error in what both threads use is reported by the other one.
-            let findings = catch_unwind(AssertUnwindSafe(|| self.findings(&path, &document))).unwrap_or_default();
+            let findings =
+                catch_unwind(AssertUnwindSafe(|| self.findings(&path, &document, &cache))).unwrap_or_default();
             if self.documents.get(&path).is_some_and(|now| now == document) {
                 self.board.publish_more(&path, &document, &findings);
             }
         }
     }
 
-    fn findings(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
+    fn findings(&self, path: &Path, document: &OpenDocument, cache: &FileCache<'_>) -> Vec<Finding> {
         if !document.is_fortran {
-            return self.in_data(path, document);
+            return self.in_data(path, document, cache);
         }
-        let session: Session<'_, Lint> = Session::new(self.project, self.lint.clone());
+        let session: Session<'_, Lint> =
+            Session::prepared(Collector::new(self.project).with_cache(Some(cache)), self.lint.clone());
         *self.board.axes.lock().unwrap_or_else(PoisonError::into_inner) =
             session.ask(|lint, _| Arc::clone(lint.axes()));
         let view = self.project.view(path, document.text.as_bytes());
@@ -219,10 +223,11 @@ impl Look<'_> {
     }
 
     /// What is wrong with a data file, by the programs that the configuration names.
-    fn in_data(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
+    fn in_data(&self, path: &Path, document: &OpenDocument, cache: &FileCache<'_>) -> Vec<Finding> {
         let mut findings = Vec::new();
         for DataSettings { name, sources, .. } in self.data.iter().filter(|it| it.path == path) {
-            let session: Session<'_, Inputs> = Session::new(self.project, self.inputs.clone());
+            let session: Session<'_, Inputs> =
+                Session::prepared(Collector::new(self.project).with_cache(Some(cache)), self.inputs.clone());
             for source in self.project.paths().iter().filter(|source| source.starts_with(sources)) {
                 let Ok(bytes) = self.project.options().files.read(source) else { continue };
                 for plan in session.analyse(&self.project.view(source, bytes)).plans {

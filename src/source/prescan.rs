@@ -27,7 +27,7 @@ use super::prescanned::{Comment, Directive, IncludeObstacle, Prescanned, SourceF
 use super::span::{SourceTexts, Span, line_end};
 
 /// How the source form of a file is found.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum FormChoice {
     /// By extension and content.
     #[default]

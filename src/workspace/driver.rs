@@ -6,7 +6,9 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 
 use anyhow::anyhow;
+use rustc_hash::FxHashMap;
 
+use super::digest::digest;
 use super::in_order::in_order;
 use super::{FileView, ModuleSearch, Project, SourceOptions, discovery};
 use crate::names::ModuleSummary;
@@ -110,12 +112,14 @@ impl Driver {
     ) -> Project {
         let _phase = tracing::info_span!("index", files = indexed.len()).entered();
         let (mut modules, mut used, mut inclusions) = (Vec::new(), HashSet::new(), Vec::new());
+        let mut declarations = Vec::new();
         let search = ModuleSearch::new(&options);
         self.each(
             indexed,
             |path| (path.clone(), search.look(path)),
             |(path, found)| {
                 inclusions.push((path, found.included));
+                declarations.push(found.declarations);
                 modules.extend(found.modules);
                 used.extend(found.used);
                 looked();
@@ -127,7 +131,9 @@ impl Driver {
             OtherFiles::Always(find) => find(),
             OtherFiles::ForMissingModules(_) | OtherFiles::Never => Vec::new(),
         };
-        let found = self.map(&other_paths, |path| search.look(path).modules);
+        let found = self.map(&other_paths, |path| search.look(path));
+        declarations.extend(found.iter().map(|file| file.declarations));
+        let found: Vec<Vec<ModuleSummary>> = found.into_iter().map(|file| file.modules).collect();
         // External functions are those of the files given: among the other files there may be several programs.
         // A module of the files given hides its namesakes, so that the user can choose among them.
         let given: HashSet<String> = modules.iter().map(|module| module.name.clone()).collect();
@@ -135,7 +141,8 @@ impl Driver {
         let mut is_visible = found.iter().map(|modules| !modules.iter().any(is_hidden));
         other_paths.retain(|_| is_visible.next() == Some(true));
         modules.extend(found.into_iter().flatten().filter(|module| !module.name.is_empty() && !is_hidden(module)));
-        Project::new(paths, modules, options).with_inclusions(inclusions).with_other_paths(other_paths)
+        let declarations = digest(&(declarations, indexed, &other_paths, digest_of_bodies(&modules)));
+        Project::new(paths, modules, options).with_inclusions(inclusions).with_rest(other_paths, declarations)
     }
 
     /// Works on files of a project as [`Driver::each`] does. An internal error in one file doesn't keep the others from
@@ -162,6 +169,18 @@ impl Driver {
             None => ControlFlow::Continue(()),
         })
     }
+}
+
+/// Returns a hash of the properties of executable statements that other files can observe: whether modules or functions
+/// of one name are copies, and whether an external function has side effects.
+fn digest_of_bodies(modules: &[ModuleSummary]) -> u128 {
+    let functions = || modules.iter().flat_map(|module| &module.external_functions);
+    let bodies = modules.iter().map(|module| (&module.name, module.fingerprint));
+    let bodies = bodies.chain(functions().map(|function| (&function.name, function.fingerprint)));
+    let mut first_copies = FxHashMap::default();
+    let copies: Vec<usize> =
+        bodies.enumerate().map(|(index, body)| *first_copies.entry(body).or_insert(index)).collect();
+    digest(&(copies, functions().map(|function| function.has_side_effects).collect::<Vec<_>>()))
 }
 
 /// Whether modules with some of these names are neither among these nor known ones.

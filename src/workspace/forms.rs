@@ -11,7 +11,7 @@ use crate::diagnostics::paths;
 use crate::source::prescan::FormChoice;
 
 /// Columns of a fixed-form line that count.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum FixedLineLength {
     /// 72, or 132 for a file that is clearly better understood so.
     #[default]

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use rustc_hash::FxHashMap;
-use twox_hash::XxHash3_128;
 
+use super::digest::digest;
 use super::discovery::{self, Exclusions};
 use super::files;
 use crate::diagnostics::paths;
@@ -59,6 +59,20 @@ impl HeaderSearch {
         self.0.as_ref().map(moved).unwrap_or_default()
     }
 
+    /// Returns the names that were searched for so far, sorted.
+    pub(super) fn searched_names(&self) -> Vec<String> {
+        let Some(index) = &self.0 else { return Vec::new() };
+        let mut names: Vec<String> =
+            index.candidates.lock().unwrap_or_else(PoisonError::into_inner).keys().cloned().collect();
+        names.sort();
+        names
+    }
+
+    /// Returns a hash of the paths and texts of all files that `name` may mean.
+    pub(super) fn digest_of_candidates(&self, name: &str) -> u128 {
+        digest(&self.0.as_ref().map(|index| index.candidates(name)))
+    }
+
     /// Returns the file that `name` means when `source` is compiled: the nearest one in the directory tree, and of
     /// equally near ones the first by path. Its path is relative if it is below the working directory.
     pub(super) fn find(&self, source: &Path, name: &str) -> Option<HeaderChoice> {
@@ -89,7 +103,7 @@ impl HeaderIndex {
         let suffix = paths::below(Path::new(""), Path::new(name));
         let namesakes = suffix.file_name().and_then(|file_name| self.files().get(file_name));
         let matching = namesakes.into_iter().flatten().filter(|path| path.ends_with(&suffix));
-        let hashed = matching.filter_map(|path| Some((path.clone(), XxHash3_128::oneshot(&files::read(path).ok()?))));
+        let hashed = matching.filter_map(|path| Some((path.clone(), digest(&files::read(path).ok()?))));
         let candidates: HeaderCandidates = Arc::new(hashed.collect());
         known().insert(name.to_owned(), Arc::clone(&candidates));
         candidates

@@ -14,7 +14,9 @@
 
 mod branches;
 mod build_description;
+mod cache;
 pub mod changes;
+mod digest;
 mod coverage;
 pub mod discovery;
 mod driver;
@@ -40,6 +42,8 @@ mod view;
 pub use branches::{analyse_branches, findings_in_all_branches};
 pub use build_description::BuildDescription;
 pub use coverage::Coverage;
+pub use cache::{Cache, FileCache, InputLog, InputRecord};
+pub use digest::digest;
 pub use driver::{Driver, FileFailure, OtherFiles};
 pub use expansion::ExpansionCommand;
 pub use files::Files;

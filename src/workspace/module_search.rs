@@ -11,11 +11,13 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use memchr::memmem;
 
+use super::digest::digest;
 use super::openings::{MODULE, Openings, holds_word};
 use super::options::SourceOptions;
 use super::reading::{branch_model, first_prescan, parse_declarations, parse_declarations_in};
 use crate::names::{self, ModuleSummary};
 use crate::source::{BranchScope, Configuration, Prescanned, paths_of_included};
+use crate::syntax::{StatementKind, Tree};
 
 /// What a file has to do with modules.
 #[derive(Debug, Default)]
@@ -28,6 +30,8 @@ pub struct FileModules {
     pub used: HashSet<String>,
     /// The files that it includes, directly or not, as far as they can be determined that way.
     pub included: HashSet<PathBuf>,
+    /// A hash of the statements from which `modules` were derived. Most edits of executable statements leave it as it is.
+    pub declarations: u128,
 }
 
 /// A source file, with the directories in which its includes are looked for.
@@ -55,26 +59,30 @@ impl<'o> ModuleSearch<'o> {
     pub fn look(&self, path: &Path) -> FileModules {
         let Ok(bytes) = self.options.files.read(path) else { return FileModules::default() };
         let openings = Openings::from_text(&bytes);
-        let modules = match self.may_export(path, &bytes, &openings) {
+        let (modules, declarations) = match self.may_export(path, &bytes, &openings) {
             true => self.summaries(path, &bytes, &openings),
-            false => Vec::new(),
+            false => (Vec::new(), 0),
         };
         let mut used = HashSet::new();
         used.extend(modules.iter().flat_map(|module| &module.uses).map(|declared| declared.module.clone()));
         let mut included = HashSet::new();
         self.note_used(&self.source(path), path, &openings, &mut used, &mut included);
-        FileModules { modules, used, included }
+        FileModules { modules, used, included, declarations }
     }
 
     /// Returns the summaries of a file in its primary configuration, and the merged ones if they are different.
-    fn summaries(&self, path: &Path, bytes: &[u8], openings: &Openings) -> Vec<ModuleSummary> {
+    /// Also returns the hash for [`FileModules::declarations`].
+    fn summaries(&self, path: &Path, bytes: &[u8], openings: &Openings) -> (Vec<ModuleSummary>, u128) {
         let tree = parse_declarations(path, bytes, self.options);
         let mut summaries = names::summarise(&tree);
         // Other files know only the names of external functions, and headers do not change these.
         let scope = if openings.function && !openings.module { BranchScope::Code } else { BranchScope::Declarations };
         let mut further = Vec::new();
+        let mut declarations = digest_of_declarations(&tree);
         for configuration in self.further_configurations(path, bytes, &tree.source, scope) {
-            let variant = names::summarise(&parse_declarations_in(path, bytes, self.options, &configuration));
+            let tree = parse_declarations_in(path, bytes, self.options, &configuration);
+            declarations = digest(&(declarations, digest_of_declarations(&tree)));
+            let variant = names::summarise(&tree);
             if variant != summaries {
                 further.extend(variant);
             }
@@ -82,7 +90,7 @@ impl<'o> ModuleSearch<'o> {
         if !further.is_empty() {
             summaries.extend(names::merge_branches([summaries.clone(), further].concat()));
         }
-        summaries
+        (summaries, declarations)
     }
 
     fn further_configurations(
@@ -199,6 +207,13 @@ impl<'o> ModuleSearch<'o> {
         known().insert(path, may_bring);
         may_bring
     }
+}
+
+/// Returns a hash of the statements of a tree, without the executable ones that the parser replaced by CONTINUE.
+fn digest_of_declarations(tree: &Tree) -> u128 {
+    let statements = tree.statements.iter().zip(&tree.source.statements);
+    let kept = statements.filter(|(statement, _)| statement.kind != StatementKind::Continue);
+    digest(&kept.map(|(_, logical)| tree.source.text(logical)).collect::<Vec<_>>())
 }
 
 #[cfg(test)]

@@ -30,6 +30,8 @@ pub struct Project {
     paths: Vec<PathBuf>,
     /// Further files of the same program. They contribute facts, but a run does not report on them.
     other_paths: Vec<PathBuf>,
+    /// A hash of the paths of all files and of their declarations.
+    declarations_digest: u128,
     /// The same paths, links resolved, once that was asked for.
     real_paths: OnceLock<HashSet<PathBuf>>,
     /// Resolves symbolic links for [`Project::includers`], which is asked of every file.
@@ -69,6 +71,7 @@ impl Project {
             options,
             paths: paths.to_vec(),
             other_paths: Vec::new(),
+            declarations_digest: 0,
             real_paths: OnceLock::new(),
             resolver: Mutex::default(),
             inclusions: Vec::new(),
@@ -83,11 +86,16 @@ impl Project {
         self
     }
 
-    /// Adds files that belong to the same program, but on which a run does not report.
+    /// Adds the files that belong to the same program but on which a run does not report, and the hash of the
+    /// declarations of all files.
     #[must_use]
-    pub(super) fn with_other_paths(mut self, paths: Vec<PathBuf>) -> Project {
-        self.other_paths = paths;
-        self
+    pub(super) fn with_rest(self, other_paths: Vec<PathBuf>, declarations_digest: u128) -> Project {
+        Project { other_paths, declarations_digest, ..self }
+    }
+
+    /// Returns a hash that changes whenever the names in some file may resolve differently.
+    pub(super) fn declarations_digest(&self) -> u128 {
+        self.declarations_digest
     }
 
     /// The same, where only these of the included files are its own.

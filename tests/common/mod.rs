@@ -62,6 +62,7 @@ impl Folder {
     pub fn command_in(&self, directory: &str, arguments: &[&str]) -> Command {
         let mut command = Command::new(env!("CARGO_BIN_EXE_camfort-rs"));
         command.args(arguments).current_dir(self.path(directory)).env("COLUMNS", "100").env("NO_COLOR", "1");
+        command.env("CAMFORT_CACHE_DIR", Path::new(env!("CARGO_TARGET_TMPDIR")).join("cache"));
         command
     }
 

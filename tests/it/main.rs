@@ -11,6 +11,7 @@ mod bounds;
 mod branches;
 mod builds;
 mod call_forms;
+mod cache;
 mod check_command;
 mod cli;
 mod config;

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use super::{flood, local};
-use crate::analysis::axes::{self, FileAxes, ProgramAxes, StatedAxes};
+use crate::analysis::axes::{self, ProgramAxes, StatedAxes};
 use crate::analysis::requires::{CALL_ALWAYS_FAILS, RequireOptions, Requires};
 use crate::analysis::shapes::{ShapeOptions, Shapes};
 use crate::analysis::stencil::{Check, CheckOptions, CheckOutcome};
@@ -66,11 +66,13 @@ impl Analysis for Lint {
     /// Collects the facts of all families in one pass over the files.
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
         let needs_axes = collector.project().paths().iter().any(|path| self.levels.is_any_on(axes::RULES, path));
-        let files = collector.collect(&|view| {
-            (FileModel::collect(view), if needs_axes { axes::collect(view) } else { FileAxes::default() })
+        let program = Arc::new(if needs_axes {
+            let files = collector.collect(&|view| (FileModel::collect(view), axes::collect(view)));
+            self.axes = Arc::new(axes::solve(&files.parts(|(_, axes)| axes), &self.stated_axes));
+            ProgramModel::solve(&files.parts(|(model, _)| model), collector.project())
+        } else {
+            ProgramModel::new(collector)
         });
-        self.axes = Arc::new(axes::solve(&files.parts(|(_, axes)| axes), &self.stated_axes));
-        let program = Arc::new(ProgramModel::solve(&files.parts(|(model, _)| model), collector.project()));
         self.shapes.analysis_mut().set_program(Arc::clone(&program));
         self.requires.analysis_mut().set_program(program);
     }

@@ -7,7 +7,7 @@ use crate::source::FormChoice;
 use crate::workspace::forms::FixedLineLength;
 
 /// The options with which a file is compiled. All paths are absolute.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct CompilerOptions {
     /// Macros, as `NAME` or `NAME=VALUE`.
     pub defines: Vec<String>,

@@ -1,5 +1,6 @@
 //! The compiler options of each file of a project.
 
+use std::hash::{Hash, Hasher};
 use std::path::{Path, PathBuf};
 
 use anyhow::anyhow;
@@ -10,6 +11,7 @@ use super::{compile_commands, fpm};
 use crate::diagnostics::counts::grouped;
 use crate::diagnostics::paths;
 use crate::names::{BuildTarget, BuildTargets};
+use crate::workspace::digest::digest;
 use crate::workspace::{discovery, files};
 
 /// The build's options for each file. The default knows of no file.
@@ -23,6 +25,14 @@ pub struct BuildDescription {
     pub databases: Vec<PathBuf>,
     /// A sentence for each part of the description that was skipped.
     pub warnings: Vec<String>,
+}
+
+impl Hash for BuildDescription {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        // A sum does not depend on the order of the map.
+        let compilations = self.compilations.iter().map(|entry| digest(&entry)).fold(0, u128::wrapping_add);
+        (compilations, &self.packages).hash(hasher);
+    }
 }
 
 impl BuildDescription {

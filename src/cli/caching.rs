@@ -1,0 +1,76 @@
+//! The use of the cache by a run: stored facts of files, and the repetition of a run whose inputs have not changed.
+
+use std::ffi::OsString;
+use std::hash::Hash;
+
+use rustc_hash::FxHashSet;
+
+use super::Exit;
+use super::settings::Settings;
+use super::terminal::{Terminal, Transcript};
+use crate::workspace::{Cache, FileCache, InputLog, InputRecord, Project, SourceOptions, digest};
+
+/// The inputs of a run, its output and its exit status.
+type StoredRun = (InputRecord, Transcript, Exit);
+
+/// The cache, and the log of the files that this run reads.
+#[derive(Debug)]
+pub struct RunCache {
+    cache: Cache,
+    log: InputLog,
+    /// The options without the log.
+    unlogged: SourceOptions,
+    /// The key under which the output is to be stored.
+    output_key: Option<u128>,
+}
+
+impl RunCache {
+    /// Opens the cache, and makes the settings log all files that are read. Returns `None` if the user has no cache
+    /// directory, or if external commands expand some files: their inputs are unknown.
+    pub fn open(settings: &mut Settings) -> Option<RunCache> {
+        if settings.source.forms.special().iter().any(|files| files.expansion.is_some()) {
+            return None;
+        }
+        let source = &settings.source;
+        let scope = (settings.show(), &source.undefines, &*source.build, source.roots.projects());
+        let cache = Cache::open(Cache::directory()?, &scope).ok()?;
+        let unlogged = settings.source.clone();
+        Some(RunCache { cache, log: InputLog::start(&mut settings.source), unlogged, output_key: None })
+    }
+
+    /// Prints the output of an earlier run with the same arguments and inputs, and returns its exit status. If there
+    /// was no such run, starts to record the output of this one. `circumstances` must cover everything else that
+    /// affects the output.
+    ///
+    /// # Errors
+    ///
+    /// If the output cannot be written.
+    pub fn repeat(&mut self, circumstances: &impl Hash, terminal: &mut Terminal) -> anyhow::Result<Option<Exit>> {
+        let arguments: Vec<OsString> = std::env::args_os().collect();
+        let key = digest(&(arguments, circumstances));
+        let stored: Option<StoredRun> = self.cache.get(key);
+        if let Some((_, transcript, exit)) = stored.filter(|(inputs, ..)| inputs.is_current(&self.unlogged)) {
+            tracing::info!("no input has changed: repeating the output of an earlier run");
+            terminal.replay(&transcript)?;
+            return Ok(Some(exit));
+        }
+        self.output_key = Some(key);
+        terminal.start_transcript();
+        Ok(None)
+    }
+
+    /// Returns the stored results for the files of a project that has just been indexed.
+    pub fn files(&self, project: &Project) -> FileCache<'_> {
+        FileCache::new(&self.cache, project, &self.log)
+    }
+
+    /// Ends the run: stores its output if it was complete. Returns a note for the user if the cache could not be used.
+    pub fn close(self, exit: Exit, terminal: &mut Terminal) -> Option<String> {
+        if let Some((key, transcript)) = self.output_key.zip(terminal.take_transcript())
+            && exit != Exit::Failure
+        {
+            self.cache.put::<StoredRun>(key, &(self.log.record(&FxHashSet::default()), transcript, exit));
+        }
+        self.cache.close()
+    }
+}

@@ -1,0 +1,19 @@
+//! `camfort-rs clean`: empties the cache.
+
+use anyhow::Context;
+
+use super::Exit;
+use super::terminal::Terminal;
+use crate::workspace::Cache;
+
+/// Runs the command.
+pub fn run(terminal: &mut Terminal) -> anyhow::Result<Exit> {
+    let Some(directory) = Cache::directory() else {
+        terminal.note("there is no cache directory");
+        return Ok(Exit::Clean);
+    };
+    let shown = directory.display();
+    let bytes = Cache::clear(&directory).with_context(|| format!("cannot empty the cache in '{shown}'"))?;
+    terminal.note(&format!("removed {} kB from '{shown}'", bytes.div_ceil(1000)));
+    Ok(Exit::Clean)
+}

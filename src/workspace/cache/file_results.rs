@@ -1,0 +1,81 @@
+//! Stored results of single files, which remain valid while statements in other files are edited.
+
+use std::any::type_name;
+use std::path::PathBuf;
+use std::sync::{Mutex, PoisonError};
+
+use rustc_hash::FxHashMap;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use super::inputs::InputLog;
+use super::store::Cache;
+use crate::workspace::digest::digest;
+use crate::workspace::project::Project;
+use crate::workspace::view::FileView;
+
+/// Results that depend only on one file, the files that it includes, and the declarations in the project.
+#[derive(Debug)]
+pub struct FileCache<'c>(FileStore<'c>);
+
+#[derive(Debug)]
+enum FileStore<'c> {
+    /// `environment` is a hash of the project's declarations, and of the included files that were read to find them.
+    Disk { cache: &'c Cache, environment: u128 },
+    /// The encoded entries, which are valid for one project.
+    Memory(Mutex<FxHashMap<u128, Vec<u8>>>),
+}
+
+/// The hash of each text from which a result was computed; `None` for a file that could not be read.
+type SourceDigests = (u128, Vec<(PathBuf, Option<u128>)>);
+
+impl<'c> FileCache<'c> {
+    /// Creates the cache for a project that has just been indexed with the options of `log`.
+    pub fn new(cache: &'c Cache, project: &Project, log: &InputLog) -> Self {
+        let included = log.record(&project.all_paths().collect());
+        FileCache(FileStore::Disk { cache, environment: digest(&(project.declarations_digest(), included)) })
+    }
+
+    /// Creates a cache that is not written to disk. It must be used with one project only.
+    pub fn in_memory() -> Self {
+        FileCache(FileStore::Memory(Mutex::default()))
+    }
+
+    /// Returns the stored result for a file, or computes and stores it. The type of the result identifies the
+    /// computation.
+    pub fn get_or_compute<T: Serialize + DeserializeOwned>(&self, view: &FileView<'_>, compute: &dyn Fn() -> T) -> T {
+        let (key, own) = (digest(&(type_name::<T>(), view.path())), digest(view.bytes()));
+        let text = |path: &PathBuf| view.project().options().files.read(path).as_ref().ok().map(digest);
+        if let Some(((stored_own, included), result)) = self.get::<(SourceDigests, T)>(key)
+            && stored_own == own
+            && included.iter().all(|(path, stored)| text(path) == *stored)
+        {
+            return result;
+        }
+        tracing::debug!(path = ?view.path(), "not in the cache");
+        let result = compute();
+        let included = view.all_texts().all().iter().skip(1).map(|one| (one.path.clone(), text(&one.path)));
+        let sources: SourceDigests = (own, included.collect());
+        self.put(key, &(sources, &result));
+        result
+    }
+
+    fn get<T: DeserializeOwned>(&self, key: u128) -> Option<T> {
+        match &self.0 {
+            FileStore::Disk { cache, environment } => cache.get(digest(&(environment, key))),
+            FileStore::Memory(entries) => {
+                postcard::from_bytes(entries.lock().unwrap_or_else(PoisonError::into_inner).get(&key)?).ok()
+            }
+        }
+    }
+
+    fn put<T: Serialize>(&self, key: u128, value: &T) {
+        match &self.0 {
+            FileStore::Disk { cache, environment } => cache.put(digest(&(environment, key)), value),
+            FileStore::Memory(entries) => {
+                let entry = postcard::to_stdvec(value).ok().map(|bytes| (key, bytes));
+                entries.lock().unwrap_or_else(PoisonError::into_inner).extend(entry);
+            }
+        }
+    }
+}

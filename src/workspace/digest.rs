@@ -1,0 +1,24 @@
+//! Hashes that stand for the values they were computed from.
+
+use std::hash::{Hash, Hasher};
+
+use twox_hash::XxHash3_128;
+
+/// Returns a 128-bit hash, which is wide enough that different values do not collide in practice.
+pub fn digest(value: &(impl Hash + ?Sized)) -> u128 {
+    let mut hasher = WideHasher(XxHash3_128::new());
+    value.hash(&mut hasher);
+    hasher.0.finish_128()
+}
+
+struct WideHasher(XxHash3_128);
+
+impl Hasher for WideHasher {
+    fn write(&mut self, bytes: &[u8]) {
+        self.0.write(bytes);
+    }
+
+    fn finish(&self) -> u64 {
+        self.0.finish_128() as u64
+    }
+}

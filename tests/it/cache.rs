@@ -1,0 +1,160 @@
+//! The cache never changes the output: not when it is cold, warm, damaged, shared or unusable, and not after an edit.
+
+use std::fs;
+use std::path::PathBuf;
+use std::process::{Command, Stdio};
+
+use crate::common::Folder;
+
+const STATE: &str = "\
+module state
+  real, allocatable :: depth(:)
+end module
+";
+
+const SETUP: &str = "\
+subroutine setup
+  use state
+#include \"size.h\"
+  allocate (depth(n))
+end subroutine
+";
+
+const MAIN: &str = "\
+program main
+  use state
+  call setup
+  depth(11) = 0
+end program
+";
+
+const REPEATED: &str = "repeating the output";
+
+/// A project whose only error needs a fact from another file and from a header.
+fn project() -> Folder {
+    Folder::with(&[
+        ("code/camfort.toml", ""),
+        ("code/state.f90", STATE),
+        ("code/setup.F90", SETUP),
+        ("code/main.f90", MAIN),
+        ("code/far/away/size.h", "integer, parameter :: n = 10\n"),
+    ])
+}
+
+fn command(folder: &Folder, arguments: &[&str]) -> Command {
+    let mut command = folder.command_in("code", arguments);
+    command.env("CAMFORT_CACHE_DIR", folder.path("cache"));
+    command
+}
+
+/// Returns the exit status, standard output and standard error.
+fn outcome(mut command: Command) -> (Option<i32>, String, String) {
+    let output = command.output().expect("the program starts");
+    let text = |bytes| String::from_utf8(bytes).expect("the output is UTF-8");
+    (output.status.code(), text(output.stdout), text(output.stderr))
+}
+
+/// Runs `lint` with the cache, asserts that it prints the same as without, and returns the exit status.
+fn lint(folder: &Folder) -> Option<i32> {
+    let cached = outcome(command(folder, &["lint"]));
+    assert_eq!(cached, outcome(command(folder, &["lint", "--no-cache"])));
+    cached.0
+}
+
+fn log(folder: &Folder) -> String {
+    let mut logged = command(folder, &["lint"]);
+    logged.env("CAMFORT_LOG", "debug");
+    outcome(logged).2
+}
+
+fn entries(folder: &Folder) -> Vec<PathBuf> {
+    fs::read_dir(folder.path("cache")).into_iter().flatten().flatten().map(|entry| entry.path()).collect()
+}
+
+fn write(folder: &Folder, name: &str, text: &str) {
+    let path = folder.path(name);
+    fs::create_dir_all(path.parent().expect("a file has a directory")).expect("the folder can be written");
+    fs::write(path, text).expect("the folder can be written");
+}
+
+#[test]
+fn a_second_run_repeats_the_output_without_any_analysis() {
+    let folder = project();
+    assert!(!log(&folder).contains(REPEATED));
+    let second = log(&folder);
+    assert!(second.contains(REPEATED) && !second.contains("parse"), "{second}");
+    assert_eq!(lint(&folder), Some(1));
+}
+
+#[test]
+fn an_edited_statement_leaves_the_facts_of_other_files_valid() {
+    let folder = project();
+    assert_eq!(lint(&folder), Some(1));
+    write(&folder, "code/main.f90", &MAIN.replace("11", "10"));
+    let log = log(&folder);
+    assert_eq!(log.matches("not in the cache").count(), 1, "{log}");
+    assert_eq!(lint(&folder), Some(0));
+}
+
+#[test]
+fn every_kind_of_change_is_noticed() {
+    let changes = [
+        ("code/setup.F90", SETUP.replace("depth(n)", "depth(n+1)")),
+        ("code/state.f90", STATE.replace("real, allocatable :: depth(:)", "real :: depth(20)")),
+        ("code/far/away/size.h", "integer, parameter :: n = 11\n".to_owned()),
+        ("code/near/size.h", "integer, parameter :: n = 11\n".to_owned()),
+        ("code/size.h", "integer, parameter :: n = 11\n".to_owned()),
+        ("code/other.f90", "subroutine other\nuse state\nallocate (depth(20))\nend\n".to_owned()),
+        ("code/camfort.toml", "[rules]\nA = \"off\"\n".to_owned()),
+    ];
+    for (name, text) in changes {
+        let folder = project();
+        assert_eq!(lint(&folder), Some(1));
+        write(&folder, name, &text);
+        assert_eq!(lint(&folder), Some(0), "{name}");
+    }
+}
+
+#[test]
+fn damaged_entries_are_ignored() {
+    let folder = project();
+    assert_eq!(lint(&folder), Some(1));
+    for damage in [|bytes: &mut Vec<u8>| bytes.reverse(), |bytes: &mut Vec<u8>| bytes.truncate(bytes.len() / 2)] {
+        for entry in entries(&folder) {
+            let mut bytes = fs::read(&entry).expect("an entry can be read");
+            damage(&mut bytes);
+            fs::write(&entry, bytes).expect("an entry can be written");
+        }
+        assert_eq!(lint(&folder), Some(1));
+    }
+}
+
+#[test]
+fn runs_can_share_the_cache() {
+    let folder = project();
+    let expected = outcome(command(&folder, &["lint", "--no-cache"])).1;
+    assert!(entries(&folder).is_empty());
+    let start = |_| command(&folder, &["lint"]).stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
+    for run in (0..4).map(start).collect::<Vec<_>>() {
+        let output = run.and_then(|child| child.wait_with_output()).expect("the program starts");
+        assert_eq!(String::from_utf8_lossy(&output.stdout), expected);
+    }
+}
+
+#[test]
+fn an_unusable_cache_gives_one_note() {
+    let folder = project();
+    write(&folder, "cache", "a file in place of the directory");
+    let (status, output, notes) = outcome(command(&folder, &["lint"]));
+    assert_eq!((status, output), (Some(1), outcome(command(&folder, &["lint", "--no-cache"])).1));
+    assert_eq!(notes.matches("cannot be used").count(), 1, "{notes}");
+}
+
+#[test]
+fn clean_removes_all_entries() {
+    let folder = project();
+    lint(&folder);
+    assert!(!entries(&folder).is_empty());
+    assert_eq!(outcome(command(&folder, &["clean"])).0, Some(0));
+    assert!(entries(&folder).is_empty());
+}
