@@ -165,7 +165,6 @@ impl<'f> PendingFile<'f> {
             may_include: roots.function(),
             find_header: Arc::new(move |name: &str| headers.find(&source, name)),
             configuration: self.configuration.clone(),
-            ..PrescanOptions::default()
         }
     }
 

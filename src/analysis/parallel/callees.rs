@@ -15,7 +15,7 @@ use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, UnitAcces
 const MAX_CALLEES: usize = 32;
 
 /// A reference to a procedure that is not a pure intrinsic.
-pub struct ProcedureCall<'t> {
+pub struct RegionCall<'t> {
     pub statement: StatementId,
     pub reference: &'t Reference,
     /// The name of the procedure in lower case.
@@ -26,7 +26,7 @@ pub struct ProcedureCall<'t> {
     pub unit: Option<UnitId>,
 }
 
-impl ProcedureCall<'_> {
+impl RegionCall<'_> {
     /// Tests whether the call acquires a lock of OpenMP.
     pub fn acquires_lock(&self) -> bool {
         matches!(self.name, "omp_set_lock" | "omp_set_nest_lock" | "omp_test_lock" | "omp_test_nest_lock")
@@ -39,7 +39,7 @@ impl ProcedureCall<'_> {
 }
 
 /// Returns the procedure references of a statement.
-pub fn calls<'t>(file: &ParallelFile<'t>, statement: StatementId) -> Vec<ProcedureCall<'t>> {
+pub fn calls<'t>(file: &ParallelFile<'t>, statement: StatementId) -> Vec<RegionCall<'t>> {
     let (tree, resolved) = (file.tree, file.resolved);
     let mut calls = Vec::new();
     walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, access| {
@@ -55,7 +55,7 @@ pub fn calls<'t>(file: &ParallelFile<'t>, statement: StatementId) -> Vec<Procedu
             let symbol = resolved.symbol_at(statement, last.name.name).filter(|_| reference.parts.len() == 1);
             let location = symbol.and_then(|symbol| file.accesses.procedures.location(symbol));
             let unit = if let Some(ProcedureLocation::Here(unit)) = location { Some(unit) } else { None };
-            calls.push(ProcedureCall { statement, reference, name, symbol, unit });
+            calls.push(RegionCall { statement, reference, name, symbol, unit });
         }
     });
     calls
@@ -93,7 +93,7 @@ pub struct CalleeWrite<'f> {
 /// Returns the first write of a procedure to the dummy argument for the actual argument at a position.
 pub fn dummy_write<'f>(
     file: &'f ParallelFile<'_>,
-    call: &ProcedureCall<'_>,
+    call: &RegionCall<'_>,
     position: usize,
 ) -> Option<CalleeWrite<'f>> {
     let (tree, id) = (file.tree, call.unit?);

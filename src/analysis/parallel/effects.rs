@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use rustc_hash::FxHashMap;
 
-use super::callees::{self, CalleeWrite, ProcedureCall};
+use super::callees::{self, CalleeWrite, RegionCall};
 use super::nest::ConstructNest;
 use crate::limits;
 use crate::names::{PartClass, SymbolKind};
@@ -41,7 +41,7 @@ pub struct NestEffects<'n, 'f, 't> {
     /// In the order of execution.
     accesses: Vec<CertainAccess<'f>>,
     /// In source order.
-    calls: Vec<ProcedureCall<'t>>,
+    calls: Vec<RegionCall<'t>>,
     /// The statements between the acquisition and the release of a lock.
     locked: Vec<Range<StatementId>>,
 }
@@ -74,7 +74,7 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         effects
     }
 
-    fn add_statement(&mut self, statement: StatementId, calls: &[ProcedureCall<'t>]) {
+    fn add_statement(&mut self, statement: StatementId, calls: &[RegionCall<'t>]) {
         let (tree, resolved) = (self.nest.file.tree, self.nest.file.resolved);
         let kind = &tree.statements[statement].kind;
         // The access layer does not show substring ranges, image selectors or the subscripts of unknown components.
@@ -101,7 +101,7 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
     }
 
     /// Decides whether a call certainly accesses an actual argument.
-    fn by_callee(&self, access: &DataAccess, calls: &[ProcedureCall<'t>]) -> Option<CertainAccess<'f>> {
+    fn by_callee(&self, access: &DataAccess, calls: &[RegionCall<'t>]) -> Option<CertainAccess<'f>> {
         let file = self.nest.file;
         let (call, position) = calls.iter().find_map(|call| {
             let mut values = call.reference.arguments().map(|argument| argument.expression());
@@ -133,7 +133,7 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
     }
 
     /// Tests whether the arguments of a call may tell the callee which part of a whole array belongs to this thread.
-    fn may_select_elements(&self, call: &ProcedureCall<'_>) -> bool {
+    fn may_select_elements(&self, call: &RegionCall<'_>) -> bool {
         let nest = self.nest;
         let Some(outermost) = nest.chain(nest.innermost(call.statement)).last() else { return true };
         let region = nest.accesses_in(&nest.constructs[outermost].statements);
@@ -149,7 +149,7 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         })
     }
 
-    fn add_static_writes(&mut self, call: &ProcedureCall<'_>, known: &mut FxHashMap<UnitId, Vec<CalleeWrite<'f>>>) {
+    fn add_static_writes(&mut self, call: &RegionCall<'_>, known: &mut FxHashMap<UnitId, Vec<CalleeWrite<'f>>>) {
         let (Some(unit), Some(point)) = (call.unit, self.nest.unit.points(call.statement).last()) else { return };
         for &write in known.entry(unit).or_insert_with(|| callees::static_writes(self.nest.file, unit)).iter() {
             let data = DataAccess {
@@ -172,7 +172,7 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
     }
 
     /// Returns the calls in some statements.
-    pub fn calls_in(&self, statements: &Range<StatementId>) -> &[ProcedureCall<'t>] {
+    pub fn calls_in(&self, statements: &Range<StatementId>) -> &[RegionCall<'t>] {
         let before = |end: StatementId| self.calls.partition_point(|call| call.statement < end);
         &self.calls[before(statements.start)..before(statements.end.max(statements.start))]
     }

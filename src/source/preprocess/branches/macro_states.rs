@@ -18,6 +18,9 @@ use crate::source::preprocess::macros::{Macro, MacroTable};
 const MAX_VALUES: usize = 24;
 /// Maximum number of partial combinations of definitions that are visited for one integer condition.
 const MAX_COMBINATIONS: usize = 512;
+
+/// The names of some macros, each with one of its possible values.
+type MacroChoices = Vec<(Vec<u8>, MacroValue)>;
 /// Macros that no Fortran build can set.
 const RESERVED: [&[u8]; 3] = [b"__cplusplus", b"__FILE__", b"__LINE__"];
 
@@ -119,7 +122,7 @@ impl<'u> MacroStates<'u> {
     /// Evaluates an integer condition for each combination of the values of the macros that it reads.
     fn integer_condition(&mut self, text: &[u8]) -> Gate {
         let mut holds = Gate::FALSE;
-        let mut pending: Vec<(Gate, Vec<(Vec<u8>, MacroValue)>)> = vec![(Gate::TRUE, Vec::new())];
+        let mut pending: Vec<(Gate, MacroChoices)> = vec![(Gate::TRUE, Vec::new())];
         let mut visited = 0;
         while let Some((applies, chosen)) = pending.pop() {
             visited += 1;
