@@ -1,13 +1,11 @@
-//! The analyses: a folder each, with its rules, options, texts and tests; and what they have in common.
+//! The analyses and their common interface. Each has a folder with its rules, options, messages and tests.
 //!
-//! An [`Analysis`] says something of one file at a time. What it must know of other files it asks its [`Context`] for:
-//! a *summary* of each, plain data that the same analysis makes and that is kept for the run. [`Session`] is an
-//! analysis over the files of a project, and all that a command or a server needs to run it. [`RULES`] lists the
-//! analyses by what they report.
+//! An [`Analysis`] reports on one file at a time. For other files it asks its [`Context`] for a *summary*: plain data
+//! that the same analysis computes and that is cached for the run. A [`Session`] runs an analysis over the files of a
+//! project, for a command or the server. [`RULES`] lists the rules of all analyses.
 //!
-//! An analysis is a value with methods and not a type with functions, because it holds its options and what it keeps
-//! over a run (stencils: what the solver decided); and it is known by its type and not behind a `dyn`, because each
-//! gives another outcome and whoever runs it prints that.
+//! An analysis is a value because it holds its options and its caches, such as the solver's answers. It is not used
+//! through `dyn`, because each analysis has its own outcome type, which the caller prints.
 
 use crate::diagnostics::{Registry, rules};
 
@@ -27,7 +25,7 @@ pub mod undefined;
 
 pub use session::{Analysis, AnalysisState, Context, Session, analyse};
 
-/// The rules of all analyses, and those of the source itself: the one list in which an analysis is entered.
+/// The rules of all analyses, and the F rules. This is the only list in which an analysis must be registered.
 pub const RULES: Registry = Registry::new(&[
     rules::ALL,
     stencil::Infer::RULES,

@@ -1,4 +1,4 @@
-//! What the analyses have in common, and how one is run over the files of a project.
+//! The interface of an analysis, and the session that runs one over the files of a project.
 
 use std::path::PathBuf;
 
@@ -7,25 +7,25 @@ use crate::program::Collector;
 use crate::source::Configuration;
 use crate::workspace::{FileDependencies, FileSummaries, FileView, Project, SummaryLookup};
 
-/// Something that can be said of the files of a project.
+/// An analysis that reports on the files of a project, one at a time.
 pub trait Analysis: Sync {
-    /// What it is called: the name of its command.
+    /// The name of its command.
     const NAME: &'static str;
-    /// The rules of its findings, those of the source itself apart.
+    /// The rules of its findings, excluding the F rules.
     const RULES: &'static [&'static Rule];
     /// Whether summaries depend on those of other files, which [`Analysis::dependencies`] lists. Each file is then
     /// summarised once, after its dependencies.
     const HAS_DEPENDENCIES: bool = false;
     /// Whether [`Analysis::prepare`] collects facts from all files of the project, including those that were not named.
     const NEEDS_WHOLE_PROGRAM: bool = false;
-    /// What can be asked of it.
+    /// The options of the analysis.
     type Options;
-    /// What it must know of a file to analyse another.
+    /// The facts about a file that are needed to analyse other files.
     type Summary: Send + Sync;
-    /// What it says of a file.
+    /// The result for one file.
     type Outcome;
 
-    /// The analysis with these options, at the beginning of a run.
+    /// Creates the analysis at the start of a run.
     fn new(options: Self::Options) -> Self;
 
     /// Runs the whole-program phases, *collect* and *solve*, before any file is summarised or analysed.
@@ -36,10 +36,10 @@ pub trait Analysis: Sync {
         Vec::new()
     }
 
-    /// What others must know of a file. It is asked for only when one of them needs it.
+    /// Computes the summary of a file. It is called only when another file needs it.
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, Self::Summary>) -> Self::Summary;
 
-    /// What it says of a file.
+    /// Analyses one file.
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, Self::Summary>) -> Self::Outcome;
 
     /// Returns the outcome for all [configurations](FileView::configurations) of a file, given the function that
@@ -49,11 +49,11 @@ pub trait Analysis: Sync {
     }
 }
 
-/// What an analysis can know beside the file that it looks at.
+/// The information about other files that is available while one file is analysed.
 pub struct Context<'c, S> {
     /// The files that are analysed together, and their modules.
     pub project: &'c Project,
-    /// What they export to each other.
+    /// The summaries of the files.
     pub summaries: SummaryLookup<'c, S>,
 }
 
@@ -142,13 +142,13 @@ impl<'p, A: Analysis> Session<'p, A> {
         self.state.ask(self.project, view.configuration(), ask)
     }
 
-    /// What else the analysis can say.
+    /// Runs another query on the analysis, with its context.
     pub fn ask<R>(&self, ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
         self.state.ask(self.project, &Configuration::default(), ask)
     }
 }
 
-/// What an analysis says of one file, in a run of its own.
+/// Analyses one file in a separate run.
 pub fn analyse<A: Analysis>(view: &FileView<'_>, options: A::Options) -> A::Outcome {
     Session::<A>::prepared(Collector::with_view(view), options).analyse(view)
 }

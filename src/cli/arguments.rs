@@ -1,4 +1,4 @@
-//! What can be typed behind several commands, or behind one that has no more to say.
+//! Command-line arguments that several commands share, and those of the small commands.
 
 use std::path::{Path, PathBuf};
 

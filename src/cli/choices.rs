@@ -1,4 +1,4 @@
-//! The values of options and of the configuration that stand for a type of the library, and what help says of them.
+//! The names and help texts of option values that map to library types.
 
 use clap::ValueEnum;
 use clap::builder::PossibleValue;

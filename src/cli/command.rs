@@ -1,5 +1,5 @@
-//! The commands. Help, usage errors and completions are generated from here, from the file of each command, and from
-//! what several have in common ([`super::arguments`]).
+//! The list of commands. Help, usage errors and completions are generated from this file, from each command's own file,
+//! and from [`super::arguments`].
 
 use clap::{Parser, Subcommand};
 

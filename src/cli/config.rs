@@ -1,8 +1,7 @@
-//! The configuration file: `camfort.toml`, or the table `[extra.camfort]` of an `fpm.toml`. docs/configuration.md is
-//! its manual.
+//! The configuration file: `camfort.toml`, or the table `[extra.camfort]` of an `fpm.toml`. See docs/configuration.md.
 //!
-//! [`find`] gives the one file that configures a run, read into a [`Config`]: what it says, each with its place. What
-//! that means, together with the command line, is the matter of [`super::settings`].
+//! [`find`] locates the one file that configures a run, and parses it into a [`Config`] with the position of each
+//! value. [`super::settings`] combines it with the command line.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;

@@ -1,4 +1,4 @@
-//! The keys of a configuration: those that are known, from the types that are read, and the first one that is not.
+//! Finds unknown keys in a configuration. The known keys are derived from the types that are deserialised.
 
 use std::ops::Range;
 

@@ -1,4 +1,4 @@
-//! The schema of the configuration file, made from its types; and what is said of wrong ones.
+//! Generates the schema of the configuration file from its types, and tests the error messages.
 
 use std::borrow::Cow;
 

@@ -1,4 +1,4 @@
-//! The values of a configuration file, each read as the command line reads it, and with its place.
+//! Configuration values with their positions, parsed in the same way as on the command line.
 
 use std::cmp::Ordering;
 use std::marker::PhantomData;

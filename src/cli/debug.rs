@@ -1,4 +1,4 @@
-//! `camfort-rs parse FILE` and `camfort-rs debug PHASE FILE`: what a phase makes of one file, as text.
+//! `camfort-rs parse FILE` and `camfort-rs debug PHASE FILE`: print the result of one phase for one file.
 
 use std::collections::BTreeSet;
 use std::io::{self, Read};

@@ -1,4 +1,4 @@
-//! Which changes `check` makes of a file, and whether they may be made.
+//! Selects the fixes that `check` applies to a file, and verifies that they are safe to write.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};

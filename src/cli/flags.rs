@@ -1,4 +1,4 @@
-//! What the command line says, apart from what it means.
+//! The command-line options that affect settings, before they are combined with the configuration.
 
 use std::path::PathBuf;
 

@@ -1,4 +1,4 @@
-//! `camfort-rs guard`: what a change of array layouts leaves behind, or the lock file that a later run compares with.
+//! `camfort-rs guard`: compares a program with an older version, or writes a lock file for a later comparison.
 
 use std::collections::HashMap;
 use std::io;

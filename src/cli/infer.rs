@@ -1,4 +1,4 @@
-//! `camfort-rs infer PATH…`: from what was typed to a [`InferTask`], and what the plan does with one file.
+//! `camfort-rs infer PATH…`: builds an [`InferTask`] from the arguments, and runs it on each file.
 
 use std::collections::HashMap;
 use std::fs;

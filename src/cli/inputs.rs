@@ -1,4 +1,4 @@
-//! `camfort-rs inputs PATH…`: from what was typed to reading plans, and to data files that are checked against them.
+//! `camfort-rs inputs PATH…`: prints reading plans, or validates data files against them.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};

@@ -1,9 +1,8 @@
-//! The command line: what was typed, what it means, and one file per command.
+//! The command line: arguments, settings, and one file per command.
 //!
-//! [`run()`] is the entry point. Arguments pass two stages: `command` and `arguments` hold what can be typed, as clap
-//! types, and each command turns its part into a plan (a plain struct with one `match`-able mode) before it does
-//! anything. Commands write through `terminal::Terminal`, so that standard output carries results only, and give back
-//! an [`Exit`].
+//! [`run()`] is the entry point. `command` and `arguments` define the syntax as clap types. Each command converts its
+//! arguments into a plain task struct before it does any work. Commands write through `terminal::Terminal`, which keeps
+//! standard output for results only, and return an [`Exit`].
 
 mod arguments;
 mod build;

@@ -1,4 +1,4 @@
-//! `camfort-rs requires PATH…`: from what was typed to a [`RequiresTask`], and what the plan does with one file.
+//! `camfort-rs requires PATH…`: builds a [`RequiresTask`] from the arguments, and runs it on each file.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;

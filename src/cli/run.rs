@@ -1,8 +1,8 @@
-//! A run over files: what the commands of analyses have in common.
+//! The runner that all analysis commands share.
 //!
-//! [`run`] finds the files, indexes their modules, lets a [`Task`] work on each of them in parallel, prints what came
-//! of them in the order of their paths, and gives the exit status. What comes of one file is a [`FileOutcome`]: text
-//! and counts, nothing that refers to the file any more. So what is kept of files until it is printed is small.
+//! [`run`] finds the files, indexes their modules, and runs a [`Task`] on them in parallel. It prints the results in
+//! path order and returns the exit status. The result of a file is a [`FileOutcome`], which contains only text and
+//! counts, so little memory is needed while it waits to be printed.
 
 use std::io::{self, IsTerminal, Read};
 use std::ops::ControlFlow;

@@ -1,7 +1,7 @@
-//! What holds in a run: what the command line says, else what the configuration file says, else what is usual.
+//! The effective settings of a run. The command line overrides the configuration file, which overrides the defaults.
 //!
-//! [`Settings::new`] puts the three together, key by key; lists are added up. On the way it writes down each key with
-//! its value and where that comes from, which is what `--show-settings` prints.
+//! [`Settings::new`] combines the three key by key, and concatenates lists. It records the value and origin of each key
+//! for `--show-settings`.
 
 use std::collections::BTreeMap;
 use std::num::NonZeroUsize;

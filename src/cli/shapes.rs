@@ -1,4 +1,4 @@
-//! `camfort-rs shapes PATH…`: from what was typed to a [`ShapesTask`], and what the plan does with one file.
+//! `camfort-rs shapes PATH…`: builds a [`ShapesTask`] from the arguments, and runs it on each file.
 
 use clap::Args;
 

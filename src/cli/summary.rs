@@ -1,4 +1,4 @@
-//! The closing count of a run.
+//! The counts in the closing line of a run.
 
 use crate::diagnostics::FindingCounts;
 use crate::diagnostics::counts::{Additive, counted};

@@ -1,4 +1,4 @@
-//! Standard output and standard error: results go to the one, notes and progress to the other.
+//! The output streams: results go to standard output, and notes and progress to standard error.
 
 use std::io::{self, ErrorKind, IsTerminal, Write};
 use std::path::{Path, PathBuf};

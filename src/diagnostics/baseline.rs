@@ -1,8 +1,8 @@
-//! A baseline: findings that are known, so that only others are reported.
+//! Baselines: lists of known findings that are not reported again.
 //!
-//! It is a text file with a line for each finding, in order of paths, codes and [fingerprints](super::fingerprint), so
-//! that it can be read in a diff, and changes of two branches merge. Paths and fingerprints count from its directory:
-//! it says the same wherever the program is run.
+//! A baseline is a text file with one line per finding, sorted by path, code and [fingerprint](super::fingerprint).
+//! This keeps its diffs readable and lets branches merge. Paths and fingerprints are relative to its directory, so it
+//! does not depend on the working directory.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -13,17 +13,17 @@ use super::render::quotation::printable;
 use super::{Finding, paths};
 use crate::source::SourceTexts;
 
-/// The first line of a file; the number is that of its format.
+/// The first line of a baseline file, with the version of the format.
 const HEAD: &str = "# camfort-rs baseline 1: known findings, written by `check --write-baseline`";
 
 /// A known finding.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct KnownFinding {
-    /// The file, as text, below the directory of the baseline.
+    /// The path of the file, relative to the directory of the baseline.
     pub path: String,
     /// The code of the rule.
     pub code: String,
-    /// What stays of it when lines move.
+    /// The [fingerprint](super::fingerprint) of the finding.
     pub fingerprint: String,
 }
 
@@ -33,35 +33,35 @@ impl fmt::Display for KnownFinding {
     }
 }
 
-/// Known findings, and the directory from which their paths count.
+/// A set of known findings, with the directory to which their paths are relative.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Baseline {
     directory: PathBuf,
     findings: BTreeSet<KnownFinding>,
 }
 
-/// A line of a baseline that says nothing.
+/// A syntax error in a baseline file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum BaselineError {
-    /// The first line is not that of a baseline.
+    /// The first line is not the header of a baseline.
     #[error("not a baseline for this version of camfort-rs (create one with `--write-baseline`)")]
     NoBaseline,
-    /// A line, counted from 1, is no known finding.
+    /// The line with this number, counted from 1, is not a valid entry.
     #[error("line {0} is invalid: expected a rule code, a fingerprint and a path")]
     Line(usize),
 }
 
 impl Baseline {
-    /// An empty baseline for a file in a directory.
+    /// Creates an empty baseline for a file in `directory`.
     pub fn new(directory: &Path) -> Self {
         Baseline { directory: paths::resolved(directory), findings: BTreeSet::new() }
     }
 
-    /// Reads the text of a file in a directory. Empty lines and those that begin with `#` say nothing.
+    /// Parses a baseline file that is in `directory`. Empty lines and lines that begin with `#` are ignored.
     ///
     /// # Errors
     ///
-    /// When it is no baseline.
+    /// If the header is missing or a line is malformed.
     pub fn parse(text: &str, directory: &Path) -> Result<Self, BaselineError> {
         let mut baseline = Baseline::new(directory);
         if text.lines().next() != Some(HEAD) {
@@ -76,13 +76,13 @@ impl Baseline {
         Ok(baseline)
     }
 
-    /// Its text.
+    /// Returns the contents of the baseline file.
     pub fn text(&self) -> String {
         let lines: String = self.findings.iter().map(|finding| format!("{finding}\n")).collect();
         format!("{HEAD}\n{lines}")
     }
 
-    /// What is written of the findings of one file, in their order.
+    /// Returns the baseline entries for the findings of one file, in the same order.
     pub fn describe(&self, texts: &SourceTexts, findings: &[Finding]) -> Vec<KnownFinding> {
         let here = |finding: &Finding| paths::resolved(&finding.location.path);
         let mut fingerprints = Fingerprints::new(&self.directory, Some(texts));
@@ -99,12 +99,12 @@ impl Baseline {
         self.findings.contains(finding)
     }
 
-    /// The same directory with other findings.
+    /// Returns a baseline for the same directory with different findings.
     pub fn with_findings(&self, findings: BTreeSet<KnownFinding>) -> Self {
         Baseline { directory: self.directory.clone(), findings }
     }
 
-    /// The text of a path in it.
+    /// Returns a path as it is written in the baseline.
     pub fn path_text(&self, path: &Path) -> String {
         printable(&paths::relative_text(&self.directory, &paths::resolved(path))).into_owned()
     }
@@ -115,7 +115,7 @@ impl Baseline {
     }
 }
 
-/// A known finding from its line.
+/// Parses one line of a baseline.
 fn known_finding(line: &str) -> Option<KnownFinding> {
     let mut parts = line.splitn(3, ' ');
     let (code, fingerprint, path) = (parts.next()?, parts.next()?, parts.next()?);

@@ -1,4 +1,4 @@
-//! How often what was reported, and the words for that.
+//! Counts of findings, and their wording.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -11,12 +11,12 @@ pub trait Additive: Default + Send {
     fn add(&mut self, other: &Self);
 }
 
-/// Where nothing is counted.
+/// For analyses that count nothing.
 impl Additive for () {
     fn add(&mut self, (): &()) {}
 }
 
-/// The findings of a run, counted.
+/// The numbers of findings in a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FindingCounts {
     by_severity: BTreeMap<Severity, usize>,
@@ -24,7 +24,7 @@ pub struct FindingCounts {
 }
 
 impl FindingCounts {
-    /// Counts one finding more.
+    /// Counts one finding.
     pub fn add(&mut self, finding: &Reported) {
         *self.by_severity.entry(finding.severity).or_default() += 1;
         *self.by_rule.entry(finding.rule).or_default() += 1;
@@ -35,22 +35,23 @@ impl FindingCounts {
         self.by_severity.get(&severity).copied().unwrap_or(0)
     }
 
-    /// `1 error, 2 warnings`; empty if there are none.
+    /// Returns a phrase such as `1 error, 2 warnings`, or an empty string if there are no findings.
     pub fn sentence(&self) -> String {
         let counts: Vec<String> =
             self.by_severity.iter().rev().map(|(severity, &count)| counted(count, severity.name())).collect();
         counts.join(", ")
     }
 
-    /// The findings by rule, most frequent first; empty if there are none.
+    /// Returns a table of the findings per rule, most frequent first, or an empty string if there are none.
     pub fn table(&self) -> String {
         let rows = self.by_rule.iter().map(|(rule, &count)| (count, rule.code, rule.name));
         table("finding", "", rows.collect())
     }
 }
 
-/// A table of counts, the highest first, each with a name and its explanation: below `5 things without a roof:` for a
-/// thing and what is said of it. Empty if nothing was counted.
+/// Formats rows of count, name and explanation as a table, highest count first. The heading is the total number of
+/// `thing`s followed by `said_of_it`, as in `5 arrays without a specification:`. Returns an empty string if the total
+/// is 0.
 pub fn table(thing: &str, said_of_it: &str, mut rows: Vec<(usize, &str, &str)>) -> String {
     let total = rows.iter().map(|(count, ..)| count).sum();
     if total == 0 {
@@ -65,13 +66,13 @@ pub fn table(thing: &str, said_of_it: &str, mut rows: Vec<(usize, &str, &str)>) 
     text
 }
 
-/// A text with a capital first letter.
+/// Returns the text with a capital first letter.
 pub fn capitalised(text: &str) -> String {
     let mut letters = text.chars();
     letters.next().map_or_else(String::new, |first| first.to_uppercase().chain(letters).collect())
 }
 
-/// `1 file`, `2 files`.
+/// Formats a count with its noun: `1 file`, `2 files`.
 pub fn counted(count: usize, thing: &str) -> String {
     format!("{count} {thing}{}", if count == 1 { "" } else { "s" })
 }

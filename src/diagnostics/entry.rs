@@ -1,4 +1,4 @@
-//! What is reported of one file: findings, and what an analysis lists in addition to them.
+//! The report on one file: its findings, and the entries that an analysis lists in addition.
 
 use std::path::Path;
 
@@ -7,28 +7,28 @@ use serde::Serialize;
 use super::{Finding, Palette};
 use crate::source::{SourceForm, SourceTexts, Span};
 
-/// What an analysis lists in addition to findings: a statement, and what was concluded of it.
+/// An item that an analysis lists in addition to findings: a statement with the results for it.
 pub trait Entry {
-    /// What programs call one: `computation`.
+    /// The name of the record in JSON, such as `computation`.
     const NAME: &'static str;
 
-    /// The statement.
+    /// Returns the span of the statement.
     fn span(&self) -> Span;
 
-    /// The unit it stands in, as `module::procedure`; may be empty.
+    /// Returns the enclosing unit as `module::procedure`. It may be empty.
     fn unit(&self) -> &str;
 
-    /// The lines below the statement, for a person; none: it is not listed.
+    /// Returns the human-readable lines to print below the statement. If there are none, the entry is not listed.
     fn lines(&self, texts: &SourceTexts, palette: &Palette) -> Vec<String>;
 
-    /// The same as sentences that stand by themselves, each with its place.
+    /// Returns the same information as self-contained sentences, each with its span.
     fn sentences(&self) -> Vec<(Span, String)>;
 
-    /// All of it, for programs.
+    /// Returns the complete entry for JSON output.
     fn json<'e>(&'e self, texts: &'e SourceTexts) -> impl Serialize + 'e;
 }
 
-/// The entries of an analysis that has none.
+/// The entry type of an analysis that lists nothing.
 #[derive(Clone, Copy, Debug)]
 pub enum NoEntry {}
 
@@ -54,27 +54,27 @@ impl Entry for NoEntry {
     fn json<'e>(&'e self, _: &'e SourceTexts) -> impl Serialize + 'e {}
 }
 
-/// All that is reported of one file.
+/// Everything that is reported for one file.
 #[derive(Debug)]
 pub struct Report<'a, E = NoEntry> {
     /// The file as it was named or found.
     pub path: &'a Path,
     /// Its text and the texts that it includes; `None` if it could not be read.
     pub texts: Option<&'a SourceTexts>,
-    /// The findings, by place.
+    /// The findings, sorted by location.
     pub findings: Vec<Finding>,
-    /// The file and its entries, where these are what the run is about.
+    /// The summary and entries of the file, if the run lists entries.
     pub listing: Option<(FileSummary<'a>, Vec<E>)>,
 }
 
 impl<'a> Report<'a> {
-    /// The report of findings alone.
+    /// Creates a report that has only findings.
     pub fn of_findings(path: &'a Path, texts: Option<&'a SourceTexts>, findings: Vec<Finding>) -> Self {
         Report { path, texts, findings, listing: None }
     }
 }
 
-/// What is said of a file that was analysed.
+/// The summary of an analysed file.
 #[derive(Clone, Copy, Debug)]
 pub struct FileSummary<'a> {
     /// The form in which it was read.

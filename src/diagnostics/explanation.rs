@@ -1,11 +1,11 @@
-//! The manual of the rules, as Markdown that also reads well as it is.
+//! The rule pages, as Markdown that is also readable as plain text.
 
 use super::{Example, Registry, RetiredRule, Rule};
 
-/// Columns of a line of text.
+/// The width at which paragraphs are wrapped.
 const WIDTH: usize = 88;
 
-/// One rule: what it means, an example that breaks it, one that keeps it.
+/// Returns the page of one rule: its explanation, an example and the corrected example.
 pub fn text(rule: &Rule) -> String {
     let example = |example: Example| format!("```{}\n{}```", example.language(), example.text());
     format!(
@@ -40,7 +40,7 @@ pub fn retired_text(rule: &RetiredRule) -> String {
     format!("## {code} `{name}` (retired)\n\n{}", wrapped(&paragraph))
 }
 
-/// What the fix does, and which option makes it.
+/// Returns the paragraph that describes the rule's fix and its option, or nothing.
 fn fix(rule: &Rule) -> String {
     let Some(description) = rule.fix else { return String::new() };
     let option = if rule.is_reported_by("lint") && !rule.is_reported_by("check") {
@@ -60,7 +60,7 @@ pub fn page(registry: Registry) -> String {
     registry.retired().iter().fold(page, |page, rule| page + "\n" + &retired_text(rule))
 }
 
-/// A paragraph with its lines broken between words.
+/// Wraps a paragraph between words.
 fn wrapped(paragraph: &str) -> String {
     let mut text = String::new();
     let mut column = 0;

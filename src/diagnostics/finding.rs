@@ -1,4 +1,4 @@
-//! A finding: a rule, a location, what is wrong and what would be right; structured until a renderer prints it.
+//! A finding: a rule, a location, a message and possible fixes. It stays structured until a renderer prints it.
 
 use std::path::PathBuf;
 
@@ -10,14 +10,14 @@ use super::edit::LineChange;
 use super::rule::{Rule, Severity};
 use crate::source::{LineColumn, SourceTexts, Span};
 
-/// A part of a file as a person and an editor count it.
+/// A range in a file, in lines and columns as an editor counts them.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Location {
     /// The file.
     pub path: PathBuf,
     /// First character.
     pub start: LineColumn,
-    /// Behind the last character.
+    /// The position after the last character.
     pub end: LineColumn,
 }
 
@@ -44,19 +44,19 @@ pub struct Finding {
     pub rule: &'static Rule,
     /// The rule's default, unless the configuration changes it. An analysis may lower it where the evidence is weaker.
     pub severity: Severity,
-    /// Where.
+    /// The main location.
     pub location: Location,
     /// One sentence: capital first letter, keywords in upper case, program names in quotes, no final period.
     pub message: String,
-    /// The places that are part of it, primary ones first.
+    /// The labelled locations, primary ones first.
     pub marks: Vec<Mark>,
-    /// Further sentences, and what was inferred.
+    /// Additional remarks and inferred specifications.
     pub notes: Vec<Note>,
     /// Advice on how to remove the fault, in the imperative and in lower case: `use 'a(i+1)'`.
     pub help: Option<String>,
     /// Further locations with the same fault, whose findings were merged into this one.
     pub repeats: Vec<Location>,
-    /// Changes of the code, each of which would be enough, the likeliest first. None is certain: a person chooses.
+    /// Alternative changes of the code that would each remove the finding, most likely first. The user must choose.
     pub suggestions: Vec<Suggestion>,
     /// Whether a less likely change that is not suggested would remove the finding too. `--fix-code` then does nothing.
     pub has_other_repairs: bool,
@@ -66,17 +66,17 @@ pub struct Finding {
     pub comparison: Option<Box<StatementComparison>>,
     /// Additional data for machine-readable output.
     pub records: Vec<DataRecord>,
-    /// What outside of the file the finding comes from, such as the name of a module that is missing. Thousands of
-    /// files may give findings of one rule with the same cause; a person need read only one.
+    /// The external cause of the finding, such as the name of a missing module. Thousands of files may report the same
+    /// cause, and the user needs to see it only once.
     pub cause: Option<String>,
 }
 
 impl Finding {
-    /// A finding with a message and nothing more.
+    /// Creates a finding with only a message.
     pub fn new(rule: &'static Rule, location: Location, message: impl Into<String>) -> Self {
         Finding {
             rule,
-            // Findings of a rule that is off are made only if an option asks for them.
+            // A rule that is off by default produces findings only if an option requests them.
             severity: rule.level.severity().unwrap_or(Severity::Error),
             location,
             message: message.into(),
@@ -139,12 +139,12 @@ impl Finding {
         }
     }
 
-    /// Adds a sentence.
+    /// Adds a remark.
     pub fn remark(&mut self, text: impl Into<String>) {
         self.notes.push(Note::Remark(text.into()));
     }
 
-    /// Adds data for programs, unless there are some under that name.
+    /// Adds machine-readable data under `name`, unless that name is already used.
     pub fn record(&mut self, name: &'static str, data: &impl Serialize) {
         if self.records.iter().all(|record| record.name != name)
             && let Ok(json) = serde_json::value::to_raw_value(data)
@@ -153,7 +153,7 @@ impl Finding {
         }
     }
 
-    /// The further sentences.
+    /// Returns the remarks.
     pub fn remarks(&self) -> impl Iterator<Item = &str> {
         self.notes.iter().filter_map(|note| match note {
             Note::Remark(text) => Some(text.as_str()),
@@ -161,7 +161,7 @@ impl Finding {
         })
     }
 
-    /// What was inferred.
+    /// Returns the inferred specifications.
     pub fn inferred(&self) -> impl Iterator<Item = &str> {
         self.notes.iter().filter_map(|note| match note {
             Note::Inferred(text) => Some(text.as_str()),
@@ -169,8 +169,8 @@ impl Finding {
         })
     }
 
-    /// All that it says as text on one line, for a reader who sees neither the source nor the other fields. (Remarks
-    /// describe the suggestions.)
+    /// Returns the whole finding as one line of text, for formats that show neither the source nor separate fields.
+    /// Suggestions are already described by the remarks.
     pub fn text(&self) -> String {
         let place = |location: &Location| match location.path == self.location.path {
             true => format!("{}:{}", location.start.line, location.start.column),
@@ -183,28 +183,28 @@ impl Finding {
         sentences.extend(self.inferred().map(|text| format!("Inferred: {text}")));
         sentences.extend(self.help.iter().map(|text| format!("Help: {text}")));
         sentences.retain(|sentence| !sentence.is_empty());
-        // What is quoted from the source may hold anything, and a line is a line.
+        // Quoted source may contain control characters, which must not break the line.
         sentences.join("; ").replace(char::is_control, " ")
     }
 }
 
-/// A labelled place that is part of a finding.
+/// A labelled location that is part of a finding.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Mark {
-    /// Where.
+    /// The marked text.
     pub location: Location,
-    /// What is to be said of it: a label such as `reads offset (0, 1), which the specification does not allow`.
+    /// The label, such as `reads offset (0, 1), which the specification does not allow`.
     pub label: String,
-    /// Whether this is what is wrong (the subscript), and not only what it is measured by (the specification).
+    /// Whether the text is the fault (the subscript), as opposed to evidence (the specification).
     pub is_primary: bool,
 }
 
-/// What a finding says below its message.
+/// A line below the message of a finding.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Note {
-    /// A sentence: what would be right, what the code does now.
+    /// An explanatory sentence.
     Remark(String),
-    /// What an analysis infers from the code, as it can be written there.
+    /// A specification inferred from the code, in the syntax of a comment.
     Inferred(String),
 }
 
@@ -214,37 +214,36 @@ impl From<String> for Note {
     }
 }
 
-/// A change of the code that may be what was meant.
+/// A change of the code that may be the intended version.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Suggestion {
     /// The source to be replaced.
     pub location: Location,
-    /// What should stand there: `a(i+1, j)`.
+    /// The new text, such as `a(i+1, j)`.
     pub replacement: String,
 }
 
-/// A change of comment lines of the file of a finding.
+/// A change of comment lines in the file of a finding.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Fix {
-    /// What it does, as a command: `Replace the specification by the inferred one`.
+    /// An imperative description, such as `Replace the specification by the inferred one`.
     pub description: &'static str,
-    /// The lines, by place; they don't overlap.
+    /// The changed lines, sorted and non-overlapping.
     pub changes: Vec<LineChange>,
-    /// The same of what is [safe](Rule::is_fix_safe) alone; `None` if the fix itself is not.
+    /// The changes restricted to the [safe](Rule::is_fix_safe) fixes, or `None` if this fix is unsafe.
     pub safe_changes: Option<Vec<LineChange>>,
 }
 
-/// Data for programs that only one analysis knows the meaning of: [JSON](super::render::json) has them under their
-/// name.
+/// Machine-readable data that is specific to one analysis. [JSON](super::render::json) shows it under its name.
 #[derive(Clone, Debug)]
 pub struct DataRecord {
-    /// The name.
+    /// The key in JSON.
     pub name: &'static str,
-    /// The data.
+    /// The serialised value.
     pub json: Box<RawValue>,
 }
 
 impl DataRecord {
-    /// The name of an example that shows what is wrong: every finding has it in JSON, if only as `null`.
+    /// The key of an example that demonstrates the fault. Every finding has it in JSON, possibly as `null`.
     pub const WITNESS: &str = "witness";
 }

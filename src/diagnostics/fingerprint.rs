@@ -1,8 +1,8 @@
-//! Fingerprints: what stays of a finding while the lines around it come and go, so that a service can distinguish new
-//! findings from old ones.
+//! Fingerprints: identifiers of findings that survive edits elsewhere in the file, so that a service can distinguish
+//! new findings from old ones.
 //!
-//! A fingerprint depends on the rule, the path, the text of the line without the blanks around it, and how many such
-//! findings precede it in the file. It does not depend on line numbers.
+//! A fingerprint depends on the rule, the path, the trimmed text of the line, and the number of equal findings before
+//! it in the file. It does not depend on line numbers or on the message.
 
 use std::collections::HashMap;
 use std::path::Path;
@@ -10,7 +10,7 @@ use std::path::Path;
 use super::{Finding, paths};
 use crate::source::SourceTexts;
 
-/// Gives the findings of one file their fingerprints, in order.
+/// Computes the fingerprints of one file's findings, in order.
 #[derive(Debug)]
 pub struct Fingerprints<'a> {
     root: &'a Path,
@@ -19,17 +19,17 @@ pub struct Fingerprints<'a> {
 }
 
 impl<'a> Fingerprints<'a> {
-    /// For a file with these texts (`None`: it could not be read); paths count from `root`.
+    /// Starts on a file. `texts` is `None` if the file could not be read, and paths are taken relative to `root`.
     pub fn new(root: &'a Path, texts: Option<&'a SourceTexts>) -> Self {
         Fingerprints { root, texts, seen: HashMap::new() }
     }
 
-    /// The fingerprint of the next finding: 32 hexadecimal digits.
+    /// Returns the fingerprint of the next finding, as 32 hexadecimal digits.
     pub fn of_next(&mut self, finding: &Finding) -> String {
         self.next_as(finding, &finding.location.path)
     }
 
-    /// The same, if its file is called by another path.
+    /// Returns the fingerprint of the next finding as if its file had the given path.
     pub fn next_as(&mut self, finding: &Finding, path: &Path) -> String {
         let parts = identity(finding, &paths::below(self.root, path), self.texts);
         let hash = fnv1a(&parts);
@@ -45,11 +45,11 @@ pub fn identity(finding: &Finding, path: &Path, texts: Option<&SourceTexts>) -> 
     let at = &finding.location;
     let text = texts.and_then(|texts| texts.of_path(&at.path));
     let line = text.map_or(&b""[..], |text| text.line(at.start.line).trim_ascii());
-    // No part can end like the beginning of the next: a NUL is in no code and no path.
+    // NUL is an unambiguous separator, because codes and paths cannot contain it.
     [finding.rule.code.as_bytes(), path.as_os_str().as_encoded_bytes(), line].join(&0)
 }
 
-/// The hash FNV-1a of 128 bits. (The standard library's may change with its version; this one must not.)
+/// Computes the 128-bit FNV-1a hash. Unlike the standard library's hash, it is stable across versions.
 pub fn fnv1a(bytes: &[u8]) -> u128 {
     const OFFSET_BASIS: u128 = 0x6c62_272e_07bb_0142_62b8_2175_6295_c58d;
     const PRIME: u128 = 0x0000_0000_0100_0000_0000_0000_0000_013b;

@@ -1,4 +1,4 @@
-//! What the configuration makes of the severities of the rules.
+//! The severity of each rule, after applying the configuration.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -7,20 +7,20 @@ use globset::{GlobBuilder, GlobMatcher};
 
 use super::{Finding, Level, Rule, Severity, paths};
 
-/// The rules whose level is not their own.
+/// The configured levels that override the defaults of rules.
 #[derive(Clone, Debug, Default)]
 pub struct Levels {
-    /// Those that were typed, which win.
+    /// The levels from the command line, which take precedence.
     typed: BTreeMap<&'static Rule, Level>,
-    /// Those of some files; of several that match a file, the last that has the rule wins.
+    /// The levels for particular files. If several match a file, the last one that mentions the rule wins.
     in_files: Vec<FileLevels>,
     everywhere: BTreeMap<&'static Rule, Level>,
 }
 
-/// The levels of rules in some files.
+/// The levels of rules in the files that match a glob.
 #[derive(Clone, Debug)]
 struct FileLevels {
-    /// The directory from which the glob counts.
+    /// The directory to which the glob is relative.
     base: PathBuf,
     glob: GlobMatcher,
     levels: BTreeMap<&'static Rule, Level>,
@@ -33,16 +33,16 @@ impl FileLevels {
 }
 
 impl Levels {
-    /// Gives a rule a level.
+    /// Sets the level of a rule.
     pub fn set(&mut self, rule: &'static Rule, level: Level) {
         self.everywhere.insert(rule, level);
     }
 
-    /// Gives rules levels in the files that match a glob, which counts from `base`, an absolute path.
+    /// Sets the levels of rules in the files that match a glob. The glob is relative to the absolute path `base`.
     ///
     /// # Errors
     ///
-    /// When it is no glob.
+    /// If the glob is invalid.
     pub fn set_in(
         &mut self,
         base: &Path,
@@ -54,17 +54,17 @@ impl Levels {
         Ok(())
     }
 
-    /// Gives a rule a level if nothing else gives it one everywhere.
+    /// Sets the level of a rule, unless it already has a level for all files.
     pub fn ask(&mut self, rule: &'static Rule, level: Level) {
         self.everywhere.entry(rule).or_insert(level);
     }
 
-    /// Turns a rule off, whatever else is said of it.
+    /// Turns a rule off, overriding all other settings.
     pub fn turn_off(&mut self, rule: &'static Rule) {
         self.typed.insert(rule, Level::Off);
     }
 
-    /// Gives a rule its own level again where it is off, or that of a warning if it is off by itself.
+    /// Turns on a rule that is off. It gets its default level, or becomes a warning if it is off by default.
     pub fn turn_on(&mut self, rule: &'static Rule) {
         let own = if rule.level == Level::Off { Level::Warning } else { rule.level };
         let of_files = self.in_files.iter_mut().filter_map(|files| files.levels.get_mut(rule));
@@ -77,7 +77,7 @@ impl Levels {
             .for_each(|level| *level = own);
     }
 
-    /// The level of a rule in a file. What was asked for by an option is no longer off.
+    /// Returns the level of a rule in a file. A rule that an option has requested is not off.
     pub fn level(&self, rule: &'static Rule, path: &Path) -> Level {
         let is_asked = rule.level == Level::Off && !rule.options.is_empty();
         let own = if is_asked { Level::Error } else { rule.level };
@@ -89,12 +89,12 @@ impl Levels {
         rules.iter().any(|&rule| self.level(rule, path) != Level::Off)
     }
 
-    /// Whether a level was asked for in a file.
+    /// Returns whether the user has set the level of a rule for a file.
     pub fn is_configured(&self, rule: &Rule, path: &Path) -> bool {
         self.configured(rule, path).is_some()
     }
 
-    /// The level that was asked for.
+    /// Returns the level that the user has set, if any.
     fn configured(&self, rule: &Rule, path: &Path) -> Option<Level> {
         let in_files = || {
             let mut levels = self.in_files.iter().rev().filter_map(|files| Some((files, files.levels.get(rule)?)));
@@ -103,9 +103,9 @@ impl Levels {
         self.typed.get(rule).or_else(in_files).or_else(|| self.everywhere.get(rule)).copied()
     }
 
-    /// All findings pass through here before they are counted or printed: those of rules that are off are taken out,
-    /// and of rules that the configuration speaks of the others get the severity that it asks for. A finding that its
-    /// analysis lowered to a note, because the evidence is weak, remains a note.
+    /// Removes the findings of rules that are off, and applies the configured severities to the others. A finding that
+    /// its analysis lowered to a note, because the evidence is weak, remains a note. Every finding passes through here
+    /// before it is counted or printed.
     pub fn apply(&self, findings: &mut Vec<Finding>) {
         findings.retain_mut(|finding| {
             let Some(severity) = self.level(finding.rule, &finding.location.path).severity() else { return false };

@@ -1,10 +1,11 @@
-//! What the program reports: findings, the rules behind them, and the renderers.
+//! Findings, their rules, and the renderers.
 //!
-//! A [`Finding`] stays structured until a renderer prints it. There is one [renderer](render) per file, each from plain
-//! data to text; [`Output`] is the way to all of them. What they print of one file is its [`Report`].
+//! A [`Finding`] stays structured until a [renderer](render) prints it. Each renderer has its own file, and [`Output`]
+//! is the entry point to all of them. Their input for one source file is a [`Report`].
 //!
-//! Glossary: a *rule* is a kind of finding and has a stable code, the [`Registry`] has all of them; a *location* is a
-//! place as an editor counts it; an *entry* is what an analysis lists in addition to findings.
+//! - *rule*: a kind of finding, with a stable code. The [`Registry`] lists all rules;
+//! - *location*: a path with lines and columns, as an editor counts them;
+//! - *entry*: an item that an analysis lists in addition to its findings.
 
 pub mod baseline;
 mod comparison;

@@ -1,4 +1,4 @@
-//! Paths as other tools want them: below the working directory, with `/` between the names.
+//! Formats paths for other tools: relative to the working directory, with `/` as the separator.
 
 use std::fmt::Write;
 use std::path::{Component, Path, PathBuf};
@@ -6,7 +6,7 @@ use std::path::{Component, Path, PathBuf};
 /// The entries that make a directory the root of a project.
 const PROJECT_MARKS: [&str; 3] = ["camfort.toml", "fpm.toml", ".git"];
 
-/// The path without `.`, and without the directory `root` in front.
+/// Returns the path without `.` components and without the prefix `root`.
 pub fn below(root: &Path, path: &Path) -> PathBuf {
     let path: PathBuf = path.components().filter(|component| *component != Component::CurDir).collect();
     match path.strip_prefix(root) {
@@ -15,8 +15,8 @@ pub fn below(root: &Path, path: &Path) -> PathBuf {
     }
 }
 
-/// The pattern for paths below a directory that a glob of the configuration means: without a slash it is the name of a
-/// file at any depth, with one a path.
+/// Converts a glob of the configuration to a pattern for relative paths. A glob without a slash matches a file name at
+/// any depth.
 pub fn glob_below(glob: &str) -> String {
     match glob.strip_prefix("./").unwrap_or(glob) {
         name if !name.contains('/') => format!("**/{name}"),
@@ -24,8 +24,7 @@ pub fn glob_below(glob: &str) -> String {
     }
 }
 
-/// The path from the root directory on, without `.` and `..`. (By its text alone: a symbolic link is a directory like
-/// others.)
+/// Returns the absolute path without `.` and `..`. It works on the text alone and does not resolve symbolic links.
 pub fn resolved(path: &Path) -> PathBuf {
     let absolute = std::path::absolute(path).unwrap_or_else(|_| path.to_path_buf());
     let mut resolved = PathBuf::new();
@@ -63,17 +62,17 @@ pub fn work_tree(directory: &Path) -> Option<&Path> {
     directory.ancestors().find(|directory| directory.join(".git").exists())
 }
 
-/// The path as text. What isn't Unicode becomes replacement characters.
+/// Converts a path to a string, replacing invalid Unicode.
 pub fn text(path: &Path) -> String {
     path.to_string_lossy().replace(std::path::MAIN_SEPARATOR, "/")
 }
 
-/// The path below a directory, if it lies there, as text.
+/// Converts a path to a string, relative to `root` if it is below that directory.
 pub fn relative_text(root: &Path, path: &Path) -> String {
     text(&below(root, path))
 }
 
-/// The path as a URI (RFC 3986): relative if the path is, else with the scheme `file`. Every byte of it is kept.
+/// Converts a path to a URI (RFC 3986) without loss. An absolute path gets the scheme `file`.
 pub fn uri(path: &Path) -> String {
     let mut uri = String::new();
     let mut is_first = true;
@@ -96,7 +95,7 @@ pub fn uri(path: &Path) -> String {
     uri
 }
 
-/// Appends bytes, those that are not *unreserved* (RFC 3986, section 2.3) as `%` and two hexadecimal digits.
+/// Appends bytes, percent-encoding all except the *unreserved* ones (RFC 3986, section 2.3).
 fn percent_encode(bytes: &[u8], uri: &mut String) {
     for &byte in bytes {
         if byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {

@@ -1,33 +1,33 @@
-//! Pictures of stencils: a grid for one or two dimensions, a row of grids for three, with the elements that are read.
+//! Draws stencils: one grid for one or two dimensions, or a row of grids for three.
 //!
-//! The first dimension runs to the right, the second upwards, the third from grid to grid. A dimension in which all
-//! indices are absolute stands for every offset; its elements are paler.
+//! The first dimension runs to the right, the second upwards, and the third from grid to grid. A dimension with only
+//! absolute indices covers every offset, and is drawn in a paler colour.
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::ops::RangeInclusive;
 
-/// Side of an element.
+/// The side length of one cell.
 const CELL: i64 = 22;
-/// Room between the grids of three dimensions, and around all.
+/// The space between the grids of a three-dimensional stencil, and around the picture.
 const GAP: i64 = 12;
-/// Room for the names of the dimensions.
+/// The space for the names of the dimensions.
 const LABEL: i64 = 14;
 /// Width of a character in the name of a dimension.
 const LETTER: i64 = 7;
-/// Offsets farther away are left out of a picture.
+/// The largest offset that is drawn.
 const FARTHEST: i64 = 6;
-/// Of the third dimension, as a grid each takes more room.
+/// The largest offset that is drawn in the third dimension, where each offset needs a whole grid.
 const FARTHEST_GRID: i64 = 2;
 
-/// The drawing of a shape: elements of SVG, and the room that they take.
+/// A drawing of a stencil: SVG elements and their size.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Picture {
-    /// Its width.
+    /// The width in SVG units.
     pub width: i64,
-    /// Its height.
+    /// The height in SVG units.
     pub height: i64,
-    /// The elements.
+    /// The SVG elements.
     pub drawing: String,
 }
 
@@ -35,7 +35,7 @@ pub struct Picture {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum PictureCell {
     Unread,
-    /// By an absolute index: it may be this one.
+    /// An absolute index may select this element.
     Perhaps,
     Read,
 }
@@ -95,7 +95,7 @@ impl StencilGrid {
         Picture { width, height, drawing: svg }
     }
 
-    /// How many of the elements that are read lie outside of these ranges.
+    /// Counts the elements that are read outside these ranges.
     fn far(&self, ranges: [&RangeInclusive<i64>; 3]) -> usize {
         let is_far = |point: &&Vec<Option<i64>>| {
             let mut offsets = point.iter().zip(ranges);
@@ -136,7 +136,7 @@ impl StencilGrid {
         self.points.iter().map(read).max().unwrap_or(PictureCell::Unread)
     }
 
-    /// The offsets that are shown of a dimension: all that are read, the origin, and those around it.
+    /// Returns the offsets to draw in a dimension: the reads, the origin and its neighbours.
     fn range(&self, dimension: usize, farthest: i64) -> RangeInclusive<i64> {
         if dimension >= self.axes.len() {
             return 0..=0;
@@ -147,7 +147,7 @@ impl StencilGrid {
         lowest..=highest
     }
 
-    /// The name of a grid of three dimensions: `k−1`.
+    /// Returns the label of one grid of a three-dimensional stencil, such as `k−1`.
     fn label(&self, shown: usize, offset: i64) -> String {
         match offset {
             0 => self.axes[shown].clone(),

@@ -1,8 +1,8 @@
-//! The registry: all rules that a program knows, from the lists of its analyses.
+//! The registry of all rules, assembled from the lists of the analyses.
 
 use super::Rule;
 
-/// The rules of a program, in the order in which they are listed.
+/// All rules, in the order in which they are listed.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Registry {
     lists: &'static [&'static [&'static Rule]],
@@ -21,7 +21,7 @@ pub struct RetiredRule {
 }
 
 impl Registry {
-    /// The registry of these lists, one for each analysis.
+    /// Creates a registry from one list per analysis.
     pub const fn new(lists: &'static [&'static [&'static Rule]]) -> Self {
         Registry { lists, retired: &[] }
     }
@@ -52,8 +52,8 @@ impl Registry {
         self.rules().find(|rule| [rule.code, rule.name].iter().chain(rule.aliases).any(matches))
     }
 
-    /// The rules that a word selects: the one with that code or name, or those whose codes begin with it (`S01`), in
-    /// any letter case.
+    /// Returns the rule with this code or name, or else the rules whose codes begin with `word` (`S01`). Letter case is
+    /// ignored.
     pub fn select(self, word: &str) -> Vec<&'static Rule> {
         let begins = |code: &str| code.get(..word.len()).is_some_and(|beginning| beginning.eq_ignore_ascii_case(word));
         match self.find(word) {
@@ -62,7 +62,7 @@ impl Registry {
         }
     }
 
-    /// The codes and names by which rules are found.
+    /// Returns the codes and current names of all rules.
     pub fn words(self) -> Vec<&'static str> {
         self.rules().flat_map(|rule| [rule.code, rule.name]).collect()
     }

@@ -1,8 +1,8 @@
-//! Rules: what can be reported, each with all that is special about it.
+//! Rules: the kinds of findings, with their metadata and documentation.
 //!
-//! A rule is one `static` next to the analysis that reports it, named in the list of rules there. Everything else is
-//! made from it: `camfort-rs explain`, `docs/rules.md`, the configuration and its schema, the rules of a SARIF
-//! document, the test of its examples.
+//! Each rule is one `static` in the folder of its analysis, and appears in that analysis's list of rules. It is the
+//! only source for `camfort-rs explain`, `docs/rules.md`, the configuration schema, the rules of a SARIF document and
+//! the test of its examples.
 
 use std::cmp::Ordering;
 
@@ -11,9 +11,9 @@ use std::cmp::Ordering;
 pub enum Severity {
     /// For information.
     Note,
-    /// Something that a person should look at.
+    /// A likely fault that the user should review.
     Warning,
-    /// Something is wrong: the exit status is 1.
+    /// A fault. The exit status is 1.
     Error,
 }
 
@@ -24,16 +24,16 @@ impl Severity {
     }
 }
 
-/// What is made of the findings of a rule.
+/// The configured treatment of a rule's findings.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Level {
-    /// They are left out.
+    /// The findings are not reported.
     Off,
-    /// They get [`Severity::Note`].
+    /// The findings get [`Severity::Note`].
     Note,
-    /// They get [`Severity::Warning`].
+    /// The findings get [`Severity::Warning`].
     Warning,
-    /// They get [`Severity::Error`].
+    /// The findings get [`Severity::Error`].
     Error,
 }
 
@@ -70,26 +70,26 @@ impl From<Option<Severity>> for Level {
     }
 }
 
-/// Something that breaks or keeps a rule, as a page can show it.
+/// An example on the page of a rule.
 #[derive(Clone, Copy, Debug)]
 pub enum Example {
     /// Fortran in one file.
     File(&'static str),
-    /// A program as it was, and as it is now.
+    /// Two versions of a program.
     Versions {
-        /// As it was.
+        /// The old version.
         before: &'static str,
-        /// As it is.
+        /// The new version.
         now: &'static str,
     },
-    /// A command line; the file that it may name is any Fortran that keeps the rule.
+    /// A command line. Tests run it, with valid Fortran in any file that it names.
     CommandLine(&'static str),
-    /// The same, but about files that are too large to be shown: not to be tried.
+    /// A command line whose files are not shown. Tests do not run it.
     Sketch(&'static str),
 }
 
 impl Example {
-    /// The language of its text, as Markdown names it.
+    /// Returns the language tag of the example's Markdown code block.
     pub fn language(self) -> &'static str {
         match self {
             Example::File(_) | Example::Versions { .. } => "fortran",
@@ -97,7 +97,7 @@ impl Example {
         }
     }
 
-    /// Its text, with a line end.
+    /// Returns the text of the example, with a final line end.
     pub fn text(self) -> String {
         match self {
             Example::File(text) | Example::CommandLine(text) | Example::Sketch(text) => text.to_owned(),
@@ -115,24 +115,24 @@ pub struct Rule {
     pub name: &'static str,
     /// Former names, which are still accepted wherever a rule is named.
     pub aliases: &'static [&'static str],
-    /// What is made of it where the configuration says nothing.
+    /// The default level.
     pub level: Level,
-    /// One paragraph: when it fires, why that matters, what to do.
+    /// Markdown paragraphs headed `**What it does.**`, `**Why it matters.**` and, if any apply, `**Options.**`.
     pub explanation: &'static str,
-    /// What breaks it.
+    /// An example that violates the rule.
     pub bad_example: Example,
-    /// The same made right.
+    /// The corrected example.
     pub good_example: Example,
-    /// The commands that report it; the examples are tried with the first.
+    /// The commands that report the rule. The examples are tested with the first.
     pub commands: &'static [&'static str],
-    /// The options without which they don't.
+    /// The options that these commands need to report it.
     pub options: &'static [&'static str],
-    /// What the fix of a finding does, as a command: `Shorten the specification`. `None`: there is no fix.
+    /// An imperative description of the automatic fix, such as `Shorten the specification`, if there is one.
     pub fix: Option<&'static str>,
-    /// Whether what the fix writes means what stood there, or adds to it. If not, a person should look at it: the code
-    /// may be what is wrong.
+    /// Whether the fix preserves the meaning of the comments, or only adds to them. An unsafe fix needs review, because
+    /// the code may be at fault.
     pub is_fix_safe: bool,
-    /// Whether an `allow` comment silences it.
+    /// Whether an `allow` comment can suppress its findings.
     pub is_silenceable: bool,
     /// Whether it reports that something is unused or missing. Such a finding holds only if every configuration of the
     /// preprocessor that compiles its line has it.
@@ -140,8 +140,8 @@ pub struct Rule {
 }
 
 impl Rule {
-    /// What most rules have in common: specifications are looked at by `infer`, `check` and `lint`. (The names and
-    /// texts are each rule's own.)
+    /// The defaults of a rule: an error that `check`, `infer` and `lint` report. Each rule must set its own code, name,
+    /// explanation and examples.
     pub const DEFAULT: Rule = Rule {
         code: "",
         name: "",

@@ -1,8 +1,8 @@
-//! Rules about the source text itself, whatever it is analysed for.
+//! The F rules, which concern the source text itself and apply to every analysis.
 
 use super::{Example, Level, Rule};
 
-/// The rules of every analysis, by code.
+/// All F rules, ordered by code.
 pub const ALL: &[&Rule] = &[
     &STATEMENT_NOT_UNDERSTOOD,
     &UNREADABLE_FILE,
@@ -14,7 +14,7 @@ pub const ALL: &[&Rule] = &[
     &AMBIGUOUS_INCLUDE,
 ];
 
-/// A loop with nothing wrong, which keeps many rules.
+/// A correct loop, which is the corrected example of several rules.
 pub const PLAIN_LOOP: &str = "\
 subroutine step(a, b, n)
   integer :: n, i

@@ -1,6 +1,7 @@
-//! Suppression: comments that silence findings. `! camfort: allow(S011)` in the comment block above a statement covers
-//! the block and the statement. Rules go by code or name, and may be those of any analysis; each run judges the
-//! comments on its own rules.
+//! Comments that suppress findings.
+//!
+//! `! camfort: allow(S011)` in the comment block above a statement covers the block and the statement. It may name any
+//! rule, by code or name. A run reports an unused comment only for the rules that it runs.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -9,15 +10,16 @@ use super::rules::UNUSED_ALLOW;
 use super::{Finding, Level, Levels, Location, Registry, Rule};
 use crate::source::{Comment, Prescanned, SourceTexts, Span};
 
-/// With what a comment begins that allows something.
+/// The word that begins an `allow` comment.
 const KEY: &[u8] = b"camfort:";
 
-/// The comments that allow something.
+/// The `allow` comments of a file.
 #[derive(Debug, Default)]
 pub struct Allowances {
-    /// By where the rule is named and what stands below. (A file that is included twice says everything twice.)
+    /// The allowances, keyed by the location of the rule's name and the statement below. The key merges the duplicates
+    /// from a file that is included twice.
     allowances: BTreeMap<(Location, LineRange), Allowance>,
-    /// Findings on comments that are meant as one and are none.
+    /// The findings about malformed `allow` comments.
     pub faults: Vec<Finding>,
 }
 
@@ -25,12 +27,12 @@ pub struct Allowances {
 #[derive(Debug)]
 struct Allowance {
     rule: &'static Rule,
-    /// The block of comments. It is covered, and so are the lines of the statement, which may stand in another file.
+    /// The comment block. The allowance covers it and the statement, which may be in another file.
     block: LineRange,
     is_used: bool,
 }
 
-/// Lines of a file, the last included.
+/// An inclusive range of lines in a file.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 struct LineRange {
     path: PathBuf,
@@ -51,7 +53,7 @@ impl LineRange {
 }
 
 impl Allowances {
-    /// Reads the comments of a file and of what it includes.
+    /// Reads the comments of a file and of its included files.
     pub fn read(source: &Prescanned, registry: Registry) -> Self {
         let texts = &source.texts;
         let mut read = Allowances::default();
@@ -62,7 +64,7 @@ impl Allowances {
         let place = |comment: &Comment| (comment.statements_before, texts.text_at(comment.span.start).base);
         for block in comments.chunk_by(|one, next| place(one) == place(next)) {
             let (Some(first), Some(last)) = (block.first(), block.last()) else { continue };
-            // Most comments allow nothing, and to find lines takes time.
+            // Most comments are not `allow` comments, so avoid the cost of finding their lines.
             if block.iter().all(|comment| entries(texts.bytes(comment.span)).is_none()) {
                 continue;
             }
@@ -77,8 +79,8 @@ impl Allowances {
         read
     }
 
-    /// The findings of a file that are neither off nor allowed by a comment, and the comments that allow nothing, of
-    /// the rules that the run judges; in order of place.
+    /// Returns the findings of a file that are neither off nor suppressed, sorted by location. Adds a finding for each
+    /// unused `allow` comment on a rule that this run checks.
     pub fn unsuppressed(
         source: &Prescanned,
         registry: Registry,
@@ -125,14 +127,14 @@ impl Allowances {
         }
     }
 
-    /// Takes the comments of another file.
+    /// Adds the comments of another file.
     pub fn join(&mut self, other: Allowances) {
         self.allowances.extend(other.allowances);
         self.faults.extend(other.faults);
     }
 
-    /// Whether a comment allows a finding, where it stands or at `anchor`: the statement that what it speaks of belongs
-    /// to. The comment counts as used then.
+    /// Returns whether a comment suppresses a finding, and marks that comment as used. The comment may cover the
+    /// finding's own location, or `anchor`, the statement that the finding is about.
     pub fn silence(&mut self, finding: &Finding, anchor: Option<&Location>) -> bool {
         let is_covered = |lines: &LineRange| lines.hold(&finding.location) || anchor.is_some_and(|at| lines.hold(at));
         let mut allowances = self.allowances.iter_mut().filter(|(_, one)| one.rule == finding.rule);
@@ -145,7 +147,7 @@ impl Allowances {
         }
     }
 
-    /// F007: the comments that silenced nothing, of the rules that the run judges.
+    /// Returns F007 for each unused comment on a rule that this run checks.
     pub fn unused(&self, is_judged: impl Fn(&Rule) -> bool) -> impl Iterator<Item = Finding> {
         let unused = self.allowances.iter().filter(move |(_, one)| !one.is_used && is_judged(one.rule));
         unused.map(|((location, _), Allowance { rule, .. })| {
@@ -158,13 +160,13 @@ impl Allowances {
     }
 }
 
-/// Whether a text has the word with which a comment that allows something begins, in any case.
+/// Returns whether a text contains `camfort:`, in any letter case.
 fn has_key(text: &[u8]) -> bool {
     let ends_key = |colon: usize| text[(colon + 1).saturating_sub(KEY.len())..=colon].eq_ignore_ascii_case(KEY);
     memchr::memchr_iter(b':', text).any(ends_key)
 }
 
-/// The names of rules in a comment that begins with `camfort:`, each with its offset; `None` for any other comment.
+/// Returns the rule names in a `camfort:` comment with their offsets, or `None` for any other comment.
 fn entries(comment: &[u8]) -> Option<Result<Vec<(usize, &str)>, &'static str>> {
     let text = comment.get(1..)?;
     let start = 1 + text.len() - text.trim_ascii_start().len();

@@ -1,13 +1,12 @@
-//! Dominators of the blocks of a unit, and their dominance frontiers.
+//! The dominators and dominance frontiers of a unit's blocks.
 //!
-//! - block *a dominates* block *b*: every way from the entry to *b* leads through *a*;
-//! - *dominance frontier* of *a*: the blocks at which what *a* dominates ends: they have a predecessor that *a*
-//!   dominates and are not dominated by *a* themselves (or are *a*).
+//! - Block *a dominates* block *b* if every path from the entry to *b* passes through *a*.
+//! - The *dominance frontier* of *a* contains the blocks that have a predecessor dominated by *a*, but are not strictly
+//!   dominated by *a* themselves.
 //!
-//! Every block has an entry that leads to it: to what can't be reached from the unit's first block, a virtual entry
-//! leads directly. The algorithm is the one by semidominators (Lengauer and Tarjan 1979, in the form "Semi-NCA" of
-//! Georgiadis 2005), which takes no more than n log n steps on graphs of any shape but very odd ones; frontiers are
-//! those of Cytron and others (1991).
+//! A virtual entry has an edge to each part of the graph that is unreachable from the first block. Dominators are
+//! computed by Semi-NCA (Lengauer and Tarjan 1979; Georgiadis 2005), which takes O(n log n) steps on all but
+//! pathological graphs. Frontiers follow Cytron and others (1991).
 
 use oxc_index::{IndexSlice, IndexVec, index_vec};
 
@@ -17,15 +16,14 @@ use super::grouped::Grouped;
 /// The dominator tree of a unit's blocks.
 #[derive(Clone, Debug, Default)]
 pub struct Dominators {
-    /// For each block its number in preorder of the tree, and the last number of those below it.
+    /// The preorder number of each block, and the largest preorder number in its subtree.
     interval: IndexVec<BlockId, (u32, u32)>,
-    /// For each block its dominance frontier.
+    /// The dominance frontier of each block.
     frontier: Grouped<BlockId, BlockId>,
 }
 
 impl Dominators {
-    /// The dominators in a graph whose blocks are in depth-first order `preorder`, each with the one it was reached
-    /// from.
+    /// Computes the dominators. `preorder` lists the blocks in depth-first order, each with its depth-first parent.
     pub fn new(flow: &ControlFlow, preorder: &[(BlockId, Option<BlockId>)]) -> Self {
         let immediate = SemiNca::new(flow, preorder).immediate_dominators();
         let interval = intervals(&immediate, preorder);
@@ -33,17 +31,17 @@ impl Dominators {
         Dominators { interval, frontier }
     }
 
-    /// Where a block stands in the preorder of the tree, and the last place of those that it dominates.
+    /// Returns the preorder number of a block, and the largest one among the blocks that it dominates.
     pub fn interval(&self, block: BlockId) -> (u32, u32) {
         self.interval[block]
     }
 
-    /// Where a block stands in the preorder of the tree.
+    /// Returns the preorder number of a block in the dominator tree.
     pub fn preorder(&self, block: BlockId) -> u32 {
         self.interval[block].0
     }
 
-    /// Whether a block dominates another one, or is it.
+    /// Returns whether `block` dominates `other`. A block dominates itself.
     pub fn dominates(&self, block: BlockId, other: BlockId) -> bool {
         let (first, last) = self.interval[block];
         (first..=last).contains(&self.preorder(other))
@@ -55,21 +53,21 @@ impl Dominators {
     }
 }
 
-/// The computation of immediate dominators. Blocks go by their numbers in depth-first order, from 1; number 0 is the
-/// virtual entry.
+/// The computation of immediate dominators. Blocks are numbered in depth-first order from 1, and 0 is the virtual
+/// entry.
 struct SemiNca<'a> {
     flow: &'a ControlFlow,
     preorder: &'a [(BlockId, Option<BlockId>)],
-    /// For each block its number.
+    /// The depth-first number of each block.
     number: IndexVec<BlockId, u32>,
-    /// For each number the one it was reached from.
+    /// The depth-first parent of each number.
     parent: Vec<u32>,
     /// An ancestor in the depth-first tree: the parent, until paths are compressed.
     ancestor: Vec<u32>,
     /// The number with the least semidominator on the compressed path.
     label: Vec<u32>,
     semidominator: Vec<u32>,
-    /// The way up that is being compressed.
+    /// The path that is being compressed.
     path: Vec<u32>,
 }
 
@@ -122,8 +120,8 @@ impl<'a> SemiNca<'a> {
         by_block
     }
 
-    /// The number with the least semidominator on the way up from a number to those below `linked`, which are not done
-    /// yet.
+    /// Returns the number with the least semidominator on the path from `from` up to the unprocessed numbers, which are
+    /// those below `linked`.
     fn least_on_path(&mut self, from: u32, linked: u32) -> u32 {
         let mut at = from;
         while self.ancestor[at as usize] >= linked {
@@ -148,7 +146,7 @@ fn intervals(
     immediate: &IndexSlice<BlockId, [Option<BlockId>]>,
     preorder: &[(BlockId, Option<BlockId>)],
 ) -> IndexVec<BlockId, (u32, u32)> {
-    // A dominator comes before what it dominates in depth-first order, so sizes can be summed up from the back.
+    // A dominator precedes its subtree in depth-first order, so sizes can be summed in reverse.
     let mut size: IndexVec<BlockId, u32> = index_vec![1; immediate.len()];
     for &(block, _) in preorder.iter().rev() {
         if let Some(dominator) = immediate[block] {
@@ -174,14 +172,14 @@ fn intervals(
 
 fn frontiers(flow: &ControlFlow, immediate: &IndexSlice<BlockId, [Option<BlockId>]>) -> Grouped<BlockId, BlockId> {
     let mut pairs: Vec<(BlockId, BlockId)> = Vec::new();
-    // For each block the last one that was put into its frontier.
+    // The block that was last added to each frontier.
     let mut last: IndexVec<BlockId, Option<BlockId>> = index_vec![None; immediate.len()];
     for block in immediate.indices() {
         for before in flow.predecessors(block) {
             let mut at = Some(before);
             while let Some(runner) = at.filter(|_| at != immediate[block]) {
                 if last[runner].replace(block) == Some(block) {
-                    // The way further up was gone for another predecessor.
+                    // Another predecessor has already covered the rest of this path.
                     break;
                 }
                 pairs.push((runner, block));

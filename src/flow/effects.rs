@@ -1,5 +1,5 @@
-//! What the statements of a unit do to scalars, as plain data: which they define, which they may change, and which flow
-//! into them. `procedures` finds it, as it depends on the procedures that are called.
+//! The effects of a unit's statements on scalars, as plain data: definitions, possible modifications and uses.
+//! `procedures` computes them, because they depend on the callees.
 
 use oxc_index::{IndexVec, define_index_type};
 use rustc_hash::FxHashMap;
@@ -22,14 +22,14 @@ define_index_type! {
 /// The scalar variables that a unit mentions.
 #[derive(Clone, Debug, Default)]
 pub struct Variables {
-    /// Those without components, which nearly all are.
+    /// The variables without components, which are the vast majority.
     plain: FxHashMap<SymbolId, VariableId>,
     components: FxHashMap<(SymbolId, Vec<Name>), VariableId>,
     keys: IndexVec<VariableId, (SymbolId, Vec<Name>)>,
 }
 
 impl Variables {
-    /// The variable with this base and components.
+    /// Returns the variable with this base and components, creating it if necessary.
     pub fn intern(&mut self, symbol: SymbolId, components: Vec<Name>) -> VariableId {
         if components.is_empty() {
             return *self.plain.entry(symbol).or_insert_with(|| self.keys.push((symbol, Vec::new())));
@@ -48,17 +48,17 @@ impl Variables {
         self.keys[id].0
     }
 
-    /// The components of a variable, behind its base.
+    /// Returns the components that follow the base of a variable.
     pub fn components(&self, id: VariableId) -> &[Name] {
         &self.keys[id].1
     }
 
-    /// All of them.
+    /// Returns all variables.
     pub fn ids(&self) -> impl Iterator<Item = VariableId> {
         self.keys.indices()
     }
 
-    /// How many there are.
+    /// Returns the number of variables.
     pub fn len(&self) -> usize {
         self.keys.len()
     }
@@ -69,43 +69,42 @@ impl Variables {
     }
 }
 
-/// How a definition comes about.
+/// The kind of statement that makes a definition.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DefinitionKind {
-    /// An assignment: what its right side reads flows on.
+    /// An assignment. The reads of its right side flow into the variable.
     Assigned,
-    /// A CALL that has the variable for an argument: what the procedure reads for it flows on.
+    /// A CALL with the variable as an argument. The callee's reads for that argument flow into it.
     Called,
-    /// A reference to a function that has the variable for an argument, and may change it.
+    /// A function reference that may change the variable through an argument.
     Passed,
-    /// A loop header, READ, or another statement that gives a value of which nothing is known.
+    /// A loop header, a READ, or another statement that assigns an unknown value.
     Other,
-    /// A statement that was not understood may define it.
+    /// An unparsed statement, which may define the variable.
     Unparsed,
 }
 
 /// One definition of one variable.
 #[derive(Clone, Copy, Debug)]
 pub struct Definition {
-    /// Position of the statement among the unit's own ones.
+    /// The position of the statement in its unit.
     pub position: FlowPosition,
     /// The variable.
     pub variable: VariableId,
-    /// How.
+    /// The kind of the defining statement.
     pub kind: DefinitionKind,
-    /// Whether the variable has this value behind the statement for sure.
+    /// Whether the definition certainly overwrites the previous value.
     pub kills: bool,
 }
 
-/// One variable whose value an assignment, a CALL or a condition uses, or a procedure returns.
+/// A use of a variable by an assignment, a CALL, a condition, or the return from a procedure.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Use {
-    /// Position of the assignment or CALL, of the statement with the condition, or of the one that returns.
+    /// The position of the statement.
     pub position: FlowPosition,
     /// The variable.
     pub variable: VariableId,
-    /// Whether it flows into the assignment (or to the procedure that is called, or to the caller), not only into a
-    /// condition.
+    /// Whether the value flows into the assignment, the callee or the caller, and not only into a condition.
     pub flows: bool,
 }
 
@@ -116,17 +115,17 @@ pub struct Effects {
     pub variables: Variables,
     /// Definitions in statement order.
     pub definitions: IndexVec<DefinitionId, Definition>,
-    /// Uses in statement order, each variable of a statement once.
+    /// The uses in statement order, with each variable once per statement.
     pub uses: Vec<Use>,
-    /// For each variable or array, in order, the positions at which it, or a part of it, may change: by definition, or
-    /// passed to a procedure. By the first name of the reference.
+    /// The positions at which each variable or array may change in whole or in part, by definition or by being passed
+    /// to a procedure. It is sorted, and keyed by the first name of the reference.
     pub changes: Vec<(SymbolId, FlowPosition)>,
-    /// Positions of statements that call a procedure that may change any variable that is not local.
+    /// The positions of calls that may change any non-local variable.
     pub calls: Vec<FlowPosition>,
 }
 
 impl Effects {
-    /// None so far, with room for those that so many statements usually have.
+    /// Creates empty effects, with the capacity typically needed for this number of statements.
     pub fn with_capacity(statements: usize) -> Self {
         let mut effects = Effects::default();
         effects.variables.plain.reserve(statements / 4);
@@ -149,26 +148,26 @@ impl Effects {
         self.changes.binary_search_by_key(&symbol, |&(changed, _)| changed).is_ok()
     }
 
-    /// Puts what was added at the ends of the lists in its place.
+    /// Restores the order of the lists after items were appended.
     pub fn sort(&mut self) {
         self.definitions.sort_by_key(|definition| definition.position);
         self.sort_changes();
-        // What flows stays before what does not.
+        // Flowing uses sort first, so that they survive deduplication.
         self.uses.sort_unstable_by_key(|used| (used.position, used.variable, !used.flows));
         self.uses.dedup_by_key(|used| (used.position, used.variable));
     }
 
-    /// Puts the changes in their order.
+    /// Sorts the changes.
     pub fn sort_changes(&mut self) {
         // One number is compared faster than a pair.
         self.changes
             .sort_unstable_by_key(|(symbol, position)| u64::from(symbol.raw()) << 32 | u64::from(position.raw()));
     }
 
-    /// Leaves each variable that is used at a position, the last one so far, once.
+    /// Deduplicates the uses at `position`, which must be the last position so far.
     pub fn use_once(&mut self, position: FlowPosition) {
         let first = self.uses.iter().rposition(|used| used.position != position).map_or(0, |before| before + 1);
-        // What flows stays before what does not.
+        // Flowing uses sort first, so that they survive deduplication.
         self.uses[first..].sort_unstable_by_key(|used| (used.variable, !used.flows));
         let mut kept = first;
         for at in first..self.uses.len() {

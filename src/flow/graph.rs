@@ -1,4 +1,4 @@
-//! The control-flow graph of a unit: basic blocks and the ways between them.
+//! The control-flow graph of a unit: basic blocks and their edges.
 
 use oxc_index::{IndexSlice, IndexVec, define_index_type, index_vec};
 use petgraph::graph::{DiGraph, NodeIndex};
@@ -37,7 +37,7 @@ pub struct ControlFlow {
     pub blocks: IndexVec<BlockId, Block>,
     /// The edges; node *n* is block *n*.
     pub graph: DiGraph<(), ()>,
-    /// For each position the block it lies in.
+    /// The block that contains each position.
     pub block_of: IndexVec<FlowPosition, BlockId>,
 }
 
@@ -54,9 +54,8 @@ impl ControlFlow {
             .map(|node| BlockId::new(node.index()))
     }
 
-    /// The blocks from which depth-first search starts, each with those it finds, in the order in which they are found,
-    /// each with the block it was found from. It starts at the first block, and then at the first that was not found
-    /// yet.
+    /// Returns the blocks in depth-first preorder, each with its parent. The search starts at the first block, and
+    /// restarts at the first unvisited block until all are visited.
     pub fn preorder(&self) -> Vec<(BlockId, Option<BlockId>)> {
         let mut order = Vec::with_capacity(self.blocks.len());
         let mut found: IndexVec<BlockId, bool> = index_vec![false; self.blocks.len()];
@@ -89,7 +88,7 @@ pub fn control_flow(
     if let Some(first) = leader.first_mut() {
         *first = true;
     }
-    // A loop begins a block even if nothing leads back to it.
+    // A loop begins a block even if it has no back edge.
     loops.loops.iter().for_each(|of| leader[of.first] = true);
     for (position, targets) in successors.iter_enumerated() {
         let falls_through = targets.as_slice() == [position + 1];
@@ -164,7 +163,7 @@ impl<'t> Successors<'t> {
         self.statements.indices().map(|position| self.next_positions(position)).collect()
     }
 
-    /// Position of a statement, or of the first behind it that the unit owns.
+    /// Returns the position of a statement, or of the next statement that belongs to the unit.
     fn position(&self, id: StatementId) -> FlowPosition {
         FlowPosition::new(self.statements.as_raw_slice().partition_point(|&other| other < id))
     }
@@ -232,8 +231,8 @@ impl<'t> Successors<'t> {
         }
     }
 
-    /// From a header of a branching construct: into its own body, and to the next header or behind the construct. Every
-    /// CASE can be reached from SELECT; there is no way from one CASE header to the next.
+    /// Returns the successors of a header of a branching construct: its own body, and the next header or the end of the
+    /// construct. SELECT leads to every CASE, and one CASE header does not lead to the next.
     fn branches_from(&self, id: StatementId, shape: &Construct) -> NextPositions {
         let end = self.position(shape.end.unwrap_or(shape.last + 1));
         let index = shape.headers.binary_search(&id).unwrap_or(0);
@@ -258,7 +257,7 @@ impl<'t> Successors<'t> {
         targets
     }
 
-    /// An empty branch body is followed by the next header: control goes to the end instead.
+    /// Redirects a target to the end of the construct if an empty branch would fall into the next header.
     fn inside_or_end(&self, targets: NextPositions, shape: &Construct, end: FlowPosition) -> NextPositions {
         let body = targets.first().copied();
         let skip = |target: FlowPosition| {
@@ -278,7 +277,7 @@ impl<'t> Successors<'t> {
             || matches!(kind, StatementKind::RankCase(RankCase::Default, _))
     }
 
-    /// Where an action statement leads.
+    /// Returns the successors of an action statement.
     fn action(&self, position: FlowPosition, id: StatementId, kind: &StatementKind) -> NextPositions {
         use StatementKind as Kind;
         match kind {
@@ -321,8 +320,7 @@ impl<'t> Successors<'t> {
                 targets.extend(self.following(position, id));
                 targets
             }
-            // What is not known goes on like what is: a statement that was not understood would else cut off all that
-            // follows.
+            // An unparsed statement falls through, or it would make all following code unreachable.
             Kind::Unparsed(_)
             | Kind::MacroStatement(_)
             | Kind::Assignment { .. }
@@ -336,7 +334,7 @@ impl<'t> Successors<'t> {
             | Kind::ImageControl { .. }
             | Kind::Where { .. }
             | Kind::Forall { .. } => self.following(position, id),
-            // Headers and ends that do not lead to the following statement were met before, by their constructs.
+            // Headers and ends that do not fall through were already handled with their constructs.
             Kind::IfThen(_)
             | Kind::ElseIf(..)
             | Kind::Else(_)
@@ -385,9 +383,9 @@ impl<'t> Successors<'t> {
         self.labels.get(&label).copied()
     }
 
-    /// Where control goes behind an ordinary statement. One that ends a labelled DO without END DO, or ends a construct
-    /// that does ("10 END IF"), leads back to the loop's header; any other to the next position, or, in front of a
-    /// further header of a branching construct, to the end of that construct.
+    /// Returns the successor of an ordinary statement. If the statement ends a labelled DO, even as `10 END IF`, this
+    /// is the loop's header. If the next statement begins another branch, it is the end of that construct. Otherwise it
+    /// is the next position.
     fn following(&self, position: FlowPosition, id: StatementId) -> NextPositions {
         let mut ending = self.tree.construct_of[id];
         while let Some(construct) = ending {
@@ -403,7 +401,7 @@ impl<'t> Successors<'t> {
         self.not_into_next_branch(position + 1)
     }
 
-    /// The position itself; if a further header of a branching construct stands there, the end of that construct.
+    /// Returns `next`, or the end of the construct if another branch begins there.
     fn not_into_next_branch(&self, next: FlowPosition) -> NextPositions {
         let Some(&next_id) = self.statements.get(next) else { return smallvec![next] };
         let Some(construct) = self.tree.construct_of[next_id] else { return smallvec![next] };
@@ -415,13 +413,14 @@ impl<'t> Successors<'t> {
         smallvec![next]
     }
 
-    /// Back to the header of a loop.
+    /// Returns the back edge to the header of a loop.
     fn loop_again(&self, construct: ConstructId) -> NextPositions {
         let header = self.tree.constructs[construct].headers.first();
         header.map(|&header| self.position(header)).into_iter().collect()
     }
 
-    /// Where control goes when a construct is left: behind its last statement, or back to the loop that ends there too.
+    /// Returns the successor of a whole construct: the next statement, or the header of a loop that ends at the same
+    /// statement.
     fn after_construct(&self, construct: ConstructId) -> NextPositions {
         let shape = &self.tree.constructs[construct];
         let mut outer = shape.parent;
@@ -446,7 +445,7 @@ impl<'t> Successors<'t> {
         })
     }
 
-    /// The construct that EXIT leaves: the named one, whatever it is, or the innermost loop.
+    /// Returns the construct that EXIT leaves: the named construct of any kind, or the innermost loop.
     fn exited(&self, id: StatementId, name: Option<Name>) -> Option<ConstructId> {
         match name {
             None => self.enclosing_loop(id, None),
@@ -468,12 +467,12 @@ fn alternate_return(argument: &Argument) -> Option<u32> {
     if let ArgumentValue::AlternateReturn(label) = argument.value { Some(label) } else { None }
 }
 
-/// Whether a statement is one of the headers of a construct, which are in order.
+/// Returns whether a statement is one of the construct's headers, which are sorted.
 fn is_header(shape: &Construct, id: StatementId) -> bool {
     shape.headers.binary_search(&id).is_ok()
 }
 
-/// Whether control passes the further headers of a construct one after the other (ELSEWHERE, CONTAINS of a type).
+/// Returns whether control passes through all headers of a construct in sequence (ELSEWHERE, CONTAINS of a type).
 fn is_sequential(kind: ConstructKind) -> bool {
     match kind {
         ConstructKind::If | ConstructKind::SelectCase | ConstructKind::SelectRank | ConstructKind::SelectType => false,

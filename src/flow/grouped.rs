@@ -1,12 +1,11 @@
-//! Items in numbered groups, laid out in one row: what belongs to each variable or block, without a list of its own for
-//! each.
+//! Numbered groups of items, stored in one vector to avoid an allocation per variable or block.
 
 use oxc_index::{Idx, IndexVec, index_vec};
 
-/// Items in groups, those of each group in the order in which they were given.
+/// Items in groups. Each group preserves the order in which its items were supplied.
 #[derive(Clone, Debug)]
 pub struct Grouped<G: Idx, T> {
-    /// For each group where it ends; it begins where the one before ends.
+    /// The end of each group. A group begins where the previous one ends.
     ends: IndexVec<G, u32>,
     items: Vec<T>,
 }
@@ -18,7 +17,7 @@ impl<G: Idx, T> Default for Grouped<G, T> {
 }
 
 impl<G: Idx, T: Copy + Default> Grouped<G, T> {
-    /// So many groups with these items, each given with its group.
+    /// Creates `count` groups from pairs of a group and an item.
     pub fn new(count: usize, items: impl Iterator<Item = (G, T)> + Clone) -> Self {
         let mut ends: IndexVec<G, u32> = index_vec![0; count];
         let mut total = 0;
@@ -31,7 +30,7 @@ impl<G: Idx, T: Copy + Default> Grouped<G, T> {
             let size = std::mem::replace(end, next);
             next += size;
         }
-        // Each end moves on from where the group begins.
+        // Each end starts at the beginning of its group, and advances as items are added.
         let mut row = vec![T::default(); total];
         for (group, item) in items {
             let end = &mut ends[group];

@@ -21,17 +21,17 @@ pub struct Loop {
     pub header: StatementId,
     /// The last statement that belongs to it (its end or terminal statement).
     pub last: StatementId,
-    /// Positions among the unit's own statements: from the header to the last statement.
+    /// The position of the header.
     pub first: FlowPosition,
-    /// The last of these positions.
+    /// The position of the last statement.
     pub end: FlowPosition,
-    /// The loop around it.
+    /// The enclosing loop.
     pub parent: Option<LoopId>,
-    /// How many loops there are around a statement in it, itself included.
+    /// The nesting depth, which is 1 for an outermost loop.
     pub depth: u32,
     /// Its induction variables: none for DO and DO WHILE.
     pub variables: Vec<InductionVariable>,
-    /// Whether its iterations follow each other (not DO CONCURRENT and FORALL).
+    /// Whether the iterations run in order, unlike those of DO CONCURRENT and FORALL.
     pub sequential: bool,
 }
 
@@ -40,12 +40,12 @@ pub struct Loop {
 pub struct InductionVariable {
     /// The variable.
     pub symbol: SymbolId,
-    /// What an iteration adds to it, not 0; `None` if that is no constant.
+    /// The non-zero step, or `None` if it is not a constant.
     pub step: Option<i64>,
 }
 
 impl InductionVariable {
-    /// What so many iterations add to it; `None` if that is not known, or too large.
+    /// Returns the change of the variable over a number of iterations, or `None` if it is unknown or overflows.
     pub fn advance(&self, iterations: i64) -> Option<i64> {
         if iterations == 0 { Some(0) } else { self.step?.checked_mul(iterations) }
     }
@@ -56,7 +56,7 @@ impl InductionVariable {
 pub struct LoopNest {
     /// The loops.
     pub loops: IndexVec<LoopId, Loop>,
-    /// For each own statement of the unit (by its position there) the innermost loop around it.
+    /// The innermost loop around each statement of the unit.
     innermost: IndexVec<FlowPosition, Option<LoopId>>,
 }
 
@@ -66,12 +66,12 @@ impl LoopNest {
         self.innermost.get(position).copied().flatten()
     }
 
-    /// A loop and those around it, inner ones first.
+    /// Returns a loop and its enclosing loops, innermost first.
     pub fn chain(&self, innermost: Option<LoopId>) -> impl Iterator<Item = LoopId> + '_ {
         std::iter::successors(innermost, |&id| self.loops[id].parent)
     }
 
-    /// The innermost loop around both of two loops.
+    /// Returns the innermost loop that contains both loops.
     pub fn common(&self, left: Option<LoopId>, right: Option<LoopId>) -> Option<LoopId> {
         let (mut left, mut right) = (left?, right?);
         // An outer loop has a smaller number than those inside it.
@@ -123,7 +123,7 @@ fn last_of_loop(tree: &Tree, id: StatementId) -> Option<StatementId> {
     (is_loop && construct.headers.first() == Some(&id)).then_some(construct.last)
 }
 
-/// The induction variables of a loop header, and whether its iterations follow each other.
+/// Returns the induction variables of a loop header, and whether its iterations run in order.
 fn induction_variables(
     tree: &Tree,
     resolved: &Resolved,
@@ -165,7 +165,7 @@ fn is_one_line(kind: &StatementKind) -> bool {
     matches!(kind, StatementKind::Forall { .. })
 }
 
-/// A constant step; a literal under a sign needs no evaluation.
+/// Returns the value of a constant step. A signed literal is read without evaluation.
 fn constant_step(tree: &Tree, resolved: &Resolved, id: StatementId, step: &Expression) -> Option<i64> {
     if let ExpressionKind::Unary(UnaryOperator::Minus, inner) = &step.kind {
         return resolved.constant(tree, id, inner).and_then(i64::checked_neg);

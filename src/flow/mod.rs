@@ -1,13 +1,12 @@
-//! Control and data flow of one program unit.
+//! Control flow and data flow of one program unit.
 //!
-//! - *block*: statements that are always executed one after the other;
-//! - *reaching definition*: a definition of a scalar whose value can still be there at a use;
-//! - *flows to*: statement *d* flows to assignment *u* when *d* assigns a scalar, that definition reaches a use on
-//!   *u*'s right side, and so on through further assignments. Flow goes through scalars only, never through array
-//!   elements.
+//! - *block*: a basic block, whose statements always execute in sequence;
+//! - *reaching definition*: a definition of a scalar whose value may still be current at a use;
+//! - *flows to*: statement *d* flows to assignment *u* if *d* defines a scalar that reaches the right side of *u*,
+//!   directly or through further assignments. Values flow only through scalars, never through array elements.
 //!
-//! Entry point: [`unit_flow`]; result: [`UnitFlow`]. It takes the [`Effects`] of the statements, which `procedures`
-//! finds.
+//! Entry point: [`unit_flow`]; result: [`UnitFlow`]. Its input is the [`Effects`] of the statements, which `procedures`
+//! computes.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -49,13 +48,13 @@ use crate::syntax::{StatementId, Tree, UnitId};
 pub struct UnitFlow {
     /// The unit.
     pub unit: UnitId,
-    /// The unit's own statements in order, those of contained units left out.
+    /// The unit's own statements in order, excluding those of contained units.
     pub statements: IndexVec<FlowPosition, StatementId>,
     /// The control-flow graph.
     pub control: ControlFlow,
     /// The loops.
     pub loops: LoopNest,
-    /// What the statements do to scalars.
+    /// The effects of the statements on scalars.
     pub effects: Effects,
     /// The values that uses read.
     pub values: SsaValues,
@@ -77,7 +76,7 @@ pub fn unit_flow(
     UnitFlow { unit, statements, control, loops, effects, values }
 }
 
-/// The own statements of every unit of a tree: each statement goes to the innermost unit it belongs to.
+/// Returns the own statements of every unit. Each statement belongs to its innermost unit.
 pub fn own_statements(tree: &Tree) -> IndexVec<UnitId, Vec<StatementId>> {
     let mut own = index_vec![Vec::new(); tree.units.len()];
     for (id, unit) in tree.unit_of.iter_enumerated() {
@@ -131,20 +130,20 @@ impl UnitFlow {
         self.effects.changes.iter().filter(move |(_, position)| positions.contains(position)).map(|&(symbol, _)| symbol)
     }
 
-    /// Whether a procedure is called inside a loop that may change what is not local.
+    /// Returns whether a loop contains a call that may change non-local variables.
     pub fn calls_in(&self, id: LoopId) -> bool {
         let positions = self.positions_of(id);
         let called = self.effects.calls.partition_point(|position| position < positions.start());
         self.effects.calls.get(called).is_some_and(|position| positions.contains(position))
     }
 
-    /// Whether a value that a scalar has behind one position of a loop may still be there before another one, or the
-    /// next turn if that is the header, without leaving the iteration.
+    /// Returns whether the value of a scalar after `from` may survive until `to` within one iteration of a loop. If
+    /// `to` is the header, it means the start of the next iteration.
     pub fn is_way_without(&self, id: LoopId, variable: VariableId, from: FlowPosition, to: FlowPosition) -> bool {
         let positions = self.positions_of(id);
         let header = self.control.block_of[*positions.start()];
         let (first, last) = (self.control.block_of[from], self.control.block_of[to]);
-        // They stand in the order of their positions.
+        // The definitions are sorted by position.
         let kills: Vec<FlowPosition> = self
             .values
             .definitions
@@ -190,7 +189,7 @@ impl UnitFlow {
         false
     }
 
-    /// The induction variables of a loop and those around it, inner ones first.
+    /// Returns the induction variables of a loop and its enclosing loops, innermost first.
     pub fn induction_variables(
         &self,
         innermost: Option<LoopId>,

@@ -1,9 +1,9 @@
-//! Reaching definitions: which values of a scalar can arrive at which use, and around which loop they come.
+//! Reaching definitions: the values of a scalar that can arrive at each use, and the loop that carries them.
 //!
-//! A definition reaches a use *within one iteration* of a loop around both if some way from one to the other stays in
-//! the loop and does not pass its header. The innermost such loop says all: the same holds for every loop around it,
-//! and for none inside it. It is found by going back from the use through the joins of the variable: the *scope* of a
-//! way is the innermost loop around everything on it whose header it does not pass.
+//! A definition reaches a use *within one iteration* of a common loop if some path between them stays in the loop and
+//! avoids its header. The innermost such loop is enough, because the property holds for all enclosing loops and for no
+//! inner one. It is found by walking back from the use through the variable's joins. The *scope* of a path is the
+//! innermost loop that contains the path and whose header the path avoids.
 
 use std::collections::BinaryHeap;
 
@@ -23,8 +23,7 @@ use super::values::{SsaValue, ValueId};
 pub struct Reaching {
     /// The definition.
     pub definition: DefinitionId,
-    /// The innermost loop around both such that the definition reaches the use within one iteration of it; `None` if
-    /// there is no such loop.
+    /// The innermost common loop in which the definition reaches the use within one iteration, if there is one.
     pub scope: Option<LoopId>,
 }
 
@@ -34,7 +33,7 @@ impl UnitFlow {
         self.reaching_at_most(index, usize::MAX).unwrap_or_default()
     }
 
-    /// The same, if they are not more than so many.
+    /// Returns the definitions that reach a use, or `None` if there are more than `most`.
     pub fn reaching_at_most(&self, index: usize, most: usize) -> Option<Vec<Reaching>> {
         let used = self.effects.uses[index];
         let scope = self.loops.innermost(used.position);
@@ -50,14 +49,14 @@ impl UnitFlow {
         (found.len() <= most).then_some(found)
     }
 
-    /// Goes back from a value through all that it is made of, the innermost scopes first: so each value is met in its
-    /// best scope first. It ends when more than `most` definitions are found.
+    /// Walks back from a value through its operands, innermost scopes first, so that each value is first reached in its
+    /// innermost scope. Stops once more than `most` definitions are found.
     fn go_back(&self, variable: VariableId, value: ValueId, scope: Option<LoopId>, most: usize) -> Vec<Reaching> {
         let of_variable = self.values.of_variable(variable);
         let mut met = FixedBitSet::with_capacity(of_variable.len());
         let mut found = Vec::new();
-        // Those in the scope at hand; and those further out, by the depth of their scope. The scopes of one depth are
-        // one loop, as all are around the use.
+        // Pending values in the current scope, and in outer scopes by depth. All scopes enclose the use, so a depth
+        // identifies one loop.
         let mut pending: SmallVec<[_; 16]> = smallvec![(value, scope)];
         let mut outer: BinaryHeap<(u32, ValueId, Option<LoopId>)> = BinaryHeap::new();
         while found.len() <= most
@@ -93,9 +92,8 @@ impl UnitFlow {
         found
     }
 
-    /// The definitions that reach a use through values that are not among those `passed`, a set of all values of the
-    /// unit, in any order. These are added, so that the definitions of many uses are found in linear time; gives back
-    /// how many they were.
+    /// Finds the definitions that reach a use through values that are not yet in `passed`, in any order. The visited
+    /// values are added to `passed`, so that many uses can be processed in linear time. Returns their number.
     pub fn reaching_unvisited(
         &self,
         index: usize,
@@ -125,8 +123,8 @@ impl UnitFlow {
         count
     }
 
-    /// Whether a use (an index into [`super::Effects::uses`]) may read the value with which the unit is entered: no
-    /// definition stands on some way to it.
+    /// Returns whether a use (an index into [`super::Effects::uses`]) may read the value on entry to the unit, because
+    /// some path to it has no definition.
     pub fn may_be_entered_with(&self, index: usize) -> bool {
         let mut met: FxHashSet<ValueId> = FxHashSet::default();
         let mut pending = vec![self.values.of_use[index]];
@@ -172,8 +170,8 @@ impl UnitFlow {
         self.around(scope, self.control.blocks[block].first)
     }
 
-    /// The scope of a way that comes into a block from before it: if the block is the header of the scope, the loop
-    /// around that.
+    /// Returns the scope of a path that enters a block. If the block is the header of the scope, this is the enclosing
+    /// loop.
     fn before_header(&self, scope: Option<LoopId>, block: BlockId) -> Option<LoopId> {
         let first = self.control.blocks[block].first;
         match scope {
@@ -191,7 +189,7 @@ mod tests {
     use crate::source::{PrescanOptions, prescan};
     use crate::syntax::{Tree, UnitId, nesting};
 
-    /// The flow of the statements of a main program, whose first one stands on line 0.
+    /// Analyses the statements of a main program, whose lines are numbered from 0.
     fn flow(text: &str) -> (Tree, Resolved, UnitFlow) {
         let tree =
             nesting::parse(prescan("case.f90", format!("{text}\nend\n").into_bytes(), &PrescanOptions::default()));
@@ -202,8 +200,7 @@ mod tests {
         (tree, resolved, flow)
     }
 
-    /// For the use of a variable on a line: the lines of the definitions that reach it, and around which loop within
-    /// one iteration.
+    /// Returns the line and scope of each definition that reaches the use of a variable on a line.
     fn reaching(text: &str, line: usize, name: &str) -> Vec<(usize, Option<usize>)> {
         let (tree, resolved, flow) = flow(text);
         let is_named = |index: &usize| {
@@ -230,7 +227,7 @@ mod tests {
 
     #[test]
     fn around_a_loop_a_definition_reaches_the_next_iteration() {
-        // From before the loop, and from the iteration before, which is outside of one iteration.
+        // One definition comes from before the loop, and one from the previous iteration.
         let carried = "k = 0\ndo i = 1, n\nm = k\nk = i\nend do";
         assert_eq!(reaching(carried, 2, "k"), [(0, None), (3, None)]);
         let within = "k = 0\ndo i = 1, n\nk = i\nm = k\nend do";

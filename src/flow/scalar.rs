@@ -1,10 +1,9 @@
-//! What references mean as scalar variables: names without a shape, perhaps with components, and what associate names
-//! stand for.
+//! Resolves references to scalar variables: plain names, components and associate names.
 
 use crate::names::{PartClass, Resolved, SymbolId, SymbolKind};
 use crate::syntax::{ArgumentList, Expression, ExpressionKind, Name, Part, Reference, StatementId, Tree};
 
-/// The scalar variable that a reference is, if it is one: a name without a shape and brackets, perhaps with such
+/// Returns the scalar variable that a reference denotes, if any: a scalar name without a list, possibly with such
 /// components.
 pub fn scalar_of(
     tree: &Tree,
@@ -12,7 +11,7 @@ pub fn scalar_of(
     id: StatementId,
     reference: &Reference,
 ) -> Option<(SymbolId, Vec<Name>)> {
-    // Most references to arrays need no look at their names.
+    // Most array references can be rejected without resolving their names.
     if !may_be_scalar(reference) {
         return None;
     }
@@ -20,7 +19,8 @@ pub fn scalar_of(
     scalar_at(tree, resolved, id, reference, resolved.symbol_at(id, first.name.name)?)
 }
 
-/// The same of a reference that [may be a scalar](may_be_scalar) and whose first name means this symbol.
+/// Returns the scalar variable for a reference that [may be a scalar](may_be_scalar) and whose first name resolves to
+/// the given symbol.
 pub fn scalar_at(
     tree: &Tree,
     resolved: &Resolved,
@@ -44,20 +44,20 @@ pub fn scalar_at(
     is_scalar.then(|| (canonical(resolved, symbol), components()))
 }
 
-/// With brackets only a substring is a scalar variable.
+/// Returns whether a reference may be a scalar variable. With parentheses, only a substring can be.
 pub fn may_be_scalar(reference: &Reference) -> bool {
     let is_substring = |part: &Part| part.lists.first().is_some_and(ArgumentList::is_range);
     reference.parts.iter().all(|part| part.lists.is_empty()) || reference.parts.iter().any(is_substring)
 }
 
-/// What an associate name stands for that is no whole variable, with the statement that associates them.
+/// Returns the selector of an associate name with its associating statement, unless the selector is a whole variable.
 pub fn selector_of<'t>(tree: &'t Tree, resolved: &Resolved, symbol: SymbolId) -> Option<(StatementId, &'t Expression)> {
     let SymbolKind::AssociateName { statement, index, whole: None } = resolved.symbol(symbol).kind else { return None };
     let selector = tree.statements[statement].kind.selectors().nth(index as usize)?;
     Some((statement, selector))
 }
 
-/// The array element that an associate name stands for, with the statement that associates them.
+/// Returns the array element that an associate name denotes, with its associating statement.
 pub fn associated_element<'t>(
     tree: &'t Tree,
     resolved: &Resolved,
@@ -72,8 +72,8 @@ pub fn associated_element<'t>(
         .then_some((statement, selector))
 }
 
-/// The variable that a name stands for: an associate name of a whole variable is that variable, and so is a second name
-/// of a variable of a module.
+/// Resolves aliases: an associate name of a whole variable, or a second name of a module variable, maps to that
+/// variable.
 pub fn canonical(resolved: &Resolved, symbol: SymbolId) -> SymbolId {
     let symbol = if let SymbolKind::AssociateName { whole: Some(variable), .. } = resolved.symbol(symbol).kind {
         variable

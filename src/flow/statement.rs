@@ -1,9 +1,10 @@
-//! What one statement says by itself: the assignment that it performs, and the names in its text.
+//! The local properties of one statement: the assignment that it performs, and the names in its text.
 
 use crate::names::{Resolved, SymbolKind};
 use crate::syntax::{Expression, Name, Reference, Statement, StatementId, StatementKind, Tree};
 
-/// The assignment that a statement is or performs (`if (…) a = b`), with whether it is performed for sure.
+/// Returns the assignment that a statement performs, and whether it is unconditional. It is conditional in `if (…) a =
+/// b`.
 pub fn assignment_of(kind: &StatementKind) -> Option<(&Reference, &Expression, bool)> {
     if let StatementKind::Assignment { target, value } = kind {
         return Some((target, value, true));

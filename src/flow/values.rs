@@ -1,14 +1,11 @@
-//! The values of scalars in sparse form (static single assignment, Cytron and others 1991): which definition, or which
-//! join of several, a use reads.
+//! Static single assignment form for scalars (Cytron and others 1991): the definition or join that each use reads.
 //!
-//! - *value*: what a definition leaves in a variable, or what arrives where ways from different values join;
-//! - *join*: the value of a variable at the entry of a block to which different values of it come (there called a phi
-//!   function).
+//! - *value*: the result of a definition or of a join;
+//! - *join*: a phi function, which merges different values of a variable at the entry of a block.
 //!
-//! Where joins are needed is the *iterated* dominance frontier of the blocks with definitions. So a use is one step
-//! away from the definition it reads, however many blocks lie between, and a variable with thousands of definitions
-//! needs one join for each place where two ways meet, not a list of definitions for each use. Each variable is treated
-//! alone; joins that no use reads are dropped.
+//! Joins are placed at the iterated dominance frontier of the defining blocks. A use is therefore one step from the
+//! value that it reads, and a variable with thousands of definitions needs no list of definitions per use. Each
+//! variable is processed separately, and unused joins are dropped.
 
 use std::ops::Range;
 
@@ -25,18 +22,18 @@ define_index_type! {
     pub struct ValueId = u32;
 }
 
-/// One value of one variable; `None` for a value before it: the one with which the unit is entered.
+/// One value of one variable. An operand of `None` is the value on entry to the unit.
 #[derive(Clone, Copy, Debug)]
 pub enum SsaValue {
-    /// What a definition leaves behind for sure.
+    /// The result of a definition that certainly overwrites the variable.
     Defined(DefinitionId),
-    /// What is there behind a definition that may leave the variable, or a part of it, as it was.
+    /// The result of a definition that may leave some or all of the previous value in place.
     Perhaps(DefinitionId, Option<ValueId>),
-    /// What arrives at the entry of a block.
+    /// The merged value at the entry of a block.
     Joined(BlockId, Ways),
 }
 
-/// The ways on which values arrive at a join: a range of [`SsaValues::ways`].
+/// The incoming edges of a join, as a range of [`SsaValues::ways`].
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Ways {
     first: u32,
@@ -48,11 +45,11 @@ pub struct Ways {
 pub struct SsaValues {
     /// The values that some use reads, directly or through others.
     pub all: IndexVec<ValueId, SsaValue>,
-    /// For each use (same order as in [`Effects`]) the value that it reads, if any definition reaches it.
+    /// The value that each use reads, if a definition reaches it. The order is that of [`Effects`].
     pub of_use: Vec<Option<ValueId>>,
-    /// For each variable its definitions, in order.
+    /// The definitions of each variable, in order.
     pub definitions: Grouped<VariableId, DefinitionId>,
-    /// For each variable where its values end in `all`; they begin where those of the one before end.
+    /// The end of each variable's values in `all`. They begin where those of the previous variable end.
     ends: IndexVec<VariableId, usize>,
     ways: Vec<(BlockId, ValueId)>,
 }
@@ -63,7 +60,7 @@ impl SsaValues {
         variable.index().checked_sub(1).map_or(0, |before| self.ends.raw[before])..self.ends[variable]
     }
 
-    /// For each way to a join the block it comes from and the value.
+    /// Returns the predecessor block and the value of each incoming edge of a join.
     pub fn ways(&self, ways: Ways) -> &[(BlockId, ValueId)] {
         &self.ways[ways.first as usize..ways.end as usize]
     }
@@ -72,7 +69,7 @@ impl SsaValues {
 /// Finds the values of all scalars.
 pub fn values(flow: &ControlFlow, dominators: &Dominators, effects: &Effects) -> SsaValues {
     let mut values = SsaValues { of_use: vec![None; effects.uses.len()], ..SsaValues::default() };
-    // Each definition that is read is a value, and brings about one join or so.
+    // Each definition that is read needs one value, and about one join.
     values.all.reserve(2 * effects.definitions.len());
     values.ways.reserve(2 * effects.definitions.len());
     let count = effects.variables.len();
@@ -103,7 +100,7 @@ pub fn values(flow: &ControlFlow, dominators: &Dominators, effects: &Effects) ->
     values
 }
 
-/// A block in which a variable gets a value: at its entry by a join, inside by definitions, or both.
+/// A *site*: a block in which a variable gets a value, by a join at its entry or by definitions inside it.
 struct DefiningBlock {
     block: BlockId,
     is_join: bool,
@@ -113,15 +110,15 @@ struct DefiningBlock {
     above: Option<u32>,
 }
 
-/// A value of one variable before those that nobody reads are dropped: a definition by its index among those of the
-/// variable, or the join of a site.
+/// A value of one variable before unused values are dropped: a definition, by its index within the variable, or the
+/// join of a site.
 #[derive(Clone, Copy)]
 enum Local {
     Definition(u32),
     Join(u32),
 }
 
-/// The work on one variable.
+/// The state of SSA construction for one variable.
 struct OneVariable<'a> {
     flow: &'a ControlFlow,
     dominators: &'a Dominators,
@@ -130,18 +127,18 @@ struct OneVariable<'a> {
     definitions: &'a [DefinitionId],
     /// The sites in preorder of the dominator tree.
     sites: Vec<DefiningBlock>,
-    /// For each block with a site its place among them, while joins are placed; else for none.
+    /// The index of each block's site. It is filled only while joins are being placed.
     site_at: IndexVec<BlockId, Option<u32>>,
-    /// Blocks whose frontier is still to be looked at while joins are placed.
+    /// The worklist of blocks whose frontier has not been visited yet.
     blocks: Vec<BlockId>,
-    /// The sites that dominate the place to which `reach` has come, outer ones first.
+    /// The sites that dominate the current position of `reach`, outermost first.
     around: Vec<u32>,
-    /// From which number in preorder on which site is the nearest one above, in order; of equal numbers the last one
-    /// counts.
+    /// Sorted pairs of a preorder number and the nearest dominating site from that number on. Among equal numbers, the
+    /// last pair applies.
     reach: Vec<(u32, Option<u32>)>,
-    /// The ids that values got: first those of the definitions, then those of the sites' joins.
+    /// The final ids of the values: first the definitions, then the joins of the sites.
     final_id: Vec<Option<ValueId>>,
-    /// The values that are kept, and whose parts are still to be found.
+    /// The retained values whose operands have not been resolved yet.
     pending: Vec<(Local, ValueId)>,
 }
 
@@ -170,7 +167,7 @@ impl OneVariable<'_> {
         self.effects.definitions[self.definitions[definition as usize]].kills
     }
 
-    /// The value in a block behind the first `count` definitions of the variable.
+    /// Returns the value in a block after the first `count` definitions of the variable.
     fn value_before(&self, block: BlockId, count: u32) -> Option<Local> {
         match count.checked_sub(1) {
             Some(last) if self.block(last) == block => Some(Local::Definition(last)),
@@ -198,7 +195,7 @@ impl OneVariable<'_> {
         self.find_reach();
     }
 
-    /// Finds out over which blocks each site is the nearest one above.
+    /// Computes the range of blocks for which each site is the nearest dominating one.
     fn find_reach(&mut self) {
         self.reach.clear();
         for at in 0..self.sites.len() {
@@ -211,7 +208,7 @@ impl OneVariable<'_> {
         self.leave(u32::MAX);
     }
 
-    /// Leaves the sites that dominate nothing from a number in preorder on.
+    /// Pops the sites that dominate no block from this preorder number on.
     fn leave(&mut self, number: u32) {
         while let Some(&inner) = self.around.last() {
             let (_, last) = self.dominators.interval(self.sites[inner as usize].block);
@@ -223,8 +220,7 @@ impl OneVariable<'_> {
         }
     }
 
-    /// Whether no use reads more than one value, which spares the joins: the only definition is there at each use
-    /// behind it.
+    /// Returns whether no joins are needed, because there is one definition and it is available at every later use.
     fn is_simple(&self, uses: &[u32]) -> bool {
         self.definitions.len() == 1
             && self.kills(0)
@@ -292,7 +288,7 @@ impl OneVariable<'_> {
         }
     }
 
-    /// The final id of a value; it and what it is made of are kept.
+    /// Returns the final id of a value, and retains the value and its operands.
     fn keep(&mut self, local: Local, values: &mut SsaValues) -> ValueId {
         let id = self.reserve(local, values);
         while let Some((local, id)) = self.pending.pop() {
@@ -321,7 +317,7 @@ impl OneVariable<'_> {
         id
     }
 
-    /// The final id of a value; a new one is put into the list of those whose parts are still to be found.
+    /// Returns the final id of a value. A new value is queued so that its operands are resolved later.
     fn reserve(&mut self, local: Local, values: &mut SsaValues) -> ValueId {
         let slot = self.slot(local);
         if let Some(id) = self.final_id[slot] {

@@ -37,7 +37,7 @@ fn power(base: i64, exponent: i64) -> Option<i64> {
     }
 }
 
-/// How the value of a function follows from integers.
+/// The rule for evaluating an intrinsic function on integers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Evaluation {
     /// The largest argument: MAX.
@@ -46,7 +46,7 @@ pub enum Evaluation {
     Minimum,
     /// ABS.
     Magnitude,
-    /// The integer near a number, which an integer is itself: INT, NINT, CEILING, FLOOR.
+    /// A conversion to integer, which leaves an integer unchanged: INT, NINT, CEILING, FLOOR.
     Integer,
     /// The remainder of a division that truncates: MOD.
     Remainder,
@@ -64,11 +64,11 @@ pub enum Evaluation {
     ExclusiveOr,
     /// ISHFT.
     Shift,
-    /// SELECTED_INT_KIND, as the common compilers have it: a kind is a number of bytes.
+    /// SELECTED_INT_KIND, assuming that a kind is a number of bytes, as in the common compilers.
     IntegerKind,
     /// SELECTED_REAL_KIND, likewise.
     RealKind,
-    /// One of two values, as a mask says: MERGE.
+    /// One of two values, selected by a mask: MERGE.
     Choice,
     /// The largest element of an array: MAXVAL.
     LargestElement,
@@ -91,13 +91,13 @@ pub enum Evaluation {
 }
 
 impl Evaluation {
-    /// The value of an elemental or kind function of integers; `None` if it is none, or overflows.
+    /// Evaluates an elemental or kind function on integers. Returns `None` for any other function, or on overflow.
     pub fn of_scalars(self, values: &[i64]) -> Option<i64> {
         match (self, values) {
             (Evaluation::Maximum, many) => many.iter().copied().max(),
             (Evaluation::Minimum, many) => many.iter().copied().min(),
             (Evaluation::Magnitude, &[value]) => value.checked_abs(),
-            // The kind of the result changes nothing here.
+            // The kind of the result does not affect the value.
             (Evaluation::Integer, &[value, ..]) => Some(value),
             (Evaluation::Remainder, &[value, modulus]) => value.checked_rem(modulus),
             (Evaluation::Modulo, &[value, modulus]) => {
@@ -132,7 +132,7 @@ impl Evaluation {
         }
     }
 
-    /// The value of a reduction of an array with these elements; `None` if it is none, or overflows.
+    /// Evaluates a reduction over these elements. Returns `None` for any other function, or on overflow.
     pub fn of_elements(self, elements: &[i64]) -> Option<i64> {
         let mut elements = elements.iter().copied();
         match self {

@@ -1,8 +1,8 @@
-//! The intrinsic functions in the order of their names.
+//! The intrinsic functions, sorted by name.
 
 use super::row::{Intrinsic, rows};
 
-/// Those of the standard, and the extensions that stand for themselves.
+/// The generic functions of the standard, and the extensions that are not specific names of them.
 pub(super) const GENERIC: &[Intrinsic] = rows! {
     Elemental abs(a) = Magnitude;
     Elemental achar(i [kind]): Character;
@@ -232,15 +232,15 @@ pub(super) const GENERIC: &[Intrinsic] = rows! {
     Elemental xor(i, j);
 };
 
-/// Procedures of the module ISO_C_BINDING (clause 18.2.3) that are asked about by name. They read no value of a
-/// variable: inquiry functions, as Fortran 2008 called them.
+/// The functions of ISO_C_BINDING (clause 18.2.3) that are recognised by name. They do not read the value of their
+/// argument, so Fortran 2008 called them inquiry functions.
 pub(super) const OF_MODULES: &[Intrinsic] = rows! {
     Inquiry c_funloc(x): Other;
     Inquiry c_loc(x): Other;
 };
 
-/// The names that stand for a generic one: those of Fortran 77 (table 16.2), and of the compilers for further kinds.
-/// AMAX0, AMIN0, MAX1 and MIN1 are none of them, as they convert.
+/// The specific names with their generic functions: those of Fortran 77 (table 16.2), and compiler extensions for
+/// further kinds. AMAX0, AMIN0, MAX1 and MIN1 are not listed, because they convert their result.
 #[rustfmt::skip]
 pub(super) const SPECIFIC: &[(&str, &str)] = &[
     ("algama", "log_gamma"), ("alog", "log"), ("alog10", "log10"), ("amax1", "max"), ("amin1", "min"), ("amod", "mod"),

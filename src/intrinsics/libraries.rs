@@ -1,8 +1,7 @@
-//! Procedures of the libraries that most programs call and that are in none of their files: BLAS, the drivers of LAPACK
-//! that are called most, MPI, NetCDF, OpenMP. A library is made without the modules of the programs that call it, so
-//! that its procedures change no variables of these but their arguments.
+//! Procedures of common libraries whose source is usually absent: BLAS, the main LAPACK drivers, MPI, NetCDF and
+//! OpenMP. A library is compiled without its callers' modules, so it can change only its arguments.
 
-/// What a procedure of a library changes.
+/// The arguments that a library procedure may change.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LibraryProcedure {
     /// The arguments at these positions, from 0, and no others.
@@ -11,7 +10,7 @@ pub enum LibraryProcedure {
     ChangesArguments,
 }
 
-/// The procedure with this name, lower case, of a library.
+/// Returns the library procedure with this lower-case name.
 pub fn library_procedure(name: &str) -> Option<LibraryProcedure> {
     let found = of_types(name).or_else(|| listed(OTHER, name)).map(LibraryProcedure::Changes);
     found.or_else(|| {
@@ -21,21 +20,21 @@ pub fn library_procedure(name: &str) -> Option<LibraryProcedure> {
     })
 }
 
-/// How names of MPI begin, and no names that programs give their own procedures.
+/// The prefixes of MPI names, which programs do not use for their own procedures.
 pub const MPI: &[&str] = &["mpi_", "pmpi_", "mpix_"];
-/// Those of NetCDF and PnetCDF.
+/// The prefixes of NetCDF and PnetCDF names.
 pub const NETCDF: &[&str] = &["nf90_", "nf_", "nf90mpi_", "nfmpi_"];
-/// Those of OpenMP.
+/// The prefixes of OpenMP names.
 pub const OPENMP: &[&str] = &["omp_", "kmp_", "openmp_"];
 
-/// The arguments that a procedure changes of which there is one for each type: `daxpy`, `zgemm`.
+/// Returns the arguments that a procedure with a type prefix changes, such as `daxpy` or `zgemm`.
 fn of_types(name: &str) -> Option<&'static [usize]> {
     let rest = name.strip_prefix(['s', 'd', 'c', 'z'])?;
     listed(BLAS, rest).or_else(|| listed(LAPACK, rest))
 }
 
-/// Whether a name is made as LAPACK and ScaLAPACK make theirs, of a type, a kind of matrix and a computation (LAPACK
-/// Users' Guide, "Naming Scheme"). Computations that are given a procedure to call (`es`, `esx`) are left out.
+/// Returns whether a name follows the scheme of LAPACK and ScaLAPACK: a type, a kind of matrix and a computation
+/// (LAPACK Users' Guide, "Naming Scheme"). Computations that take a callback (`es`, `esx`) are excluded.
 fn is_of_lapack(name: &str) -> bool {
     const MATRICES: &str = "bd gb ge gg gt hb he hp hs or pb po pp pt sb sp st sy tb tp tr un";
     const COMPUTATIONS: &str = "brd con edc eqr equ erf ev evc evd evr evx gqr gst gtr gv gvd gvx hrd lqf ls lsd lse lss lsy \

@@ -1,11 +1,11 @@
-//! The intrinsic procedures: one row each, with all that any part of this program knows of it.
+//! The table of intrinsic procedures, with one row for each.
 //!
-//! A row gives the arguments, the [`IntrinsicClass`] (Fortran 2023, table 16.1), the [`ResultType`], the
-//! [`ResultShape`] and, where an integer can be had of it, the [`Evaluation`]. There are the procedures of the
-//! standard, the specific names of Fortran 77 (table 16.2), which stand for their generic one, and the extensions that
-//! the common compilers know. Entry points: [`function`], [`subroutine`] and [`procedure`].
+//! A row lists the arguments, the [`IntrinsicClass`] (Fortran 2023, table 16.1), the [`ResultType`], the
+//! [`ResultShape`] and, for integer functions, the [`Evaluation`]. The table covers the standard procedures, the
+//! specific names of Fortran 77 (table 16.2), and the extensions of common compilers. Entry points: [`function`],
+//! [`subroutine`] and [`procedure`].
 //!
-//! No intrinsic procedure changes a variable of the program other than an argument; which of these, their INTENT says.
+//! An intrinsic procedure changes only its arguments, as their INTENT specifies.
 
 mod evaluate;
 mod functions;

@@ -1,4 +1,4 @@
-//! What a row of the tables of intrinsic procedures says.
+//! The row type of the tables of intrinsic procedures.
 
 use super::evaluate::Evaluation;
 use crate::syntax::{ArgumentList, Expression, Intent, NameTable};
@@ -8,15 +8,15 @@ use crate::syntax::{ArgumentList, Expression, Intent, NameTable};
 pub struct Intrinsic {
     /// The name, lower case.
     pub name: &'static str,
-    /// What kind of procedure it is.
+    /// The class of the procedure.
     pub class: IntrinsicClass,
-    /// The dummy arguments in order, those that are optional last. MAX and MIN take any number of further ones.
+    /// The dummy arguments in order, with the optional ones last. MAX and MIN accept any number of further arguments.
     pub arguments: &'static [IntrinsicDummy],
     /// The type of the result of a function.
     pub result: ResultType,
-    /// The shape of the result; of a subroutine, whether it works element by element.
+    /// The shape of the result. For a subroutine, it shows whether the subroutine is elemental.
     pub shape: ResultShape,
-    /// How the value follows from integers.
+    /// The rule for evaluating the function on integers.
     pub evaluation: Option<Evaluation>,
 }
 
@@ -25,9 +25,9 @@ pub struct Intrinsic {
 pub struct IntrinsicDummy {
     /// The keyword, lower case.
     pub name: &'static str,
-    /// What the procedure does with it.
+    /// Whether the procedure reads or changes the argument.
     pub intent: Intent,
-    /// Whether it may be left out.
+    /// Whether the argument may be omitted.
     pub is_optional: bool,
 }
 
@@ -36,9 +36,9 @@ pub struct IntrinsicDummy {
 pub enum IntrinsicClass {
     /// A function of scalars that works on arrays element by element.
     Elemental,
-    /// A function that asks about a variable and does not read its value.
+    /// A function that returns a property of a variable without reading its value.
     Inquiry,
-    /// An inquiry function that asks about the type of its argument alone: KIND, HUGE.
+    /// An inquiry function that depends only on the type of its argument: KIND, HUGE.
     TypeInquiry,
     /// Any other function of the standard.
     Transformational,
@@ -54,17 +54,16 @@ pub enum IntrinsicClass {
     Collective,
     /// Any other subroutine of the standard.
     Subroutine,
-    /// A subroutine of the compilers' libraries that returns (GNU, DEC). A program may have one of its own of that
-    /// name.
+    /// A non-standard subroutine that returns (GNU, DEC). A program may define its own with the same name.
     LibrarySubroutine,
     /// A subroutine that ends the program (GNU, DEC).
     Terminating,
 }
 
-/// The type of a function's result. Its kind is the default one unless an argument KIND says another.
+/// The type of a function's result. It has the default kind unless there is a KIND argument.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ResultType {
-    /// That of the first argument, with its kind; ABS of a complex number is real.
+    /// The type and kind of the first argument, except that ABS of a complex number is real.
     OfArgument,
     /// INTEGER.
     Integer,
@@ -80,10 +79,10 @@ pub enum ResultType {
     Other,
 }
 
-/// How the shape of a function's result follows from its arguments.
+/// The rule that derives the shape of a function's result from its arguments.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ResultShape {
-    /// That of the arguments, which conform: element by element.
+    /// The common shape of the arguments.
     Elemental,
     /// A scalar.
     Scalar,
@@ -94,32 +93,32 @@ pub enum ResultShape {
     Location,
     /// A vector with an element for each dimension of the first argument; with DIM a scalar (LBOUND).
     Bounds,
-    /// That of the first argument, whose elements move along DIM, or else the first dimension (CSHIFT).
+    /// The shape of the first argument, whose elements move along DIM or the first dimension (CSHIFT).
     Shifted,
-    /// That of the matrix with its dimensions exchanged (TRANSPOSE).
+    /// The shape of the matrix with its dimensions swapped (TRANSPOSE).
     Transposed,
-    /// That of the first argument with a new dimension DIM (SPREAD).
+    /// The shape of the first argument with a new dimension DIM (SPREAD).
     Spread,
-    /// What the argument SHAPE says (RESHAPE).
+    /// The value of the argument SHAPE (RESHAPE).
     Reshaped,
     /// The outer extents of two matrices, or a matrix and a vector (MATMUL).
     MatrixProduct,
-    /// A scalar, of two vectors of equal extent (DOT_PRODUCT).
+    /// A scalar computed from two vectors of equal extent (DOT_PRODUCT).
     VectorProduct,
     /// A vector with the chosen elements (PACK).
     Packed,
-    /// That of the mask (UNPACK).
+    /// The shape of the mask (UNPACK).
     Unpacked,
-    /// That of MOLD, or a vector as long as SIZE or the source says (TRANSFER).
+    /// The shape of MOLD, or a vector whose length follows from SIZE or from the source (TRANSFER).
     Transferred,
     /// As [`ResultShape::Elemental`], and with three arguments a vector (BESSEL_JN).
     Sequence,
-    /// Nothing is said of it here.
+    /// The shape is not modelled.
     Unknown,
 }
 
 impl Intrinsic {
-    /// Whether it asks about its first argument and does not read its value.
+    /// Returns whether the function inspects its first argument without reading its value.
     pub fn is_inquiry(&self) -> bool {
         matches!(self.class, IntrinsicClass::Inquiry | IntrinsicClass::TypeInquiry)
     }
@@ -129,20 +128,21 @@ impl Intrinsic {
         self.arguments.iter().position(|dummy| dummy.name == keyword)
     }
 
-    /// The actual argument for the dummy argument with this keyword, if it is there and an expression.
+    /// Returns the actual argument for the dummy argument with this keyword, if it is present and is an expression.
     pub fn argument<'l>(&self, keyword: &str, list: &'l ArgumentList, names: &NameTable) -> Option<&'l Expression> {
         list.items[self.actual(self.position(keyword)?, list, names)?].expression()
     }
 
-    /// Where the actual argument for the dummy argument at a position stands, as keywords may come in any order.
+    /// Returns the index in `list` of the actual argument for a dummy argument. Keyword arguments may come in any
+    /// order.
     pub fn actual(&self, dummy: usize, list: &ArgumentList, names: &NameTable) -> Option<usize> {
         let keywords = || self.arguments.iter().map(|dummy| dummy.name);
         (0..list.items.len()).find(|&at| list.items[at].dummy(at, keywords(), names) == Some(dummy))
     }
 }
 
-/// Rows of a table: `Class name(required, … [optional, …]): Type -> Shape = Evaluation;`. An argument without a word
-/// behind it has INTENT(IN). Without a type it is the first argument's, and the class implies a shape.
+/// Defines table rows of the form `Class name(required, … [optional, …]): Type -> Shape = Evaluation;`. By default, an
+/// argument has INTENT(IN), the result has the type of the first argument, and the class implies the shape.
 macro_rules! rows {
     ($($class:ident $name:ident(
         $($required:ident $(: $intent:ident)?),* $([$($optional:ident $(: $intent_of_optional:ident)?),*])?

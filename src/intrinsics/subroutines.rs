@@ -1,4 +1,4 @@
-//! The intrinsic subroutines in the order of their names.
+//! The intrinsic subroutines, sorted by name.
 
 use super::row::{Intrinsic, rows};
 

@@ -1,10 +1,9 @@
-//! Looking a name up from a scope outward, in few steps however deep scopes nest.
+//! Looks a name up from a scope outward, in few steps however deeply scopes nest.
 //!
-//! Most scopes on the way are constructs that see all of the scope around them and import nothing: *links*. The others
-//! are *gates*: units, and constructs with USE, IMPORT, or something unseen in them. From a scope to its next gate a
-//! name is looked for in the links one by one as long as they are few; beyond that, among the links that own a symbol
-//! of this name, the innermost that encloses the scope. Links of one gate are numbered in the order of the text, so
-//! those inside a link are the next ones.
+//! Most scopes are *links*: constructs that see their whole host scope and import nothing. The others are *gates*:
+//! units, and constructs with USE, IMPORT or unknown declarations. A short chain of links up to the next gate is
+//! searched one by one. For a long chain, the lookup takes the innermost enclosing link among those that declare the
+//! name. The links of a gate are numbered in source order, so the links nested in one link have consecutive numbers.
 
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;

@@ -1,5 +1,4 @@
-//! What the parts of references are: `a(i)%b(j)` part by part; and the ranks of expressions that associate names stand
-//! for.
+//! Classifies each part of a reference such as `a(i)%b(j)`, and computes the ranks of associate names.
 
 use smallvec::{SmallVec, smallvec};
 

@@ -1,4 +1,4 @@
-//! The components of types whose declarations were not found, by how a file uses them.
+//! Infers the components of undeclared types from their uses in a file.
 
 use std::collections::BTreeMap;
 

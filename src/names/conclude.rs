@@ -1,4 +1,4 @@
-//! What names are whose declarations leave it open, by the [evidence](super::evidence) of their uses.
+//! Classifies names with incomplete declarations by the [evidence](super::evidence) of their uses.
 
 use rustc_hash::FxHashMap;
 

@@ -1,6 +1,6 @@
-//! From specification statements to declarations: one pass over the statements of a tree, without lookups.
+//! Collects declarations from specification statements, in one pass and without lookups.
 //!
-//! Entry point: [`declare`]; result: [`Declarations`], the scopes with what is declared in them.
+//! Entry point: [`declare`]; result: [`Declarations`], the scopes with their declared names.
 
 use super::declared::*;
 use super::entity::type_of;

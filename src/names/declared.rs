@@ -1,8 +1,7 @@
-//! Declarations as they are written: the specification parts of scopes, not yet resolved, over names of type `N`.
+//! Unresolved declarations: the specification parts of scopes as they are written, generic over the name type `N`.
 //!
-//! One form serves twice: over interned [`Name`]s for the scopes of a tree, over `String`s for what a module exports to
-//! other files ([`ModuleSummary`]). Types are names, bounds are `Constant` expressions; resolving them is the next
-//! step's task.
+//! The scopes of a tree use interned [`Name`]s, and module exports ([`ModuleSummary`]) use `String`s. Types are still
+//! names and bounds are still `Constant` expressions. The next step resolves them.
 
 use std::borrow::Borrow;
 use std::hash::Hash;

@@ -1,5 +1,4 @@
-//! What a reference means may rest on something that is in none of the files: the module of a name, the type of a
-//! variable.
+//! Finds the missing module or type on which the meaning of a reference may depend.
 
 use super::index::UseTarget;
 use super::resolved::{Member, Resolved};

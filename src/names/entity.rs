@@ -1,4 +1,4 @@
-//! Types, shapes and whole declarations, from the syntax tree to their written form, and from there to facts.
+//! Converts types, shapes and declarations from the syntax tree to their unresolved form, and then to resolved facts.
 
 use std::hash::Hash;
 use std::sync::Arc;

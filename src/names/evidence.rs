@@ -1,5 +1,5 @@
-//! What the use of a name says about it, where its declaration does not: `x(i) = 1` makes `x` an array, `y = f(x)`
-//! makes an undeclared `f` an external function, as Fortran 77's rule has it.
+//! The evidence that uses give about incompletely declared names. `x(i) = 1` makes `x` an array, and `y = f(x)` makes
+//! an undeclared `f` an external function, as in Fortran 77.
 
 use crate::syntax::visit::Access;
 use crate::syntax::{ArgumentValue, Part, Reference};

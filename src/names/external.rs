@@ -1,7 +1,7 @@
-//! Modules and include files that no project contains: intrinsic modules and the usual third-party libraries.
+//! Modules and include files that projects do not contain: intrinsic modules and common third-party libraries.
 //!
-//! Their names are recognised by prefix, so that `use mpi` does not make every other undeclared name of a scope
-//! doubtful. What they export with arguments are procedures; none exports an array that programs subscript.
+//! Their names are recognised by prefix, so that `use mpi` does not make every undeclared name in the scope doubtful.
+//! An exported name with arguments is always a procedure, never an array.
 
 use crate::intrinsics::{MPI, NETCDF, OPENMP};
 

@@ -1,4 +1,4 @@
-//! Interfaces of procedures: their dummies and results as the host sees them, taken from the procedures' own scopes.
+//! Procedure interfaces: the dummy arguments and results as the host sees them, taken from each procedure's own scope.
 
 use super::declared::{Declared, DeclaredInterface, DeclaredKind};
 use super::scopes::{Scope, Scopes};

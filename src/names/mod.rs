@@ -1,19 +1,20 @@
-//! Names to what they stand for: scopes, symbols, types and shapes, modules, constant expressions.
+//! Name resolution: scopes, symbols, types, shapes, modules and constant expressions.
 //!
-//! First every file of a project is [summarised](summarise): what its modules declare, as owned data. The summaries
-//! make one [`ModuleIndex`]. With it each file is [resolved](resolve()) on its own, in any order and in parallel; the
-//! result is a [`Resolved`], which says for a name in a statement which [`Symbol`] it means, for a reference what each
-//! of its parts is ([`PartClass`]), and for an expression its value if it is an integer constant.
+//! First the modules of every file are [summarised](summarise) as owned data, and the summaries are combined into one
+//! [`ModuleIndex`]. Then each file is [resolved](resolve()) independently, in parallel. The result, [`Resolved`], gives
+//! the [`Symbol`] of each name, the [`PartClass`] of each part of a reference, and the value of each integer constant
+//! expression.
 //!
-//! Glossary. *Scope*: a program unit, a construct with names of its own, a derived type. *Host association*: a
-//! contained scope sees the names around it. *Use association*: names that come through USE. *Declared*: said by a
-//! specification statement, as opposed to implied by a first letter. *Doubtful*: a name that may come from a module,
-//! include file or statement that was not found or not understood; with a list behind it, it may be anything.
+//! - *scope*: a program unit, a construct with its own names, or a derived type;
+//! - *host association*: a contained scope sees the names of its host;
+//! - *use association*: a scope sees the names that it imports with USE;
+//! - *declared*: specified by a statement, and not implied by the first letter;
+//! - *doubtful*: possibly declared in a missing module, a missing include file or an unparsed statement. A doubtful
+//!   name with an argument list may be an array or a function.
 //!
-//! Steps, one file each: `scopes` (which statement stands in which scope), `declare` (specification statements to
-//! declarations), `summary`, `index` and `namesakes` (modules), `resolve` and `evidence` (symbols), `components` (of
-//! types that were not found), `classify` (references), `doubt` (what rests on something that was not found), `generic`
-//! and `dispatch` (the procedures of generic names and of bindings).
+//! The steps have one file each: `scopes`, `declare` (declarations), `summary`, `index` and `namesakes` (modules),
+//! `resolve` and `evidence` (symbols), `components` (undeclared types), `classify` (references), `doubt` (dependence on
+//! missing declarations), `generic` and `dispatch` (the procedures of generic names and of bindings).
 
 #![deny(clippy::wildcard_enum_match_arm)]
 

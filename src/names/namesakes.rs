@@ -1,10 +1,10 @@
-//! Which module a name means when a project has several modules of that name.
+//! Chooses between modules with the same name.
 //!
-//! Large projects hold one such module for each dynamical core or chemistry mechanism. A USE means the nearest one in
-//! the directory tree: of the modules under the innermost directory that holds both the user and a candidate, the one
-//! that lies least deep. Modules that are equally near form a *tie*, which has a module id of its own.
+//! Large projects have one such module for each dynamical core or chemistry mechanism. A USE refers to the nearest one
+//! in the directory tree: the shallowest candidate below the innermost directory that contains both the user and a
+//! candidate. Modules that are equally near form a *tie*, which has its own module id.
 //!
-//! A build description takes precedence: a USE means the module in the same target or module directory.
+//! A build description takes precedence: a USE refers to the module in the same target or module directory.
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;

@@ -1,9 +1,10 @@
-//! From declarations to symbols: every declared name, every name that comes through USE, every implicit one.
+//! Creates the symbols for declared, imported and implicitly typed names.
 //!
-//! Order of work: the file's modules go on top of the project's index; declared names become symbols and their types,
-//! bounds and values are evaluated in source order; statement functions are distinguished from array assignments; then
-//! all statements are walked, names that occur are looked up (and imported or implicitly declared), and how they are
-//! used is noted; at the end that evidence decides what undeclared names are.
+//! 1. The file's modules are layered on top of the project's index.
+//! 2. Declared names become symbols. Their types, bounds and values are evaluated in source order.
+//! 3. Statement functions are distinguished from array assignments.
+//! 4. Each name in each statement is looked up, and imported or implicitly declared if necessary. Its use is recorded.
+//! 5. The recorded uses decide what the undeclared names are.
 
 use oxc_index::{IndexVec, index_vec};
 use rustc_hash::{FxHashMap, FxHashSet};

@@ -1,4 +1,4 @@
-//! The result of name resolution for one file, and what can be asked of it.
+//! The result of name resolution for one file, and its queries.
 
 use oxc_index::IndexVec;
 use std::path::Path;

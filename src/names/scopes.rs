@@ -1,8 +1,8 @@
-//! The scopes of a file and which statement stands in which (clause 19 of the standard), before any name is looked at.
+//! The scopes of a file, and the scope of each statement (clause 19 of the standard). No names are needed yet.
 //!
-//! Every program unit is a scope; so are BLOCK, ASSOCIATE and CHANGE TEAM constructs, each guard of SELECT TYPE and
-//! SELECT RANK, derived types and DEC structures. Scope 0 holds the stray statements between units; the scope of unit
-//! *n* is *n* + 1.
+//! Every program unit is a scope. So are BLOCK, ASSOCIATE and CHANGE TEAM constructs, each guard of SELECT TYPE and
+//! SELECT RANK, derived types and DEC structures. Scope 0 contains the stray statements between units, and unit *n* has
+//! scope *n* + 1.
 
 use oxc_index::{IndexSlice, IndexVec, index_vec};
 use rustc_hash::{FxHashMap, FxHashSet};

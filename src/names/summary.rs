@@ -1,4 +1,4 @@
-//! What a file exports to others: a [`ModuleSummary`] for each of its modules and submodules.
+//! The exports of a file: a [`ModuleSummary`] for each of its modules and submodules.
 
 use std::collections::HashMap;
 use std::hash::Hasher;

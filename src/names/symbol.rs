@@ -1,7 +1,7 @@
-//! Symbols: what the names of one file stand for, their types and shapes, and how the parts of a reference are read.
+//! Symbols, with their types and shapes, and the classification of references.
 //!
-//! *Symbol*: one named thing of one scope. *Shape*: rank and bounds of an array. *Part class*: what one part of
-//! `a(i)%b(j)` is, once names are known.
+//! A *symbol* is one named entity of one scope. A *shape* is the rank and bounds of an array. A *part class* is the
+//! meaning of one part of `a(i)%b(j)` after name resolution.
 
 use std::sync::Arc;
 

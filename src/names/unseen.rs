@@ -1,7 +1,8 @@
-//! What a file says of derived types whose declarations were not found, by the uses of their components: `t%x(i) = 1`
-//! makes `x` an array in the type of `t`.
+//! The facts about undeclared derived types that follow from the uses of their components. `t%x(i) = 1` makes `x` an
+//! array in the type of `t`.
 //!
-//! Such a type is identified by its name; where not even that is known, by the variable or component that has it.
+//! Such a type is identified by its name. If even the name is unknown, it is identified by the variable or component
+//! that has the type.
 
 use rustc_hash::FxHashMap;
 

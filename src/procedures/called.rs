@@ -1,4 +1,4 @@
-//! What a CALL does to the arguments.
+//! The effect of a CALL on its arguments.
 
 use super::effects::EffectCollector;
 use super::known::{ArgumentEffect, ArgumentEffects};

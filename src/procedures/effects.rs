@@ -1,4 +1,4 @@
-//! What a statement does to scalars: which it defines, which it may change, and which flow into it.
+//! The effects of a statement on scalars: its definitions, possible modifications and uses.
 
 use super::known::KnownProcedures;
 use super::namelist::{namelist_read, namelist_symbols};

@@ -1,4 +1,4 @@
-//! The procedures of a file, and which procedure a reference means.
+//! The procedures of a file, and the resolution of references to them.
 
 use std::cell::OnceCell;
 use std::path::Path;

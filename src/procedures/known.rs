@@ -1,4 +1,4 @@
-//! What is known of procedures where they are referenced, beside what their declarations say.
+//! The knowledge about callees that goes beyond their declarations.
 
 use std::collections::BTreeSet;
 

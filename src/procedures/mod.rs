@@ -1,11 +1,11 @@
-//! What the procedures of a file do: their effects, whether they are pure, and which of them a reference means.
+//! The behaviour of a file's procedures: their effects, their purity, and the resolution of references to them.
 //!
-//! - *effects* of a statement: the scalars that it defines and uses, and what it may change;
-//! - *purity*: whether a procedure changes nothing but what is its own, as far as its file shows;
-//! - *summary*: what is to be known of a procedure where it is referenced; it depends on the summaries of the
-//!   procedures that it references itself ([`Summaries`]).
+//! - *effects* of a statement: the scalars that it defines, uses or may change;
+//! - *purity*: whether a procedure changes only its own variables, as far as its file shows;
+//! - *summary*: the facts about a procedure that its callers need. It depends on the summaries of its own callees
+//!   ([`Summaries`]).
 //!
-//! Entry points: [`FileProcedures`] for a file, [`effects()`] for one unit by itself.
+//! Entry points: [`FileProcedures`] for a file, [`effects()`] for a single unit.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 

@@ -1,7 +1,7 @@
-//! What the procedures of a file do with variables that are not their own: those of hosts, modules and COMMON blocks.
+//! The accesses of procedures to non-local variables: those of hosts, modules and COMMON blocks.
 //!
-//! `call flux_at(i)` may leave its result in a variable of its module, and read the module's arrays for it; nothing of
-//! that shows among the arguments.
+//! `call flux_at(i)` may read its module's arrays and store its result in a module variable, although the arguments
+//! show neither.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Purity: functions that change nothing, because they are declared PURE or evidently might be.
+//! Purity: finds the functions without side effects, whether or not they are declared PURE.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,4 +1,4 @@
-//! Summaries of procedures that depend on those of other procedures.
+//! Computes procedure summaries that depend on the summaries of callees.
 
 use std::cell::RefCell;
 use std::hash::Hash;

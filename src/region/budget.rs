@@ -1,15 +1,14 @@
-//! A bound on work. Minimal covers and differences of unions are hard problems in the worst case; whoever solves one
-//! spends from a budget that counts elementary steps, so that time is bounded and, unlike with a clock, results are the
-//! same on every machine.
+//! A limit on the work of a search. Minimal covers and differences of unions are hard problems in the worst case. The
+//! budget counts elementary steps and not time, so results are the same on every machine.
 
 use crate::limits;
 
-/// The work was not finished within its budget.
+/// The error of a computation that ran out of budget.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("the work exceeds its budget")]
 pub struct Exhausted;
 
-/// A number of elementary steps (comparisons of two schemes, roughly) that may still be made.
+/// The number of elementary steps that remain. One step is roughly one comparison of two schemes.
 #[derive(Clone, Debug)]
 pub struct Budget {
     steps: u64,
@@ -17,12 +16,12 @@ pub struct Budget {
 }
 
 impl Budget {
-    /// A budget of so many steps.
+    /// Creates a budget with this number of steps.
     pub fn new(steps: u64) -> Self {
         Budget { steps, remaining: steps }
     }
 
-    /// Takes steps out of the budget; an error when it has not that many, which leaves it empty.
+    /// Subtracts steps from the budget. If too few remain, empties it and returns an error.
     pub fn spend(&mut self, steps: usize) -> Result<(), Exhausted> {
         match self.remaining.checked_sub(steps as u64) {
             Some(rest) => {

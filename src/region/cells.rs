@@ -1,10 +1,10 @@
-//! Any union of products of offsets and fixed indices, as the fewest products of what region constants denote.
+//! Covers any union of products of offsets and fixed indices by the fewest products of region constants.
 //!
-//! Each dimension is cut into *blocks* where it can matter that an interval ends: at the ends of all sets of the union,
-//! at the origin, and at the mirror images of the ends, for centered intervals; fixed indices are blocks each by
-//! itself. What is in no block is alike. A set is then a tree of the dimensions with a child for each block and one for
-//! what is in none, equal parts shared: so each set has one form, and depth costs nothing. A *cell* is one way down the
-//! tree.
+//! Each dimension is cut into *blocks* at every point where an interval might usefully end: the ends of all sets in the
+//! union, the origin, and the mirror images of the ends (for centered intervals). Each fixed index is its own block.
+//! All values outside the blocks are equivalent. A set is then a decision diagram with one level per dimension, one
+//! child per block, and one child for the remaining values. Equal subtrees are shared, so each set has a unique form
+//! whose size does not depend on its depth. A *cell* is one path through the diagram.
 
 use super::budget::{Budget, Exhausted};
 use super::cover::least_cover;
@@ -17,32 +17,33 @@ use super::unf::Unf;
 use rustc_hash::FxHashMap;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The number of a set; equal sets have equal numbers.
+/// The id of an interned set. Equal sets have equal ids.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 struct SetId(u32);
 
-/// No vector.
+/// The empty set.
 const EMPTY: SetId = SetId(0);
-/// The one vector without components.
+/// The set that contains only the vector of rank 0.
 const UNIT: SetId = SetId(1);
 
-/// What a set holds of the other dimensions over each block of its first, and over what is in no block (the last).
+/// A node of the decision diagram. It has one child per block of the first dimension, and a last child for all other
+/// values.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct CellNode {
     dimension: usize,
     children: Vec<SetId>,
 }
 
-/// One dimension.
+/// The blocks of one dimension.
 #[derive(Debug)]
 struct CellAxis {
-    /// First and last place of each block, in order.
+    /// The first and last index of each block, in order.
     blocks: Vec<(DecodedIndex, DecodedIndex)>,
-    /// The intervals that consist of blocks.
+    /// The intervals that are unions of blocks.
     intervals: Vec<Interval>,
 }
 
-/// The least union of products of printable intervals that is this union.
+/// Returns the least union of products of printable intervals that equals `union`.
 pub(super) fn least_products(union: &Unf<IntegerSet>, budget: &mut Budget) -> Result<Vec<IntervalScheme>, Exhausted> {
     let (mut cells, whole) = Cells::new(union, budget)?;
     let products = maximal_products(&mut cells, &whole, union.rank(), budget)?;
@@ -51,11 +52,11 @@ pub(super) fn least_products(union: &Unf<IntegerSet>, budget: &mut Budget) -> Re
     least_cover(elements.len(), &products, holds, budget)
 }
 
-/// The sets over some dimensions.
+/// The decision diagrams over some dimensions.
 #[derive(Debug)]
 struct Cells {
     dimensions: Vec<CellAxis>,
-    /// The sets, by their numbers less those of the two above.
+    /// The nodes, indexed by their id minus 2, because the two constant sets have no node.
     nodes: Vec<CellNode>,
     numbers: FxHashMap<CellNode, SetId>,
     intersections: FxHashMap<(SetId, SetId), SetId>,
@@ -63,7 +64,7 @@ struct Cells {
 }
 
 impl Cells {
-    /// The sets over the blocks of a union, and the union among them.
+    /// Builds the diagrams over the blocks of a union, and returns the id of that union.
     fn new(union: &Unf<IntegerSet>, budget: &mut Budget) -> Result<(Self, SetId), Exhausted> {
         let dimension = |at: usize| {
             let components = union.schemes().iter().map(|scheme| &scheme.components[at]);
@@ -99,12 +100,12 @@ impl Cells {
         number
     }
 
-    /// A set that has dimensions; `None` of the two that have none.
+    /// Returns the node of a set, or `None` for the two constant sets.
     fn node(&self, set: SetId) -> Option<&CellNode> {
         self.nodes.get(set.0.checked_sub(UNIT.0 + 1)? as usize)
     }
 
-    /// The union of some products of the dimensions from one on.
+    /// Returns the union of some products, restricted to the dimensions from a given one on.
     fn union_of<'u>(
         &mut self,
         dimension: usize,
@@ -166,7 +167,7 @@ impl Cells {
         Ok(rest)
     }
 
-    /// The set whose children are those of two different ones, combined; empty if one of them has none.
+    /// Combines the children of two different sets pairwise. The result is empty if either set has no children.
     fn combined(
         &mut self,
         left: SetId,
@@ -183,9 +184,9 @@ impl Cells {
         Ok(self.number(CellNode { dimension, children }))
     }
 
-    /// Cells of a set, identified by the number of the block in each dimension, by which whoever covers them covers the
-    /// set: in each dimension what is in no block stands for all that holds over it, and of fixed indices the one of
-    /// which nothing is known.
+    /// Returns cells, as one block number per dimension, such that any cover of them covers the set. The values outside
+    /// all blocks represent every block that has the same elements. The unknown fixed index likewise represents the
+    /// fixed indices.
     fn elements(&mut self, set: SetId, budget: &mut Budget) -> Result<Vec<Vec<usize>>, Exhausted> {
         let Some(node) = self.node(set).cloned() else {
             return Ok(if set == UNIT { vec![Vec::new()] } else { Vec::new() });
@@ -228,7 +229,7 @@ impl Sections for Cells {
     fn first_components(&self, set: &SetId, budget: &mut Budget) -> Result<Vec<Component<Interval>>, Exhausted> {
         let Some(node) = self.node(*set) else { return Ok(Vec::new()) };
         let intervals = &self.dimensions[node.dimension].intervals;
-        // Whoever asks compares each with each.
+        // The caller compares all pairs.
         budget.spend(intervals.len() * intervals.len())?;
         Ok(intervals.iter().copied().map(Component::Within).chain([Component::Every]).collect())
     }
@@ -255,14 +256,14 @@ impl Sections for Cells {
     }
 }
 
-/// The ranges of one dimension: of the offsets along each direction, and the fixed indices.
+/// The ranges of one dimension: the offsets along each direction, and the fixed indices.
 struct IntegerRanges {
     directions: BTreeMap<Direction, Vec<(i64, i64)>>,
     fixed: BTreeSet<DecodedIndex>,
 }
 
 impl IntegerRanges {
-    /// The ranges of integers that belong to places each, told apart.
+    /// Separates ranges of encoded indices by their band.
     fn new(ranges: impl Iterator<Item = (i64, i64)>, budget: &mut Budget) -> Result<Self, Exhausted> {
         let mut found = IntegerRanges { directions: BTreeMap::new(), fixed: BTreeSet::new() };
         for (first, last) in ranges {
@@ -297,9 +298,9 @@ impl CellAxis {
     }
 }
 
-/// Cuts what some ranges hold at all their ends, at the origin, and at the mirror images of these.
+/// Cuts some ranges at all their ends, at the origin, and at the mirror images of the ends.
 fn blocks(ranges: Vec<(i64, i64)>) -> Vec<(i64, i64)> {
-    // A cut is identified by the first integer behind it.
+    // A cut is identified by the first integer after it.
     let ends = ranges.iter().flat_map(|(first, last)| [*first, last + 1]).chain([0]);
     let cuts: BTreeSet<i64> = ends.flat_map(|cut| [cut, 1 - cut]).collect();
     let Some(members) = IntegerSet::from_ranges(ranges) else { return Vec::new() };

@@ -1,10 +1,11 @@
-//! The least cover of a set by products of printable intervals: a set cover of its elements (the corners of a
-//! staircase, or [cells](super::cells)) by its maximal products, solved by branch and bound.
+//! Finds the least cover of a set by products of printable intervals. It is a set cover problem, solved by branch and
+//! bound. The elements are the corners of a staircase, or [cells](super::cells), and the candidates are the maximal
+//! products.
 //!
-//! Least means, in this order: the fewest products; the fewest constants; the largest products; the first in the order
-//! of printed terms. Only maximal products need to be tried: putting a maximal product in the place of one inside it
-//! makes no cover worse in the first three. When the budget ends, the best cover found so far stands (the first one
-//! found is that of the greedy rule), so the result is always a cover and always the same.
+//! Covers are ordered by the fewest products, then the fewest constants, then the largest products, and then the order
+//! of the printed terms. Only maximal products need to be tried, because enlarging a product never worsens the first
+//! three criteria. The search starts with the greedy cover. If the budget runs out, it returns the best cover so far,
+//! so the result is always a cover and always deterministic.
 
 use super::budget::{Budget, Exhausted};
 use super::scheme::IntervalScheme;
@@ -12,24 +13,24 @@ use fixedbitset::FixedBitSet;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-/// Steps for the search, beyond which the best cover so far stands; some tenths of a second.
+/// The step limit of the search, which takes some tenths of a second. The best cover found so far is then used.
 const COVER_STEPS: u64 = 1_000_000;
 
-/// The value of a cover, less is better: products, constants, size, then the indices of the products.
+/// The cost of a cover, where less is better: products, constants, size, and then the indices of the products.
 type Cost = (usize, usize, Reverse<u128>, Vec<usize>);
 
 struct CoverSearch<'a> {
     products: &'a [IntervalScheme],
-    /// Per product: the elements that it holds.
+    /// The elements that each product contains.
     covered_by: Vec<FixedBitSet>,
-    /// Per element: the products that hold it.
+    /// The products that contain each element.
     candidates: Vec<Vec<usize>>,
     best: Option<Cost>,
     budget: Budget,
 }
 
-/// The best cover of some elements, identified by their numbers, by these products (sorted), each element being
-/// contained in at least one of them. `budget` is for what comes before the search.
+/// Returns the best cover of some numbered elements by the sorted products. Each element must be in at least one
+/// product. `budget` applies only to the preparation of the search.
 pub(super) fn least_cover(
     elements: usize,
     products: &[IntervalScheme],
@@ -59,8 +60,8 @@ pub(super) fn least_cover(
     Ok(chosen.into_iter().map(|at| products[at].clone()).collect())
 }
 
-/// Of the elements, each given by its holders, those that need covering: whoever covers an element also covers each one
-/// that all its holders hold.
+/// Drops the dominated elements, each given as the set of products that contain it. An element is dominated if covering
+/// another element always covers it too.
 fn hardest(elements: Vec<FixedBitSet>, budget: &mut Budget) -> Result<Vec<FixedBitSet>, Exhausted> {
     let distinct: BTreeSet<Vec<usize>> = elements.iter().map(|holders| holders.ones().collect()).collect();
     let mut fewest_first: Vec<Vec<usize>> = distinct.into_iter().collect();
@@ -86,7 +87,7 @@ impl CoverSearch<'_> {
         (sorted.len(), constants, Reverse(size), sorted)
     }
 
-    /// Takes again and again the product that holds the most open elements.
+    /// Repeatedly takes the product that contains the most uncovered elements.
     fn greedy(&self, mut open: FixedBitSet) -> Cost {
         let mut chosen = Vec::new();
         while !open.is_clear() {
@@ -101,9 +102,9 @@ impl CoverSearch<'_> {
         self.cost(&chosen)
     }
 
-    /// Tries every way to cover the open element that has the fewest candidates.
+    /// Tries every candidate for the uncovered element that has the fewest.
     fn branch(&mut self, open: &FixedBitSet, chosen: &mut Vec<usize>) {
-        // The bound below looks at each open element and its candidates.
+        // The lower bound below visits each uncovered element and its candidates.
         if self.budget.spend(4 * (open.len() + self.products.len())).is_err() {
             return;
         }
@@ -128,7 +129,8 @@ impl CoverSearch<'_> {
         }
     }
 
-    /// A number of open elements no two of which one product holds: at least so many products are still needed.
+    /// Returns a lower bound on the products still needed: the size of a set of uncovered elements in which no two
+    /// share a product.
     fn independent(&self, open: &FixedBitSet) -> usize {
         let mut left = open.clone();
         let mut count = 0;

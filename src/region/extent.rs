@@ -1,21 +1,20 @@
-//! What the forms of sets of integers have in common.
+//! The interface shared by the representations of integer sets.
 
 use super::line::ANY_FIXED;
 
-/// What a component of a scheme can be constrained to: a non-empty set of integers of some form.
+/// A non-empty set of integers, in some representation, that can constrain a component of a scheme.
 pub trait Extent: Clone + Ord {
     /// The common elements, in the same form; `None` if there are none.
     fn intersection(&self, other: &Self) -> Option<Self>;
 
-    /// Whether every element is one of the other.
+    /// Returns whether this set is a subset of `other`.
     fn is_subset(&self, other: &Self) -> bool;
 
     /// Whether the integer is an element.
     fn holds(&self, value: i64) -> bool;
 }
 
-/// The integer of a [`DecodedIndex`](super::DecodedIndex); that of a fixed index of which nothing is known stands for
-/// all of them.
+/// An encoded [`DecodedIndex`](super::DecodedIndex). The unknown fixed index represents all fixed indices.
 impl Extent for i64 {
     fn intersection(&self, other: &Self) -> Option<Self> {
         if self.is_subset(other) { Some(*self) } else { other.is_subset(self).then_some(*other) }

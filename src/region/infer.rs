@@ -1,9 +1,9 @@
-//! From the reads of an array to the regions of its specification.
+//! Infers the regions of a specification from the reads of an array.
 //!
-//! The union of the reads is enclosed between two staircases (see [`super::staircase`]): the greatest inside and the
-//! least around it. If they are the same, the union has an exact specification in the language of the paper; else it
-//! has one in the extended language (see [`super::cells`]), unless that needs too many constants, and the staircases
-//! are its best bounds. Each is written as the fewest products of region constants.
+//! The union of the reads lies between two staircases (see [`super::staircase`]): the greatest one inside it and the
+//! least one around it. If they are equal, the union has an exact specification in the paper's language. Otherwise it
+//! has one in the extended language (see [`super::cells`]). If that needs too many constants, the two staircases are
+//! used as bounds. Each region is written as the fewest products of region constants.
 
 use super::budget::{Budget, Exhausted};
 use super::cells::least_products;
@@ -18,43 +18,42 @@ use super::staircase::{Corner, Staircase, Staircases, exact_part};
 use super::unf::Unf;
 use std::collections::BTreeSet;
 
-/// What regions say about a set of reads. All schemes are products of printable intervals, in the order of printed
-/// terms.
+/// The regions that describe a set of reads. All schemes are products of printable intervals, in printing order.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Inferred {
     /// The reads are exactly this set.
     Exact(Unf<Interval>),
     /// No specification denotes the reads exactly: they lie between two sets.
     Bounds {
-        /// The greatest set inside that regions can denote; `None` if it is empty.
+        /// The greatest subset that regions can denote, or `None` if it is empty.
         at_least: Option<Unf<Interval>>,
-        /// The least set around that regions can denote.
+        /// The least superset that regions can denote.
         at_most: Unf<Interval>,
     },
-    /// There is nothing to say: no read, or the reads are all of Z^N.
+    /// There is no specification, because there are no reads or they cover all of Z^N.
     Nothing,
 }
 
-/// Which region constants there are.
+/// The set of available region constants.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum RegionLanguage {
-    /// Those of the paper. All integers of the reads are offsets along the usual direction.
+    /// The constants of the paper. All reads are offsets along the usual direction.
     Paper,
-    /// With `shifted`, `fixed`, `along` and `free`. The integers of the reads are those of places.
+    /// The paper's constants plus `shifted`, `fixed`, `along` and `free`. The reads are encoded indices.
     #[default]
     Extended,
 }
 
-/// Steps for putting the reads into shape and for finding maximal products; about a second at worst.
+/// The step limit for normalising the reads and finding maximal products. It takes about a second.
 const SHAPE_STEPS: u64 = 10_000_000;
-/// What needs more constants of the extended language is said by bounds.
+/// The maximum number of constants in an extended specification. A longer one is replaced by bounds.
 const MAX_CONSTANTS: usize = 24;
 
-/// The regions of the union of some reads of equal rank.
+/// Infers the regions for the union of some reads of equal rank.
 ///
-/// Law: `Exact(u)` denotes the union of the reads; of `Bounds`, `at_least` is a subset and `at_most` a superset. The
-/// result depends on that set only, not on order or repetition, as long as the budget suffices; when it does not
-/// (hundreds of irregular offsets), the law still holds and the result is longer or weaker than the best one.
+/// `Exact(u)` denotes exactly that union. In `Bounds`, `at_least` is a subset and `at_most` is a superset. The result
+/// does not depend on the order or repetition of reads, as long as the budget suffices. With hundreds of irregular
+/// offsets it may not, and the result is then still correct but longer or weaker.
 pub fn infer_regions(reads: &[SubscriptScheme], language: RegionLanguage) -> Inferred {
     let Some(rank) = reads.first().map(Scheme::rank) else { return Inferred::Nothing };
     if reads.iter().any(Scheme::is_every) {
@@ -98,7 +97,7 @@ pub fn shortest(union: &Unf<Interval>) -> Option<Unf<Interval>> {
     (!regions.is_empty()).then_some(regions)
 }
 
-/// The regions of reads that are those of places. (Those farther away than any place are enclosed between bounds.)
+/// Infers regions in the extended language. Reads that are too far away to encode are enclosed between bounds.
 fn extended(rank: usize, corners: &[Corner], union: Unf<IntegerSet>) -> Inferred {
     let bounds = BoundingStaircases::new(corners);
     let has_integer = |component: &Component<DecodedIndex>| match component {
@@ -122,8 +121,8 @@ fn extended(rank: usize, corners: &[Corner], union: Unf<IntegerSet>) -> Inferred
     }
 }
 
-/// Bounds of these reads; one that is too long is found again without what is known of fixed indices: below without
-/// these reads, above with any fixed index in their place.
+/// Shortens a bound that is too long by forgetting known fixed indices. The lower bound drops those reads, and the
+/// upper bound allows any fixed index for them.
 fn without_fixed(rank: usize, corners: &[Corner], at_least: Option<Unf<Interval>>, at_most: Unf<Interval>) -> Inferred {
     let is_too_long = |regions: &Unf<Interval>| is_long(regions) && corners.iter().any(has_known_fixed);
     let at_least = if at_least.as_ref().is_some_and(is_too_long) {
@@ -147,12 +146,12 @@ fn without_fixed(rank: usize, corners: &[Corner], at_least: Option<Unf<Interval>
     Inferred::Bounds { at_least, at_most }
 }
 
-/// Whether a read has a fixed index of which something is known.
+/// Returns whether a read has a fixed index with a known value or name.
 fn has_known_fixed(read: &Corner) -> bool {
     read.iter().any(|component| matches!(component, Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_))))
 }
 
-/// Whether a union has more constants than one has patience to read.
+/// Returns whether a union has too many constants to be readable.
 fn is_long(regions: &Unf<Interval>) -> bool {
     regions.schemes().iter().map(IntervalScheme::constants).sum::<usize>() > MAX_CONSTANTS
 }
@@ -161,13 +160,13 @@ fn is_long(regions: &Unf<Interval>) -> bool {
 struct BoundingStaircases {
     inside: Vec<Corner>,
     around: Vec<Corner>,
-    /// Whether they are the same, and so the union itself.
+    /// Whether the two are equal, and therefore equal to the union.
     are_same: bool,
     budget: Budget,
 }
 
 impl BoundingStaircases {
-    /// Of these reads.
+    /// Computes the staircases for these reads.
     fn new(reads: &[Corner]) -> Self {
         let mut budget = Budget::new(SHAPE_STEPS);
         let around = Staircase::around(reads.iter().cloned(), &mut budget);
@@ -197,8 +196,8 @@ impl BoundingStaircases {
     }
 }
 
-/// The reads, sorted, without those that lie inside another one. Only a read with a dimension that is unconstrained, or
-/// in which it may have any fixed index, can hold another.
+/// Sorts the reads and drops those that another read contains. Only a read with an unconstrained dimension or an
+/// unknown fixed index can contain another.
 fn distinct(rank: usize, reads: &[SubscriptScheme]) -> Vec<&SubscriptScheme> {
     let of_rank = reads.iter().filter(|read| read.rank() == rank);
     let distinct: BTreeSet<&SubscriptScheme> = of_rank.collect();
@@ -221,7 +220,7 @@ fn touches_origin(read: &Corner) -> bool {
     read.iter().all(is_near)
 }
 
-/// The greatest staircase inside the reads, of which none is inside another.
+/// Returns the greatest staircase inside the reads. No read may contain another.
 fn part_inside(reads: &[Corner], budget: &mut Budget) -> Result<Staircase, Exhausted> {
     if reads.iter().all(touches_origin) {
         Staircase::around(reads.iter().cloned(), budget)
@@ -230,7 +229,7 @@ fn part_inside(reads: &[Corner], budget: &mut Budget) -> Result<Staircase, Exhau
     }
 }
 
-/// The corners of one product: one for each way to choose an extreme in every dimension.
+/// Returns the corners of one product: every combination of one extreme per dimension.
 fn extreme_corners(scheme: &IntervalScheme, budget: &mut Budget) -> Result<Vec<Corner>, Exhausted> {
     let mut corners: Vec<Corner> = vec![Vec::new()];
     for component in &scheme.components {
@@ -246,7 +245,7 @@ fn extreme_corners(scheme: &IntervalScheme, budget: &mut Budget) -> Result<Vec<C
     Ok(corners)
 }
 
-/// The set with these corners as few products; as more than need be when the budget ends.
+/// Covers the set with these corners by the fewest products, or by more if the budget runs out.
 fn regions(rank: usize, corners: &[Corner], budget: &mut Budget) -> Unf<Interval> {
     least_regions(rank, corners, budget).unwrap_or_else(|Exhausted| {
         let reaching = |component: &Component<DecodedIndex>| component.map(|place| Interval::reaching(*place));
@@ -269,9 +268,9 @@ fn least_regions(rank: usize, corners: &[Corner], budget: &mut Budget) -> Result
     Ok(printable(Unf::new(rank, least_cover(corners.len(), &products, holds, budget)?)))
 }
 
-/// Joins what differs in one dimension, then splits what no constant denotes. Applied to a least cover this leaves the
-/// number of products as it is and writes `[-2..1]` as backward and forward rather than as overlapping backward and
-/// centered.
+/// Joins schemes that differ in one dimension, then splits the intervals that no constant denotes. For a least cover,
+/// this preserves the number of products. It writes `[-2..1]` as backward plus forward, and not as overlapping backward
+/// and centered.
 fn printable(union: Unf<Interval>) -> Unf<Interval> {
     let rank = union.rank();
     Unf::new(rank, join(union).schemes().iter().flat_map(split)).drop_subsumed()

@@ -1,4 +1,4 @@
-//! Finite sets of integers, kept as ranges so that a depth of a million costs no more than one of one.
+//! Finite sets of integers, stored as ranges so that their cost does not depend on their size.
 
 use super::extent::Extent;
 
@@ -14,12 +14,13 @@ impl IntegerSet {
         IntegerSet { ranges: vec![(value, value)] }
     }
 
-    /// The integers from the first to the last of a range, which is not less.
+    /// Creates the set of an inclusive range, whose end must not be less than its start.
     pub(super) fn range(range: (i64, i64)) -> Self {
         IntegerSet { ranges: vec![range] }
     }
 
-    /// The union of inclusive ranges in any order; `None` if it is empty. Ranges with `first > last` hold nothing.
+    /// Returns the union of inclusive ranges in any order, or `None` if it is empty. A range with `first > last` is
+    /// empty.
     pub fn from_ranges(ranges: impl IntoIterator<Item = (i64, i64)>) -> Option<Self> {
         let mut sorted: Vec<_> = ranges.into_iter().filter(|(first, last)| first <= last).collect();
         sorted.sort_unstable();
@@ -44,13 +45,13 @@ impl IntegerSet {
         self.ranges.get(at).is_some_and(|&(first, _)| first <= value)
     }
 
-    /// The element nearest to zero; of two, the positive one.
+    /// Returns the element nearest to zero, preferring the positive one in a tie.
     pub fn nearest_to_zero(&self) -> i64 {
         let candidates = self.ranges.iter().map(|&(first, last)| 0i64.clamp(first, last));
         candidates.min_by_key(|value| (value.unsigned_abs(), *value < 0)).unwrap_or(0)
     }
 
-    /// Everything outside the set, within the range of `i64`; `None` if that is nothing.
+    /// Returns the complement within the range of `i64`, or `None` if it is empty.
     pub fn complement(&self) -> Option<Self> {
         IntegerSet { ranges: vec![(i64::MIN, i64::MAX)] }.difference(self)
     }
@@ -66,7 +67,7 @@ impl IntegerSet {
         let mut rest = Vec::new();
         let mut taken = other.ranges.iter().peekable();
         for &(first, last) in &self.ranges {
-            // `from` is the first element not yet decided; `None` behind the greatest integer.
+            // `from` is the first undecided element, or `None` after the greatest integer.
             let mut from = Some(first);
             while let (Some(start), Some(&&(low, high))) = (from, taken.peek()) {
                 if high < start {

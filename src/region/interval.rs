@@ -1,24 +1,25 @@
-//! What one region constant denotes in its dimension: intervals that touch the origin, with or without the origin
-//! itself (the paper's holed intervals), runs away from it, and fixed indices.
+//! The meaning of one region constant in its dimension: an interval that touches the origin, with or without the origin
+//! itself (the paper's holed intervals), a run away from the origin, or a fixed index.
 
 use super::extent::Extent;
 use super::integers::IntegerSet;
 use super::line::{ANY_FIXED, DecodedIndex, Direction, REACH, offsets_along};
 use std::cmp::Ordering;
 
-/// A set of offsets along one direction, without gaps but for 0, or of fixed indices: one, or all. Never empty.
+/// A non-empty set of offsets along one direction, contiguous except possibly at 0. It may instead be one fixed index,
+/// or all of them.
 ///
-/// Each set has one form: that of offsets that lie beside the origin (`1..=k`) begins at the origin.
+/// Each set has a unique representation. In particular, `1..=k` is stored as beginning at the origin and excluding it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Interval {
-    /// What offsets count from; `None`: these are fixed indices.
+    /// The direction of the offsets, or `None` for fixed indices.
     direction: Option<Direction>,
     lower: i64,
     upper: i64,
     contains_zero: bool,
 }
 
-/// Which region constant denotes an interval; in the order of terms in a printed specification.
+/// The region constant that denotes an interval. The variants are in printing order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum IntervalKind {
     /// Only the origin.
@@ -45,8 +46,8 @@ impl Interval {
     /// Any fixed index.
     pub const ANY_FIXED: Interval = Interval { direction: None, lower: -REACH, upper: REACH, contains_zero: true };
 
-    /// The interval with these bounds, along the usual direction; `None` unless `lower <= 0 <= upper`, or if it were
-    /// empty.
+    /// Creates an interval along the usual direction. Returns `None` unless `lower <= 0 <= upper` and the interval is
+    /// non-empty.
     pub fn new(lower: i64, upper: i64, contains_zero: bool) -> Option<Self> {
         let touches = lower <= 0 && 0 <= upper;
         (touches && (contains_zero || lower < upper)).then_some(Interval {
@@ -57,15 +58,15 @@ impl Interval {
         })
     }
 
-    /// The offset `by` and the `depth` next ones away from the origin, along the usual direction; `None` if `by` is 0
-    /// or farther than any offset, or `depth` is negative.
+    /// Creates the interval of the offset `by` and the next `depth` offsets away from the origin, along the usual
+    /// direction. Returns `None` if `by` is 0 or out of range, or if `depth` is negative.
     pub fn shifted(by: i64, depth: i64) -> Option<Self> {
         let known = by != 0 && (-REACH..=REACH).contains(&by) && depth >= 0;
         let end = by.signum().saturating_mul(depth).saturating_add(by).clamp(-REACH, REACH);
         known.then(|| Interval::run(Direction::Usual, by.min(end), by.max(end)))
     }
 
-    /// The offsets from `lower` to `upper`, which is not less.
+    /// Creates the interval from `lower` to `upper`, where `lower <= upper`.
     pub(super) fn run(direction: Direction, lower: i64, upper: i64) -> Self {
         Interval {
             direction: Some(direction),
@@ -75,7 +76,7 @@ impl Interval {
         }
     }
 
-    /// The set of one place; for [`DecodedIndex::SomeFixed`], all fixed indices.
+    /// Creates the set of one index. [`DecodedIndex::SomeFixed`] gives all fixed indices.
     pub fn from_index(place: DecodedIndex) -> Self {
         match place {
             DecodedIndex::Offset(direction, value) => Interval::run(direction, value, value),
@@ -86,8 +87,8 @@ impl Interval {
         }
     }
 
-    /// The least interval around a place that touches the origin: of offsets `[0..0]`, `[1..value]` or `[value..-1]`,
-    /// of fixed indices the place itself.
+    /// Returns the least interval that contains an offset and touches the origin: `[0..0]`, `[1..value]` or
+    /// `[value..-1]`. A fixed index is returned as it is.
     pub fn reaching(place: DecodedIndex) -> Self {
         match place {
             DecodedIndex::Offset(direction, value) => {
@@ -97,19 +98,19 @@ impl Interval {
         }
     }
 
-    /// The same offsets along another direction; `None` if the integers have no room for that one. Fixed indices have
-    /// no direction.
+    /// Returns the same offsets along another direction, or `None` if that direction cannot be encoded. Fixed indices
+    /// have no direction.
     pub fn along(self, direction: Direction) -> Option<Self> {
         offsets_along(direction)?;
         Some(Interval { direction: self.direction.map(|_| direction), ..self })
     }
 
-    /// What its offsets count from; `None` if these are fixed indices.
+    /// Returns the direction of the offsets, or `None` for fixed indices.
     pub fn direction(&self) -> Option<Direction> {
         self.direction
     }
 
-    /// The fixed index, or that it may be any; `None` if these are offsets.
+    /// Returns the fixed index, which may be the unknown one, or `None` for offsets.
     pub fn fixed(&self) -> Option<DecodedIndex> {
         match self.direction {
             Some(_) => None,
@@ -118,14 +119,14 @@ impl Interval {
         }
     }
 
-    /// The lower bound, at most 0 unless the shape is shifted or fixed. (Where 0 does not belong and is the bound, the
-    /// least element is 1.)
+    /// Returns the lower bound, which is at most 0 unless the interval is shifted or fixed. If it is an excluded 0, the
+    /// least element is 1.
     pub fn lower(&self) -> i64 {
         self.lower
     }
 
-    /// The upper bound, at least 0 unless the shape is shifted or fixed. (Where 0 does not belong and is the bound, the
-    /// greatest element is -1.)
+    /// Returns the upper bound, which is at least 0 unless the interval is shifted or fixed. If it is an excluded 0,
+    /// the greatest element is -1.
     pub fn upper(&self) -> i64 {
         self.upper
     }
@@ -153,7 +154,7 @@ impl Interval {
         self.shape() != IntervalKind::Asymmetric
     }
 
-    /// The distance of the farther bound from the origin; of a shifted one, from the nearer bound.
+    /// Returns the distance of the farther bound from the origin or, for a shifted interval, from the nearer bound.
     pub fn depth(&self) -> u64 {
         match self.shape() {
             IntervalKind::Shifted => self.lower.abs_diff(self.upper),
@@ -166,7 +167,7 @@ impl Interval {
         }
     }
 
-    /// How far it is shifted: the bound nearer to the origin; 0 for one that touches it.
+    /// Returns the shift: the bound nearer to the origin, or 0 if the interval touches the origin.
     pub fn amount(&self) -> i64 {
         0i64.clamp(self.lower, self.upper)
     }
@@ -177,8 +178,8 @@ impl Interval {
         self.lower.abs_diff(self.upper).saturating_add(u64::from(!is_hole))
     }
 
-    /// The union, if it is an interval: offsets along one direction without gaps but for 0, or one set inside the
-    /// other.
+    /// Returns the union, if it is an interval: either one set contains the other, or both have the same direction and
+    /// leave no gap except 0.
     pub fn hull(&self, other: &Self) -> Option<Self> {
         if self.is_subset(other) {
             return Some(*other);
@@ -194,8 +195,8 @@ impl Interval {
         (other.is_subset(self) || is_gapless && self.direction.is_some()).then_some(hull)
     }
 
-    /// Its elements that need one each to be reached: the two ends and, if it belongs, the origin. Every union of
-    /// intervals that touch the origin or are fixed which holds them holds the whole.
+    /// Returns the two ends, and the origin if it is included. Any union of fixed or origin-touching intervals that
+    /// contains these contains the whole interval.
     pub fn extremes(&self) -> impl Iterator<Item = DecodedIndex> {
         let ends = self.direction.map(|direction| {
             let ends = [(self.lower, self.lower < 0), (0, self.contains_zero), (self.upper, self.upper > 0)];
@@ -205,7 +206,8 @@ impl Interval {
         ends.into_iter().flatten().chain(self.fixed())
     }
 
-    /// Whether a place belongs to it; [`DecodedIndex::SomeFixed`] only to all fixed indices.
+    /// Returns whether the interval contains an index. Only the set of all fixed indices contains
+    /// [`DecodedIndex::SomeFixed`].
     pub fn holds_place(&self, place: DecodedIndex) -> bool {
         match place {
             DecodedIndex::Offset(direction, value) => {
@@ -219,7 +221,7 @@ impl Interval {
         }
     }
 
-    /// The integers of its bounds, and that of 0. (No index has an offset beyond the reach.)
+    /// Returns the encodings of the two bounds and of 0. No index has an offset beyond the encodable range.
     pub(super) fn integers(&self) -> (i64, i64, i64) {
         let (first, _) = match self.direction {
             None => ANY_FIXED,
@@ -244,8 +246,8 @@ impl Interval {
     }
 }
 
-/// The order of terms in a printed specification: shape, amount or index, depth, with before without the origin,
-/// direction.
+/// The order of terms in a printed specification: by shape, amount or index, depth, inclusion of the origin (included
+/// first), and direction.
 impl Ord for Interval {
     fn cmp(&self, other: &Self) -> Ordering {
         self.key().cmp(&other.key())

@@ -1,56 +1,54 @@
-//! The line: one integer for everything that an index of an array can be, so that what is read stays a set of integers,
-//! whichever loop an index follows.
+//! The *line*: an encoding of every kind of array index as one integer, so that a set of reads remains a set of
+//! integers whichever loop an index follows.
 //!
-//! The line is cut into bands of 2^56 integers. The band around 0 holds the offsets along the usual direction, each its
-//! own integer. The next one holds the offsets along variables that the left side has not, the one behind it the fixed
-//! indices, and then come the bands of the offsets along each dimension of the left side. Sets, their algebra and the
-//! solvers know nothing of this: only who makes the integers and who prints them does.
+//! The line is divided into bands of 2^56 integers. The band around 0 holds the offsets along the usual direction,
+//! unchanged. The next band holds the offsets along variables that are not on the left side, and the one after it the
+//! fixed indices. Then comes one band for each dimension of the left side. Sets and solvers are unaware of the
+//! encoding. Only the code that creates or prints indices uses it.
 
 /// The width of a band, as a power of two.
 const BAND_BITS: u32 = 56;
-/// The greatest distance from the middle of a band that has an integer of its own: no offset and no fixed index is
-/// greater.
+/// The largest magnitude of an offset or fixed index that can be encoded.
 pub const REACH: i64 = (1 << (BAND_BITS - 1)) - 1;
-/// The band of the offsets along variables that the left side has not.
+/// The band of the offsets along variables that are not on the left side.
 const FREE: i64 = 1;
 /// The band of the fixed indices.
 const FIXED: i64 = 2;
-/// The band of the offsets along dimension 0 of the left side, if there were one.
+/// The base for the bands of the left side's dimensions, which are numbered from 1.
 const ALONG: i64 = 2;
-/// Fixed indices from here to the end of the band are named constants whose value is not known.
+/// The start of the part of the fixed band that encodes named constants with unknown values.
 const NAMES: i64 = 1 << (BAND_BITS - 2);
 
-/// The highest dimension of a left side that has a band: that of a data reference of four parts with fifteen subscripts
-/// each.
+/// The highest dimension of a left side that has a band: enough for four parts with fifteen subscripts each.
 pub const HIGHEST_DIMENSION: usize = 60;
 
-/// Which loop variable an offset counts from.
+/// The loop variable to which an offset is relative.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub enum Direction {
-    /// The one that is expected of the dimension.
+    /// The variable that is expected in this dimension.
     #[default]
     Usual,
-    /// The one in this dimension of the left side, from 1 to [`HIGHEST_DIMENSION`].
+    /// The variable in this dimension of the left side, from 1 to [`HIGHEST_DIMENSION`].
     Along(usize),
-    /// One that the left side has not.
+    /// A variable that is not on the left side.
     Free,
 }
 
-/// What an integer of the line stands for.
+/// The meaning of an encoded index.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum DecodedIndex {
-    /// So far from a loop variable.
+    /// An offset from a loop variable.
     Offset(Direction, i64),
     /// A fixed index with this value.
     Fixed(i64),
-    /// A fixed index that is a named constant without a known value; of the name no more than a hash is kept.
+    /// A fixed index that is a named constant with an unknown value. Only a hash of the name is stored.
     Named(i64),
-    /// A fixed index of which nothing is known: it may be any.
+    /// An unknown fixed index, which may have any value.
     SomeFixed,
 }
 
 impl DecodedIndex {
-    /// The integer of the place; `None` if it is too far from the middle of its band, or its dimension too high.
+    /// Encodes the index. Returns `None` if its value or its dimension is out of range.
     pub fn code(self) -> Option<i64> {
         let (band, value) = match self {
             DecodedIndex::Offset(Direction::Usual, value) => (0, value),
@@ -66,7 +64,7 @@ impl DecodedIndex {
         (-REACH..=REACH).contains(&value).then(|| (band << BAND_BITS) + value)
     }
 
-    /// The place with this integer; one that belongs to no band is taken for an offset along the usual direction.
+    /// Decodes an index. An integer outside all bands is treated as an offset along the usual direction.
     pub fn decode(code: i64) -> Self {
         let (band, value) = split(code);
         match band {
@@ -81,7 +79,7 @@ impl DecodedIndex {
         }
     }
 
-    /// What an offset counts from; `None` if the index is fixed.
+    /// Returns the direction of an offset, or `None` for a fixed index.
     pub fn direction(self) -> Option<Direction> {
         match self {
             DecodedIndex::Offset(direction, _) => Some(direction),
@@ -89,7 +87,7 @@ impl DecodedIndex {
         }
     }
 
-    /// The place of a named constant without a known value. Letter case makes no difference.
+    /// Returns the index for a named constant with an unknown value, ignoring letter case.
     pub fn named(name: &str) -> Self {
         // FNV-1a, whose results are the same everywhere.
         let hash = name.bytes().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
@@ -99,13 +97,13 @@ impl DecodedIndex {
     }
 }
 
-/// The integers of all fixed indices, first and last. The last one is that of [`DecodedIndex::SomeFixed`].
+/// The first and last encoding of a fixed index. The last is that of [`DecodedIndex::SomeFixed`].
 pub const ANY_FIXED: (i64, i64) = ((FIXED << BAND_BITS) - REACH, (FIXED << BAND_BITS) + REACH);
 
-/// The integer of a fixed index of which nothing is known.
+/// The encoding of the unknown fixed index.
 pub const SOME_FIXED: i64 = ANY_FIXED.1;
 
-/// What the integer of a place stands for, as first and last integer: itself, and [`SOME_FIXED`] all fixed indices.
+/// Returns the inclusive range that an encoded index represents: itself, or all fixed indices for [`SOME_FIXED`].
 pub fn integers_of(code: i64) -> (i64, i64) {
     if code == SOME_FIXED { ANY_FIXED } else { (code, code) }
 }

@@ -10,10 +10,10 @@ use std::rc::Rc;
 /// A product of intervals, or the tail of one.
 type Product = Vec<Component<Interval>>;
 
-/// Sets of vectors that are looked at one dimension at a time: what a set holds of the other dimensions over values of
-/// the first is its *section* there.
+/// Sets of vectors that can be decomposed one dimension at a time. The *section* of a set at a value of the first
+/// dimension is the set of the remaining components of its vectors with that value.
 pub(super) trait Sections {
-    /// A set of vectors; two are the same if they compare equal, and may be so otherwise.
+    /// A set of vectors. Equal values are the same set, but the same set may have unequal values.
     type Set: Clone + Eq + Hash;
 
     /// Whether a set is empty.
@@ -22,7 +22,7 @@ pub(super) trait Sections {
     /// The components that a maximal product inside a set can have in the first dimension, and perhaps more.
     fn first_components(&self, set: &Self::Set, budget: &mut Budget) -> Result<Vec<Component<Interval>>, Exhausted>;
 
-    /// What a set holds over each value of a component of the first dimension alike.
+    /// Returns the intersection of a set's sections at all values of a component of the first dimension.
     fn section_over(
         &mut self,
         set: &Self::Set,
@@ -46,8 +46,8 @@ pub(super) trait Sections {
     }
 }
 
-/// All products of the components that `sections` knows which lie inside a set of this rank and in no other such
-/// product, sorted.
+/// Returns the maximal products inside a set of this rank, sorted. They are built from the components that `sections`
+/// offers.
 pub(super) fn maximal_products<S: Sections>(
     sections: &mut S,
     set: &S::Set,
@@ -60,8 +60,8 @@ pub(super) fn maximal_products<S: Sections>(
     Ok(schemes)
 }
 
-/// Over each possible first component stands the section of the other dimensions; its maximal products are maximal
-/// together with that component unless a larger first component carries them too.
+/// Finds the maximal products recursively. For each first component, a maximal product of its section gives a maximal
+/// product of the set, unless a larger first component allows it too.
 fn maximal<S: Sections>(
     space: &mut S,
     set: &S::Set,

@@ -1,20 +1,21 @@
-//! Regions: sets of integer vectors that say at which offsets from the origin an array is read. Pure mathematics, no
-//! Fortran.
+//! Regions: sets of integer vectors that describe the offsets at which an array is read. This module is pure
+//! mathematics and knows no Fortran.
 //!
-//! Glossary (the words of the paper, section 4 and 6.3):
-//! - *scheme*: a product of components, one per dimension; a component constrains its dimension or leaves it free (Z).
-//! - *subscript scheme*: every constrained component is one integer; what a single read gives.
-//! - *interval scheme*: every constrained component is an [`Interval`]; what a specification gives.
-//! - *index scheme*: every constrained component is a finite set of integers; holds both of the above.
+//! The terms are those of the paper (sections 4 and 6.3):
+//!
+//! - *scheme*: a product with one component per dimension. A component constrains its dimension or leaves it free (Z).
+//! - *subscript scheme*: every constrained component is one integer. It represents a single read.
+//! - *interval scheme*: every constrained component is an [`Interval`]. It represents a term of a specification.
+//! - *index scheme*: every constrained component is a finite set of integers. It generalises the other two.
 //! - *union normal form* ([`Unf`]): a finite union of schemes of equal rank.
 //! - *printable*: an interval that one region constant denotes (`pointed`, `backward`, `forward`, `centered`,
 //!   `shifted`, `fixed`).
-//! - *elongate*: stretch a read to the origin, which gives the least product around it of intervals that touch it or
+//! - *elongate*: extend a read to the origin, giving the least enclosing product of intervals that touch the origin or
 //!   are fixed.
-//! - *coalesce*, *join*: merge schemes that differ in one dimension; *split*: the inverse, for intervals that are not
+//! - *coalesce*, *join*: merge schemes that differ in one dimension. *Split* is the inverse, for intervals that are not
 //!   printable.
 //!
-//! Entry point: [`infer_regions`], from the reads of one array to [`Inferred`]. For checking: [`Unf::uncovered`].
+//! [`infer_regions`] turns the reads of one array into an [`Inferred`]. [`Unf::uncovered`] serves checking.
 
 mod budget;
 mod cells;

@@ -24,7 +24,7 @@ impl<T: Extent> Component<T> {
         }
     }
 
-    /// Whether every element is one of the other.
+    /// Returns whether this component is a subset of `other`.
     pub fn is_subset(&self, other: &Self) -> bool {
         match (self, other) {
             (_, Component::Every) => true,
@@ -43,7 +43,7 @@ impl<T: Extent> Component<T> {
 }
 
 impl<T> Component<T> {
-    /// The component with its set put into another form.
+    /// Converts the component's set to another representation.
     pub fn map<U>(&self, form: impl FnOnce(&T) -> U) -> Component<U> {
         match self {
             Component::Every => Component::Every,
@@ -68,7 +68,7 @@ pub struct Scheme<T> {
 pub type IndexScheme = Scheme<IntegerSet>;
 /// A product of intervals or Z: what a product of region constants denotes.
 pub type IntervalScheme = Scheme<Interval>;
-/// A product of single integers, each that of a [`DecodedIndex`](super::DecodedIndex), or Z: what one read denotes.
+/// The meaning of one read: a product whose components are Z or one encoded [`DecodedIndex`](super::DecodedIndex).
 pub type SubscriptScheme = Scheme<i64>;
 
 impl<T: Extent> Scheme<T> {
@@ -103,7 +103,7 @@ impl<T: Extent> Scheme<T> {
         self.components.iter().zip(&other.components).all(|(left, right)| left.intersection(right).is_some())
     }
 
-    /// Whether every element is one of the other scheme, of equal rank.
+    /// Returns whether this scheme is a subset of another scheme of equal rank.
     pub fn is_subset(&self, other: &Self) -> bool {
         self.components.iter().zip(&other.components).all(|(left, right)| left.is_subset(right))
     }
@@ -113,7 +113,7 @@ impl<T: Extent> Scheme<T> {
         self.components.iter().zip(point).all(|(component, value)| component.holds(*value))
     }
 
-    /// The scheme with every set put into another form.
+    /// Converts every set to another representation.
     pub fn map<U: Extent>(&self, mut form: impl FnMut(&T) -> U) -> Scheme<U> {
         Scheme::new(self.components.iter().map(|component| component.map(&mut form)).collect())
     }

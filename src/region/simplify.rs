@@ -1,4 +1,4 @@
-//! Operations that change the form of a union and not its set (elongation apart): coalesce, join, split, elongate.
+//! Rewrites unions: coalesce, join and split preserve the set, while elongate enlarges it.
 
 use super::extent::Extent;
 use super::integers::IntegerSet;
@@ -8,19 +8,20 @@ use super::scheme::{Component, IntervalScheme, Scheme, SubscriptScheme};
 use super::unf::Unf;
 use std::collections::BTreeMap;
 
-/// Stretches a read to the origin, in each dimension along its own direction: the least product around it of printable
-/// intervals that touch the origin or are fixed. Every such product around the read holds this one.
+/// Extends a read to the origin, along the direction of each dimension. The result is the least enclosing product of
+/// intervals that touch the origin or are fixed.
 pub fn elongate(read: &SubscriptScheme) -> IntervalScheme {
     read.map(|code| Interval::reaching(DecodedIndex::decode(*code)))
 }
 
-/// Merges schemes that differ in one dimension until none do. Same set; the result depends on the set of schemes only.
+/// Merges schemes that differ in one dimension until none do. The set is unchanged, and the result does not depend on
+/// the order of the schemes.
 pub fn coalesce(union: Unf<IntegerSet>) -> Unf<IntegerSet> {
     merge(union, |one, other| Some(one.union(other)))
 }
 
-/// Merges interval schemes that differ in one dimension, where the two intervals unite into one, until none do. Same
-/// set.
+/// Merges interval schemes that differ in one dimension, if their two intervals form one, until none do. The set is
+/// unchanged.
 pub fn join(union: Unf<Interval>) -> Unf<Interval> {
     merge(union, Interval::hull)
 }
@@ -53,7 +54,7 @@ fn merge<T: Extent>(union: Unf<T>, unite: impl Fn(&T, &T) -> Option<T>) -> Unf<T
     }
 }
 
-/// Adds a set to some of which no two unite, uniting it with those that it can be united with.
+/// Adds a set to a list of sets that cannot be merged with each other, merging it with every one that allows it.
 fn add<T: Extent>(sets: &mut Vec<Component<T>>, mut new: Component<T>, unite: &impl Fn(&T, &T) -> Option<T>) {
     let united = |one: &Component<T>, other: &Component<T>| match (one, other) {
         (Component::Within(one), Component::Within(other)) => unite(one, other).map(Component::Within),

@@ -1,14 +1,13 @@
-//! Staircases: unions of products of printable intervals, kept by their corners.
+//! Staircases: unions of products of printable intervals, represented by their corners.
 //!
-//! Here printable means: touching the origin, or fixed. Every such interval that holds 3 holds 1 and 2 as well, so a
-//! union of such products that holds a vector holds its elongation. Along each direction such a set is a staircase
-//! away from the origin, and its *corners* (the vectors whose elongation lies in no other vector's) say all about it:
-//! whoever covers the corners by printable products covers the set. An unconstrained dimension is a corner's largest
-//! possible value; of fixed indices, one of which nothing is known reaches all. Depths cost nothing: a corner at 5000
-//! is as cheap as one at 1.
+//! Here an interval is printable if it touches the origin or is fixed. Such an interval that contains 3 also contains 1
+//! and 2. So a union of such products contains the elongation of each of its vectors, and looks like a staircase that
+//! descends away from the origin. Its *corners* are the vectors that lie in no other vector's elongation. Printable
+//! products that cover the corners cover the whole set. An unconstrained dimension is the largest value of a corner,
+//! and an unknown fixed index covers all fixed indices. The cost does not depend on the depth.
 //!
-//! Two staircases matter for a set of reads: the greatest one inside ([`exact_part`]) and the least one around it
-//! (whose corners are the outermost reads themselves).
+//! A set of reads has two important staircases: the greatest one inside it ([`exact_part`]), and the least one around
+//! it, whose corners are the outermost reads.
 
 use rustc_hash::FxHashMap;
 
@@ -23,10 +22,11 @@ use std::collections::{BTreeMap, BTreeSet};
 /// A corner, or the tail of one: one component per dimension.
 pub(super) type Corner = Vec<Component<DecodedIndex>>;
 
-/// What sorting and copying a vector costs, in comparisons.
+/// The cost of sorting and copying a vector, measured in comparisons.
 const BOOKKEEPING: usize = 16;
 
-/// A union of printable products, as its corners: sorted, and none reaches another. No corner: the empty set.
+/// A union of printable products, represented by its sorted corners. No corner reaches another, and the empty set has
+/// none.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Staircase {
     corners: Vec<Corner>,
@@ -48,7 +48,7 @@ fn reaches(far: &Component<DecodedIndex>, near: &Component<DecodedIndex>) -> boo
     }
 }
 
-/// The farthest value that both reach; none if they lie on different sides of the origin.
+/// Returns the farthest value that both reach, or `None` if they are on opposite sides of the origin.
 fn meet(left: &Component<DecodedIndex>, right: &Component<DecodedIndex>) -> Option<Component<DecodedIndex>> {
     if reaches(left, right) {
         Some(*right)
@@ -63,8 +63,8 @@ fn corner_reaches(far: &Corner, near: &Corner) -> bool {
     far.iter().zip(near).all(|(far, near)| reaches(far, near))
 }
 
-/// A measure that is greater for a vector that reaches another one: unconstrained dimensions, then those of which no
-/// more than that they are fixed is known, then the distance from the origin.
+/// Returns a key that is greater for a vector that reaches another: the number of unconstrained dimensions, the number
+/// of unknown fixed indices, and the distance from the origin.
 fn distance(vector: &Corner) -> (usize, usize, u128) {
     let along = |component: &Component<DecodedIndex>| match component {
         Component::Within(DecodedIndex::Offset(_, value)) => u128::from(value.unsigned_abs()),
@@ -76,7 +76,7 @@ fn distance(vector: &Corner) -> (usize, usize, u128) {
     (unconstrained, vector.iter().filter(unknown).count(), vector.iter().map(along).sum())
 }
 
-/// On which side of the origin of which direction a component lies; `None` in it if it is fixed.
+/// The direction of a component and its side of the origin, or `None` for a fixed index.
 type HalfAxis = Option<(Direction, i64)>;
 
 /// The sides of a vector's components; none if one of them is unconstrained.
@@ -95,8 +95,8 @@ impl Staircase {
         let distinct: BTreeSet<Corner> = vectors.into_iter().collect();
         let mut farthest_first: Vec<Corner> = distinct.into_iter().collect();
         farthest_first.sort_by_cached_key(|vector| Reverse(distance(vector)));
-        // A vector is reached by farther ones only, so those kept so far decide. One without an unconstrained dimension
-        // reaches only vectors on the same sides; one with some may reach any.
+        // Only a farther vector can reach this one, so it is enough to test those already retained. A vector without
+        // unconstrained dimensions reaches only vectors on the same sides, while the others may reach any.
         let mut by_sides: FxHashMap<Vec<HalfAxis>, Vec<Corner>> = FxHashMap::default();
         let mut unconstrained: Vec<Corner> = Vec::new();
         for vector in farthest_first {
@@ -138,7 +138,7 @@ impl Staircase {
         Staircase::around(pairs.filter_map(common), budget)
     }
 
-    /// The staircase of the other dimensions over one value of the first.
+    /// Returns the section of the staircase at one value of the first dimension.
     fn section(&self, value: &Component<DecodedIndex>, budget: &mut Budget) -> Result<Self, Exhausted> {
         let tails = self.corners.iter().filter_map(|corner| {
             let (first, tail) = corner.split_first()?;
@@ -158,7 +158,7 @@ impl Sections for Staircases {
         set.is_empty()
     }
 
-    /// No other depths than the corners'.
+    /// Only the depths of the corners can occur.
     fn first_components(&self, set: &Staircase, _: &mut Budget) -> Result<Vec<Component<Interval>>, Exhausted> {
         let mut directions: BTreeMap<Direction, BTreeSet<i64>> = BTreeMap::new();
         let mut fixed: BTreeSet<DecodedIndex> = BTreeSet::new();
@@ -196,8 +196,8 @@ impl Sections for Staircases {
     }
 }
 
-/// The intervals along a direction that touch the origin and end at some of these values or, if both sides have such,
-/// at their mirror images.
+/// Returns the intervals along a direction that touch the origin and end at these values. If both sides have values,
+/// they may also end at their mirror images.
 fn touching_intervals(direction: Direction, values: &BTreeSet<i64>) -> Vec<Interval> {
     let (below, above) = (values.range(..0), values.range(1..));
     let mirror = |value: &i64| value.checked_neg();
@@ -247,7 +247,7 @@ fn exact_tails(tails: &[&[Component<DecodedIndex>]], budget: &mut Budget) -> Res
             };
             exact_tails(&[own, above, &unconstrained].concat(), budget).map(Some)
         }
-        // Only what is entered over a larger component passes here.
+        // Only products that were entered through a larger component get here.
         None => Ok(None),
     };
     let fixed = at_place.keys().filter(|place| place.direction().is_none());

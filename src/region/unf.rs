@@ -17,7 +17,7 @@ pub struct Unf<T> {
 }
 
 impl<T: Extent> Unf<T> {
-    /// The union of schemes; those of another rank are not of this space and are left out.
+    /// Creates the union of some schemes, ignoring those of another rank.
     pub fn new(rank: usize, schemes: impl IntoIterator<Item = Scheme<T>>) -> Self {
         let schemes: Vec<_> = schemes.into_iter().filter(|scheme| scheme.rank() == rank).collect();
         Unf { rank, schemes }
@@ -73,7 +73,7 @@ impl<T: Extent> Unf<T> {
         Unf { rank: self.rank, schemes: all.iter().filter(maximal).cloned().collect() }
     }
 
-    /// The union with every set put into another form.
+    /// Converts every set to another representation.
     pub fn map<U: Extent>(&self, mut form: impl FnMut(&T) -> U) -> Unf<U> {
         Unf { rank: self.rank, schemes: self.schemes.iter().map(|scheme| scheme.map(&mut form)).collect() }
     }
@@ -106,7 +106,7 @@ impl Unf<IntegerSet> {
         Ok(rest)
     }
 
-    /// A part of this union of which no element is in the other; `None` if there is none: this one is a subset.
+    /// Returns a part of this union that is disjoint from `other`, or `None` if this union is a subset of it.
     pub fn uncovered(&self, other: &Self, budget: &mut Budget) -> Result<Option<IndexScheme>, Exhausted> {
         let mut found = None;
         for scheme in &self.schemes {
@@ -127,11 +127,11 @@ impl Unf<IntegerSet> {
     }
 }
 
-/// Gives `visit` the parts of a scheme that no other one covers, until it returns false.
+/// Passes the uncovered parts of a scheme to `visit`, until it returns false.
 ///
-/// The scheme is cut along the faces of the other scheme that needs the fewest cuts; each part is then treated alone,
-/// with the schemes that remain. Parts are visited depth first, so an uncovered one is found early. An explicit stack:
-/// a union may have more schemes than a thread's stack has room for calls.
+/// The scheme is cut along the faces of the covering scheme that needs the fewest cuts. Each part is then processed
+/// with the remaining schemes. The order is depth first, so an uncovered part is found early. The stack is explicit,
+/// because a union may have too many schemes for recursion.
 fn subtract(
     scheme: &IndexScheme,
     others: &[IndexScheme],
@@ -158,7 +158,7 @@ fn subtract(
     Ok(())
 }
 
-/// Disjoint parts that make up what a scheme holds beyond another one that it meets: at most one per dimension.
+/// Returns `scheme` minus an overlapping scheme, as at most one disjoint part per dimension.
 fn outside(scheme: &IndexScheme, other: &IndexScheme) -> Vec<IndexScheme> {
     let mut parts = Vec::new();
     let mut core = scheme.clone();
@@ -176,8 +176,8 @@ fn outside(scheme: &IndexScheme, other: &IndexScheme) -> Vec<IndexScheme> {
     parts
 }
 
-/// What a component holds beyond another one. What a free component holds beyond a set is expressed within the range of
-/// `i64`: no subscript of Fortran lies outside.
+/// Subtracts one component from another. An unconstrained component is taken as the range of `i64`, which contains
+/// every Fortran subscript.
 fn component_difference(own: &Component<IntegerSet>, its: &Component<IntegerSet>) -> Option<Component<IntegerSet>> {
     let Component::Within(taken) = its else { return None };
     let rest = match own {

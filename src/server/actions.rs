@@ -1,4 +1,4 @@
-//! What can be done about a place: specifications inserted, repaired or rewritten, findings allowed.
+//! Code actions: insert, repair or rewrite a specification, or allow a finding.
 
 use std::collections::HashMap;
 use std::path::Path;
@@ -11,19 +11,15 @@ use crate::analysis::stencil::assist::AssistedComputation;
 use crate::diagnostics::edit::{LineChange, LineInsertion};
 use crate::diagnostics::{Finding, Location};
 
-/// A document and what is known of it.
+/// A document and the results of its analysis.
 pub struct ActionContext<'s> {
-    /// What the editor calls it.
     pub uri: &'s Uri,
-    /// Its file.
     pub path: &'s Path,
-    /// Its places.
     pub places: &'s PositionMap<'s>,
-    /// What is known.
     pub outcome: &'s AssistOutcome,
 }
 
-/// What can be done about a range.
+/// Returns the code actions for a range.
 pub fn actions(subject: &ActionContext<'_>, range: Range) -> Vec<CodeAction> {
     let (first, last) = (subject.places.line_column(range.start).line, subject.places.line_column(range.end).line);
     let touches = |location: &Location| {
@@ -66,7 +62,7 @@ fn of_finding(subject: &ActionContext<'_>, finding: &Finding) -> Vec<CodeAction>
     actions
 }
 
-/// A comment above what a finding is about that silences its rule there.
+/// Returns the action that inserts an `allow` comment for a finding.
 fn allow(subject: &ActionContext<'_>, finding: &Finding) -> CodeAction {
     let line = finding.location.start.line;
     let blocks = &subject.outcome.blocks;
@@ -85,7 +81,7 @@ fn allow(subject: &ActionContext<'_>, finding: &Finding) -> CodeAction {
     action(subject, format!("Allow {} here", finding.rule.code), vec![edit])
 }
 
-/// The insertion of what some computations lack.
+/// Returns the action that inserts the missing specifications of some computations.
 fn insert<'c>(
     subject: &ActionContext<'_>,
     title: &str,
@@ -103,13 +99,13 @@ fn action(subject: &ActionContext<'_>, title: String, edits: Vec<TextEdit>) -> C
     CodeAction { title, kind: Some(CodeActionKind::QuickFix), edit: Some(edit), ..CodeAction::default() }
 }
 
-/// A line that is put above another one.
+/// Converts a line insertion to an edit.
 pub fn insertion(places: &PositionMap<'_>, insertion: &LineInsertion) -> TextEdit {
     let LineInsertion { before_line, text } = insertion;
     line_change(places, &LineChange { first_line: *before_line, line_count: 0, lines: vec![text.clone()] })
 }
 
-/// Whole lines that are replaced.
+/// Converts a replacement of whole lines to an edit.
 fn line_change(places: &PositionMap<'_>, change: &LineChange) -> TextEdit {
     let at = |line: u32| -> Position { places.line_start(line) };
     let range = Range { start: at(change.first_line), end: at(change.first_line + change.line_count) };

@@ -20,7 +20,7 @@ use crate::analysis::Session;
 use crate::analysis::axes::{ProgramAxes, array_axes};
 use crate::analysis::stencil::Assist;
 
-/// The answer to a request about a document of which this is known.
+/// Answers a request about an analysed document.
 pub fn answer(
     request: Request,
     path: &Path,
@@ -74,7 +74,7 @@ pub fn answer(
     }
 }
 
-/// Answers a request whose parameters are of a type; an `Err` is reported to the person who asked.
+/// Parses the parameters of a request and answers it with `act`. An `Err` is shown to the user.
 fn respond<P: DeserializeOwned, R: Serialize>(request: Request, act: impl FnOnce(P) -> Result<R, String>) -> Response {
     let (id, method) = (request.id.clone(), request.method.clone());
     match request.extract::<P>(&method) {

@@ -1,8 +1,8 @@
-//! What takes longer than a person waits at a key: the thread that looks at documents when nobody types.
+//! The thread for slow analyses, which runs while the user is not typing.
 //!
-//! It lives as long as a project, and runs `guard` and the interprocedural rules of `lint`. The findings of the other
-//! thread are published at once, and again with these, since the protocol has one list of diagnostics for a
-//! document.
+//! It lives as long as the project, and runs `guard` and the interprocedural rules of `lint`. The worker's findings are
+//! published at once. They are published again together with these, because the protocol has one list of diagnostics
+//! per document.
 
 use std::collections::{BTreeSet, HashMap};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -28,10 +28,10 @@ use crate::diagnostics::Finding;
 use crate::program::Collector;
 use crate::workspace::{FileCache, Project, files, findings_in_all_branches};
 
-/// After so long without a change, nobody is typing.
+/// The time without a change after which the user is assumed to have stopped typing.
 const IDLE: Duration = Duration::from_millis(400);
 
-/// The documents that wait for a longer look.
+/// The documents that are waiting for background analysis.
 #[derive(Debug, Default)]
 pub struct WaitingDocuments {
     state: Mutex<BackgroundState>,
@@ -49,19 +49,18 @@ impl WaitingDocuments {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Adds a document.
     pub fn add(&self, path: PathBuf) {
         self.lock().documents.insert(path);
         self.changed.notify_one();
     }
 
-    /// There will be no more.
+    /// Signals that no more documents will be added.
     pub fn close(&self) {
         self.lock().is_closed = true;
         self.changed.notify_one();
     }
 
-    /// The next document, when none has been added for a while. `None` when there will be none.
+    /// Waits until no document has been added for a while, and returns the next one. Returns `None` after `close`.
     fn next(&self) -> Option<PathBuf> {
         let mut state = self.lock();
         loop {
@@ -84,7 +83,7 @@ impl WaitingDocuments {
     }
 }
 
-/// The diagnostics that were sent to editors, by document.
+/// The published diagnostics of each document.
 #[derive(Debug)]
 pub struct Board {
     sender: Sender<Message>,
@@ -104,7 +103,6 @@ struct Published {
 }
 
 impl Board {
-    /// Nothing was published yet.
     pub fn new(sender: Sender<Message>) -> Self {
         Board { sender, published: Mutex::default(), axes: Mutex::default() }
     }
@@ -147,7 +145,7 @@ impl Board {
         self.lock().retain(|path, _| documents.get(path).is_some());
     }
 
-    /// Where nobody listens any more, there is nobody to send it to.
+    /// Sends the diagnostics. A failure is ignored, because it means that the editor has disconnected.
     fn send(&self, Published { document, immediate, background }: &Published) {
         let (uri, version) = (document.uri.clone(), Some(document.version));
         let diagnostics = [&immediate[..], background].concat();
@@ -161,9 +159,8 @@ fn of_document(path: &Path, document: &OpenDocument, findings: &[Finding]) -> Ve
     diagnostics(findings, path, &document.uri, &PositionMap::new(&document.text))
 }
 
-/// A longer look at documents.
+/// The background analysis of documents.
 pub struct Look<'l> {
-    /// The project that they belong to.
     pub project: &'l Project,
     /// The options of the interprocedural rules.
     pub lint: &'l LintOptions,
@@ -171,23 +168,21 @@ pub struct Look<'l> {
     pub inputs: &'l InputOptions,
     /// Data files, and the programs that read them.
     pub data: &'l [DataSettings],
-    /// What the project is compared with, if the editor wants that.
+    /// The comparison with a base, if the editor has configured one.
     pub comparison: Option<ProjectComparison<'l>>,
-    /// The open documents.
     pub documents: &'l Documents,
-    /// Where diagnostics go.
     pub board: &'l Board,
-    /// Where sentences about the comparison go.
+    /// The log for messages about the comparison.
     pub log: &'l (dyn Fn(String) + Sync),
 }
 
 impl Look<'_> {
-    /// Looks at the documents that wait, until there will be none.
+    /// Analyses the waiting documents until the queue is closed.
     pub fn run(&self, waiting: &WaitingDocuments) {
         let cache = FileCache::in_memory();
         while let Some(path) = waiting.next() {
             let Some(document) = self.documents.get(&path) else { continue };
-            // An internal error in what both threads use is reported by the other one.
+            // The worker thread reports internal errors in the code that both threads use.
             let findings =
                 catch_unwind(AssertUnwindSafe(|| self.findings(&path, &document, &cache))).unwrap_or_default();
             if self.documents.get(&path).is_some_and(|now| now == document) {
@@ -208,10 +203,10 @@ impl Look<'_> {
         let mut findings = findings_in_all_branches(&view, &|view| {
             session.ask_about(view, |lint, context| lint.interprocedural_findings(view, context))
         });
-        // What the other thread finds too, it reports.
+        // The worker thread already reports these findings.
         findings.retain(|finding| !finding.rule.is_reported_by(Check::NAME));
         self.lint.shapes.levels.apply(&mut findings);
-        // Git knows of saved files.
+        // The comparison uses git, which sees only saved files.
         let is_saved = || files::read(path).is_ok_and(|bytes| bytes == document.text.as_bytes());
         if let Some(comparison) = self.comparison.as_ref().filter(|_| is_saved()) {
             match comparison.findings(path, self.project.options()) {
@@ -222,7 +217,7 @@ impl Look<'_> {
         findings
     }
 
-    /// What is wrong with a data file, by the programs that the configuration names.
+    /// Validates a data file against the programs that the configuration names for it.
     fn in_data(&self, path: &Path, document: &OpenDocument, cache: &FileCache<'_>) -> Vec<Finding> {
         let mut findings = Vec::new();
         for DataSettings { name, sources, .. } in self.data.iter().filter(|it| it.path == path) {

@@ -1,4 +1,4 @@
-//! What `guard` says of a document, if the editor asks for it: the comparison of the project with an older one.
+//! The findings of `guard` for a document, if the editor has configured a base to compare with.
 
 use std::path::{Path, PathBuf};
 
@@ -12,24 +12,23 @@ use crate::workspace::{Driver, SourceOptions};
 
 /// The comparison of a project with an older one.
 pub struct ProjectComparison<'g> {
-    /// What it is compared with: a revision, a directory or a lock file.
+    /// The base: a revision, a directory or a lock file.
     pub base: &'g str,
-    /// The folders that the editor shows.
+    /// The editor's workspace folders.
     pub roots: &'g [PathBuf],
     /// The files of the project.
     pub paths: &'g [PathBuf],
-    /// What else decides it.
     pub settings: &'g GuardSettings,
     /// The threads that record files.
     pub driver: &'g Driver,
 }
 
 impl ProjectComparison<'_> {
-    /// What is found in a file as it is saved: the arrays that changed, and their uses that did not follow.
+    /// Returns the findings of `guard` for the saved version of a file.
     ///
     /// # Errors
     ///
-    /// When there is nothing to compare with.
+    /// If the base cannot be read.
     pub fn findings(&self, path: &Path, options: &SourceOptions) -> anyhow::Result<Vec<Finding>> {
         let GuardSettings { exclusions, paper, levels } = self.settings;
         let (base, program) = base::open(self.base, self.roots, self.paths.to_vec(), options, exclusions)?;

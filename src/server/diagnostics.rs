@@ -1,4 +1,4 @@
-//! Findings as the protocol has them.
+//! Converts findings to the protocol's diagnostics.
 
 use std::path::Path;
 
@@ -12,7 +12,7 @@ use crate::diagnostics::counts::capitalised;
 use crate::diagnostics::{Finding, Severity, rules};
 use crate::workspace::changes::LineMap;
 
-/// What is reported for a document: the findings in it. (Those in files that it includes are reported for these.)
+/// Converts the findings that are located in a document. Findings in included files are published with those files.
 pub fn diagnostics(findings: &[Finding], path: &Path, uri: &Uri, places: &PositionMap<'_>) -> Vec<Diagnostic> {
     let here = findings.iter().filter(|finding| finding.location.path == path);
     here.map(|finding| diagnostic(finding, path, uri, places)).collect()
@@ -45,7 +45,7 @@ pub fn moved(mut diagnostics: Vec<Diagnostic>, old: &str, new: &str) -> Vec<Diag
 
 fn diagnostic(finding: &Finding, path: &Path, uri: &Uri, places: &PositionMap<'_>) -> Diagnostic {
     let here = |location: &crate::diagnostics::Location| location.path == path;
-    // A person looks for the subscript that is wrong, not for the statement that it has a part in.
+    // Point to the wrong subscript, and not to its whole statement.
     let primary = finding.marks.iter().find(|mark| mark.is_primary && here(&mark.location));
     let location = primary.map_or(&finding.location, |mark| &mark.location);
     let mut sentences = vec![finding.message.clone()];

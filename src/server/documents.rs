@@ -1,4 +1,4 @@
-//! The documents that an editor has open, which stand for the files of their names.
+//! The documents that are open in the editor. Their text overrides the files on disk.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -10,24 +10,20 @@ use super::lines::LineIndex;
 use crate::analysis::stencil::AssistOutcome;
 use crate::diagnostics::paths;
 
-/// A document at some time.
+/// One version of an open document.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct OpenDocument {
-    /// What the editor calls it.
     pub uri: Uri,
-    /// Its version.
     pub version: i32,
-    /// Its text.
     pub text: Arc<str>,
-    /// Whether it is a program, by its name or by what the editor says.
+    /// Whether the document is Fortran, according to its name or to the editor.
     pub is_fortran: bool,
 }
 
-/// What is known of a document.
+/// A document and the results of its analysis.
 pub struct DocumentAnalysis {
-    /// The document, as it was then.
+    /// The version that was analysed.
     pub document: OpenDocument,
-    /// What was found.
     pub outcome: AssistOutcome,
 }
 
@@ -41,7 +37,7 @@ impl Documents {
         self.0.write().unwrap_or_else(PoisonError::into_inner).insert(path, document);
     }
 
-    /// Changes a document; nothing if it is not open.
+    /// Applies changes to a document, if it is open.
     pub fn change(&self, path: &Path, version: i32, changes: Vec<TextDocumentContentChangeEvent>) {
         let mut documents = self.0.write().unwrap_or_else(PoisonError::into_inner);
         if let Some(document) = documents.get_mut(path) {
@@ -50,12 +46,12 @@ impl Documents {
         }
     }
 
-    /// Closes a document: what the editor called it, if it was open.
+    /// Closes a document, and returns its URI if it was open.
     pub fn close(&self, path: &Path) -> Option<Uri> {
         self.0.write().unwrap_or_else(PoisonError::into_inner).remove(path).map(|document| document.uri)
     }
 
-    /// A document as it is now.
+    /// Returns the current version of a document.
     pub fn get(&self, path: &Path) -> Option<OpenDocument> {
         self.0.read().unwrap_or_else(PoisonError::into_inner).get(path).cloned()
     }
@@ -66,7 +62,7 @@ impl Documents {
     }
 }
 
-/// A text after one change.
+/// Applies one change to a text.
 fn changed(text: String, change: TextDocumentContentChangeEvent) -> String {
     match change {
         TextDocumentContentChangeEvent::TextDocumentContentChangeWholeDocument(whole) => whole.text,
@@ -79,17 +75,17 @@ fn changed(text: String, change: TextDocumentContentChangeEvent) -> String {
     }
 }
 
-/// The path of the file of a document; one that is no file is called by its URI.
+/// Returns the file path of a document. A document that is not a file uses its URI as the path.
 pub fn path_of(uri: &Uri) -> PathBuf {
     let text = uri.as_ref();
     match text.strip_prefix("file://") {
-        // Between the scheme and the path a host may stand, which is empty here.
+        // The host between the scheme and the path is empty here.
         Some(path) => paths::resolved(&file_path(&percent_decoded(path))),
         None => PathBuf::from(text),
     }
 }
 
-/// The path of a file from the decoded path of a URI, which begins with a slash on Windows too (`/c:/`).
+/// Converts the decoded path of a URI to a file path. It begins with a slash even on Windows (`/c:/`).
 fn file_path(bytes: &[u8]) -> PathBuf {
     #[cfg(unix)]
     {
@@ -100,7 +96,7 @@ fn file_path(bytes: &[u8]) -> PathBuf {
     PathBuf::from(String::from_utf8_lossy(bytes).trim_start_matches('/'))
 }
 
-/// The bytes of a text in which `%` and two hexadecimal digits stand for one.
+/// Decodes the percent escapes of a text.
 fn percent_decoded(text: &str) -> Vec<u8> {
     let mut bytes = Vec::new();
     let mut rest = text.as_bytes();

@@ -1,4 +1,4 @@
-//! What is shown of an array reference or a specification under the pointer.
+//! The hover text for an array reference or a specification.
 
 use std::fmt::Write;
 use std::path::Path;
@@ -13,10 +13,10 @@ use crate::analysis::stencil::assist::{AssistedArray, AssistedComputation};
 use crate::diagnostics::Location;
 use crate::source::LineColumn;
 
-/// The most offsets that are listed one by one.
+/// The maximum number of offsets that are listed individually.
 const MAX_OFFSETS: usize = 12;
 
-/// What is to be said at a place of a document.
+/// Returns the hover text for a position in a document.
 pub fn hover(
     outcome: &AssistOutcome,
     axes: &[ArrayAxes],
@@ -33,7 +33,7 @@ pub fn hover(
     (!texts.is_empty()).then(|| Hover { contents, range: Some(places.range(location)) })
 }
 
-/// What stands at a place, and the arrays that it is about: a reference, a specification, or else a computation.
+/// Returns the reference, specification or computation at a position, in this order of preference, with its arrays.
 fn subject<'o>(
     outcome: &'o AssistOutcome,
     path: &Path,
@@ -42,7 +42,7 @@ fn subject<'o>(
     let arrays = outcome.computations.iter().flat_map(|computation| &computation.arrays);
     let reads = arrays.flat_map(|array| array.reads.iter().map(move |read| (&read.location, array)));
     let here = reads.filter(|(location, _)| location.path == path && holds(location, at));
-    // Of references within each other the innermost begins last.
+    // Among nested references, the innermost one begins last.
     let innermost = here.max_by_key(|(location, _)| location.start);
     if let Some((location, array)) = innermost {
         return Some((location, vec![array]));
@@ -56,7 +56,7 @@ fn subject<'o>(
     Some((&computation.location, computation.arrays.iter().collect()))
 }
 
-/// What is said of an array: words, a picture, the specification.
+/// Describes an array with a sentence, a picture and its specification.
 fn array_text(array: &AssistedArray) -> String {
     let mut text = format!("{}\n", words(array));
     if let Some(picture) = picture(array.reads.iter().map(|read| read.offsets.as_slice())) {
@@ -80,7 +80,7 @@ fn axes_text(array: &ArrayAxes) -> String {
     text
 }
 
-/// What is read, in a sentence.
+/// Describes the reads of an array in one sentence.
 fn words(array: &AssistedArray) -> String {
     let mut offsets: Vec<(&[Option<i64>], &str)> =
         array.reads.iter().map(|read| (read.offsets.as_slice(), read.text.as_str())).collect();

@@ -1,11 +1,12 @@
-//! Positions as the protocol counts them: lines from 0, and in them UTF-16 code units.
+//! Converts between source positions and the protocol's positions, which count lines from 0 and columns in UTF-16 code
+//! units.
 
 use gen_lsp_types::{Position, Range};
 
 use crate::diagnostics::Location;
 use crate::source::{LineColumn, SourceText, SourceTexts};
 
-/// A text with the beginnings of its lines, which end with LF, CR LF or CR.
+/// A text with the offsets of its lines, which end with LF, CR LF or CR.
 #[derive(Debug)]
 pub struct LineIndex<'t> {
     text: &'t str,
@@ -13,7 +14,6 @@ pub struct LineIndex<'t> {
 }
 
 impl<'t> LineIndex<'t> {
-    /// The lines of a text.
     pub fn new(text: &'t str) -> Self {
         let bytes = text.as_bytes();
         let ends = memchr::memchr2_iter(b'\n', b'\r', bytes);
@@ -21,14 +21,15 @@ impl<'t> LineIndex<'t> {
         LineIndex { text, starts: std::iter::once(0).chain(ends.map(|at| at + 1)).collect() }
     }
 
-    /// The line at this number without its end; empty behind the last.
+    /// Returns a line without its line end, or an empty string beyond the last line.
     fn line(&self, number: usize) -> &'t str {
         let Some(&start) = self.starts.get(number) else { return "" };
         let end = self.starts.get(number + 1).copied().unwrap_or(self.text.len());
         self.text[start..end].trim_end_matches(['\n', '\r'])
     }
 
-    /// The byte at a position; one behind the end of a line means the end, and one within a character its beginning.
+    /// Converts a position to a byte offset. A position beyond the end of a line is clamped to it, and a position
+    /// inside a character is moved to its start.
     pub fn offset(&self, position: Position) -> usize {
         let Some(&start) = self.starts.get(position.line as usize) else { return self.text.len() };
         let line = self.line(position.line as usize);
@@ -54,7 +55,7 @@ impl<'t> LineIndex<'t> {
     }
 }
 
-/// The text of a document with both ways to count in it.
+/// Converts between source positions and protocol positions in one document.
 #[derive(Debug)]
 pub struct PositionMap<'t> {
     lines: LineIndex<'t>,
@@ -62,7 +63,6 @@ pub struct PositionMap<'t> {
 }
 
 impl<'t> PositionMap<'t> {
-    /// The places of a text.
     pub fn new(text: &'t str) -> Self {
         PositionMap { lines: LineIndex::new(text), source: SourceTexts::new("", text.as_bytes().to_vec()) }
     }
@@ -80,7 +80,7 @@ impl<'t> PositionMap<'t> {
     pub fn position(&self, at: LineColumn) -> Position {
         let start = self.source().line_start(at.line) as usize;
         let rest = &self.lines.text[start..];
-        // A byte order mark is no character of the text.
+        // A byte order mark is not part of the text.
         let mark = if start == 0 && rest.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
         let columns = at.column.saturating_sub(1) as usize;
         let length = rest[mark..].char_indices().nth(columns).map_or(rest.len(), |(at, _)| mark + at);
@@ -102,7 +102,7 @@ impl<'t> PositionMap<'t> {
         self.source().line(line)
     }
 
-    /// The end of a line that is put in front of another one.
+    /// Returns the line end for an inserted line.
     pub fn line_end(&self) -> &'static str {
         match self.lines.text.find(['\n', '\r']).map(|at| &self.lines.text[at..]) {
             Some(end) if end.starts_with("\r\n") => "\r\n",
@@ -112,7 +112,7 @@ impl<'t> PositionMap<'t> {
     }
 }
 
-/// Whether a position of a text lies in a location, its end included.
+/// Returns whether a location contains a position, including its end.
 pub fn holds(location: &Location, at: LineColumn) -> bool {
     location.start <= at && at <= location.end
 }
@@ -131,7 +131,7 @@ mod tests {
         let lines = LineIndex::new("a𝔸b\r\nä\rc");
         assert_eq!(lines.position(5), position(0, 3));
         assert_eq!(lines.offset(position(0, 3)), 5);
-        // The second half of a character is no position: it means the character.
+        // A position inside a surrogate pair refers to the whole character.
         assert_eq!(lines.offset(position(0, 2)), 1);
         assert_eq!(lines.offset(position(0, 99)), 6);
         assert_eq!(lines.position(10), position(1, 1));

@@ -1,13 +1,11 @@
-//! The language server: what `check`, `infer` and `shapes` say, as one types.
+//! The language server, which reports findings and inferred specifications as the user types.
 //!
-//! One thread listens ([`serve`]): it keeps the `documents` up to date and puts what is to be done into a `queue`. The
-//! other one works (`worker`): it analyses the newest text of a document, sends its diagnostics, and gives `answers` to
-//! requests from what is known of it then. A third one (`background`) looks longer when nobody types. An open document
-//! stands for its file everywhere, saved or not. Findings in files that a document includes are reported when these are
-//! open themselves.
+//! The listening thread ([`serve`]) updates the `documents` and adds jobs to a `queue`. The `worker` thread analyses
+//! the newest text of a document, publishes its diagnostics, and computes the `answers` to requests. The `background`
+//! thread runs slower analyses while the user is not typing. An open document replaces its file everywhere, even if it
+//! is unsaved. Findings in an included file are reported when that file is open.
 //!
-//! Glossary: a *position* is one of the protocol, in UTF-16 code units; `lines` has the way from and to places as a
-//! person counts them.
+//! A *position* here is the protocol's, in UTF-16 code units. `lines` converts it to and from source positions.
 
 mod actions;
 mod answers;
@@ -48,11 +46,11 @@ pub use settings::{DataSettings, GuardSettings, LoadSettings, ServerSettings};
 pub use transport::stdio;
 use worker::{Worker, cancelled};
 
-/// Serves an editor until it says good-bye.
+/// Serves an editor until it shuts the server down.
 ///
 /// # Errors
 ///
-/// When the editor breaks the protocol.
+/// If the editor violates the protocol.
 pub fn serve(connection: &Connection, driver: Driver, load: &LoadSettings<'_>) -> anyhow::Result<()> {
     let (id, parameters) = initialize_request(connection)?;
     let roots = roots(&parameters);
@@ -93,7 +91,7 @@ fn initialize_request(connection: &Connection) -> anyhow::Result<(RequestId, Ini
     }
 }
 
-/// The folders that the editor shows.
+/// Returns the editor's workspace folders.
 #[allow(deprecated, reason = "older editors know no folders")]
 fn roots(parameters: &InitializeParams) -> Vec<PathBuf> {
     match &parameters.workspace_folders_initialize_params.workspace_folders {
@@ -104,7 +102,7 @@ fn roots(parameters: &InitializeParams) -> Vec<PathBuf> {
     }
 }
 
-/// What is offered.
+/// Returns the features that the server offers.
 fn capabilities(hints: bool) -> ServerCapabilities {
     let kinds = vec![CodeActionKind::QuickFix, CodeActionKind::RefactorRewrite];
     let actions = CodeActionOptions { code_action_kinds: Some(kinds), ..CodeActionOptions::default() };
@@ -125,7 +123,7 @@ fn capabilities(hints: bool) -> ServerCapabilities {
     }
 }
 
-/// The thread that listens.
+/// The thread that receives messages.
 struct Listener<'l> {
     connection: &'l Connection,
     documents: &'l Documents,
@@ -133,7 +131,7 @@ struct Listener<'l> {
 }
 
 impl Listener<'_> {
-    /// Listens until the editor says good-bye or is gone.
+    /// Receives messages until the editor shuts down or disconnects.
     fn listen(&self) -> anyhow::Result<()> {
         for message in &self.connection.receiver {
             match message {
@@ -161,7 +159,7 @@ impl Listener<'_> {
         }
     }
 
-    /// Takes note of something; what can't be read or is not known is passed over.
+    /// Handles a notification. Unknown and malformed ones are ignored.
     fn notification(&self, notification: Notification) {
         let method = notification.method.clone();
         match method.as_str() {
@@ -204,7 +202,7 @@ impl Listener<'_> {
         self.documents.open(path.clone(), document);
         match is_saved {
             true => self.queue.add(Job::Check(path)),
-            // Others may have seen the file.
+            // Other files may depend on this one.
             false => self.refresh([path]),
         }
     }
@@ -219,7 +217,7 @@ impl Listener<'_> {
         }
     }
 
-    /// Files are others now. The configuration may be one of them, and a file may be new.
+    /// Schedules the work for files that changed on disk. They may be new, or be the configuration.
     fn refresh(&self, paths: impl IntoIterator<Item = PathBuf>) {
         let paths: BTreeSet<PathBuf> = paths.into_iter().collect();
         let is_configuration =
@@ -232,7 +230,7 @@ impl Listener<'_> {
     }
 }
 
-/// Hands on the parameters of a notification, if they are what they should be.
+/// Passes the parameters of a notification to `act`, if they are valid.
 fn read<P: DeserializeOwned>(notification: Notification, act: impl FnOnce(P)) {
     let method = notification.method.clone();
     if let Ok(parameters) = notification.extract(&method) {

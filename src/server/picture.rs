@@ -1,21 +1,21 @@
-//! What is read of an array, as a small picture of characters.
+//! Draws the reads of an array as a small character grid.
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-/// The most characters in one direction, and the most layers.
+/// The maximum number of cells in each direction, and of layers.
 const WIDEST: i64 = 21;
 const MAX_LAYERS: i64 = 5;
 
-/// The directions in which reads of an array differ from the element that is written, and what is read there.
+/// The reads of an array, restricted to the dimensions in which they differ from the element that is written.
 struct Reads {
-    /// The dimensions, from 1; the first goes to the right, the second up, the third from layer to layer.
+    /// The dimensions, from 1. They are drawn to the right, upwards, and as layers, in this order.
     dimensions: Vec<usize>,
     offsets: BTreeSet<Vec<i64>>,
 }
 
-/// A picture of offsets: `●` what is read, `◉` the element that is written where it is read too, `○` where it isn't.
-/// None where there is nothing to see, or it would be too large.
+/// Draws offsets, with `●` for a read. The element that is written is `◉` if it is also read, and `○` otherwise.
+/// Returns `None` if the picture would be trivial or too large.
 pub fn picture<'o>(offsets: impl Iterator<Item = &'o [Option<i64>]> + Clone) -> Option<String> {
     let reads = Reads::new(offsets)?;
     let range = |at: usize| {
@@ -72,7 +72,7 @@ impl Reads {
     }
 }
 
-/// A number with its sign, but for 0.
+/// Formats a number with its sign, except for 0.
 fn signed(number: i64) -> String {
     if number > 0 { format!("+{number}") } else { number.to_string() }
 }

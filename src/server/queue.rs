@@ -1,8 +1,7 @@
-//! What is to be done, handed from the thread that listens to the one that works.
+//! The jobs that the listening thread passes to the worker.
 //!
-//! Requests come before the documents that wait for their diagnostics, and a document waits once however often it was
-//! changed: so the newest text is analysed, and none twice. What a change means for other documents is looked at when
-//! nobody types.
+//! Requests take priority over diagnostics. A document is queued once however often it changes, so only its newest text
+//! is analysed. Other documents that a change may affect are analysed while the user is not typing.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::path::{Path, PathBuf};
@@ -11,15 +10,15 @@ use std::time::Duration;
 
 use lsp_server::{Request, RequestId};
 
-/// After so long without anything to do, nobody is typing.
+/// The idle time after which the user is assumed to have stopped typing.
 const IDLE: Duration = Duration::from_millis(400);
 
-/// Something to be done.
+/// A unit of work for the worker thread.
 #[derive(Debug)]
 pub enum Job {
     /// Read the configuration and all files again.
     Configure,
-    /// Look at files that were changed by others, and at all that is open.
+    /// Reread files that changed on disk, and recheck all open documents.
     Refresh(BTreeSet<PathBuf>),
     /// Answer a request about a document.
     Answer(Request, PathBuf),
@@ -27,7 +26,7 @@ pub enum Job {
     Check(PathBuf),
 }
 
-/// The jobs that wait.
+/// The pending jobs.
 #[derive(Debug, Default)]
 pub struct JobQueue {
     state: Mutex<QueueState>,
@@ -40,9 +39,9 @@ struct QueueState {
     changed_files: BTreeSet<PathBuf>,
     requests: VecDeque<(Request, PathBuf)>,
     documents: VecDeque<PathBuf>,
-    /// The request that is being answered, and whether nobody wants the answer any more.
+    /// The request that is being answered, and whether it was cancelled.
     running: Option<(RequestId, bool)>,
-    /// Whether other documents are to be looked at again when nothing else has been to be done for a while.
+    /// Whether to recheck the other documents once the queue has been idle for a while.
     refresh_when_idle: bool,
     is_closed: bool,
 }
@@ -52,7 +51,6 @@ impl JobQueue {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Adds a job.
     pub fn add(&self, job: Job) {
         let mut state = self.lock();
         match job {
@@ -65,7 +63,7 @@ impl JobQueue {
         self.changed.notify_one();
     }
 
-    /// Puts a job back where it was.
+    /// Returns a job to its position in the queue.
     pub fn put_back(&self, job: Job) {
         let mut state = self.lock();
         match job {
@@ -79,7 +77,7 @@ impl JobQueue {
         }
     }
 
-    /// Takes back a request: the id, if it was not begun.
+    /// Cancels a request, and returns its id if it had not started.
     pub fn cancel(&self, id: &RequestId) -> Option<RequestId> {
         let mut state = self.lock();
         if let Some((running, is_unwanted)) = &mut state.running
@@ -92,7 +90,7 @@ impl JobQueue {
         state.requests.remove(at).map(|(request, _)| request.id)
     }
 
-    /// The next job; waits for one. `None` when there will be none.
+    /// Waits for the next job. Returns `None` after `close`.
     pub fn next(&self) -> Option<Job> {
         let mut state = self.lock();
         loop {
@@ -125,22 +123,22 @@ impl JobQueue {
         }
     }
 
-    /// Asks for a look at all that is open when nothing else has been to be done for a while.
+    /// Schedules a recheck of all open documents for when the queue has been idle for a while.
     pub fn refresh_when_idle(&self) {
         self.lock().refresh_when_idle = true;
     }
 
-    /// Ends a request: whether its answer is still wanted.
+    /// Ends the current request, and returns whether its answer is still wanted.
     pub fn end_request(&self) -> bool {
         self.lock().running.take().is_none_or(|(_, is_unwanted)| !is_unwanted)
     }
 
-    /// A document that nobody looks at any more waits for nothing.
+    /// Drops the pending check of a document that was closed.
     pub fn forget(&self, path: &Path) {
         self.lock().documents.retain(|waiting| waiting != path);
     }
 
-    /// There will be no more jobs.
+    /// Signals that no more jobs will be added.
     pub fn close(&self) {
         self.lock().is_closed = true;
         self.changed.notify_all();

@@ -1,4 +1,4 @@
-//! Region variables: where they are declared, and how they get another name.
+//! Finds the declaration of a region variable, and renames it.
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
@@ -11,17 +11,12 @@ use crate::analysis::stencil::assist::RegionMention;
 use crate::analysis::stencil::{Assist, AssistOutcome};
 use crate::diagnostics::paths;
 
-/// A document, and the session that knows other files.
+/// Finds region variables from one document, using the session for other files.
 pub struct RegionNavigator<'r> {
-    /// Its file.
     pub path: &'r Path,
-    /// What the editor calls it.
     pub uri: &'r Uri,
-    /// What is known of it.
     pub outcome: &'r AssistOutcome,
-    /// Its places.
     pub places: &'r PositionMap<'r>,
-    /// The session.
     pub session: &'r Session<'r, Assist>,
 }
 
@@ -46,11 +41,11 @@ impl RegionNavigator<'_> {
         Some(PlaceOfFile { uri: paths::uri(&wanted.file).into(), range })
     }
 
-    /// The changes that give the region variable at a position another name, wherever it is mentioned.
+    /// Returns the edits that rename the region variable at a position in all files.
     ///
     /// # Errors
     ///
-    /// When there is none, or a file already has a region variable of the new name.
+    /// If there is no region variable there, or a file already has one with the new name.
     pub fn rename(&self, position: Position, name: &str) -> Result<WorkspaceEdit, String> {
         let wanted = &self.mention(position).ok_or("there is no region variable here")?.variable;
         let mut changes: HashMap<Uri, Vec<TextEdit>> = HashMap::new();
@@ -90,7 +85,7 @@ impl RegionNavigator<'_> {
         Ok((!edits.is_empty()).then(|| (uri.clone(), edits)))
     }
 
-    /// The other files of the project whose text holds a word.
+    /// Returns the other files of the project that contain a word.
     fn other_files(&self, word: &str) -> Vec<PathBuf> {
         let project = self.session.project();
         let has_word = |path: &&PathBuf| {
@@ -108,11 +103,11 @@ impl RegionNavigator<'_> {
     }
 }
 
-/// Whether a word can name a region variable.
+/// Checks that a word is a valid name for a region variable.
 ///
 /// # Errors
 ///
-/// When it can't.
+/// If it is not.
 pub fn check_name(name: &str) -> Result<(), String> {
     let begins = name.starts_with(|first: char| first.is_ascii_alphabetic());
     match begins && name.chars().all(|character| character.is_ascii_alphanumeric() || character == '_') {

@@ -12,17 +12,17 @@ use crate::engines::backward::FailureOptions;
 use crate::workspace::SourceOptions;
 use crate::workspace::discovery::Exclusions;
 
-/// Stack of the threads that analyse: deeply nested expressions are parsed by recursion.
+/// The stack size of the analysis threads. Deeply nested expressions are parsed recursively.
 pub const STACK_BYTES: usize = 64 << 20;
 
-/// How files are read and analysed, and which files there are.
+/// The files of the project, and the options for reading and analysing them.
 #[derive(Debug)]
 pub struct ServerSettings {
-    /// How files are read.
+    /// The options for reading files.
     pub source: SourceOptions,
     /// The files of the project, in order.
     pub paths: Vec<PathBuf>,
-    /// What is asked of the analysis.
+    /// The options of the analysis that runs after each edit.
     pub assist: AssistOptions,
     /// The options of the interprocedural rules.
     pub lint: LintOptions,
@@ -30,14 +30,14 @@ pub struct ServerSettings {
     pub inputs: InputOptions,
     /// Data files, and the programs that read them.
     pub data: Vec<DataSettings>,
-    /// What a comparison needs; nothing is compared without it.
+    /// The settings of `guard`. Without them, nothing is compared.
     pub guard: Option<GuardSettings>,
 }
 
 /// A data file that is checked against a program.
 #[derive(Clone, Debug)]
 pub struct DataSettings {
-    /// The unit or the name of the file in the program, if it is said.
+    /// The unit number or file name that the program uses, if it is configured.
     pub name: Option<String>,
     /// The data file.
     pub path: PathBuf,
@@ -45,10 +45,10 @@ pub struct DataSettings {
     pub sources: PathBuf,
 }
 
-/// What decides how a project is compared with an older one.
+/// The settings for comparing a project with an older version.
 #[derive(Debug)]
 pub struct GuardSettings {
-    /// What is passed over in directories.
+    /// The files to skip in directories.
     pub exclusions: Exclusions,
     /// Whether to infer as the paper and CamFort do.
     pub paper: bool,

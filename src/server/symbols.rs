@@ -1,4 +1,4 @@
-//! The specifications of a document as an outline, and inferred ones as hints in the text.
+//! The outline of a document's specifications, and inlay hints for the inferred ones.
 
 use gen_lsp_types::{DocumentSymbol, InlayHint, Label, Position, SymbolKind};
 
@@ -7,7 +7,7 @@ use crate::analysis::stencil::AssistOutcome;
 use crate::analysis::stencil::assist::AssistedComputation;
 use crate::diagnostics::Location;
 
-/// The specifications and region variables of a document, in order of place.
+/// Returns the specifications and region variables of a document, in source order.
 pub fn symbols(outcome: &AssistOutcome, places: &PositionMap<'_>) -> Vec<DocumentSymbol> {
     let written = outcome.specifications.iter().map(|one| (&one.location, one.text.clone(), SymbolKind::Property));
     let declared = outcome.regions.iter().filter(|mention| mention.is_declaration);
@@ -24,7 +24,7 @@ fn symbol(places: &PositionMap<'_>, location: &Location, name: String, kind: Sym
     DocumentSymbol { name, detail, kind, tags, deprecated, range, selection_range: range, children }
 }
 
-/// What is inferred of computations that have no specification, behind their statements.
+/// Returns inlay hints with the inferred specifications of unannotated computations, placed after their statements.
 pub fn hints(outcome: &AssistOutcome, places: &PositionMap<'_>, first: Position, last: Position) -> Vec<InlayHint> {
     let (first, last) = (places.line_column(first).line, places.line_column(last).line);
     let is_shown = |computation: &&AssistedComputation| {

@@ -1,8 +1,8 @@
 //! The thread that analyses documents and answers requests.
 //!
-//! What other files export (their modules, what their functions read) is kept in a session of the analysis. A session
-//! ends when that may have changed: when another document than the one that is edited is to be analysed, or a file was
-//! changed on the disk. The index of modules is made anew only when a file defines other modules than before.
+//! A session of the analysis caches the exports of other files: their modules and function summaries. The session ends
+//! when these may have changed, that is, when a different document must be analysed or a file changes on disk. The
+//! module index is rebuilt only when the modules that a file defines have changed.
 
 use std::collections::{BTreeSet, HashMap};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -25,30 +25,26 @@ use crate::analysis::{Analysis, Session};
 use crate::names::ModuleSummary;
 use crate::workspace::{Driver, ModuleSearch, Project, SourceOptions};
 
-/// So many analyses a session lasts at most, as what its solver remembers grows.
+/// The maximum number of analyses per session. It limits the growth of the solver's cache.
 const MAX_SESSION_LENGTH: usize = 500;
 
-/// The worker.
+/// The state of the thread that analyses documents and answers requests.
 pub struct Worker<'w> {
-    /// The open documents.
     pub documents: &'w Documents,
-    /// What is to be done.
     pub queue: &'w JobQueue,
-    /// Where messages go.
     pub sender: Sender<Message>,
-    /// Where diagnostics go.
     pub board: Board,
     /// Reads the configuration.
     pub load: &'w LoadSettings<'w>,
-    /// The folders that the editor shows.
+    /// The editor's workspace folders.
     pub roots: Vec<PathBuf>,
     /// The threads that index files.
     pub driver: Driver,
-    /// What the editor wants the project to be compared with.
+    /// The base for `guard`, if the editor has configured one.
     pub guard_base: Option<String>,
 }
 
-/// What must be done before the next job.
+/// The step that must be taken before the next job.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Next {
     Session,
@@ -57,7 +53,7 @@ enum Next {
     Stop,
 }
 
-/// What is kept over sessions.
+/// The state that outlives a session.
 #[derive(Default)]
 struct WorkerState {
     /// The files of the project, and the modules of each.
@@ -67,7 +63,7 @@ struct WorkerState {
 }
 
 impl WorkerState {
-    /// Looks for the modules of a file again: whether they are others.
+    /// Rescans the modules of a file, and returns whether they have changed.
     fn reindex(&mut self, search: &ModuleSearch<'_>, path: &Path) -> bool {
         let Ok(at) = self.paths.binary_search_by(|known| known.as_path().cmp(path)) else { return false };
         let now = search.look(path).modules;
@@ -109,7 +105,7 @@ impl Worker<'_> {
         }
     }
 
-    /// Works as long as a project lasts, with a thread beside that looks longer at documents.
+    /// Works until the project must be rebuilt, with the background thread running alongside.
     fn work_on(
         &self,
         project: &Project,
@@ -142,15 +138,15 @@ impl Worker<'_> {
         })
     }
 
-    /// Every open document waits for its diagnostics.
+    /// Queues a check of every open document.
     fn check_all(&self) {
         self.documents.paths().into_iter().for_each(|path| self.queue.add(Job::Check(path)));
     }
 
-    /// Does jobs as long as a session lasts.
+    /// Runs jobs until the session must end.
     fn serve(&self, session: &Session<'_, Assist>, state: &mut WorkerState, waiting: &WaitingDocuments) -> Next {
         let search = ModuleSearch::new(session.project().options());
-        // The document that was changed since the session began: what it exports to others is not known any more.
+        // The document that was edited during this session. The session's record of its exports may be out of date.
         let mut edited: Option<PathBuf> = None;
         for _ in 0..MAX_SESSION_LENGTH {
             let Some(job) = self.queue.next() else { return Next::Stop };
@@ -207,7 +203,7 @@ impl Worker<'_> {
         Next::Session
     }
 
-    /// Files were changed by others: whether they define other modules now.
+    /// Handles files that changed on disk, and returns whether their modules have changed.
     fn refresh(&self, files: &BTreeSet<PathBuf>, search: &ModuleSearch<'_>, state: &mut WorkerState) -> bool {
         let is_new: Vec<bool> = files.iter().map(|path| state.reindex(search, path)).collect();
         state.known.clear();
@@ -225,8 +221,8 @@ impl Worker<'_> {
         }
     }
 
-    /// Checks the specifications of a document and runs the file-local rules of `lint`.
-    /// An internal error is logged, and nothing is known then.
+    /// Checks the specifications of a document and runs the file-local rules of `lint`. After an internal error, logs
+    /// it and returns an empty outcome.
     fn analyse(&self, session: &Session<'_, Assist>, path: &Path, document: &OpenDocument) -> AssistOutcome {
         let analyse = || {
             let view = session.project().view(path, document.text.as_bytes());
@@ -250,13 +246,13 @@ impl Worker<'_> {
         self.send(Notification::new("window/logMessage".to_owned(), parameters).into());
     }
 
-    /// Where nobody listens any more, there is nobody to send it to.
+    /// Sends a message. A failure is ignored, because it means that the editor has disconnected.
     fn send(&self, message: Message) {
         let _ = self.sender.send(message);
     }
 }
 
-/// The answer to a request that was taken back.
+/// Returns the response to a cancelled request.
 pub fn cancelled(id: lsp_server::RequestId) -> Response {
     Response::new_err(id, ErrorCode::RequestCanceled as i32, "cancelled".to_owned())
 }

@@ -1,9 +1,9 @@
-//! Both procedures, each as a check of the other.
+//! A solver that runs both procedures and checks that they agree.
 
 use super::{Answer, Native, Solver, Z3};
 use crate::region::{IntegerSet, Unf};
 
-/// Decides by both procedures; where they disagree, or one gives up, the answer is that there is none.
+/// Runs both procedures. The answer is unknown if they disagree or if one gives up.
 #[derive(Clone, Debug, Default)]
 pub struct Both {
     z3: Z3,
@@ -16,7 +16,7 @@ impl Solver for Both {
     }
 }
 
-/// The common answer. The two witnesses are the same, as Z3 reports the one that the native procedure finds.
+/// Returns the common answer. The witnesses are equal, because Z3 reports the one that the native procedure finds.
 fn agreed(of_z3: Answer, of_native: Answer) -> Answer {
     match (of_z3, of_native) {
         (Answer::Unknown(reason), _) | (_, Answer::Unknown(reason)) => Answer::Unknown(reason),

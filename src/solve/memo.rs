@@ -1,4 +1,4 @@
-//! Memory of decided queries.
+//! A cache of decided queries.
 
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
@@ -6,8 +6,8 @@ use std::sync::{Mutex, PoisonError};
 use super::{Answer, Solver};
 use crate::region::{IntegerSet, Unf, coalesce};
 
-/// What has been decided so far, by any thread. Sets are told apart by their coalesced form, so the order of reads and
-/// of terms makes no difference.
+/// The answers of all threads so far. Sets are keyed by their coalesced form, so the order of reads and terms does not
+/// matter.
 #[derive(Debug, Default)]
 pub struct Memo {
     decided: Mutex<HashMap<Query, Answer>>,
@@ -23,18 +23,18 @@ impl Memo {
         self.lock().len()
     }
 
-    /// A solver that asks the one given only what is not remembered.
+    /// Wraps a solver so that it is called only for queries that are not cached.
     pub fn before<S: Solver>(&self, solver: S) -> CachingSolver<'_, S> {
         CachingSolver { memo: self, solver }
     }
 
-    /// A thread that panicked left whole entries only: what is there is true.
+    /// Locks the cache. Poisoning is ignored, because a panicking thread leaves only complete entries.
     fn lock(&self) -> std::sync::MutexGuard<'_, HashMap<Query, Answer>> {
         self.decided.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// A solver with a memory.
+/// A solver with a cache.
 #[derive(Debug)]
 pub struct CachingSolver<'m, S> {
     memo: &'m Memo,
@@ -47,7 +47,7 @@ impl<S: Solver> Solver for CachingSolver<'_, S> {
         if let Some(answer) = self.memo.lock().get(&query) {
             return answer.clone();
         }
-        // Without the lock: other threads go on meanwhile, and two that ask the same get the same answer.
+        // Solve without the lock, so that other threads can continue. Duplicate queries get the same answer.
         let answer = self.solver.difference(&query.0, &query.1);
         self.memo.lock().insert(query, answer.clone());
         answer

@@ -1,12 +1,12 @@
-//! Deciding whether two unions of index schemes are the same set, and if not, showing a vector that is in one only.
+//! Decides whether two unions of index schemes are equal, and finds a witness if they are not.
 //!
-//! Two procedures that know nothing of each other: [`Z3`] asks the solver of that name for a model of a quantifier-free
-//! linear formula over one integer per dimension (paper, section 6.2.1); [`Native`] cuts boxes. They must always agree;
-//! the tests run both against brute force, and so does [`Both`]. [`Memo`] remembers decided pairs: a code base asks few
-//! different ones.
+//! There are two independent procedures. [`Z3`] searches for a model of a quantifier-free linear formula with one
+//! integer per dimension (paper, section 6.2.1). [`Native`] subtracts boxes. They must always agree: the tests compare
+//! both with brute force, and [`Both`] compares them with each other. [`Memo`] caches the answers, because a code base
+//! has few distinct queries.
 //!
-//! Entry point: [`compare`], or [`Solver::difference`] for one direction. Results: [`Comparison`], [`Answer`]. Whether
-//! a condition over symbolic integers can hold, [`conditions`] says.
+//! Entry point: [`compare`], or [`Solver::difference`] for one direction. Results: [`Comparison`], [`Answer`].
+//! [`conditions`] decides the satisfiability of conditions over symbolic integers.
 
 mod both;
 pub mod conditions;
@@ -23,7 +23,7 @@ pub use memo::{CachingSolver, Memo};
 pub use native::Native;
 pub use solver::{Answer, Comparison, Solver, compare};
 
-/// Which procedure decides.
+/// The choice of decision procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum DecisionProcedure {
     /// [`Z3`].
@@ -36,7 +36,7 @@ pub enum DecisionProcedure {
 }
 
 impl DecisionProcedure {
-    /// The procedure, with its default limit. What it has of Z3 belongs to the thread that uses it.
+    /// Creates the solver with its default limit. Its Z3 state belongs to the thread that uses it.
     pub fn solver(self) -> Box<dyn Solver> {
         match self {
             DecisionProcedure::Z3 => Box::new(Z3::default()),

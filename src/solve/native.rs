@@ -1,24 +1,23 @@
-//! The native procedure: cut every box of the left side by the boxes of the right side; what is left over is the
-//! difference.
+//! The native procedure, which subtracts the boxes of the right side from each box of the left side.
 
 use super::solver::{Answer, Solver, ranks_differ, towards_zero};
 use crate::region::{Budget, Component, Exhausted, IntegerSet, Unf};
 
-/// Decides by cutting boxes, within a number of steps.
+/// A solver that subtracts boxes, with a step limit.
 #[derive(Clone, Debug)]
 pub struct Native {
     steps: u64,
 }
 
 impl Native {
-    /// A procedure that gives up after so many comparisons of two boxes.
+    /// Creates a solver that gives up after `steps` comparisons of two boxes.
     pub fn new(steps: u64) -> Self {
         Native { steps }
     }
 }
 
 impl Default for Native {
-    /// Enough for every specification that a person writes, less than a second's work.
+    /// The limit is enough for any hand-written specification, and takes less than a second.
     fn default() -> Self {
         Native::new(2_000_000)
     }

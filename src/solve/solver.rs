@@ -1,13 +1,13 @@
-//! What a solver is, and what all of them do alike.
+//! The interface of a solver, and the behaviour that all solvers share.
 
 use crate::region::{Budget, Component, IntegerSet, Unf};
 
-/// What a solver says of the elements of one set that are not in another.
+/// A solver's answer about the difference of two sets.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Answer {
-    /// There are none: the first set is a subset of the second.
+    /// The difference is empty: the first set is a subset of the second.
     Empty,
-    /// This vector is one.
+    /// This vector is in the difference.
     Witness(Vec<i64>),
     /// The solver gave up, with its reason. Never to be read as [`Answer::Empty`].
     Unknown(String),
@@ -28,7 +28,7 @@ pub enum Comparison {
 
 /// A procedure that decides inclusion.
 pub trait Solver {
-    /// Whether there are elements of `left` that are not in `right`. Sets of different rank can't be compared.
+    /// Decides whether `left` has elements that are not in `right`. Sets of different rank cannot be compared.
     fn difference(&mut self, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Answer;
 }
 
@@ -52,16 +52,17 @@ pub fn compare(solver: &mut dyn Solver, left: &Unf<IntegerSet>, right: &Unf<Inte
     }
 }
 
-/// Why sets of different rank have no difference.
+/// Returns the answer for sets of different rank.
 pub(super) fn ranks_differ() -> Answer {
     Answer::Unknown("the sets have different ranks".to_owned())
 }
 
-/// Membership tests that moving a witness may take: enough for sets that people write, less than a second's work.
+/// The maximum number of membership tests for moving a witness. It is enough for hand-written sets, and takes less than
+/// a second.
 const MAX_TESTS: u64 = 2_000_000;
 
-/// The witness, each component moved as near to zero as it stays one and the number of tests allows. (Where components
-/// depend on each other, where it ends depends on where it began.)
+/// Moves each component of a witness as near to zero as possible within the test limit. If the components depend on
+/// each other, the result depends on the initial witness.
 pub(super) fn towards_zero(mut witness: Vec<i64>, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Vec<i64> {
     let mut tests = Budget::new(MAX_TESTS);
     let cost_of_test = left.schemes().len() + right.schemes().len();

@@ -7,7 +7,7 @@ use ::z3::ast::{Bool, Int};
 use ::z3::{SatResult, Solver as Z3Solver};
 use proptest::prelude::*;
 
-/// Terms in, numerals and verdicts out: all that we ask of the library.
+/// Tests the only part of Z3 that we use: building terms, and reading numerals and verdicts.
 #[test]
 fn the_linked_z3_keeps_its_contract() {
     assert!(Z3::version().contains('.'), "{}", Z3::version());
@@ -51,7 +51,7 @@ fn a_resource_limit_gives_unknown() {
 
 #[test]
 fn a_witness_is_moved_within_a_budget() {
-    // So many ranges that trying the ends of all of them would take long; the witness stays one.
+    // There are too many ranges to try all their ends, but the result must still be a witness.
     let ranges = (0..60_000).map(|at| (4 * at, 4 * at + 1));
     let left = Unf::new(
         1,
@@ -132,7 +132,7 @@ fn union(rank: usize) -> impl Strategy<Value = Unf<IntegerSet>> {
     prop::collection::vec(scheme, 0..=4).prop_map(move |schemes| Unf::new(rank, schemes))
 }
 
-/// A union of reads at places of every kind.
+/// A union of reads with every kind of index.
 fn places(rank: usize) -> impl Strategy<Value = Unf<IntegerSet>> {
     let direction = prop_oneof![Just(Direction::Usual), Just(Direction::Along(2)), Just(Direction::Free)];
     let place = prop_oneof![

@@ -1,10 +1,10 @@
-//! The encoding for Z3.
+//! The encoding of regions for Z3.
 //!
-//! Debian links version 4.8.12, older than the bindings expect: there some enumerations (`FuncDecl::kind`) come out
-//! wrong. So nothing is asked of Z3 but to take terms, to check, and to give numerals back; the tests hold it to that
-//! contract.
+//! Debian provides version 4.8.12, which is older than the bindings expect, and some enumerations (`FuncDecl::kind`)
+//! have wrong values with it. So this module only builds terms, checks them and reads numerals back. Tests verify these
+//! operations.
 //!
-//! The bindings keep one context per thread, which is what we want: contexts can't be shared between threads.
+//! The bindings have one context per thread, which suits us because contexts cannot be shared between threads.
 
 use super::Native;
 use super::solver::{Answer, Solver, ranks_differ, towards_zero};
@@ -13,8 +13,7 @@ use crate::region::{Component, IndexScheme, IntegerSet, Unf};
 use ::z3::ast::{Bool, Int};
 use ::z3::{Params, SatResult};
 
-/// Decides by a formula in quantifier-free linear integer arithmetic. What it has of Z3 belongs to the thread that uses
-/// it.
+/// A solver that uses quantifier-free linear integer arithmetic. Its Z3 state belongs to the thread that uses it.
 #[derive(Clone, Debug)]
 pub struct Z3 {
     resources: u32,
@@ -23,7 +22,7 @@ pub struct Z3 {
 /// Formulae with more atoms than this are not tried: Z3's resource limit starts to count only when they are built.
 const MAX_ATOMS: usize = 100_000;
 
-/// What Z3 takes for a thread and a formula such as specifications give, and something to spare.
+/// The memory that Z3 needs for one thread and a typical formula, with a margin.
 const ROOM_BYTES: usize = 32 << 20;
 
 impl Z3 {
@@ -39,7 +38,7 @@ impl Z3 {
 }
 
 impl Default for Z3 {
-    /// A few seconds' work; what specifications ask takes milliseconds.
+    /// The limit takes a few seconds, while typical specifications take milliseconds.
     fn default() -> Self {
         Z3::new(20_000_000)
     }
@@ -68,7 +67,7 @@ impl Solver for Z3 {
                 let model = solver.get_model();
                 let value = |offset: &Int| model.as_ref()?.eval(offset, true)?.as_i64();
                 match offsets.iter().map(value).collect::<Option<Vec<i64>>>() {
-                    // A model is believed only after it is tried.
+                    // Verify the model before trusting it.
                     Some(point) if left.holds(&point) && !right.holds(&point) => {
                         Answer::Witness(canonical_witness(point, left, right))
                     }
@@ -83,8 +82,8 @@ impl Solver for Z3 {
     }
 }
 
-/// Ends the process as any lack of memory does, unless what Z3 needs can be had: Z3 does not look at what it gets, and
-/// crashes. It asks the allocator of the system, and so does this; the program's own would keep what it was given back.
+/// Aborts with the usual out-of-memory error unless Z3's memory is available, because Z3 does not check its allocations
+/// and would crash. The test uses the system allocator, as Z3 does. Our own allocator would not return the memory.
 pub(super) fn require_room() {
     std::hint::black_box(allocator_api2::vec::Vec::<u8, _>::with_capacity_in(ROOM_BYTES, std::alloc::System));
 }
@@ -97,7 +96,7 @@ fn atoms(union: &Unf<IntegerSet>) -> usize {
     union.schemes().iter().flat_map(|scheme| &scheme.components).map(of_component).sum()
 }
 
-/// The formula that says that a vector is in the union.
+/// Returns the formula for the membership of a vector in the union.
 fn member(union: &Unf<IntegerSet>, offsets: &[Int]) -> Bool {
     let in_scheme = |scheme: &IndexScheme| {
         let factors = scheme.components.iter().zip(offsets).filter_map(|(component, offset)| match component {
@@ -120,8 +119,8 @@ fn in_set(set: &IntegerSet, offset: &Int) -> Bool {
     Bool::or(&set.ranges().iter().map(in_range).collect::<Vec<Bool>>())
 }
 
-/// The witness that is reported: the one that the native procedure finds, so that it does not depend on which solver
-/// found that there is one. Where that procedure gives up, it is the solver's own.
+/// Returns the native procedure's witness, so that the report does not depend on the solver. Falls back to Z3's witness
+/// if that procedure gives up.
 fn canonical_witness(found: Vec<i64>, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Vec<i64> {
     match Native::default().difference(left, right) {
         Answer::Witness(witness) => witness,

@@ -1,4 +1,4 @@
-//! What single bytes mean in statement text.
+//! Classification of the bytes in statement text.
 
 /// What a byte is, outside constants.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -1,4 +1,4 @@
-//! Comment lines: which of them are directives, which are conditional compilation.
+//! Recognises the comment lines that are directives or conditional compilation.
 
 /// What stands before the rest of a directive line, behind the comment sign, in lower case.
 const DIRECTIVE_PREFIXES: [&[u8]; 19] = [

@@ -1,11 +1,11 @@
-//! Building cooked text: the part of prescanning that both source forms share.
+//! Builds cooked text: the part of prescanning that both source forms share.
 //!
-//! The line handlers ([`super::fixed`], [`super::free`]) know columns, labels and continuation; what remains of a line
-//! is *statement text*, and that goes through [`Cooker::cook`], which knows character contexts, Hollerith constants,
-//! blanks, `;` and where a trailing comment starts. The cooker's state outlives a line, because a statement does.
+//! The line handlers ([`super::fixed`], [`super::free`]) deal with columns, labels and continuation. The rest of a line
+//! is *statement text*. [`Cooker::cook`] processes it, and handles character contexts, Hollerith constants, blanks, `;`
+//! and trailing comments. The cooker's state persists across lines, because a statement can span several.
 //!
-//! Glossary: the *context* says what the next byte belongs to (code, a character constant, a Hollerith constant); an
-//! *origin* is the source offset that a cooked byte came from.
+//! The *context* is the kind of text that the next byte belongs to: code, a character constant or a Hollerith constant.
+//! An *origin* is the source offset of a cooked byte.
 
 use super::classes::{ByteClass, PLAIN, class, first_nonblank, is_blank, trim_end};
 use super::lookback::{hollerith_length, include_name, is_record_sign, label_value, may_precede_count};

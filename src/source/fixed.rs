@@ -1,6 +1,6 @@
-//! Fixed form (clause 6.3.3) and the DEC tab form: columns count.
+//! Fixed form (clause 6.3.3) and DEC tab form, in which columns are significant.
 //!
-//! A statement is finished when the next initial line begins, because only then it is known that nothing continues it.
+//! A statement is finished only when the next initial line begins, because any earlier line could continue it.
 
 use super::classes::{first_nonblank, is_blank};
 use super::cook::{CookingEnd, LexicalContext, TextOrigin};

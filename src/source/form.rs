@@ -1,10 +1,12 @@
-//! Which source form a file is in: its extension says so, and its content may say otherwise.
+//! Detects the source form of a file from its contents and its extension.
 //!
-//! A build system can compile any file in either form, and people do: free form in `.f`, fixed form in `.f90`. So the
-//! content is looked at first, for lines that are impossible in one form. The extension decides when there are none.
+//! A build system can compile any file in either form, so free form occurs in `.f` and fixed form in `.f90`. The
+//! contents are therefore searched first for lines that are impossible in one form. The extension decides if there are
+//! none.
 //!
-//! - Impossible in fixed form: a statement that begins in columns 1 to 5; an `&` at the end of the text.
-//! - Impossible in free form: `*` or a lone `C` in column 1, a continuation sign in column 6 after a line without `&`.
+//! - Impossible in fixed form: a statement that begins in columns 1 to 5, or an `&` at the end of the text.
+//! - Impossible in free form: `*` or a lone `C` in column 1, or a continuation mark in column 6 after a line without
+//!   `&`.
 
 use std::path::Path;
 

@@ -1,4 +1,4 @@
-//! Free form (clause 6.3.2): columns don't count, `&` at the end of a line continues it.
+//! Free form (clause 6.3.2), in which columns are not significant and a final `&` continues a line.
 
 use super::classes::{first_nonblank, trim_end};
 use super::cook::{CookingEnd, LexicalContext};

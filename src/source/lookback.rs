@@ -1,7 +1,7 @@
-//! Judgments about cooked statement text: what a quote or an `h` behind it means, whether it is an INCLUDE line.
+//! Decisions that depend on the preceding cooked text: the meaning of a quote or an `h`, and whether a line is an
+//! INCLUDE line.
 //!
-//! Fortran has no tokens that could be found without looking back. These functions look back over the cooked text of
-//! the statement, and are asked only where the next byte leaves doubt.
+//! Fortran cannot be tokenised without looking back. These functions are called only where the next byte is ambiguous.
 
 use super::prescanned::is_name_byte;
 

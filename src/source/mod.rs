@@ -1,10 +1,10 @@
-//! Bytes to logical statements: spans, line index, source forms, prescanner and preprocessor.
+//! Turns bytes into logical statements: spans, the line index, source forms, the prescanner and the preprocessor.
 //!
 //! Entry point: [`prescan()`]; result: [`Prescanned`]. `camfort-rs debug statements FILE` shows it.
 //!
 //! Reading order: [`prescanned`] (the result), [`mod@prescan`] (the driver), `free` and `fixed` (one line of each
-//! form), `cook` (what both do with statement text), `preprocess` (everything about `#` and macros, including the
-//! choice of further [configurations](Configuration)).
+//! form), `cook` (statement text in both forms), `preprocess` (directives, macros and the choice of further
+//! [configurations](Configuration)).
 
 mod classes;
 mod comments;

@@ -1,4 +1,4 @@
-//! Findings of the prescanner, bounded in number: random bytes must not become a flood of messages.
+//! The findings of the prescanner. Their number is limited, so that random bytes do not cause a flood of messages.
 
 use super::prescanned::{IncludeObstacle, SourceNote};
 use super::span::Span;

@@ -1,14 +1,14 @@
-//! The prescanner: physical lines in, logical statements out.
+//! The prescanner, which turns physical lines into logical statements.
 //!
-//! The work is done line by line, in one pass, without recursion:
+//! It works line by line, in one pass and without recursion:
 //!
-//! 1. `Prescanner::run` takes the next line of the text at hand. Texts are on a stack, because they include each other.
-//! 2. A line with `#` in column 1 goes to the preprocessor; lines in an inactive branch are skipped.
-//!    Because this comes before the source form, conditionals may stand anywhere, also inside of a statement.
+//! 1. `Prescanner::run` takes the next line of the current text. Included texts form a stack.
+//! 2. A line with `#` in column 1 goes to the preprocessor, and lines in an inactive branch are skipped. This happens
+//!    before the source form is handled, so conditionals may appear inside a statement.
 //! 3. The line handler of the [source form](super::form) deals with comments, labels and continuation.
-//! 4. Statement text goes to the cooker; if a macro is used in it, in pieces.
+//! 4. Statement text goes to the cooker, in several pieces if it uses a macro.
 //!
-//! Nothing fails: what can't be understood becomes a [note](SourceNote), and the next line is read.
+//! The prescanner never fails. It records a [note](SourceNote) for invalid text and continues with the next line.
 
 use std::collections::HashMap;
 use std::io;

@@ -1,19 +1,19 @@
-//! The result of the prescanner: logical statements as *cooked* text, and what stood beside them.
+//! The result of the prescanner: logical statements as *cooked* text, with their comments and directives.
 //!
-//! Cooked text is canonical, whatever the source form, so that the statement parsers need no notion of white space:
+//! Cooked text is the same for both source forms, so the statement parsers need not handle white space:
 //!
-//! - lower case outside character contexts (character constants, Hollerith constants, and the quoted parts of a
-//!   FORMAT);
-//! - no comments, no continuation marks, no line ends, no label, no construct separators (`;`);
-//! - **blanks:** outside character contexts, fixed form has none; free form keeps exactly one blank where the source
-//!   had one or more between two *name characters* (letter, digit, `_`, `$`, `@`, `%`-free: see [`is_name_byte`]), and
-//!   none anywhere else. Two exceptions serve both forms: between a closing and an opening quote that are not one
-//!   doubled quote a blank is kept (`'a' 'b'`), or the two constants would become one; and one in front of the count of
-//!   a Hollerith constant that follows a number in a FORMAT (`f8.3 4hABCD`), STOP, PAUSE or PRINT (`stop 3hEND`);
-//! - a character constant is kept byte for byte, quotes included, with its continuation removed.
+//! - It is in lower case outside character contexts (character constants, Hollerith constants, and the quoted parts of
+//!   a FORMAT).
+//! - It has no comments, continuation marks, line ends, labels or separators (`;`).
+//! - Outside character contexts, fixed form has no blanks. Free form has exactly one blank where the source had blanks
+//!   between two *name characters* (see [`is_name_byte`]).
+//! - Both forms have a blank in two further places. One separates adjacent character constants (`'a' 'b'`), which would
+//!   otherwise merge. The other precedes the count of a Hollerith constant after a number in a FORMAT (`f8.3 4hABCD`),
+//!   or after STOP, PAUSE or PRINT (`stop 3hEND`).
+//! - A character constant is copied byte for byte, with its quotes and without its continuation marks.
 //!
-//! Each cooked byte has an [origin](Prescanned::origins): the offset of the source byte that it is, or, for text out of
-//! a macro, of the place of use.
+//! Each cooked byte has an [origin](Prescanned::origins): the offset of its source byte or, for expanded text, of the
+//! macro use.
 
 use std::path::PathBuf;
 

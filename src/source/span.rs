@@ -1,9 +1,9 @@
-//! Positions: one 32-bit offset space for each translation unit.
+//! Source positions: one 32-bit offset space per translation unit.
 //!
-//! A translation unit is the file that was named and everything it includes. Each of these texts occupies an interval
-//! of one offset space: the named file from 0, the included ones behind it in the order of their inclusion (with one
-//! unused offset between two texts, so that no span touches two). A [`Span`] is therefore two numbers and still says
-//! which file it lies in, and an AST node needs no file id.
+//! A translation unit is an input file with everything that it includes. Each of these texts occupies an interval of
+//! the offset space. The input file starts at 0, and the included files follow in order of inclusion. One unused offset
+//! separates two texts, so no span touches both. A [`Span`] therefore identifies its file with only two numbers, and a
+//! syntax node needs no file id.
 
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;

@@ -15,7 +15,7 @@ pub struct Affine<A, const N: usize = 1> {
     constant: i64,
 }
 
-/// The greatest common divisor of two numbers, of which 0 is divided by all.
+/// Returns the greatest common divisor, where every number divides 0.
 pub fn gcd(mut left: u64, mut right: u64) -> u64 {
     while right != 0 {
         (left, right) = (right, left % right);
@@ -78,7 +78,7 @@ impl<A, const N: usize> Affine<A, N> {
         i64::try_from(divisor).ok()
     }
 
-    /// The sum divided by a common divisor of its coefficients, which is positive; the constant is rounded down.
+    /// Divides the sum by a positive common divisor of its coefficients, rounding the constant down.
     #[must_use]
     pub fn divided(mut self, divisor: i64) -> Self {
         if divisor == 1 {
@@ -89,7 +89,7 @@ impl<A, const N: usize> Affine<A, N> {
         self.with_constant(constant)
     }
 
-    /// The sum and a number; `None` on overflow.
+    /// Adds a constant. Returns `None` on overflow.
     #[must_use]
     pub fn checked_add_constant(self, number: i64) -> Option<Self> {
         let constant = self.constant.checked_add(number)?;
@@ -116,12 +116,12 @@ impl<A: Ord, const N: usize> Affine<A, N> {
         self.terms.iter().find(|(other, _)| other == atom).map_or(0, |&(_, coefficient)| coefficient)
     }
 
-    /// Whether another sum differs from this one by a number at most.
+    /// Returns whether the two sums differ only in their constant.
     pub fn has_same_terms(&self, other: &Self) -> bool {
         self.terms == other.terms
     }
 
-    /// How much greater this sum is than another one, if that is a number that fits.
+    /// Returns `self - other`, if it is a constant that does not overflow.
     pub fn distance_from(&self, other: &Self) -> Option<i64> {
         self.has_same_terms(other).then(|| self.constant.checked_sub(other.constant))?
     }
@@ -139,7 +139,7 @@ impl<A: Ord, const N: usize> Affine<A, N> {
         Some(self)
     }
 
-    /// The sum with each atom replaced, by equal ones perhaps; the first error, or `Ok(None)` on overflow.
+    /// Replaces each atom, merging atoms that become equal. Returns the first error, or `Ok(None)` on overflow.
     pub fn map_atoms<B: Ord + Clone, E>(
         &self,
         mut replace: impl FnMut(&A) -> Result<B, E>,

@@ -1,4 +1,4 @@
-//! Conditions over terms: comparisons, truth values, and what connects them.
+//! Conditions over terms: comparisons, Boolean variables and connectives.
 
 use std::cmp::Ordering;
 use std::ops::ControlFlow;
@@ -10,18 +10,18 @@ use super::term::{SymbolicVariable, Term, any_place, difference, substitute, val
 
 /// A condition in negation normal form.
 ///
-/// It is simplified where it is made: what no place can change is [`Condition::True`] or [`Condition::False`], parts
-/// stand in order and once, and a part next to its negation decides the whole. So conditions that are equal as written
-/// are identical; whether two mean the same a solver must say.
+/// The constructors simplify it. A constant condition becomes [`Condition::True`] or [`Condition::False`], parts are
+/// sorted and deduplicated, and a part together with its negation decides the whole. So conditions that are written
+/// alike are identical. Deciding equivalence needs a solver.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Condition {
-    /// It holds.
+    /// Always true.
     True,
-    /// It does not.
+    /// Always false.
     False,
-    /// How a term compares with 0.
+    /// A comparison of a term with 0.
     Compare(Relation, Shared<Term, Condition>),
-    /// Whether a place is (or, with `false`, is not) different from 0, where it stands for a truth value.
+    /// A Boolean variable, or its negation if the flag is `false`. A variable is true if it is not 0.
     Logical(SymbolicVariable, bool),
     /// All of these hold.
     All(Shared<Vec<Condition>, Condition>),
@@ -29,22 +29,22 @@ pub enum Condition {
     Any(Shared<Vec<Condition>, Condition>),
 }
 
-/// How a term compares with 0.
+/// The relation between a term and 0.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Relation {
-    /// It is not less.
+    /// `term >= 0`.
     NotNegative,
-    /// It is 0.
+    /// `term == 0`.
     Zero,
-    /// It is not 0.
+    /// `term != 0`.
     NotZero,
 }
 
-/// Terms with larger numbers are not compared.
+/// The largest coefficient or constant in a comparison.
 const MAX_MAGNITUDE: u64 = 1 << 60;
 
 impl Condition {
-    /// Whether a term compares so with 0. Its numbers are at most 2^60.
+    /// Builds the comparison of a term with 0. Its numbers must be at most 2^60.
     pub fn compare(relation: Relation, term: Term) -> Condition {
         if let Some(value) = term.as_constant() {
             let holds = match relation {
@@ -80,7 +80,7 @@ impl Condition {
             Condition::True => Condition::False,
             Condition::False => Condition::True,
             Condition::Compare(Relation::NotNegative, term) => term.negation(|| {
-                // What is compared is far from the ends of 64 bits, and normalised as its negation is.
+                // The numbers are far from overflowing, and the negated term is normalised too.
                 let negative = Term::clone(term).checked_mul(-1).and_then(|term| term.checked_add_constant(-1));
                 Condition::Compare(Relation::NotNegative, compared(negative.unwrap_or_default()))
             }),
@@ -92,7 +92,7 @@ impl Condition {
         }
     }
 
-    /// Whether another condition is the negation of this one, as it would be made.
+    /// Returns whether `other` is identical to the negation of this condition.
     fn is_negated_by(&self, other: &Condition) -> bool {
         let each = |parts: &[Condition], others: &[Condition]| {
             parts.len() == others.len() && parts.iter().all(|part| others.iter().any(|other| part.is_negated_by(other)))
@@ -112,7 +112,7 @@ impl Condition {
         }
     }
 
-    /// Whether all of these hold.
+    /// Builds a conjunction.
     pub fn all(parts: impl IntoIterator<Item = Condition>) -> Condition {
         let mut flat = match flattened(true, parts) {
             ControlFlow::Continue(flat) => flat,
@@ -128,7 +128,7 @@ impl Condition {
         }
     }
 
-    /// Whether at least one of these holds.
+    /// Builds a disjunction.
     pub fn any(parts: impl IntoIterator<Item = Condition>) -> Condition {
         let mut flat = match flattened(false, parts) {
             ControlFlow::Continue(flat) => flat,
@@ -152,12 +152,12 @@ impl Condition {
         }
     }
 
-    /// Whether a conclusion holds wherever a premise does.
+    /// Builds an implication.
     pub fn implies(premise: &Condition, conclusion: Condition) -> Condition {
         Condition::any([premise.not(), conclusion])
     }
 
-    /// The parts that all hold: those of a conjunction, else the condition itself.
+    /// Returns the parts of a conjunction, or else the condition itself.
     pub fn conjuncts(&self) -> &[Condition] {
         match self {
             Condition::True => &[],
@@ -168,12 +168,12 @@ impl Condition {
         }
     }
 
-    /// The parts of which one holds: those of a disjunction, else the condition itself.
+    /// Returns the parts of a disjunction, or else the condition itself.
     pub fn disjuncts(&self) -> &[Condition] {
         if let Condition::Any(parts) = self { parts } else { std::slice::from_ref(self) }
     }
 
-    /// How many comparisons and truth values it has.
+    /// Returns the number of comparisons and Boolean variables.
     pub fn size(&self) -> usize {
         match self {
             Condition::True | Condition::False => 0,
@@ -182,8 +182,8 @@ impl Condition {
         }
     }
 
-    /// The condition with places replaced by terms, truth values by other places; `None` on overflow or division by 0,
-    /// or where a truth value is replaced by what is none.
+    /// Substitutes terms for variables. Returns `None` on overflow, on division by 0, or if a Boolean variable is
+    /// replaced by a term that is not Boolean.
     pub fn substitute(&self, replace: &dyn Fn(SymbolicVariable) -> Option<Term>) -> Option<Condition> {
         Some(match self {
             Condition::True | Condition::False => self.clone(),
@@ -207,12 +207,12 @@ impl Condition {
         })
     }
 
-    /// Adds its places to a list, those of truth values too.
+    /// Appends the condition's variables to a list, including the Boolean ones.
     pub fn places(&self, found: &mut Vec<SymbolicVariable>) {
         self.each_place(|place| found.push(place));
     }
 
-    /// Whether a place occurs in it.
+    /// Returns whether a variable occurs in the condition.
     pub fn mentions(&self, place: SymbolicVariable) -> bool {
         self.place_bits() & bit(place) != 0
             && match self {
@@ -230,7 +230,7 @@ impl Condition {
         }
     }
 
-    /// Visits its places, each as often as it occurs.
+    /// Visits each occurrence of a variable.
     pub fn each_place(&self, mut visit: impl FnMut(SymbolicVariable)) {
         self.any_place(&mut |place| {
             visit(place);
@@ -238,7 +238,7 @@ impl Condition {
         });
     }
 
-    /// Whether something is true of one of its places.
+    /// Returns whether any variable of the condition passes a test.
     pub fn any_place(&self, test: &mut impl FnMut(SymbolicVariable) -> bool) -> bool {
         match self {
             Condition::True | Condition::False => false,
@@ -248,8 +248,8 @@ impl Condition {
         }
     }
 
-    /// Whether it is plain from their forms that another condition holds wherever this one does: each of its parts is
-    /// one of this, or a looser bound than one.
+    /// Returns whether this condition syntactically implies `other`: each conjunct of `other` is a conjunct of this
+    /// one, or a looser bound.
     pub fn evidently_implies(&self, other: &Condition) -> bool {
         let implies = |known: &Condition, wanted: &Condition| match (known, wanted) {
             (Condition::Compare(Relation::NotNegative, known), Condition::Compare(Relation::NotNegative, wanted)) => {
@@ -260,8 +260,8 @@ impl Condition {
         other.conjuncts().iter().all(|wanted| self.conjuncts().iter().any(|known| implies(known, wanted)))
     }
 
-    /// Whether it holds where places have these values; `None` on overflow or division by 0 in a part that is looked at
-    /// before one that decides.
+    /// Evaluates the condition with short-circuiting. Returns `None` on overflow or division by 0 in a part that is
+    /// evaluated.
     pub fn holds(&self, values: &impl Fn(SymbolicVariable) -> i64) -> Option<bool> {
         match self {
             Condition::True => Some(true),
@@ -283,8 +283,8 @@ impl Condition {
     }
 }
 
-/// The parts of a conjunction (`is_all`) or disjunction in order, with those of the like ones among them; or the whole,
-/// where one part is all that matters.
+/// Flattens and sorts the parts of a conjunction (`is_all`) or disjunction. Breaks with the result if one part decides
+/// the whole.
 fn flattened(is_all: bool, parts: impl IntoIterator<Item = Condition>) -> ControlFlow<Condition, Vec<Condition>> {
     let (neutral, decisive) =
         if is_all { (Condition::True, Condition::False) } else { (Condition::False, Condition::True) };
@@ -308,13 +308,13 @@ fn flattened(is_all: bool, parts: impl IntoIterator<Item = Condition>) -> Contro
     ControlFlow::Continue(flat)
 }
 
-/// A term whose numbers are so small that what is made of its comparisons fits, too.
+/// Returns the term if its numbers are small enough for comparisons to be transformed without overflow.
 fn bounded(term: Term) -> Option<Term> {
     let is_small = |number: i64| number.unsigned_abs() <= MAX_MAGNITUDE;
     (is_small(term.constant_term()) && term.terms().all(|(_, factor)| is_small(factor))).then_some(term)
 }
 
-/// Whether a term that stands for a truth value has this one.
+/// Builds the condition that a Boolean term has the given value.
 fn truth(term: &Term, value: bool) -> Option<Condition> {
     use super::term::Atom;
     if let Some(number) = term.as_constant() {
@@ -341,14 +341,14 @@ fn is_simple(condition: &Condition) -> bool {
     matches!(condition, Condition::Compare(..) | Condition::Logical(..))
 }
 
-/// Whether some parts in order have a comparison or a truth value, and its negation.
+/// Returns whether some sorted parts include a comparison or Boolean variable together with its negation.
 fn has_complements(parts: &[Condition]) -> bool {
     let bits: SmallVec<[u64; 16]> =
         parts.iter().take_while(|part| is_simple(part)).map(Condition::place_bits).collect();
     (0..bits.len()).any(|at| (0..at).any(|other| bits[at] == bits[other] && parts[at].is_negated_by(&parts[other])))
 }
 
-/// A comparison divided by the common divisor of its coefficients, equalities with a positive first one.
+/// Divides a comparison by the common divisor of its coefficients. An equality gets a positive first coefficient.
 fn normalised(relation: Relation, mut term: Term) -> Condition {
     let is_order = relation == Relation::NotNegative;
     if let Some(divisor @ 2..) = term.divisor() {
@@ -380,19 +380,19 @@ fn compared(term: Term) -> Shared<Term, Condition> {
     Shared::new(term, 1, places)
 }
 
-/// One of 64 bits for a place.
+/// Maps a variable to one of 64 bits.
 fn bit(place: SymbolicVariable) -> u64 {
     1 << (place.0 % 64)
 }
 
-/// Two alternatives that differ in what one has and the other has negated, or of which one is all of
-/// the other and more: with what they are together.
+/// Finds two disjuncts that can be merged, and returns their indices and the merged condition. They differ in one
+/// complementary conjunct, or one subsumes the other.
 fn mergeable(parts: &[Condition]) -> Option<(usize, usize, Condition)> {
-    // Joins of control flow have few ways in; longer lists are left as they are.
+    // Control-flow joins have few predecessors, so longer lists are not worth simplifying.
     if parts.len() > 12 {
         return None;
     }
-    // What leaves nothing behind comes first, as it may have to meet another one that is whole.
+    // Try the complete merge first, because its result may merge again.
     for merge in [complementary, shortened] {
         for (first, left) in parts.iter().enumerate() {
             for (second, right) in parts.iter().enumerate().skip(first + 1) {
@@ -412,10 +412,10 @@ fn mergeable(parts: &[Condition]) -> Option<(usize, usize, Condition)> {
     None
 }
 
-/// Parts that one of two conditions has and the other has not.
+/// The conjuncts that only one of two conditions has.
 type Parts<'c> = SmallVec<[&'c Condition; 4]>;
 
-/// The parts of each of two conditions that the other has not, in order; `None` if there are several of both.
+/// Returns the conjuncts that are unique to each condition, in order, or `None` if both have several.
 fn differing<'c>(left: &'c Condition, right: &'c Condition) -> Option<(Parts<'c>, Parts<'c>)> {
     let (mut left, mut right) = (left.conjuncts(), right.conjuncts());
     let (mut only_left, mut only_right) = (Parts::new(), Parts::new());
@@ -443,7 +443,7 @@ fn differing<'c>(left: &'c Condition, right: &'c Condition) -> Option<(Parts<'c>
     (only_left.len() <= 1 || only_right.len() <= 1).then_some((only_left, only_right))
 }
 
-/// Two conditions of which one is all of the other and more, or which differ in something and its negation.
+/// Merges two disjuncts if one subsumes the other, or if they differ in one complementary conjunct.
 fn complementary(left: &Condition, right: &Condition) -> Option<Condition> {
     let (only_left, only_right) = differing(left, right)?;
     if only_left.is_empty() {
@@ -469,7 +469,7 @@ fn complementary(left: &Condition, right: &Condition) -> Option<Condition> {
     })
 }
 
-/// `c` or (`not c` and more), which is `c` or more.
+/// Simplifies `c or (not c and rest)` to `c or rest`.
 fn shortened(left: &Condition, right: &Condition) -> Option<Condition> {
     let (only_left, only_right) = differing(left, right)?;
     let simplified = |short: &[&Condition], long: &[&Condition]| -> Option<Condition> {

@@ -1,10 +1,10 @@
-//! Mathematics of symbolic integers, without anything of Fortran.
+//! Symbolic integer arithmetic, independent of Fortran.
 //!
-//! [`Affine`] is a sum of atoms with integer coefficients. A [`Term`] is such a sum over [`SymbolicVariable`]s (integers of which
-//! nothing is known here) and operations that are not linear, which stay as atoms. A [`Condition`] compares terms and
-//! connects comparisons.
+//! [`Affine`] is a sum of atoms with integer coefficients. A [`Term`] is such a sum whose atoms are
+//! [`SymbolicVariable`]s (unknown integers) and non-linear operations. A [`Condition`] is a Boolean combination of
+//! comparisons between terms.
 //!
-//! Integers are mathematical; where one does not fit into 64 bits an operation gives `None`, never a wrong sum.
+//! An operation returns `None` if its result does not fit into 64 bits, so sums never wrap around.
 
 mod affine;
 mod condition;

@@ -7,10 +7,10 @@ use std::sync::{Arc, OnceLock};
 
 use rustc_hash::FxBuildHasher;
 
-/// What a condition is made of, with what is asked of it again and again. Statements of one block are reached under the
-/// same conditions and ask about the same places, so a copy is a pointer, and nothing is found out twice.
+/// The shared contents of a condition, with cached properties. The statements of a block have the same path condition,
+/// so copying must be cheap and properties should be computed once.
 ///
-/// It compares and hashes as its content `T` does; `N` is the type of its negation.
+/// It compares and hashes like its contents `T`. `N` is the type of its negation.
 #[derive(Clone, Debug)]
 pub struct Shared<T, N>(Arc<SharedNode<T, N>>);
 
@@ -29,17 +29,17 @@ impl<T: Hash, N: Clone> Shared<T, N> {
         Shared(Arc::new(SharedNode { content, hash, size, places, negation: OnceLock::new() }))
     }
 
-    /// How many comparisons and truth values it has.
+    /// Returns the number of comparisons and Boolean variables.
     pub(super) fn size(&self) -> usize {
         self.0.size as usize
     }
 
-    /// The bit of each place that occurs.
+    /// Returns a mask with the bit of each variable that occurs.
     pub(super) fn place_bits(&self) -> u64 {
         self.0.places
     }
 
-    /// Its negation, which is made the first time that it is asked for.
+    /// Returns the negation, which is computed on first use.
     pub(super) fn negation(&self, make: impl FnOnce() -> N) -> N {
         self.0.negation.get_or_init(make).clone()
     }

@@ -1,4 +1,4 @@
-//! Integer terms: sums over places, and over operations that are not linear.
+//! Integer terms: sums over symbolic variables and non-linear operations.
 
 use std::sync::Arc;
 
@@ -7,38 +7,38 @@ use smallvec::SmallVec;
 use super::affine::Affine;
 use crate::limits;
 
-/// An integer of which nothing is known here: the value of a variable at a point, an extent, a truth value.
+/// An unknown integer, such as the value of a variable at some point, an extent or a truth value.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct SymbolicVariable(pub u32);
 
-/// What a term adds up.
+/// A summand of a term, without its coefficient.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Atom {
-    /// A place.
+    /// An unknown integer.
     SymbolicVariable(SymbolicVariable),
     /// The result of an operation that is not linear.
     Applied(Arc<Applied>),
 }
 
-/// An operation on terms that is no constant and not linear.
+/// An operation on terms whose result is neither constant nor linear.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Applied {
-    /// Which one.
+    /// The kind of operation.
     pub operation: Operation,
-    /// What it is applied to, in order; of commutative ones in ascending order.
+    /// The operands. They are sorted if the operation is commutative.
     pub operands: Vec<Term>,
 }
 
-/// The operations.
+/// The non-linear operations.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Operation {
     /// The product of at least two atoms.
     Product,
     /// The quotient of two terms, truncated towards 0.
     Quotient,
-    /// What is left of that division: it has the sign of the first operand.
+    /// The remainder of a truncating division, which has the sign of the first operand.
     Remainder,
-    /// What is left of a division that rounds down: it has the sign of the second operand.
+    /// The remainder of a division that rounds down, which has the sign of the second operand.
     Modulo,
     /// The least of at least two terms.
     Minimum,
@@ -48,7 +48,7 @@ pub enum Operation {
     Absolute,
 }
 
-/// A sum over places and operations.
+/// A sum over symbolic variables and operations.
 pub type Term = Affine<Atom>;
 
 /// Terms with more atoms than this are not multiplied.
@@ -59,7 +59,7 @@ pub fn constant(value: i64) -> Term {
     Affine::constant(value)
 }
 
-/// The value of a place.
+/// Returns a symbolic variable as a term.
 pub fn place_term(place: SymbolicVariable) -> Term {
     Affine::atom(Atom::SymbolicVariable(place))
 }
@@ -69,7 +69,7 @@ pub fn sum(left: &Term, right: &Term) -> Option<Term> {
     left.clone().checked_add_multiple(right, 1)
 }
 
-/// What is left of a term when another one is taken from it.
+/// The difference of two terms.
 pub fn difference(left: &Term, right: &Term) -> Option<Term> {
     left.clone().checked_add_multiple(right, -1)
 }
@@ -138,7 +138,7 @@ pub fn quotient(left: &Term, right: &Term) -> Option<Term> {
     Some(applied(Operation::Quotient, vec![left.clone(), right.clone()]))
 }
 
-/// What is left of a division that truncates towards 0; `None` if the divisor is 0.
+/// Returns the remainder of a truncating division, or `None` if the divisor is 0.
 pub fn remainder(left: &Term, right: &Term) -> Option<Term> {
     match (left.as_constant(), right.as_constant()) {
         (_, Some(0)) => None,
@@ -147,7 +147,7 @@ pub fn remainder(left: &Term, right: &Term) -> Option<Term> {
     }
 }
 
-/// What is left of a division that rounds down; `None` if the divisor is 0.
+/// Returns the remainder of a division that rounds down, or `None` if the divisor is 0.
 pub fn modulo(left: &Term, right: &Term) -> Option<Term> {
     match (left.as_constant(), right.as_constant()) {
         (_, Some(0)) => None,
@@ -161,12 +161,12 @@ fn modulo_of(value: i64, divisor: i64) -> Option<i64> {
     Some(if left != 0 && (left < 0) != (divisor < 0) { left + divisor } else { left })
 }
 
-/// The least of some terms, of which there is at least one.
+/// Returns the minimum of one or more terms.
 pub fn minimum(operands: Vec<Term>) -> Option<Term> {
     extreme(Operation::Minimum, operands)
 }
 
-/// The greatest of some terms, of which there is at least one.
+/// Returns the maximum of one or more terms.
 pub fn maximum(operands: Vec<Term>) -> Option<Term> {
     extreme(Operation::Maximum, operands)
 }
@@ -218,7 +218,7 @@ fn apply(operation: Operation, operands: Vec<Term>) -> Option<Term> {
     }
 }
 
-/// The term with places replaced by terms; `None` on overflow or division by 0.
+/// Substitutes terms for variables. Returns `None` on overflow or division by 0.
 pub fn substitute(term: &Term, replace: &dyn Fn(SymbolicVariable) -> Option<Term>) -> Option<Term> {
     let is_changed = |operand: &Term| any_place(operand, &mut |place| replace(place).is_some());
     let mut result = constant(term.constant_term());
@@ -236,7 +236,7 @@ pub fn substitute(term: &Term, replace: &dyn Fn(SymbolicVariable) -> Option<Term
     Some(result)
 }
 
-/// Adds the places of a term to a list.
+/// Appends the variables of a term to a list.
 pub fn places_of(term: &Term, found: &mut Vec<SymbolicVariable>) {
     any_place(term, &mut |place| {
         found.push(place);
@@ -244,7 +244,7 @@ pub fn places_of(term: &Term, found: &mut Vec<SymbolicVariable>) {
     });
 }
 
-/// Whether something is true of a place of a term.
+/// Returns whether any variable of a term passes a test.
 pub fn any_place(term: &Term, test: &mut impl FnMut(SymbolicVariable) -> bool) -> bool {
     term.atoms().any(|atom| match atom {
         Atom::SymbolicVariable(place) => test(*place),
@@ -252,7 +252,7 @@ pub fn any_place(term: &Term, test: &mut impl FnMut(SymbolicVariable) -> bool) -
     })
 }
 
-/// The value of a term where places have these values; `None` on overflow or division by 0.
+/// Evaluates a term. Returns `None` on overflow or division by 0.
 pub fn value_of(term: &Term, values: &impl Fn(SymbolicVariable) -> i64) -> Option<i64> {
     let mut result = term.constant_term();
     for (atom, factor) in term.terms() {
@@ -288,7 +288,7 @@ mod tests {
 
     use super::*;
 
-    /// Expressions, evaluated as they stand.
+    /// Unsimplified expressions, which are evaluated directly.
     #[derive(Clone, Debug)]
     enum Tree {
         Number(i64),

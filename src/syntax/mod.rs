@@ -1,7 +1,7 @@
-//! Logical statements to syntax tree: the AST, one nom parser per statement, the block builder.
+//! Turns logical statements into a syntax tree: the AST, one nom parser per statement form, and the block builder.
 //!
-//! Cooked text (see [`crate::source::prescanned`]) is parsed statement by statement: a statement is classified
-//! (assignment or keyword statement), one parser is run, and what it does not understand becomes
+//! Cooked text (see [`crate::source::prescanned`]) is parsed one statement at a time. Each statement is classified as
+//! an assignment or a keyword statement, and one parser is run. If it fails, the statement becomes
 //! [`StatementKind::Unparsed`].
 
 pub mod ast;

@@ -1,4 +1,4 @@
-//! What the tests of the statement parsers share: cooked text written by hand, as if it were a whole file.
+//! Helpers for the tests of the statement parsers, which treat hand-written cooked text as a whole file.
 
 use super::ast::expression::{Expression, Reference};
 use super::ast::names::{Identifier, Name, NameTable};
@@ -37,7 +37,7 @@ pub fn cooked(form: SourceForm, text: &str) -> Prescanned {
     }
 }
 
-/// Runs `parse` over a text as a statement, and gives back what it makes of it.
+/// Runs `parse` on a text as a statement, and returns its result.
 pub fn with_cooked<T>(form: SourceForm, text: &str, parse: impl FnOnce(&ParseContext<'_>, &[u8]) -> T) -> T {
     let source = cooked(form, text);
     let cx = ParseContext::new(&source, ParsedStatements::All);
@@ -86,8 +86,8 @@ impl<'t> StatementVisitor<'t> for Accesses<'t> {
     }
 }
 
-/// Calls `visit` with every top-level expression of a statement, in the order of the text: not with the expressions
-/// inside them. Of a designator that is no expression, as the target of an assignment, the subscripts are given.
+/// Calls `visit` with every top-level expression of a statement, in source order. For a designator that is not an
+/// expression, such as the target of an assignment, it visits the subscripts.
 pub fn top_level_expressions<'t>(names: &'t NameTable, kind: &'t StatementKind, visit: &mut dyn FnMut(&'t Expression)) {
     walk_statement(&mut TopLevel { names, visit }, kind);
 }

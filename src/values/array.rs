@@ -1,4 +1,4 @@
-//! Arrays by the names that lead to them.
+//! Identifies an array by the chain of names that leads to it.
 
 use crate::names::SymbolId;
 use crate::syntax::{Name, Part};
@@ -8,12 +8,12 @@ use crate::syntax::{Name, Part};
 pub struct ArrayKey {
     /// The first name.
     pub symbol: SymbolId,
-    /// The components behind it.
+    /// The components that follow it.
     pub components: Vec<Name>,
 }
 
 impl ArrayKey {
-    /// The array of a reference with these parts, the first of which means a symbol.
+    /// Creates the key for a reference with these parts, whose first name resolves to `symbol`.
     pub fn new(symbol: SymbolId, parts: &[Part]) -> Self {
         ArrayKey { symbol, components: parts.iter().skip(1).map(|part| part.name.name).collect() }
     }

@@ -1,6 +1,6 @@
-//! Periodic and clamped indices: what they are away from the border (docs/semantics.md, section 6).
+//! The interior values of periodic and clamped indices (docs/semantics.md, section 6).
 //!
-//! `mod(i - 2 + n, n) + 1` is *i - 1* except at the end of the ring, `min(i + 1, n)` is *i + 1* except at the edge.
+//! `mod(i - 2 + n, n) + 1` is *i - 1* except where it wraps around, and `min(i + 1, n)` is *i + 1* except at the edge.
 
 use super::evaluator::Evaluator;
 use super::index::{Index, IndexSelection, IndexSum, computed};
@@ -8,12 +8,12 @@ use crate::intrinsics::{Evaluation, Intrinsic};
 use crate::names::SymbolId;
 use crate::syntax::{Argument, ArgumentList, Expression};
 
-/// Smallest ring on which neighbours can be distinguished from each other: with fewer places two steps forward are one
-/// or two backward.
+/// The smallest period for which neighbours are distinguishable. With a shorter one, two steps forward equal one or two
+/// steps backward.
 const SMALLEST_RING: i64 = 6;
 
 impl Evaluator<'_, '_> {
-    /// The values of a reference to an intrinsic function away from the border; `None` if it is no such function.
+    /// Returns the interior values of a periodic or clamping intrinsic, or `None` for any other function.
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other function is opaque")]
     pub(super) fn border_function(&self, function: &Intrinsic, list: &ArgumentList) -> Option<Vec<Index>> {
         let argument = |keyword: &str| function.argument(keyword, list, &self.context.tree.names);
@@ -42,12 +42,12 @@ impl Evaluator<'_, '_> {
         }
     }
 
-    /// A remainder as a place on a ring: multiples of the modulus vanish.
+    /// Evaluates a remainder as a periodic index, by dropping multiples of the modulus.
     fn remainder(&self, dividend: &Expression, modulus: &Expression) -> Option<Vec<Index>> {
         let modulus = self.evaluate(modulus);
         let [modulus] = modulus.as_slice() else { return None };
         let dividend = self.evaluate(dividend);
-        // Only what moves with a loop goes around a ring.
+        // Only a value that varies with a loop can be periodic.
         let moves = |value: &Index| value.is_linear() && self.moves(value);
         if !dividend.iter().all(moves) || self.moves(modulus) || !self.values.is_invariant(self.position, modulus) {
             return None;
@@ -61,19 +61,19 @@ impl Evaluator<'_, '_> {
         Some(computed(reduced?, true))
     }
 
-    /// The smallest or largest of some values: the one that moves with a loop, where the others are the edge.
+    /// Evaluates MIN or MAX as a clamped index: the argument that varies with a loop, if the others are fixed limits.
     fn extremum(&self, largest: bool, arguments: &[&Expression]) -> Option<Vec<Index>> {
         let all: Vec<Vec<Index>> = arguments.iter().map(|argument| self.evaluate(argument)).collect();
         let (mut moving, others): (Vec<_>, Vec<_>) =
             all.into_iter().partition(|values| values.iter().any(|value| self.moves(value)));
         let at_border = !others.is_empty();
-        // An edge that changes in the loop is none.
+        // A limit must be invariant in the loop.
         if !others.iter().flatten().all(|other| self.values.is_invariant(self.position, other)) {
             return None;
         }
         let mut chosen = moving.pop()?;
         for values in moving {
-            // Both move: one is always the smaller one if they differ by a constant.
+            // Both vary, but one is always the smaller if they differ by a constant.
             let ([one], [other]) = (chosen.as_slice(), values.as_slice()) else { return None };
             if !one.form.has_same_terms(&other.form) {
                 return None;
@@ -85,7 +85,7 @@ impl Evaluator<'_, '_> {
         Some(computed(chosen, at_border))
     }
 
-    /// Whether a loop around this place counts a variable, or the caller of the procedure may.
+    /// Returns whether a variable is the counter of an enclosing loop, or may be a counter of the caller.
     pub fn counts(&self, symbol: SymbolId) -> bool {
         self.values.is_counted(self.position, symbol) || self.values.is_fixed_dummy(symbol)
     }
@@ -95,7 +95,7 @@ impl Evaluator<'_, '_> {
     }
 }
 
-/// A value without the multiples of a modulus; what is left of a constant is the nearest to 0.
+/// Removes multiples of a modulus from a value. Its constant becomes the equivalent that is nearest to 0.
 fn without_multiples(mut value: Index, modulus: &IndexSum) -> Option<Index> {
     match modulus.terms().next() {
         Some((atom, coefficient)) => {
@@ -109,7 +109,7 @@ fn without_multiples(mut value: Index, modulus: &IndexSum) -> Option<Index> {
             let size = modulus.constant_term().checked_abs().filter(|&size| size > 0)?;
             let rest = value.form.constant_term().rem_euclid(size);
             let nearest = if rest > size / 2 { rest - size } else { rest };
-            // Half around the ring, or around a small one, forward and backward can't be told apart.
+            // For a large offset or a short period, forward and backward are indistinguishable.
             if nearest.unsigned_abs().saturating_mul(4) > size.unsigned_abs() || size < SMALLEST_RING {
                 return None;
             }

@@ -1,4 +1,4 @@
-//! Integers that hold lower bounds of arrays, and nothing else: `lb = lbound(b)`.
+//! Integer variables that only ever hold a lower bound of an array: `lb = lbound(b)`.
 
 use rustc_hash::FxHashMap;
 
@@ -11,17 +11,18 @@ use crate::syntax::{Expression, ExpressionKind, Reference, StatementKind, Tree};
 /// A variable, or an element of an array by its index.
 type Holder = (SymbolId, Option<i64>);
 
-/// What the integers of a file hold.
+/// The integer variables of a file that hold copies of lower bounds.
 #[derive(Debug, Default)]
 pub(super) struct BoundCopies {
-    /// The bounds of an array, or of one of its dimensions; `None` if it holds other things as well.
+    /// The array, and optionally the dimension, whose bounds each holder has. It is `None` if the holder also gets
+    /// other values.
     copies: FxHashMap<Holder, Option<(Bounded, Option<usize>)>>,
-    /// How often each variable may get a value, and how often of these a lower bound.
+    /// The number of definitions of each variable, and the number of those that assign a lower bound.
     changes: FxHashMap<SymbolId, (usize, usize)>,
 }
 
 impl BoundCopies {
-    /// Those of a file.
+    /// Collects the copies in a file.
     pub(super) fn new(tree: &Tree, resolved: &Resolved) -> Self {
         let mut found = BoundCopies::default();
         if !tree.statements.iter().any(|statement| matches!(statement.kind, StatementKind::Allocate { .. })) {
@@ -83,7 +84,8 @@ impl BoundCopies {
     }
 }
 
-/// The variable or element that a reference is; dummy arguments and variables of other units may hold anything.
+/// Returns the variable or element that a reference denotes. Dummy arguments and non-local variables are excluded,
+/// because they may hold anything.
 fn holder(context: ExpressionContext<'_>, reference: &Reference) -> Option<Holder> {
     let [part] = reference.parts.as_slice() else { return None };
     let symbol = context.resolved.symbol_at(context.statement, part.name.name)?;

@@ -1,4 +1,4 @@
-//! Arrays by what gives them their bounds.
+//! Identifies an array by the source of its bounds.
 
 use super::array::ArrayKey;
 use super::expression::ExpressionContext;
@@ -7,7 +7,7 @@ use crate::intrinsics::Evaluation;
 use crate::names::{PartClass, TypeId};
 use crate::syntax::{Expression, ExpressionKind, Name, Reference};
 
-/// An array that gets bounds: a component of a type is one wherever its objects are.
+/// The identity of an array for tracking its bounds. All objects of a type share one key per component.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum BoundedKey {
     /// A component of a type.
@@ -17,7 +17,7 @@ pub enum BoundedKey {
 }
 
 impl BoundedKey {
-    /// The array that a reference is of, its last part's subscripts aside.
+    /// Returns the key of the array in a reference, ignoring the subscripts of its last part.
     pub fn new(context: ExpressionContext<'_>, reference: &Reference) -> Option<Self> {
         if let Some((last, object)) = reference.parts.split_last()
             && !object.is_empty()
@@ -35,14 +35,14 @@ impl BoundedKey {
 /// An array in a unit.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Bounded {
-    /// What gives it its bounds.
+    /// The key under which its bounds are tracked.
     pub key: BoundedKey,
-    /// Tells it apart from the same component of another object.
+    /// A name that distinguishes it from the same component of another object.
     name: String,
 }
 
 impl Bounded {
-    /// The array that a reference is of, its last part's subscripts aside.
+    /// Returns the array in a reference, ignoring the subscripts of its last part.
     pub fn new(context: ExpressionContext<'_>, reference: &Reference) -> Option<Self> {
         let first = reference.parts.first()?;
         let symbol = canonical(context.resolved, context.resolved.symbol_at(context.statement, first.name.name)?);
@@ -69,13 +69,13 @@ impl Bounded {
         if is_whole && is_data { Bounded::new(context, reference) } else { None }
     }
 
-    /// The array and dimension whose lower bound an expression asks for: `lbound(b, 1)`.
+    /// Returns the array and dimension of an inquiry such as `lbound(b, 1)`.
     pub fn of_inquiry(context: ExpressionContext<'_>, expression: &Expression) -> Option<(Self, usize)> {
         let (array, dimension) = Bounded::of_inquiries(context, expression)?;
         Some((array, dimension?))
     }
 
-    /// The array whose lower bounds an expression asks for, and the dimension if it is only one's.
+    /// Returns the array of an LBOUND inquiry, and its dimension if it names one.
     pub fn of_inquiries(context: ExpressionContext<'_>, expression: &Expression) -> Option<(Self, Option<usize>)> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         let (function, list) = context.intrinsic(reference)?;
@@ -96,13 +96,13 @@ impl Bounded {
     }
 }
 
-/// The lower bound that an array gets in one place.
+/// The lower bound that one statement gives to an array.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum GivenBound {
     /// A constant.
     Known(i64),
-    /// That of another array, in one of its dimensions.
+    /// The lower bound of a dimension of another array.
     Same(Bounded, usize),
-    /// What is written there, by a name.
+    /// A written expression, identified by a name.
     Written(String),
 }

@@ -1,9 +1,8 @@
-//! The lower bounds of arrays that no constant in their declaration gives: those that ALLOCATE statements, assignments
-//! and pointer assignments of a file give to deferred-shape arrays, and those that are declared by expressions.
+//! The lower bounds that are not constants in a declaration. They come from ALLOCATE statements, assignments and
+//! pointer assignments to deferred-shape arrays, or from declarations with expressions.
 //!
-//! Bounds that are no constants may still be the same: `allocate (a(lbound(b, 1):n))`, `allocate (a, source=b)` and
-//! `a = b` copy them. So a lower bound that is not known is identified by the array that it is a bound of, or was
-//! copied from.
+//! Unknown bounds may still be equal, because `allocate (a(lbound(b, 1):n))`, `allocate (a, source=b)` and `a = b` copy
+//! them. So an unknown lower bound is identified by its array, or by the array that it was copied from.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -18,19 +17,19 @@ use crate::syntax::{
     StatementKind, Tree,
 };
 
-/// Copies of copies are followed so far.
+/// The maximum length of a chain of copied bounds.
 const COPIES: usize = 8;
 
-/// What is known of a lower bound.
+/// The known value or identity of a lower bound.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum LowerBound {
-    /// It is this wherever the array gets bounds.
+    /// The bound has this value wherever the array gets bounds.
     Known(i64),
-    /// It is no constant; bounds of one name are equal.
+    /// The bound is not a constant. Bounds with the same name are equal.
     Named {
         /// The name.
         name: String,
-        /// Whether nothing in the file says what it is.
+        /// Whether nothing in the file determines the bound.
         is_open: bool,
     },
 }
@@ -45,21 +44,21 @@ impl LowerBound {
     }
 }
 
-/// The lower bounds that a file gives, by dimension.
+/// The lower bounds that the statements of a file give to arrays, by dimension.
 #[derive(Debug, Default)]
 pub struct LowerBounds<'t> {
-    /// For each array what ALLOCATE statements, and targets of pointers, give it.
+    /// The bounds from ALLOCATE statements and pointer targets, for each array.
     allocated: FxHashMap<BoundedKey, Vec<Vec<GivenBound>>>,
-    /// Arrays that get bounds otherwise, too: from a source, or a target of which they are not known.
+    /// The arrays that also get unknown bounds, from a source or a target.
     otherwise: FxHashSet<BoundedKey>,
-    /// What assignments give to allocatable variables.
+    /// The bounds from assignments to allocatable variables.
     assigned: FxHashMap<BoundedKey, Vec<Vec<GivenBound>>>,
     /// The specification of each array that has expressions for bounds, with the statement.
     declared: FxHashMap<SymbolId, (StatementId, &'t ArraySpec)>,
 }
 
 impl<'t> LowerBounds<'t> {
-    /// Those of a file.
+    /// Collects the lower bounds of a file.
     pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let copies = BoundCopies::new(tree, resolved);
         let mut found = LowerBounds::default();
@@ -134,7 +133,7 @@ impl<'t> LowerBounds<'t> {
         }
     }
 
-    /// Notes the bounds that an array gets in one place, if they are known.
+    /// Records the bounds that one statement gives to an array, or that they are unknown.
     fn note(&mut self, context: ExpressionContext<'_>, array: &Reference, bounds: Option<Vec<GivenBound>>) {
         let Some(key) = BoundedKey::new(context, array) else { return };
         match bounds {
@@ -172,7 +171,7 @@ impl<'t> LowerBounds<'t> {
             let bound = match bounds.get(dimension) {
                 Some(GivenBound::Known(lower)) => LowerBound::Known(*lower),
                 Some(GivenBound::Written(name)) => LowerBound::Named { name: name.clone(), is_open: false },
-                // What gets bounds several times may have had others when they were copied.
+                // An array that gets bounds several times may have had different ones when they were copied.
                 Some(GivenBound::Same(other, at))
                     if depth > 0 && self.allocated.get(&other.key).is_none_or(|all| all.len() == 1) =>
                 {
@@ -200,14 +199,14 @@ impl<'t> LowerBounds<'t> {
     }
 }
 
-/// The lower bound that stands in a dimension of a declaration.
+/// Returns the written lower bound of a declared dimension.
 fn written_lower(dimension: &DimensionSpec) -> Option<&Expression> {
     match dimension {
         DimensionSpec::Explicit(lower, _) | DimensionSpec::Colon(lower) | DimensionSpec::Star(lower) => lower.as_ref(),
     }
 }
 
-/// The lower bounds that are written behind a name that is allocated or gets a target; `None` if there is nothing.
+/// Returns the lower bounds written after a name in ALLOCATE or a pointer assignment, if there are any.
 fn bounds_of(context: ExpressionContext<'_>, copies: &BoundCopies, array: &Reference) -> Option<Vec<GivenBound>> {
     let bounds = array.parts.last()?.lists.first()?.items.iter().map(|item| match &item.value {
         ArgumentValue::Section(section) => match &section.lower {
@@ -230,7 +229,7 @@ fn written_bound(context: ExpressionContext<'_>, copies: &BoundCopies, lower: &E
     let copied = Bounded::of_inquiry(context, lower).or_else(|| copies.copied_bound(context, lower));
     match copied {
         Some((array, dimension)) => GivenBound::Same(array, dimension),
-        // What one statement allocates by one expression begins at one place.
+        // Arrays that one statement allocates with the same expression have the same bound.
         None => GivenBound::Written(format!("{}@{:?}", context.text(lower.span), context.statement)),
     }
 }
@@ -242,8 +241,8 @@ fn bounds_of_source(context: ExpressionContext<'_>, options: &[(Identifier, Expr
     bounds_of_value(context, source)
 }
 
-/// The lower bounds of what gets the value of an array and had none: those of a whole array, else 1; `None` for a
-/// scalar, or if it is not known what it is.
+/// Returns the lower bounds that an unallocated array gets by assignment: those of a whole array, or else 1. Returns
+/// `None` for a scalar or an unknown value.
 fn bounds_of_value(context: ExpressionContext<'_>, value: &Expression) -> Option<Vec<GivenBound>> {
     let rank = usize::from(context.resolved.rank(context.tree, context.statement, value)?);
     if rank == 0 {
@@ -281,7 +280,7 @@ fn bounds_of_target(context: ExpressionContext<'_>, target: &Expression) -> Opti
     }
 }
 
-/// The allocatable variable of its own that the left side of an assignment is, as a whole.
+/// Returns the local allocatable variable that is the whole left side of an assignment.
 fn allocatable(context: ExpressionContext<'_>, target: &Reference) -> Option<BoundedKey> {
     let symbol = context.resolved.symbol_at(context.statement, target.as_name()?.name)?;
     let of = context.resolved.symbol(symbol);

@@ -1,7 +1,7 @@
-//! Conditions under which a scalar gets a value.
+//! The conditions under which a scalar is assigned.
 //!
-//! An index that is fixed on some way is that of a border if the way is chosen by where the loop stands: `if (i == n)`.
-//! If data choose (`if (u(i) > 0)`), or a switch (`if (periodic)`), the fixed element is read as well as the other one.
+//! A fixed index on one path is a boundary case if the loop position selects that path: `if (i == n)`. If data (`if
+//! (u(i) > 0)`) or a switch (`if (periodic)`) selects it, the fixed element counts as a read too.
 
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
@@ -15,7 +15,7 @@ use crate::syntax::{
 };
 
 impl ValueContext<'_> {
-    /// What decides whether control comes to one position on the way to another one.
+    /// Classifies the condition under which control passes `position` on its path to `used`.
     pub fn selection(&self, position: FlowPosition, used: FlowPosition) -> IndexSelection {
         let (id, used) = (self.flow.statements[position], self.flow.statements[used]);
         let mut selection = self.selects_by(id, &[]);
@@ -33,7 +33,7 @@ impl ValueContext<'_> {
         over.map(|jump| self.selects_by(jump.from, &[])).fold(selection, IndexSelection::max)
     }
 
-    /// What a statement decides by that chooses a way; `headers` are those of its construct, if it is one of them.
+    /// Classifies the condition of a branching statement. `headers` are those of its construct, if it is a header.
     fn selects_by(&self, statement: StatementId, headers: &[StatementId]) -> IndexSelection {
         let place = |value: &Expression| {
             let evaluator = self.flow.position(statement).map(|position| Evaluator::new(self, position));
@@ -88,21 +88,21 @@ impl ValueContext<'_> {
         }
     }
 
-    /// What decides whether control comes to a statement of a construct: the conditions of its branch and of those
-    /// before.
+    /// Classifies the conditions that lead to a statement of a construct: that of its branch and those of the earlier
+    /// branches.
     fn branch(&self, construct: ConstructId, statement: StatementId) -> IndexSelection {
         let headers = &self.tree.constructs[construct].headers;
         let before = headers.iter().filter(|&&header| header <= statement);
         before.map(|&header| self.selects_by(header, headers)).max().unwrap_or_default()
     }
 
-    /// What a condition decides by.
+    /// Classifies a condition.
     fn selects(&self, statement: StatementId, condition: &Expression) -> IndexSelection {
         let evaluator = self.flow.position(statement).map(|position| Evaluator::new(self, position));
         evaluator.map_or(IndexSelection::Data, |evaluator| evaluator.selects(condition))
     }
 
-    /// What a SELECT CASE decides by.
+    /// Classifies the selection of a SELECT CASE.
     fn selects_case(&self, statement: StatementId, selector: &Expression, headers: &[StatementId]) -> IndexSelection {
         let is_constant =
             |case: StatementId, value: &Expression| self.statement_context(case).constant(value).is_some();
@@ -122,8 +122,7 @@ impl ValueContext<'_> {
 }
 
 impl Evaluator<'_, '_> {
-    /// What a condition decides by: a border's compares an induction variable with something that does not change in
-    /// the loop, in every part.
+    /// Classifies a condition. It selects a border if each part compares an induction variable with a loop invariant.
     pub(super) fn selects(&self, condition: &Expression) -> IndexSelection {
         if self.is_of_border(condition) { IndexSelection::Border } else { IndexSelection::Data }
     }
@@ -159,7 +158,7 @@ impl Evaluator<'_, '_> {
         }
     }
 
-    /// Whether a value depends on where a loop stands, and on nothing else that changes in this loop.
+    /// Returns whether a value depends on a loop's counter, and on nothing else that changes in that loop.
     fn selects_by_position(&self, value: &Index) -> bool {
         let mut counted = self.values.flow.induction_variables(self.values.flow.loops.innermost(self.position));
         let counted = counted.find(|(_, variable)| value.form.coefficient(&IndexAtom::Variable(variable.symbol)) != 0);
@@ -167,7 +166,7 @@ impl Evaluator<'_, '_> {
             return false;
         }
         let Some((id, variable)) = counted else {
-            // Of a dummy argument that the caller counts.
+            // A dummy argument may be a counter of the caller.
             let is_place = value.variables().any(|symbol| self.values.is_fixed_dummy(symbol));
             return is_place && !value.variables().any(|symbol| self.values.changes_in_unit(symbol));
         };
@@ -175,7 +174,7 @@ impl Evaluator<'_, '_> {
         !value.inside.variables.contains(&variable.symbol) && value.variables().all(is_same)
     }
 
-    /// Whether a variable has one value in a loop.
+    /// Returns whether a variable is invariant in a loop.
     fn stays_in(&self, id: LoopId, symbol: SymbolId) -> bool {
         let is_counted_inside = self
             .values

@@ -1,4 +1,4 @@
-//! What is known of a program unit when its values are asked for.
+//! The context in which the values of a program unit are evaluated.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +9,7 @@ use crate::flow::{FlowPosition, Reaching, UnitFlow, assignment_of, is_statement_
 use crate::names::{Resolved, SymbolId};
 use crate::syntax::{Expression, Reference, StatementId, Tree};
 
-/// A program unit with what decides which values its scalars and indices have.
+/// A program unit with the information that determines the values of its scalars and indices.
 pub struct ValueContext<'t> {
     /// The tree.
     pub tree: &'t Tree,
@@ -21,38 +21,38 @@ pub struct ValueContext<'t> {
     pub paper: bool,
     /// Variables of this unit or its hosts that an internal procedure may change.
     pub changed_by_internal: &'t BTreeSet<SymbolId>,
-    /// The lower bounds of arrays that no constant gives.
+    /// The lower bounds that are not constants.
     pub bounds: &'t LowerBounds<'t>,
-    /// Whether the unit is a procedure whose dummy arguments stand for what a caller counts.
+    /// Whether the unit is being summarised, so that its dummy arguments stand for the caller's counters.
     pub summarises: bool,
-    /// The values of its scalars, as far as they were asked for.
+    /// The cached values of its scalars.
     pub memo: ScalarMemo,
 }
 
 impl<'t> ValueContext<'t> {
-    /// Where the expressions of the statement at a position stand.
+    /// Returns the context for the expressions of the statement at a position.
     pub fn expression_context(&self, position: FlowPosition) -> ExpressionContext<'t> {
         self.statement_context(self.flow.statements[position])
     }
 
-    /// Where the expressions of a statement stand.
+    /// Returns the context for the expressions of a statement.
     pub(super) fn statement_context(&self, statement: StatementId) -> ExpressionContext<'t> {
         ExpressionContext { tree: self.tree, resolved: self.resolved, statement, paper: self.paper }
     }
 
-    /// The assignment at a position, statement functions left out.
+    /// Returns the assignment at a position, unless it is a statement function.
     pub fn assignment(&self, position: FlowPosition) -> Option<(&'t Reference, &'t Expression)> {
         let id = *self.flow.statements.get(position)?;
         let (target, value, _) = assignment_of(&self.tree.statements[id].kind)?;
         (!is_statement_function(self.resolved, id, target)).then_some((target, value))
     }
 
-    /// The definitions behind a use.
+    /// Returns the definitions that reach a use.
     pub fn definitions_of(&self, index: usize) -> Vec<Reaching> {
         self.definitions_at_most(index, usize::MAX).unwrap_or_default()
     }
 
-    /// The same, if they are not more than so many.
+    /// Returns the definitions that reach a use, or `None` if there are more than `most`.
     pub(super) fn definitions_at_most(&self, index: usize, most: usize) -> Option<Vec<Reaching>> {
         self.flow.reaching_at_most(index, most)
     }

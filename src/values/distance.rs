@@ -1,12 +1,12 @@
-//! How much earlier the value of a scalar was computed than it is used.
+//! The number of iterations between the definition of a scalar and its use.
 
 use smallvec::SmallVec;
 
 use super::context::ValueContext;
 use crate::flow::{FlowPosition, LoopId, Reaching, SsaValue};
 
-/// How many iterations earlier a value was computed, per loop; `None`: in an iteration that has no fixed distance.
-/// Loops that aren't listed: in the same iteration.
+/// The number of iterations of each loop between a definition and its use. `None` means that the number varies, and an
+/// unlisted loop has distance 0.
 pub type Distance = SmallVec<[(LoopId, Option<i64>); 4]>;
 
 impl<'t> ValueContext<'t> {
@@ -15,7 +15,7 @@ impl<'t> ValueContext<'t> {
         self.flow.loops.common(self.flow.loops.innermost(left), self.flow.loops.innermost(right))
     }
 
-    /// How much earlier the value of a definition was computed than it is used, loop by loop.
+    /// Returns the distance from a definition to its use.
     pub fn distance(&self, index: usize, reaching: Reaching) -> Distance {
         if self.paper {
             return Distance::new();
@@ -23,14 +23,14 @@ impl<'t> ValueContext<'t> {
         let loops = &self.flow.loops;
         let used = self.flow.effects.uses[index].position;
         let defined = self.flow.effects.definitions[reaching.definition].position;
-        // Those around both that it comes around, inner ones first.
+        // The common loops that carry the value, innermost first.
         let carrying = |&id: &LoopId| Some(id) != reaching.scope;
         let carried = loops.chain(self.common_loop(used, defined)).take_while(carrying);
         let mut distance: Distance = carried.map(|id| (id, None)).collect();
         while distance.last().is_some_and(|&(id, _)| !loops.loops[id].sequential) {
             distance.pop();
         }
-        // Around the back edge of the outermost; the loops inside it are left and entered anew on the way.
+        // The value passes the back edge of the outermost loop, and the inner loops are left and entered again.
         if let Some((_, iterations)) = distance.last_mut() {
             *iterations = Some(1);
         }
@@ -38,8 +38,8 @@ impl<'t> ValueContext<'t> {
         distance
     }
 
-    /// The same, where a value that may be older than it seems has no fixed distance: a variable that is not defined
-    /// anew in each iteration may have kept it through several.
+    /// Like [`Self::distance`], but a value that may be older than it seems has no fixed distance. A variable that is
+    /// not redefined in each iteration may keep its value through several.
     pub fn surest_distance(&self, index: usize, reaching: Reaching) -> Distance {
         let variable = self.flow.effects.uses[index].variable;
         let mut distance = self.distance(index, reaching);
@@ -50,8 +50,8 @@ impl<'t> ValueContext<'t> {
         distance
     }
 
-    /// The loops in which a definition reaches a use within an iteration, and from earlier ones as well: how old the
-    /// value is, is not known.
+    /// Returns the loops in which a definition reaches a use both within an iteration and from earlier ones, so that
+    /// the value's age is unknown.
     fn kept_in(&self, index: usize, reaching: Reaching) -> impl Iterator<Item = LoopId> + use<'_, 't> {
         let flow = self.flow;
         let used = flow.effects.uses[index];

@@ -1,8 +1,8 @@
-//! The values that an expression may have.
+//! Computes the possible values of an expression, in normal form ([`Index`]).
 //!
-//! It is put into normal form ([`Index`]). A scalar that changes in the loops stands for the values that it has there
-//! ([`super::scalar_values`]); periodic and clamped forms (`mod(i, n) + 1`, `min(i + 1, n)`) for their value away from
-//! the border ([`super::border`]). So an index can have several values: one for each way on which control arrives.
+//! A scalar that changes in the loops is replaced by its reaching values ([`super::scalar_values`]). Periodic and
+//! clamped forms (`mod(i, n) + 1`, `min(i + 1, n)`) are replaced by their interior value ([`super::border`]). An index
+//! can therefore have several values, one for each incoming path.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,10 +18,10 @@ use crate::source::Span;
 use crate::syntax::visit::walk_subexpressions;
 use crate::syntax::{BinaryOperator, Expression, ExpressionKind, Reference, UnaryOperator};
 
-/// Longest text of what a variable in an opaque atom stands for.
+/// The maximum length of the text that replaces a variable in an opaque atom.
 const MAX_LENGTH: usize = 512;
 
-/// What the dummy arguments of a statement function or procedure stand for.
+/// The values of the dummy arguments of a statement function or procedure.
 pub type Bindings = BTreeMap<SymbolId, Vec<Index>>;
 
 /// Finds the values of the expressions of one statement.
@@ -29,16 +29,16 @@ pub type Bindings = BTreeMap<SymbolId, Vec<Index>>;
 pub struct Evaluator<'a, 't> {
     /// The unit.
     pub values: &'a ValueContext<'t>,
-    /// Where names are looked up.
+    /// The context for looking up names.
     pub context: ExpressionContext<'t>,
     /// Position of the statement that is executed.
     pub position: FlowPosition,
-    /// What stands for dummy arguments.
+    /// The values of the dummy arguments.
     pub bindings: Option<&'a Bindings>,
 }
 
 impl<'a, 't> Evaluator<'a, 't> {
-    /// For the expressions of the statement at a position.
+    /// Creates an evaluator for the statement at a position.
     pub fn new(values: &'a ValueContext<'t>, position: FlowPosition) -> Self {
         Evaluator { values, context: values.expression_context(position), position, bindings: None }
     }
@@ -56,7 +56,7 @@ impl<'a, 't> Evaluator<'a, 't> {
             ExpressionKind::Unary(UnaryOperator::Minus, inner) => combined(&zero(), &self.linear(inner)?, -1),
             ExpressionKind::Binary(operations) => self.operations(expression, &operations.first, &operations.rest),
             ExpressionKind::Conditional(tests, last) if !self.context.paper => {
-                // Each test stands before the values behind it.
+                // Each test precedes the values that it selects.
                 let mut selection = IndexSelection::Always;
                 let mut cases = Vec::with_capacity(tests.len() + 1);
                 for (test, value) in tests {
@@ -81,7 +81,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         }
     }
 
-    /// The values of all of these: it is one of them, as something decides.
+    /// Returns the values of all the alternatives, one of which a condition selects.
     pub(super) fn one_of<'e>(
         &self,
         cases: impl Iterator<Item = (&'e Expression, IndexSelection)>,
@@ -178,12 +178,12 @@ impl<'a, 't> Evaluator<'a, 't> {
         Some(self.meant(self.context.resolved.symbol_at(self.context.statement, name)?))
     }
 
-    /// The variable that a name stands for.
+    /// Returns the variable that a name denotes.
     fn meant(&self, symbol: SymbolId) -> SymbolId {
         if self.context.paper { symbol } else { canonical(self.context.resolved, symbol) }
     }
 
-    /// What a scalar stands for, if not for itself.
+    /// Returns the values that replace a scalar, or `None` if it stays symbolic.
     fn variable(&self, symbol: SymbolId) -> Option<Vec<Index>> {
         if let Some(bound) = self.bindings.and_then(|bindings| bindings.get(&symbol)) {
             return Some(bound.clone());
@@ -208,7 +208,7 @@ impl<'a, 't> Evaluator<'a, 't> {
                 self.note_reference(reference, &mut inside, &mut replaced);
             }
         });
-        // The same text with other values of what stands in it is another index.
+        // The same text is a different index if its variables have different values.
         for symbol in replaced {
             let values = self.variable(symbol).unwrap_or_default();
             values.iter().for_each(|value| {
@@ -217,7 +217,7 @@ impl<'a, 't> Evaluator<'a, 't> {
             });
             let forms: Vec<&IndexSum> = values.iter().map(|value| &value.form).collect();
             let meaning = format!("[{symbol:?}={forms:?}]");
-            // What is long is told apart by its place.
+            // A long expression is identified by its position instead.
             match !limits::exceeds!(meaning.len(), MAX_LENGTH) {
                 true => text.push_str(&meaning),
                 false => text.push_str(&format!("[{symbol:?}@{:?}]", self.position)),
@@ -266,7 +266,7 @@ fn zero() -> Vec<Index> {
     vec![Index::default()]
 }
 
-/// The constant that all of the values are.
+/// Returns the constant that all the values equal, if any.
 fn as_constant(values: &[Index]) -> Option<i64> {
     match values {
         [one] => one.form.as_constant(),

@@ -1,4 +1,4 @@
-//! What can be said of an expression by where it stands, without the flow of the unit.
+//! The properties of an expression that depend only on its scope, and not on the flow of the unit.
 
 use super::array::ArrayKey;
 use crate::flow::canonical;
@@ -7,7 +7,7 @@ use crate::names::{PartClass, Resolved};
 use crate::source::Span;
 use crate::syntax::{ArgumentList, Expression, ExpressionKind, Literal, LiteralKind, Reference, StatementId, Tree};
 
-/// Where an expression stands, for looking names up.
+/// The statement that contains an expression, for looking up names.
 #[derive(Clone, Copy)]
 pub struct ExpressionContext<'t> {
     /// The tree.
@@ -36,8 +36,8 @@ impl ExpressionContext<'_> {
         self.tree.is_from_macro(self.statement)
     }
 
-    /// Whether a reference asks about an array or variable without reading its elements: such a value does not change
-    /// in a loop that does not allocate.
+    /// Returns whether a reference inquires about a variable without reading its elements. Its value is invariant in a
+    /// loop that does not allocate.
     pub fn is_inquiry(&self, reference: &Reference) -> bool {
         self.intrinsic(reference).is_some_and(|(function, _)| function.is_inquiry())
     }
@@ -87,7 +87,7 @@ impl ExpressionContext<'_> {
         self.resolved.constant(self.tree, self.statement, expression)
     }
 
-    /// The array that a reference is of.
+    /// Returns the array in a reference.
     pub fn array_key(&self, reference: &Reference) -> Option<ArrayKey> {
         let first = reference.parts.first()?;
         let symbol = canonical(self.resolved, self.resolved.symbol_at(self.statement, first.name.name)?);

@@ -1,7 +1,7 @@
-//! Index normal form: a subscript as a sum of variables with integer coefficients and a constant.
+//! Index normal form: a subscript as a constant plus a sum of variables with integer coefficients.
 //!
-//! `1+i`, `i-(-1)`, `(i+2)-1` and `i + k - 1` with `parameter (k=2)` all become *i + 1*. What is not linear becomes an
-//! *opaque* atom that remembers which variables occur in it.
+//! `1+i`, `i-(-1)`, `(i+2)-1` and `i + k - 1` with `parameter (k=2)` all become *i + 1*. A non-linear part becomes an
+//! *opaque* atom that records its variables.
 
 use std::collections::BTreeSet;
 
@@ -10,10 +10,10 @@ use crate::limits;
 use crate::names::SymbolId;
 use crate::symbolic::Affine;
 
-/// More values than this are not told apart.
+/// The maximum number of values that are tracked for one index.
 pub(super) const VALUES: usize = 16;
 
-/// What a subscript is a sum of.
+/// A summand of a subscript, without its coefficient.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum IndexAtom {
     /// A scalar variable.
@@ -35,18 +35,18 @@ impl IndexAtom {
 /// An index in normal form.
 pub type IndexSum = Affine<IndexAtom>;
 
-/// One value that an index may have, with everything that decides what it is relative to.
+/// One possible value of an index, with its dependencies and derivation.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Index {
     /// The normal form.
     pub form: IndexSum,
-    /// What occurs inside its opaque atoms.
+    /// The dependencies of its opaque atoms.
     pub inside: OpaqueDependencies,
-    /// How it came about.
+    /// The derivation of the value.
     pub derivation: Derivation,
 }
 
-/// What occurs inside the opaque atoms of an index.
+/// The variables, arrays and calls inside the opaque atoms of an index.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct OpaqueDependencies {
     /// The scalar variables.
@@ -61,35 +61,36 @@ pub struct OpaqueDependencies {
     pub runs_over: bool,
 }
 
-/// How the value of an index came about, as far as it is not just written there.
+/// The steps by which an index value was derived from the written text.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Derivation {
-    /// It is not what is written: a scalar was replaced by its value, or a function such as MOD by what it gives.
+    /// Whether it differs from the text, because a scalar was replaced by its value or a function such as MOD was
+    /// simplified.
     pub is_computed: bool,
-    /// It is the value away from the border: a periodic or clamped index.
+    /// Whether it is the interior value of a periodic or clamped index.
     pub at_border: bool,
-    /// It is the value of a scalar that was moved by some named amount, as at the ends of a ring: `im = im + n`.
+    /// Whether a scalar was shifted by a named amount, as a periodic index is at the ends: `im = im + n`.
     pub wraps: bool,
-    /// What decides whether it is this value or another one.
+    /// The kind of condition that selects this value.
     pub selection: IndexSelection,
-    /// The block of statements in which a scalar got this value, where it may have got another one in another block.
+    /// The block in which a scalar got this value, if another block may have given it a different one.
     pub origin: Option<BlockId>,
 }
 
-/// What decides whether an index has a value.
+/// The kind of condition that selects a value of an index.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub enum IndexSelection {
-    /// Nothing by itself: it is that value unless another one is given.
+    /// No condition: the value applies unless another one overrides it.
     #[default]
     Always,
-    /// Where a loop stands.
+    /// The position of a loop's counter.
     Border,
     /// Data or a switch: both values are read.
     Data,
 }
 
 impl Derivation {
-    /// Of a value that two others make up.
+    /// Combines the derivations of two operands.
     fn and(self, other: Derivation) -> Derivation {
         Derivation {
             is_computed: self.is_computed || other.is_computed,
@@ -132,7 +133,7 @@ impl Index {
         let form = self.form.clone().checked_add_multiple(&other.form, factor)?;
         let mut sum =
             Index { form, inside: OpaqueDependencies::default(), derivation: self.derivation.and(other.derivation) };
-        // What cancels out does not count.
+        // Terms that cancel out do not count.
         if !sum.is_linear() {
             sum.inside = self.inside.clone();
             sum.inside.add(&other.inside);
@@ -142,7 +143,7 @@ impl Index {
 }
 
 impl OpaqueDependencies {
-    /// Adds what occurs in another index.
+    /// Adds the dependencies of another index.
     pub fn add(&mut self, other: &OpaqueDependencies) {
         self.variables.extend(&other.variables);
         self.arrays.extend(&other.arrays);
@@ -152,8 +153,8 @@ impl OpaqueDependencies {
     }
 }
 
-/// All sums of a value on the left with `factor` times one on the right. Where both sides have several, these must come
-/// from the same blocks of statements: then those of one block belong together.
+/// Returns all sums of a left value and `factor` times a right value. If both sides have several values, these must
+/// come from the same blocks, and are paired by block.
 pub fn combined(left: &[Index], right: &[Index], factor: i64) -> Option<Vec<Index>> {
     if let ([one], [other]) = (left, right) {
         return Some(vec![one.plus(other, factor)?]);
@@ -174,8 +175,8 @@ pub fn combined(left: &[Index], right: &[Index], factor: i64) -> Option<Vec<Inde
     (!limits::exceeds!(found.len(), VALUES)).then_some(found)
 }
 
-/// Whether of the values of two indices, given by their origins, only those of the same origin occur together: not if
-/// one of them has one value only; `None` if it cannot be said, because they have not the same origins.
+/// Returns whether the values of two indices pair up by origin. They do not if one index has a single value. Returns
+/// `None` if their origins differ, so that the pairing is unknown.
 pub fn are_paired(left: &[Option<BlockId>], right: &[Option<BlockId>]) -> Option<bool> {
     if left.len() <= 1 || right.len() <= 1 {
         return Some(false);

@@ -1,4 +1,4 @@
-//! Conditional jumps forward: with them old code selects what stands between.
+//! Conditional forward jumps, which old code uses in place of IF blocks.
 
 use rustc_hash::FxHashMap;
 
@@ -6,16 +6,16 @@ use crate::flow::UnitFlow;
 use crate::syntax::declarative;
 use crate::syntax::{StatementId, StatementKind, Tree};
 
-/// A conditional jump over what stands between two statements.
+/// A conditional forward jump.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Jump {
     /// The statement that jumps.
     pub from: StatementId,
-    /// Where it leads.
+    /// The target of the jump.
     pub to: StatementId,
 }
 
-/// Those of a unit.
+/// Returns the conditional forward jumps of a unit.
 pub(super) fn jumps(tree: &Tree, flow: &UnitFlow) -> Vec<Jump> {
     let labelled = flow.statements.iter().filter_map(|&id| Some((tree.statements[id].label?, id)));
     let targets: FxHashMap<u32, StatementId> = labelled.collect();

@@ -1,4 +1,4 @@
-//! What was found out about the scalars of a unit, so that nothing is asked twice.
+//! A cache of the results for the scalars of a unit.
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
@@ -11,26 +11,26 @@ use crate::flow::{FlowPosition, LoopId, VariableId};
 use crate::names::SymbolId;
 use crate::syntax::StatementId;
 
-/// A position and the scalar that is asked for there.
+/// A position and the scalar that is queried there.
 type ScalarAtPosition = (FlowPosition, SymbolId);
 
-/// What was found out about the scalars of a unit.
+/// The cached results for the scalars of a unit.
 #[derive(Default)]
 pub struct ScalarMemo {
-    /// The answers.
+    /// The values of each queried scalar.
     pub(super) known: RefCell<FxHashMap<ScalarAtPosition, Option<Rc<[Index]>>>>,
-    /// The questions that are being answered.
+    /// The queries in progress.
     pub(super) under_way: RefCell<FxHashSet<ScalarAtPosition>>,
-    /// Whether there is a way without a definition, in a loop, from a position to another one.
+    /// Whether a path without a definition leads from one position to another in a loop.
     pub(super) ways: RefCell<FxHashMap<(LoopId, VariableId, FlowPosition, FlowPosition), bool>>,
-    /// By what the variable of a loop is divided in it.
+    /// The divisors by which a loop divides its own variable.
     pub(super) divisors: RefCell<FxHashMap<(LoopId, SymbolId), Vec<IndexSum>>>,
     /// For a conditional assignment, the last statement that it certainly precedes in later iterations of its loop.
     pub(super) executed_until: RefCell<FxHashMap<FlowPosition, Option<StatementId>>>,
     /// The conditional jumps forward.
     pub(super) jumps: OnceCell<Vec<Jump>>,
-    /// Number of questions so far.
+    /// The number of queries so far.
     pub(super) asked: Cell<usize>,
-    /// Those of the question at hand that were not followed to their ends.
+    /// The subqueries of the current query that were cut short.
     pub(super) cut: RefCell<Vec<ScalarAtPosition>>,
 }

@@ -1,16 +1,16 @@
-//! What scalars, indices and bounds hold where.
+//! The values of scalars, indices and bounds at each point of a unit.
 //!
-//! - *index normal form*: a subscript as a sum of variables with integer coefficients and a constant ([`IndexSum`]);
-//!   what is not linear is an *opaque* atom;
-//! - *value* of an index: its normal form with how it came about ([`Index`]). An index has several values where control
-//!   arrives on several ways;
-//! - *settled* value: one that means the same at another position;
-//! - *distance*: how many iterations earlier a value was computed than it is used, loop by loop ([`Distance`]);
-//! - *border*: where a periodic or clamped index (`mod(i, n) + 1`, `min(i + 1, n)`) leaves its usual form.
+//! - *index normal form*: a subscript as a constant plus a sum of variables with integer coefficients ([`IndexSum`]). A
+//!   non-linear part is an *opaque* atom;
+//! - *value* of an index: its normal form with its derivation ([`Index`]). An index has several values if several paths
+//!   lead to it;
+//! - *settled* value: a value that has the same meaning at another position;
+//! - *distance*: the number of iterations of each loop between a definition and its use ([`Distance`]);
+//! - *border*: the iterations in which a periodic or clamped index (`mod(i, n) + 1`, `min(i + 1, n)`) differs from its
+//!   usual form.
 //!
-//! Entry point: [`Evaluator::evaluate`] for an expression at a position of a unit, which is a [`ValueContext`]; result:
-//! the values that the expression may have, at least one. What an expression is by its place alone, without the flow,
-//! an [`ExpressionContext`] says.
+//! [`Evaluator::evaluate`] returns the possible values of an expression at a position in a [`ValueContext`]. There is
+//! always at least one. An [`ExpressionContext`] answers the questions that need no flow.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 

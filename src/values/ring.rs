@@ -1,7 +1,7 @@
-//! Rings: a remainder of a loop's variable is a place on a ring only if the loop goes round once.
+//! Decides whether the remainder of a loop variable is a periodic index. It is only if the loop covers one period.
 //!
-//! `mod(i, n) + 1` is the next place where *i* runs from 1 to *n*. Where it runs to `n*m`, or is divided by *n*
-//! as well, the remainder decodes an index: it and the quotient are two indices in one.
+//! `mod(i, n) + 1` is the next position if *i* runs from 1 to *n*. If *i* runs to `n*m`, or is also divided by *n*, the
+//! remainder and the quotient instead unpack two indices from one.
 
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
@@ -14,7 +14,7 @@ use crate::syntax::{
 };
 
 impl Evaluator<'_, '_> {
-    /// Whether the loop around this place that counts a variable provably goes round a ring of this size at most once.
+    /// Returns whether the enclosing loop over a variable provably covers at most one period of this size.
     pub(super) fn goes_round_once(&self, symbol: SymbolId, size: &Index) -> bool {
         let values = self.values;
         let Some(id) = values.loop_of(self.position, symbol) else { return false };
@@ -23,7 +23,7 @@ impl Evaluator<'_, '_> {
 }
 
 impl ValueContext<'_> {
-    /// Whether the values of a loop's variable provably span no more than this many.
+    /// Returns whether a loop's variable provably takes at most `size` consecutive values.
     fn spans_at_most(&self, id: LoopId, symbol: SymbolId, size: &Index) -> bool {
         let of = &self.flow.loops.loops[id];
         let Some(variable) = of.variables.iter().find(|variable| variable.symbol == symbol) else { return false };
@@ -67,10 +67,10 @@ impl ValueContext<'_> {
         Some((&control.lower, &control.upper))
     }
 
-    /// Whether something with a loop's variable in it is divided by this in the loop.
+    /// Returns whether the loop divides an expression of its variable by `by`.
     fn is_divided(&self, id: LoopId, symbol: SymbolId, by: &IndexSum) -> bool {
         if !self.memo.divisors.borrow().contains_key(&(id, symbol)) {
-            // What is asked on the way finds that nothing is divided.
+            // A recursive query finds no divisors.
             self.memo.divisors.borrow_mut().insert((id, symbol), Vec::new());
             let divisors = self.divisors(id, symbol);
             self.memo.divisors.borrow_mut().insert((id, symbol), divisors);
@@ -78,7 +78,7 @@ impl ValueContext<'_> {
         self.memo.divisors.borrow().get(&(id, symbol)).is_some_and(|divisors| divisors.contains(by))
     }
 
-    /// By what something with a loop's variable in it is divided in the loop.
+    /// Returns the divisors of the expressions in a loop that contain its variable.
     fn divisors(&self, id: LoopId, symbol: SymbolId) -> Vec<IndexSum> {
         let mut found = Vec::new();
         let positions = self.flow.positions_of(id);

@@ -1,8 +1,8 @@
-//! The values of scalars: those that reach an index through assignments (`ip = i + 1; … a(ip)`).
+//! The values of the scalars that reach an index through assignments (`ip = i + 1; … a(ip)`).
 //!
-//! A scalar that does not change in the loops around an index stands for itself. One that does stands for the right
-//! sides of all assignments that reach the index, if each is known; a value from an earlier iteration is shifted by the
-//! steps of the loop. What comes from outside the loops is some fixed value.
+//! A scalar that is invariant in the enclosing loops stays symbolic. Any other scalar is replaced by the right sides of
+//! its reaching assignments, if all are known. A value from an earlier iteration is shifted by the loop's step. A value
+//! from outside the loops is an unknown constant.
 
 use std::rc::Rc;
 
@@ -15,14 +15,14 @@ use crate::names::{Symbol, SymbolId, SymbolKind};
 use crate::syntax::visit::walk_subexpressions;
 use crate::syntax::{Expression, ExpressionKind, Intent, StatementKind};
 
-/// Chains of assignments longer than this are not followed.
+/// The maximum length of a chain of assignments that is followed.
 const DEPTH: usize = 64;
-/// Values asked for in one unit; beyond, scalars stand for themselves.
+/// The maximum number of queries in one unit. Beyond it, scalars stay symbolic.
 const QUESTIONS: usize = 1 << 16;
-/// A scalar that is moved by less than this was not moved around a ring.
+/// The smallest shift of a scalar that counts as a periodic wrap-around.
 const SMALLEST_TURN: i64 = 4;
 
-/// Where a variable must not change, so that it stands for itself.
+/// The extent in which a variable must be invariant to stay symbolic.
 #[derive(Clone, Copy)]
 enum LoopOrUnit {
     /// In a loop.
@@ -53,7 +53,7 @@ impl ValueContext<'_> {
         self.summarises && self.resolved.symbol(symbol).is_dummy && !self.changes(LoopOrUnit::Unit, symbol)
     }
 
-    /// The extent of what counts as a change for an index at a position.
+    /// Returns the extent in which changes matter for an index at a position.
     fn extent(&self, position: FlowPosition) -> Option<LoopOrUnit> {
         match self.flow.loops.chain(self.flow.loops.innermost(position)).last() {
             _ if self.summarises => Some(LoopOrUnit::Unit),
@@ -61,21 +61,21 @@ impl ValueContext<'_> {
         }
     }
 
-    /// Whether a scalar may keep its value through a whole iteration of a loop: some way round does not define it for
-    /// sure.
+    /// Returns whether a scalar may keep its value through a whole iteration, because some path does not certainly
+    /// define it.
     pub fn may_keep(&self, id: LoopId, variable: VariableId) -> bool {
         let header = *self.flow.positions_of(id).start();
         self.is_way_without(id, variable, header, header)
     }
 
-    /// Whether there is a way in an iteration of a loop from one position to another on which a scalar is not defined
-    /// for sure.
+    /// Returns whether a path within one iteration leads from one position to another without certainly defining a
+    /// scalar.
     pub fn is_way_without(&self, id: LoopId, variable: VariableId, from: FlowPosition, to: FlowPosition) -> bool {
         let mut ways = self.memo.ways.borrow_mut();
         *ways.entry((id, variable, from, to)).or_insert_with(|| self.flow.is_way_without(id, variable, from, to))
     }
 
-    /// The values of a scalar at a position, if it is not the same all the time and if all of it is known.
+    /// Returns the values of a scalar at a position, if it varies and all its values are known.
     pub fn scalar_values(&self, position: FlowPosition, symbol: SymbolId) -> Option<Rc<[Index]>> {
         if self.paper {
             return None;
@@ -109,8 +109,8 @@ impl ValueContext<'_> {
             if is_associated { self.selected(position, symbol) } else { self.defined(position, symbol, extent) };
         self.memo.under_way.borrow_mut().remove(&key);
         let found: Option<Rc<[Index]>> = found.map(Rc::from);
-        // What was not followed to its end is kept, too, or a chain that forks would take the whole budget; but only
-        // for the question at hand: asked for itself, it may be followed further.
+        // Cache incomplete results too, or a forking chain would use the whole budget. They are valid only for the
+        // current query, because a direct query may get further.
         let mut known = self.memo.known.borrow_mut();
         if self.memo.under_way.borrow().is_empty() {
             self.memo.cut.borrow_mut().drain(..).for_each(|cut| drop(known.remove(&cut)));
@@ -119,7 +119,7 @@ impl ValueContext<'_> {
         found
     }
 
-    /// The value of an associate name that stands for an expression, evaluated where the construct begins.
+    /// Returns the value of an associate name for an expression, evaluated at the start of its construct.
     fn selected(&self, used: FlowPosition, symbol: SymbolId) -> Option<Vec<Index>> {
         let (statement, selector) = selector_of(self.tree, self.resolved, symbol)?;
         let position = self.flow.position(statement)?;
@@ -128,7 +128,7 @@ impl ValueContext<'_> {
         values.iter().all(|value| self.is_settled(used, position, value)).then_some(values)
     }
 
-    /// The values that assignments give.
+    /// Returns the values that the reaching assignments give.
     fn defined(&self, position: FlowPosition, symbol: SymbolId, extent: LoopOrUnit) -> Option<Vec<Index>> {
         let variable = self.flow.effects.variables.get(symbol, Vec::new())?;
         let mut uses = self.flow.uses_at(position);
@@ -146,7 +146,7 @@ impl ValueContext<'_> {
             let selection = if is_one_of_several { self.selection(defined, position) } else { IndexSelection::Always };
             for mut value in self.assigned(position, symbol, one, &distance, extent)? {
                 if !is_same_execution {
-                    // Where it was computed says nothing of what else was computed then.
+                    // The origin of an earlier value does not pair it with other values.
                     value.derivation.origin = None;
                 } else if is_one_of_several {
                     value.derivation.origin = Some(self.flow.control.block_of[defined]);
@@ -160,7 +160,7 @@ impl ValueContext<'_> {
         (!found.is_empty()).then(|| without_wraps(found))
     }
 
-    /// Whether the innermost loop around one position is around another one, too: what was set there was not carried
+    /// Returns whether the innermost loop around a definition also encloses the use, so that the value was not carried
     /// out of a loop.
     fn is_inside_loop_of(&self, position: FlowPosition, defined: FlowPosition) -> bool {
         let around = self.flow.loops.innermost(defined);
@@ -180,7 +180,7 @@ impl ValueContext<'_> {
             })
     }
 
-    /// The values that one of them gives, which is so much earlier.
+    /// Returns the values that one reaching assignment gives, shifted by its distance.
     fn assigned(
         &self,
         position: FlowPosition,
@@ -194,7 +194,7 @@ impl ValueContext<'_> {
         if let LoopOrUnit::Loop(outermost) = extent
             && !self.flow.positions_of(outermost).contains(&defined)
         {
-            // Whatever it is, it stays the same in the loops.
+            // The value is unknown, but invariant in the loops.
             let fixed = Index::opaque(format!("{symbol:?}@{defined:?}"), OpaqueDependencies::default());
             return Some(vec![fixed]);
         }
@@ -237,7 +237,7 @@ impl ValueContext<'_> {
         !value.inside.calls && !named.any(|symbol| self.changes(extent, symbol))
     }
 
-    /// A value from an earlier iteration of a loop.
+    /// Shifts a value that comes from an earlier iteration of a loop.
     fn shift(&self, value: &mut Index, id: LoopId, iterations: Option<i64>) -> Option<()> {
         for variable in &self.flow.loops.loops[id].variables {
             if value.inside.variables.contains(&variable.symbol) {
@@ -253,7 +253,7 @@ impl ValueContext<'_> {
         Some(())
     }
 
-    /// Whether an assignment moves a scalar by a named amount, as around a ring: `im = im + n`.
+    /// Returns whether an assignment shifts a scalar by a named amount, as in a periodic wrap-around: `im = im + n`.
     fn moves_itself(&self, position: FlowPosition, symbol: SymbolId, value: &Expression) -> bool {
         let statement = self.flow.statements[position];
         let ExpressionKind::Binary(..) = value.kind else { return false };
@@ -282,12 +282,12 @@ impl ValueContext<'_> {
         self.is_changed(extent, symbol) || self.changes_unseen(extent, symbol)
     }
 
-    /// The same for the whole unit.
+    /// Returns whether a variable may change anywhere in the unit.
     pub fn changes_in_unit(&self, symbol: SymbolId) -> bool {
         self.changes(LoopOrUnit::Unit, symbol)
     }
 
-    /// The same for a loop.
+    /// Returns whether a variable may change in a loop.
     pub fn may_change(&self, outermost: LoopId, symbol: SymbolId) -> bool {
         self.changes(LoopOrUnit::Loop(outermost), symbol)
     }
@@ -306,7 +306,7 @@ impl ValueContext<'_> {
         }
     }
 
-    /// Whether a variable may change otherwise than by what the unit does to it under its name.
+    /// Returns whether a variable may change other than through its own name in this unit.
     fn changes_unseen(&self, extent: LoopOrUnit, symbol: SymbolId) -> bool {
         let of = self.resolved.symbol(symbol);
         // COMMON and module variables can be changed by any procedure, the host's by its internal ones.
@@ -327,13 +327,13 @@ impl ValueContext<'_> {
     }
 }
 
-/// Of the values of a scalar that may have been moved around a ring, those near the origin.
+/// Keeps the values near the origin of a scalar that may have wrapped around.
 fn without_wraps(mut values: Vec<Index>) -> Vec<Index> {
     let distance = |value: &Index| value.form.constant_term().unsigned_abs();
     let nearest = |wraps: bool| values.iter().filter(move |value| value.derivation.wraps == wraps).map(distance);
     let (Some(moved), Some(stayed)) = (nearest(true).min(), nearest(false).max()) else { return values };
     let goes_around = moved.abs_diff(stayed) >= SMALLEST_TURN.unsigned_abs();
-    // Data decide about a step that is taken for its own sake.
+    // A step that data selects is a real offset, and not a wrap-around.
     let by_data = values.iter().any(|value| value.derivation.selection == IndexSelection::Data);
     if goes_around && !by_data && values.iter().all(|value| value.form.has_same_terms(&values[0].form)) {
         let kept = moved < stayed;

@@ -1,9 +1,9 @@
-//! From the paths that were named to the files to be analysed.
+//! Finds the files to analyse from the paths on the command line.
 //!
-//! A file that is named is taken whatever its name; a directory is searched for files with a Fortran extension. Hidden
-//! files and directories and those that build systems fill are passed over, symbolic links are followed within the
-//! [roots](SourceRoots) of a run, and a file that is reached in two ways is taken once. `.gitignore` is not consulted:
-//! what is built from depends on no version control.
+//! A named file is used whatever its extension. A directory is searched for files with a Fortran extension, skipping
+//! hidden entries and build directories. Symbolic links are followed within the [roots](SourceRoots) of the run, and a
+//! file that is reached twice is used once. `.gitignore` is not consulted, because the sources of a build do not depend
+//! on version control.
 
 use std::collections::{HashMap, HashSet};
 use std::fmt;

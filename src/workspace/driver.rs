@@ -1,4 +1,4 @@
-//! The one way over the files of a run: in parallel, with what came of each handed on in their order.
+//! Processes the files of a run in parallel, and delivers their results in order.
 
 use std::collections::HashSet;
 use std::ops::ControlFlow;

@@ -1,10 +1,9 @@
-//! Files that a command of the user's expands before they are read, such as `fypp -n`.
+//! Files that are preprocessed by a user's command, such as `fypp -n`.
 //!
-//! The command gets the text on its standard input, in the directory of the file, and prints the expanded text with
-//! line markers (`# 12 "file"`, `#line 12 "file"`). What is read is that text, and what is said of it has its place in
-//! the file: a line that came through as it is keeps its columns; what the command made, or made several times, lies
-//! where its line says and counts as made by a macro, so nothing is inserted there. Only the file itself is ever
-//! edited.
+//! The command runs in the file's directory. It reads the file on standard input and prints the expanded text with line
+//! markers (`# 12 "file"`, `#line 12 "file"`). Findings are mapped back to the original file. An unchanged line keeps
+//! its columns. A generated or repeated line is located by its marker and treated as a macro expansion, so nothing is
+//! inserted there. Only the original file is ever edited.
 
 use std::collections::HashMap;
 use std::fmt::{self, Display, Formatter};

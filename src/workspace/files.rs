@@ -1,4 +1,4 @@
-//! Where the bytes of files come from: the disk, texts that stand for files, or another version of a program.
+//! The source of file contents: the disk, an overlay, or another version of the program.
 
 use std::fmt::{Debug, Formatter};
 use std::fs::File;

@@ -1,5 +1,4 @@
-//! Files that are read in another way than the rest of the run: by path, the source form, the line length, what macros
-//! are, and whether a command expands them.
+//! Per-file settings, selected by path: the source form, the line length, macros and the preprocessing command.
 
 use std::fmt::{self, Display, Formatter};
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! Findings of the front end: what was not understood, not found, or guessed.
+//! The findings of the front end: unparsed statements, missing files and modules, and guessed source forms.
 
 use std::path::{Path, PathBuf};
 

@@ -1,4 +1,4 @@
-//! Work on many items in parallel, with the results taken one by one in the order of the items.
+//! Processes items in parallel, and consumes the results in the order of the items.
 
 use std::collections::VecDeque;
 use std::ops::ControlFlow;

@@ -1,16 +1,15 @@
-//! The files of a run: found, read, parsed against the modules of all, and handed to the analyses.
+//! The files of a run: discovery, reading, parsing and name resolution.
 //!
-//! A [`Project`] is some files with their modules indexed; it keeps no tree, so memory is bounded by the files that are
-//! under way and not by their number. A [`FileView`] is one file of it: its tree and names, made when they are asked
-//! for, once. [`Driver`] works on the files in parallel and hands on what came of each in their order. Nothing here
-//! knows an analysis: what one file exports to another beyond its modules is kept in [`FileSummaries`], whatever it is.
+//! A [`Project`] is a set of files with an index of their modules. It stores no trees, so memory depends on the files
+//! in progress and not on their total number. A [`FileView`] is one file, whose tree and names are computed once, on
+//! demand. [`Driver`] processes files in parallel and delivers the results in order. This layer knows no analysis:
+//! [`FileSummaries`] caches whatever an analysis exports from one file to another.
 //!
-//! - *configuration*: one setting of the preprocessor's macros. A view shows one; [`FileView::configurations`] gives
+//! - *configuration*: one setting of the preprocessor's macros. A view shows one; [`FileView::configurations`] returns
 //!   the others, and [`analyse_branches`] merges their findings;
-//! - *overlay*: a text that stands for the bytes of a file, such as what an editor has not saved yet, or standard
-//!   input;
-//! - *program*: files with the names by which they are compared with those of another version of it, which lies in
-//!   another directory or in a revision of its repository ([`program`]).
+//! - *overlay*: a text that replaces the contents of a file, such as an unsaved editor buffer or standard input;
+//! - *program*: a set of files with the names under which they are compared with another version, in a directory or a
+//!   git revision ([`program`]).
 
 mod branches;
 mod build_description;

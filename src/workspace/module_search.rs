@@ -1,9 +1,8 @@
-//! Whether a file has something that other files may know: a module, a submodule or an external function.
+//! Decides whether a file may export something: a module, a submodule or an external function.
 //!
-//! Only such files are parsed to learn what they define; this look at the bytes costs little and misses none of them.
-//! The word MODULE may come into a preprocessed file from outside: from an included file, or pasted together by a
-//! macro. Where one of these is possible, the file is preprocessed; the included files, which many files share, are
-//! looked at once.
+//! Only such files are parsed to find their exports. The byte scan is cheap and has no false negatives. In a
+//! preprocessed file, the word MODULE may come from an included file or be assembled by a macro. If either is possible,
+//! the file is preprocessed first. Each included file is scanned only once.
 
 use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};

@@ -1,5 +1,4 @@
-//! Which statements a text may have that matter to other files, determined by a quick look at the beginnings of its
-//! lines.
+//! A quick scan of line beginnings for statements that may matter to other files.
 
 use memchr::memmem;
 

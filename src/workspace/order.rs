@@ -1,7 +1,7 @@
-//! Which files ask for which, and so which of them are in a ring: each needs the others, perhaps by way of others
-//! still.
+//! The file dependency graph and its strongly connected components.
 //!
-//! Files are read as they are come to; a ring is closed when all is known of the files that it asks for (Tarjan).
+//! Files are read when they are first reached. Tarjan's algorithm completes a component once all its dependencies are
+//! known.
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};

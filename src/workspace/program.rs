@@ -1,4 +1,4 @@
-//! A program and another version of it, side by side: the same files under the same names, wherever each version lies.
+//! Two versions of a program, with corresponding files under the same names wherever each version is stored.
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};

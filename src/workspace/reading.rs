@@ -1,9 +1,8 @@
-//! One file from its bytes to its tree, in the layout in which it is understood best.
+//! Parses one file, in the source layout that fits it best.
 //!
-//! The prescanner determines the source form by extension and content. Where statements are left that are not
-//! understood, the layouts that are possible otherwise are tried: the other form, and fixed form with lines of 132
-//! columns, which many build systems ask for (`-ffixed-line-length-132`). One of them is taken only when it is clearly
-//! better, and a note says so (F005).
+//! The prescanner chooses the source form by extension and contents. If some statements do not parse, the alternatives
+//! are tried: the other form, and fixed form with 132 columns, which many build systems select
+//! (`-ffixed-line-length-132`). An alternative is used only if it is clearly better, and F005 reports the choice.
 
 use std::path::Path;
 use std::sync::Arc;

@@ -1,7 +1,7 @@
-//! An older revision of a git repository, read without touching the work tree or its index.
+//! An older revision of a git repository, read without touching the work tree or the index.
 //!
-//! Git is only asked for objects and for the list of the index (module `git`). Contents are compared here, byte for
-//! byte, and an unchanged file is read from the disk. Nothing is fetched: a revision that the clone lacks is an error.
+//! Git supplies only objects and the listing of the index (module `git`). Contents are compared here, byte for byte,
+//! and an unchanged file is read from the disk. Nothing is fetched, so a revision that the clone lacks is an error.
 
 use std::collections::{HashMap, HashSet};
 use std::io::{self, BufRead, BufReader, Read, Write};

@@ -1,9 +1,9 @@
-//! The directories from which a run may show source: those of the paths that were given, what was typed as `-I`, and
-//! the project.
+//! The directories from which a run may show source: the input paths, the `-I` directories on the command line, and the
+//! project.
 //!
-//! Whoever sends a file that includes `/etc/passwd` wants to see its lines in the log of the run. So what an INCLUDE
-//! line or a symbolic link leads to is read only if it lies, links resolved, below one of these directories. Text that
-//! is not read is in no output, whatever its format.
+//! An attacker could submit a file that includes `/etc/passwd`, to make its lines appear in the log. So the target of
+//! an INCLUDE line or a symbolic link is read only if its resolved path is below one of these directories. Text that is
+//! never read cannot appear in any output format.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

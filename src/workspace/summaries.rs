@@ -1,5 +1,5 @@
-//! What files export to each other beyond their modules: each is looked at when another file asks for it, and what it
-//! exports is kept.
+//! The exports of files other than their modules. Each file is summarised when another file first needs it, and the
+//! result is cached.
 
 use std::cell::Cell;
 use std::collections::HashMap;

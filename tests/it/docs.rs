@@ -142,3 +142,93 @@ fn comments_end_before_column_120() {
     }
     assert!(long.is_empty(), "comments with lines of more than 120 columns:\n{}", long.join("\n"));
 }
+
+/// Phrases that plain English replaces with a standard term, each with its replacement.
+const DIALECT: [(&str, &str); 18] = [
+    ("a person", "the user"),
+    ("anew", "again"),
+    ("came of", "the result of"),
+    ("come about", "originate"),
+    ("comes about", "originates"),
+    ("for granted", "assumed"),
+    ("give back", "return"),
+    ("given back", "returned"),
+    ("gives back", "returns"),
+    ("held against", "checked against"),
+    ("in front of", "before"),
+    ("of today", "current"),
+    ("of which nothing is known", "unknown"),
+    ("passed over", "skipped"),
+    ("told apart", "distinguished"),
+    ("what became of", "the result for"),
+    ("what becomes of", "the result for"),
+    ("where it stands", "its location"),
+];
+
+/// The folders of `src` in which only the module headers have been rewritten. This list may only shrink.
+const NOT_YET_REWRITTEN: &[&str] = &[
+    "analysis/inputs",
+    "analysis/shapes",
+    "cli",
+    "engines/backward",
+    "engines/forward",
+    "names",
+    "source",
+    "workspace",
+];
+
+/// A run of comment lines, reduced to lower-case words with a blank on each side.
+struct CommentBlock {
+    line: usize,
+    is_header: bool,
+    words: String,
+}
+
+fn comment_blocks(source: &str) -> Vec<CommentBlock> {
+    let lines: Vec<(usize, &str)> = (1..).zip(source.lines().map(str::trim_start)).collect();
+    let kind = |line: &str| (line.starts_with("//"), line.starts_with("//!"));
+    let mut blocks = Vec::new();
+    for run in lines.chunk_by(|(_, one), (_, next)| kind(one) == kind(next)) {
+        let (line, first) = run[0];
+        let (is_comment, is_header) = kind(first);
+        if is_comment {
+            let words = run.iter().flat_map(|(_, text)| text.split(|c: char| !c.is_alphanumeric() && c != '_'));
+            let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+            blocks.push(CommentBlock { line, is_header, words: format!(" {} ", words.join(" ").to_lowercase()) });
+        }
+    }
+    blocks
+}
+
+fn dialect_in(block: &CommentBlock) -> Vec<(&'static str, &'static str)> {
+    DIALECT.into_iter().filter(|(phrase, _)| block.words.contains(&format!(" {phrase} "))).collect()
+}
+
+#[test]
+fn comments_use_standard_terms() {
+    let source = root().join("src");
+    let files = walkdir::WalkDir::new(&source).sort_by_file_name().into_iter().map(|entry| entry.unwrap().into_path());
+    let mut faults = Vec::new();
+    let mut needless = NOT_YET_REWRITTEN.to_vec();
+    for file in files.filter(|file| file.extension().is_some_and(|extension| extension == "rs")) {
+        let exempt = NOT_YET_REWRITTEN.iter().find(|folder| file.starts_with(source.join(folder)));
+        for block in comment_blocks(&std::fs::read_to_string(&file).unwrap()) {
+            for (phrase, better) in dialect_in(&block) {
+                match exempt {
+                    Some(folder) if !block.is_header => needless.retain(|other| other != folder),
+                    _ => faults.push(format!("{}:{}: '{phrase}' (try '{better}')", file.display(), block.line)),
+                }
+            }
+        }
+    }
+    assert!(faults.is_empty(), "rewrite these sentences in plain English:\n{}", faults.join("\n"));
+    assert!(needless.is_empty(), "remove {needless:?} from NOT_YET_REWRITTEN");
+}
+
+#[test]
+fn dialect_is_found_across_lines_but_not_in_code_or_inside_words() {
+    let source = "//! Gives\n//! back a value.\n/// A personal note on `anew_count`.\nfn anew() {}\n  // Begin anew.\n";
+    let found: Vec<_> = comment_blocks(source).iter().map(|one| (one.line, one.is_header, dialect_in(one))).collect();
+    let (returns, again) = (vec![("gives back", "returns")], vec![("anew", "again")]);
+    assert_eq!(found, [(1, true, returns), (3, false, vec![]), (5, false, again)]);
+}

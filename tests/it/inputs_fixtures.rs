@@ -46,7 +46,7 @@ fn a_plan_that_was_written_finds_the_same() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// What is held against nothing has not passed.
+/// Data that was never checked must not count as valid.
 #[test]
 fn data_that_no_program_reads_is_an_error() {
     let (program, data) = (base().join("tides/tides.f90"), base().join("tides/records.dat"));
@@ -55,6 +55,18 @@ fn data_that_no_program_reads_is_an_error() {
     assert_eq!(ran.status.code(), Some(2));
     let notes = String::from_utf8_lossy(&ran.stderr);
     assert!(notes.contains("nothing was checked") && !notes.contains("no problems found"), "{notes}");
+}
+
+#[test]
+fn data_that_a_saved_plan_does_not_read_is_named_with_advice() {
+    let directory = tempfile::tempdir().unwrap();
+    let plan = directory.path().join("plan.json");
+    let program = base().join("tides/tides.f90").display().to_string();
+    std::fs::write(&plan, command(&["inputs", "--format", "json"], &[program]).stdout).unwrap();
+    let ran = command(&["inputs", "--check=unknown=records.dat", "--plan", plan.to_str().unwrap()], &[]);
+    assert_eq!(ran.status.code(), Some(2));
+    let notes = String::from_utf8_lossy(&ran.stderr);
+    assert!(notes.contains("cannot match 'unknown=records.dat'") && notes.contains("--check UNIT=FILE"), "{notes}");
 }
 
 /// Initial values, DATA, constant arrays, COMMON and short integers: gfortran says of each of these data what is here.

@@ -170,7 +170,7 @@ pub fn collect(view: &FileView<'_>) -> FileAxes {
     let units = unit_evidence(tree, &sites, &dimensions);
     let mut arrays = Vec::new();
     for (array, dimensions) in sites.arrays.iter().zip(dimensions) {
-        // An include file declares its arrays anew in every file that can use them.
+        // An include file declares its arrays again in every file that can use them.
         let is_needed = |dimension: &DimensionEvidence| {
             !dimension.used.is_empty() || !dimension.declared.is_empty() && !array.key.starts_with("::")
         };

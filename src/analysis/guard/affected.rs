@@ -1,10 +1,9 @@
-//! Which files a change can concern, and which uses in them, so that the time and memory that guard needs grow with the
-//! change and not with the program.
+//! Finds the files and uses that a change can affect, so that guard's time and memory grow with the change and not with
+//! the program.
 //!
-//! Only words are looked at, not statements, so more files may be found than need be, and none is missed that Fortran's
-//! names connect with a changed one: what mentions a name that a changed file defines, and what defines a procedure or
-//! module that a changed file mentions. (A name that is made by a macro out of parts, and blanks within keywords of
-//! fixed form, hide from it.)
+//! The search compares words, not statements, so it may find more files than necessary. It finds every file that
+//! mentions a name defined in a changed file, and every file that defines a procedure or module mentioned in one. It
+//! misses names that a macro assembles from parts, and fixed-form keywords that contain blanks.
 
 use std::hash::Hasher;
 use std::sync::Arc;
@@ -17,9 +16,9 @@ use super::snapshot::{ArrayUse, StatementSnapshot, UnitSnapshot, UseKind, own_na
 #[derive(Clone, Debug, Default)]
 pub struct Words {
     all: FxHashSet<u64>,
-    /// Those behind MODULE, SUBROUTINE, FUNCTION, ENTRY and COMMON.
+    /// The words that follow MODULE, SUBROUTINE, FUNCTION, ENTRY and COMMON.
     defined: FxHashSet<u64>,
-    /// Those behind MODULE.
+    /// The words that follow MODULE.
     modules: FxHashSet<u64>,
 }
 
@@ -48,17 +47,18 @@ impl Words {
         words
     }
 
-    /// Whether it holds a word in lower case.
+    /// Returns whether the file contains a word, which must be in lower case.
     pub fn hold(&self, word: &str) -> bool {
         self.all.contains(&hash(word.as_bytes()))
     }
 
-    /// Whether a procedure, module or COMMON block of this name is defined; of `part%procedure` the last name counts.
+    /// Returns whether the file defines a procedure, module or COMMON block with this name. For `part%procedure`, only
+    /// the last name is used.
     fn define(&self, name: &str) -> bool {
         self.defined.contains(&hash(own_name(name).as_bytes()))
     }
 
-    /// Those of several files.
+    /// Merges the words of several files.
     pub fn joined(files: impl IntoIterator<Item = Words>) -> Self {
         let mut joined = Words::default();
         for words in files {
@@ -76,24 +76,23 @@ fn hash(word: &[u8]) -> u64 {
     hasher.finish()
 }
 
-/// What is to be done with an unchanged file.
+/// The work that is needed for an unchanged file.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Concern {
-    /// Nothing.
+    /// The file can be ignored.
     None,
-    /// Its modules are used.
+    /// Only its modules are needed.
     Modules,
-    /// Its uses of what changed in another file are to be compared: it holds a name that connects it with a changed
-    /// file.
+    /// It shares a name with a changed file, so its uses of the changed entities must be compared.
     Mentions,
-    /// All its uses are to be compared: what it includes changed.
+    /// It includes a changed file, so all its uses must be compared.
     Compared,
 }
 
-/// What concerns each of the unchanged files. `of_changed`: the words of all changed files, before and now.
+/// Classifies each unchanged file. `of_changed` contains the words of both versions of all changed files.
 pub fn concerns(of_changed: &Words, unchanged: &[Words]) -> Vec<Concern> {
     let mut concerns = vec![Concern::None; unchanged.len()];
-    // A module hands on what it uses, so what mentions a concerned module is concerned too.
+    // A module re-exports the modules that it uses, so a file that mentions an affected module is affected too.
     let mut defined = of_changed.defined.clone();
     let mut has_grown = true;
     while has_grown {
@@ -129,9 +128,9 @@ pub fn concerns(of_changed: &Words, unchanged: &[Words]) -> Vec<Concern> {
     concerns
 }
 
-/// Leaves of the units of an unchanged file the uses that a change in another file can concern, with the loops around
-/// them: arrays that this file does not declare, of a name that a changed file holds, and arguments of procedures that
-/// one defines. `of_changed`: the words of all changed files, before and now.
+/// Reduces the units of an unchanged file to the uses that another file's change can affect, with their enclosing
+/// loops. These are non-local arrays whose name occurs in a changed file, and arguments of procedures that a changed
+/// file defines. `of_changed` contains the words of both versions of all changed files.
 pub fn keep_concerned(units: &mut [UnitSnapshot], of_changed: &Words) {
     let own: FxHashSet<String> = units.iter().map(|unit| top_name(&unit.name).to_owned()).collect();
     let is_concerned = |used: &ArrayUse| match &used.role {

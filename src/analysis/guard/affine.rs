@@ -1,7 +1,7 @@
-//! Subscripts and bounds as affine sums of texts, so that `i+1` is seen to be `i` shifted by one.
+//! Subscripts and bounds as affine sums over strings, so that `i+1` is recognised as `i` shifted by one.
 //!
-//! An atom is the text, without blanks, of whatever is no sum: a name, a reference, a product. Lock files hold the text
-//! of a sum ([`SumText`]), of which [`parse_sum`] makes the sum again.
+//! An atom is the text, without blanks, of any expression that is not a sum: a name, a reference or a product. Lock
+//! files store a sum as text ([`SumText`]), and [`parse_sum`] reads it back.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -16,15 +16,15 @@ use crate::syntax::{
     NameTable, Section, UnaryOperator,
 };
 
-/// A sum of texts.
+/// A sum whose atoms are strings.
 pub type TextualSum = Affine<String>;
 
-/// The sum that an expression is; one that does not fit into numbers is an atom.
+/// Converts an expression to a sum. If a number overflows, the whole expression becomes one atom.
 pub fn sum_of(expression: &Expression, names: &NameTable) -> TextualSum {
     add(TextualSum::default(), expression, 1, names).unwrap_or_else(|| TextualSum::atom(text_of(expression, names)))
 }
 
-/// Adds so many times an expression; `None` on overflow.
+/// Adds `factor` times an expression. Returns `None` on overflow.
 fn add(sum: TextualSum, expression: &Expression, factor: i64, names: &NameTable) -> Option<TextualSum> {
     let atom = |sum: TextualSum| sum.checked_add_multiple(&TextualSum::atom(text_of(expression, names)), factor);
     match &expression.kind {
@@ -79,7 +79,7 @@ fn integer(expression: &Expression) -> Option<i64> {
     value
 }
 
-/// The sum and a number, the greatest or least there is where it would be beyond.
+/// Adds a constant to a sum, saturating on overflow.
 pub fn shifted(sum: &TextualSum, by: i64) -> TextualSum {
     sum.clone().with_constant(sum.constant_term().saturating_add(by))
 }
@@ -89,13 +89,13 @@ pub fn is_over(sum: &TextualSum, variable: &str) -> bool {
     sum.single_term().is_some_and(|(atom, coefficient)| atom == variable && coefficient == 1)
 }
 
-/// A sum with names replaced by others, all at once.
+/// Renames the variables of a sum, all at once.
 pub fn renamed_sum(sum: &TextualSum, names: &BTreeMap<String, String>) -> TextualSum {
     let replaced = sum.map_atoms(|atom| Ok::<_, Infallible>(renamed(atom, names)));
     replaced.ok().flatten().unwrap_or_else(|| sum.clone())
 }
 
-/// A text with whole names replaced by others, all at once.
+/// Replaces whole names in a text, all at once.
 pub fn renamed(text: &str, names: &BTreeMap<String, String>) -> String {
     if names.is_empty() {
         return text.to_owned();
@@ -107,7 +107,7 @@ pub fn renamed(text: &str, names: &BTreeMap<String, String>) -> String {
         let word = rest.find(|c| !is_part(c)).unwrap_or(rest.len());
         let length = if word == 0 { rest.chars().next().map_or(1, char::len_utf8) } else { word };
         let (head, tail) = rest.split_at(length);
-        // A component has the name of nothing else.
+        // A component name is unrelated to a variable with the same name.
         let is_component = result.ends_with('%');
         result.push_str(names.get(head).filter(|_| !is_component).map_or(head, String::as_str));
         rest = tail;
@@ -145,7 +145,7 @@ impl Display for SumText<'_> {
     }
 }
 
-/// The sum whose text this is.
+/// Parses the text of a sum.
 pub fn parse_sum(text: &str) -> TextualSum {
     signed_terms(text).and_then(sum_of_terms).unwrap_or_else(|| TextualSum::atom(text.to_owned()))
 }
@@ -173,8 +173,8 @@ fn sum_of_terms(terms: Vec<&str>) -> Option<TextualSum> {
     Some(sum)
 }
 
-/// The bytes of a text that stand in no character constant, with their places and the number of brackets around them;
-/// brackets count themselves.
+/// Iterates over the bytes outside character constants, with their offsets and nesting depths. A parenthesis counts as
+/// inside its own pair.
 fn nested_bytes(text: &str) -> impl Iterator<Item = (usize, u8, i32)> {
     let (mut depth, mut quote) = (0, None);
     text.bytes().enumerate().filter_map(move |(at, byte)| {
@@ -196,18 +196,18 @@ fn nested_bytes(text: &str) -> impl Iterator<Item = (usize, u8, i32)> {
     })
 }
 
-/// The bytes of a text that stand in no bracket and no character constant, with their places.
+/// Iterates over the bytes outside parentheses and character constants, with their offsets.
 fn outer_bytes(text: &str) -> impl Iterator<Item = (usize, u8)> {
     nested_bytes(text).filter(|(.., depth)| *depth == 0).map(|(at, byte, _)| (at, byte))
 }
 
-/// Whether a text is a bracket from its beginning to its end.
+/// Returns whether one pair of parentheses encloses the whole text.
 fn is_in_brackets(text: &str) -> bool {
     let is_inside = |(at, byte, depth)| depth > 1 || depth == 1 && (byte != b')' || at + 1 == text.len());
     text.starts_with('(') && text.ends_with(')') && nested_bytes(text).all(is_inside)
 }
 
-/// Whether a text can follow a number and `*` without brackets.
+/// Returns whether a text can follow a number and `*` without parentheses.
 fn is_factor(text: &str) -> bool {
     let is_power = |at: usize| text[at + 1..].starts_with('*') || text[..at].ends_with('*');
     !is_in_brackets(text)
@@ -218,8 +218,8 @@ fn is_factor(text: &str) -> bool {
         })
 }
 
-/// The terms of a sum with their signs; `None` if it compares or has an operator with a name, so that what is added
-/// there is no term of it.
+/// Splits a sum into its signed terms. Returns `None` if the text has a comparison or a named operator, which binds
+/// less tightly than addition.
 fn signed_terms(text: &str) -> Option<Vec<&str>> {
     let mut terms = Vec::new();
     let mut from = 0;
@@ -238,13 +238,13 @@ fn signed_terms(text: &str) -> Option<Vec<&str>> {
     Some(terms)
 }
 
-/// Whether a text begins as `and.` does.
+/// Returns whether a text begins with the rest of a named operator, such as `and.`.
 fn is_named_operator(text: &str) -> bool {
     let letters = text.bytes().take_while(u8::is_ascii_alphabetic).count();
     letters > 0 && text[letters..].starts_with('.')
 }
 
-/// Whether an operand ends where a text ends: not behind an operator or the letter of an exponent.
+/// Returns whether a text ends with a complete operand, and not with an operator or an exponent letter.
 fn ends_operand(text: &str) -> bool {
     let is_part = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'$' | b'.');
     let word = text.len() - text.bytes().rev().take_while(is_part).count();
@@ -263,7 +263,7 @@ fn ends_operand(text: &str) -> bool {
 pub enum SymbolicSubscript {
     /// One index; in a declaration or allocation the upper bound.
     Index(TextualSum),
-    /// `lower:upper:stride`, with what of it is there.
+    /// `lower:upper:stride`, where each part is optional.
     Section(Option<TextualSum>, Option<TextualSum>, Option<TextualSum>),
     /// `*`, `lower:*`: the last dimension of an assumed-size array.
     Star(Option<TextualSum>),
@@ -297,7 +297,7 @@ impl SymbolicSubscript {
         }
     }
 
-    /// As the dimension of a declaration or allocation: its lower bound, 1 where none is given.
+    /// Returns the lower bound of a declared or allocated dimension, which defaults to 1.
     pub fn lower(&self) -> TextualSum {
         match self {
             SymbolicSubscript::Section(Some(lower), ..) | SymbolicSubscript::Star(Some(lower)) => lower.clone(),
@@ -307,7 +307,7 @@ impl SymbolicSubscript {
         }
     }
 
-    /// As the dimension of a declaration or allocation: its upper bound, if it has one.
+    /// Returns the upper bound of a declared or allocated dimension, if it has one.
     pub fn upper(&self) -> Option<&TextualSum> {
         match self {
             SymbolicSubscript::Index(upper) | SymbolicSubscript::Section(_, Some(upper), _) => Some(upper),
@@ -315,7 +315,7 @@ impl SymbolicSubscript {
         }
     }
 
-    /// What `Display` wrote.
+    /// Parses the output of `Display`.
     pub fn parse(text: &str) -> Self {
         let parts = split(text, ':');
         let bound = |at: usize| parts.get(at).filter(|text| !text.is_empty()).map(|text| parse_sum(text));
@@ -327,7 +327,7 @@ impl SymbolicSubscript {
         }
     }
 
-    /// The same with each of its parts changed.
+    /// Applies a function to each part.
     #[must_use]
     pub fn map(&self, change: &dyn Fn(&TextualSum) -> TextualSum) -> Self {
         match self {
@@ -356,7 +356,7 @@ impl Display for SymbolicSubscript {
     }
 }
 
-/// The parts of a text between separators that stand in no bracket and no character constant.
+/// Splits a text at the separators outside parentheses and character constants.
 pub fn split(text: &str, separator: char) -> Vec<&str> {
     let mut from = 0;
     let mut parts = Vec::new();

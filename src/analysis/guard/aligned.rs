@@ -1,4 +1,4 @@
-//! Two programs with what is the same in them: units, statements, uses, and what arrays are called now.
+//! Two versions of a program, with their units, statements, uses and renamed arrays matched to each other.
 
 use std::collections::hash_map::DefaultHasher;
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -28,16 +28,16 @@ impl<'s> UseSite<'s> {
     }
 }
 
-/// Which old statement each statement of a new unit is.
+/// The old counterpart of each statement of a new unit.
 pub(super) enum StatementPairs {
-    /// Nothing came and nothing went: the one at the same index.
+    /// No statement was added or removed, so the indices are equal.
     InOrder,
-    /// The old index by the new one.
+    /// A map from new indices to old ones.
     ByNew(HashMap<usize, usize>),
 }
 
 impl StatementPairs {
-    /// The index of the old statement that a new one is.
+    /// Returns the index of the old counterpart of a new statement.
     pub fn old(&self, new: usize) -> Option<usize> {
         match self {
             StatementPairs::InOrder => Some(new),
@@ -46,37 +46,37 @@ impl StatementPairs {
     }
 }
 
-/// A new unit, its old one, and which of their statements are the same.
+/// A new unit, its old counterpart, and their matched statements.
 type MatchedUnit<'a, 's> = (&'s UnitSnapshot, &'s UnitSnapshot, &'a StatementPairs);
 
-/// Two programs with what is the same in them.
+/// Two versions of a program, with their corresponding parts matched.
 pub(super) struct Aligned<'s> {
     pub old: &'s Snapshot,
     pub new: &'s Snapshot,
-    /// Units that are the same (old, new).
+    /// The indices of the matched units, as (old, new).
     pub units: Vec<(usize, usize)>,
-    /// For each new unit its old one, and which old statement each of its statements is.
+    /// The old counterpart of each new unit, and of each of its statements.
     pub statements: Vec<Option<(&'s UnitSnapshot, StatementPairs)>>,
-    /// What old arrays are called now.
+    /// The new names of old arrays.
     pub names: Renamings,
 }
 
-/// What has another name now.
+/// The units and arrays that were renamed.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Renamings {
-    /// By the old names of units.
+    /// A map from old unit names to new ones.
     units: HashMap<String, String>,
-    /// By the old names of arrays.
+    /// A map from old array names to new ones.
     arrays: HashMap<String, String>,
 }
 
 impl Renamings {
-    /// Whether nothing has another name.
+    /// Returns whether nothing was renamed.
     fn is_empty(&self) -> bool {
         self.units.is_empty() && self.arrays.is_empty()
     }
 
-    /// What an old array is called now.
+    /// Returns the current name of an old array.
     pub fn current(&self, array: &str) -> String {
         if let Some(now) = self.arrays.get(array) {
             return now.clone();
@@ -114,13 +114,13 @@ impl<'s> Aligned<'s> {
         aligned
     }
 
-    /// Aligns the statements. Once layouts are known, those that follow in every use lead the way, so that of several
-    /// that differ in subscripts only each finds its own; before, subscripts would mislead: after an exchange `a(1,j)`
-    /// is what `a(j,1)` was.
+    /// Aligns the statements. If the layouts are known, statements whose uses all follow the change are matched first.
+    /// This pairs statements that differ only in their subscripts correctly. Without layouts, subscripts would mislead,
+    /// because after a swap `a(1,j)` corresponds to the old `a(j,1)`.
     pub fn align(&mut self, layouts: Option<&BTreeMap<String, Layout>>) {
         for &(was, now) in &self.units {
             let (old_unit, new_unit) = (&self.old.units[was], &self.new.units[now]);
-            // Where nothing came and nothing went, the order says it all.
+            // If no statement was added or removed, the order determines the pairs.
             let hashes = |unit: &'s UnitSnapshot| unit.statements.iter().map(|statement| statement.hash);
             if hashes(old_unit).eq(hashes(new_unit)) {
                 self.statements[now] = Some((old_unit, StatementPairs::InOrder));
@@ -132,7 +132,7 @@ impl<'s> Aligned<'s> {
             });
             let names: BTreeMap<String, String> = names.collect();
             let layout_of = |array: &str| layouts.and_then(|layouts| layouts.get(array));
-            // Old subscripts as they would stand today; dimensions that are new are left out on both sides.
+            // Transform old subscripts to the new layout, and omit the new dimensions on both sides.
             let token_of = |statement: &StatementSnapshot, is_old: bool| {
                 if layouts.is_none() {
                     return statement.hash;
@@ -164,7 +164,7 @@ impl<'s> Aligned<'s> {
         }
     }
 
-    /// The arrays of a unit that have another name now: of those that are gone and those that came, the only two with
+    /// Finds the renamed arrays of a unit. A removed array and an added one are paired if they are the only two with
     /// the same type, kind and bounds.
     fn renamed_in(&self, old: &'s UnitSnapshot, new: &'s UnitSnapshot) -> Vec<(String, String)> {
         let is_in = |unit: &UnitSnapshot, array: &str| unit.arrays.iter().any(|declared| declared.array == array);
@@ -192,11 +192,11 @@ impl<'s> Aligned<'s> {
         gone.iter().filter_map(pair).collect()
     }
 
-    /// The arrays of which a use has other subscripts than it had, by the names of today.
+    /// Returns the current names of the arrays that have a use with changed subscripts.
     pub fn moved(&self) -> HashSet<&'s str> {
         let mut moved = HashSet::new();
         for (unit, was, pairs) in self.matched_units() {
-            // Shared statements are equal. (Where arrays have other names now, uses may pair otherwise than by place.)
+            // Shared statements are equal. After a renaming, however, their uses may not pair by position.
             if self.names.is_empty() && Arc::ptr_eq(&unit.statements, &was.statements) {
                 continue;
             }
@@ -209,7 +209,8 @@ impl<'s> Aligned<'s> {
         moved
     }
 
-    /// Uses that are the same, (before, now), by the array: of some arrays, as there are too many to hold all.
+    /// Returns the matched uses as (old, new), grouped by array. Only the wanted arrays are included, because all of
+    /// them would need too much memory.
     pub fn uses(&self, is_wanted: &dyn Fn(&str) -> bool) -> HashMap<&'s str, Vec<(UseSite<'s>, UseSite<'s>)>> {
         let mut uses: HashMap<&str, Vec<(UseSite<'s>, UseSite<'s>)>> = HashMap::new();
         for matched in self.matched_units() {
@@ -222,13 +223,13 @@ impl<'s> Aligned<'s> {
         uses
     }
 
-    /// Each new unit that has an old one, with that.
+    /// Returns each new unit that has an old counterpart, together with that counterpart.
     fn matched_units(&self) -> impl Iterator<Item = MatchedUnit<'_, 's>> {
         let units = self.new.units.iter().zip(&self.statements);
         units.filter_map(|(unit, statements)| statements.as_ref().map(|(was, pairs)| (unit, *was, pairs)))
     }
 
-    /// Visits the uses of a unit that are the same, (before, now), in statements that use a wanted array now.
+    /// Visits the matched uses of a unit as (old, new), in the statements that now use a wanted array.
     fn visit_uses(
         &self,
         (unit, was, pairs): MatchedUnit<'_, 's>,
@@ -247,8 +248,7 @@ impl<'s> Aligned<'s> {
     }
 }
 
-/// A number that is the same for statements with the same text and the same uses, as `written` gives them: array and
-/// subscripts.
+/// Hashes the text of a statement and its uses. `written` returns the array and the subscripts of a use.
 fn token(statement: &StatementSnapshot, written: &dyn Fn(&ArrayUse) -> (String, Option<String>)) -> u64 {
     let mut hasher = DefaultHasher::new();
     (statement.hash, &statement.head).hash(&mut hasher);

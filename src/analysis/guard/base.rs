@@ -1,4 +1,4 @@
-//! What a program is compared with: a lock file, another directory, or a revision of its repository.
+//! The base of a comparison: a lock file, another directory, or a git revision.
 
 use std::path::{Path, PathBuf};
 
@@ -9,7 +9,7 @@ use crate::workspace::discovery::Exclusions;
 use crate::workspace::program::{self, Program, Versions};
 use crate::workspace::{SourceOptions, files, revision};
 
-/// What a program is compared with.
+/// The version that a program is compared with.
 #[derive(Debug)]
 pub enum Base {
     /// A lock file.
@@ -18,11 +18,11 @@ pub enum Base {
     Program(Box<Program>),
 }
 
-/// Opens what `--base` names, and gives the program of today the names that go with it.
+/// Opens the base that `--base` names, and names the files of the current program to match it.
 ///
 /// # Errors
 ///
-/// When it is nothing that can be compared with, or is both a path and a revision.
+/// If the base cannot be used for a comparison, or is both a path and a revision.
 pub fn open(
     name: &str,
     named: &[PathBuf],

@@ -1,4 +1,4 @@
-//! Call sites: whether an argument still has the shape that the dummy argument has.
+//! Checks whether the actual arguments at call sites still have the shapes of their dummy arguments.
 
 use std::collections::HashMap;
 
@@ -23,7 +23,8 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         ProceduresByName { changes, old: by_name(aligned.old), new: by_name(aligned.new) }
     }
 
-    /// Whether a procedure is intrinsic and neither number nor order of the dimensions of an array matters to it.
+    /// Returns whether a procedure is an intrinsic that depends on neither the number nor the order of an array's
+    /// dimensions.
     pub fn is_indifferent(&self, procedure: &str) -> bool {
         intrinsics::procedure(procedure).is_some_and(|row| match row.shape {
             ResultShape::Reduction => true,
@@ -35,15 +36,14 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         })
     }
 
-    /// Whether an argument that is no whole array goes to a dummy argument of another rank: then the elements that
-    /// follow it in memory go with it.
+    /// Returns whether an element or section is passed to a dummy argument of another rank, by sequence association.
     pub fn is_row(&self, unit: &UnitSnapshot, used: &ArrayUse) -> bool {
         let UseKind::Argument(procedure, position) = &used.role else { return false };
         let dummy = dummy(&self.new, unit, procedure, position);
         dummy.is_some_and(|dummy| effective_rank(used, 0) != Some(dummy.bounds.len()))
     }
 
-    /// The declarations in interface bodies that are as they were, while those of the procedure changed.
+    /// Returns the declarations in an interface body that were not updated along with the procedure.
     pub fn interfaces_left_behind(&self, unit: &UnitSnapshot) -> Vec<(&'s ArrayDeclaration, String)> {
         if unit.kind != INTERFACE_BODY {
             return Vec::new();
@@ -79,7 +79,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         dummy.is_some_and(|dummy| self.changes.is_changed(&dummy.array))
     }
 
-    /// What is to be said of an argument, if anything changed about it or its dummy argument.
+    /// Returns the verdict on an actual argument, if it can be compared with its dummy argument.
     pub fn verdict(
         &self,
         unit: &UnitSnapshot,
@@ -97,7 +97,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         let (old_rank, new_rank) = self.changes.ranks(&new.array)?;
         let actual_before = effective_rank(old, old_rank)?;
         let actual_now = effective_rank(new, new_rank)?;
-        // Elements and other ranks go by sequence association: what is passed is a row of elements.
+        // The old call already used sequence association, so the shapes never had to match.
         if actual_before != was.bounds.len() {
             return None;
         }
@@ -143,8 +143,8 @@ fn by_name(snapshot: &Snapshot) -> HashMap<&str, Vec<&UnitSnapshot>> {
     by_name
 }
 
-/// The declaration of the dummy argument at a position, when it is an array: of the procedure of this name in the
-/// nearest host, or else of the nearest file.
+/// Returns the declaration of the dummy array at a position. The procedure is looked up in the nearest host, or else in
+/// the nearest file.
 fn dummy<'s>(
     procedures: &HashMap<&'s str, Vec<&'s UnitSnapshot>>,
     from: &UnitSnapshot,
@@ -160,7 +160,7 @@ fn dummy<'s>(
         found = units.iter().find(|unit| unit.name == wanted && unit.kind != INTERFACE_BODY);
         at = host(&name);
     }
-    // An interface body only says what the procedure should be.
+    // Prefer the real procedure to an interface body.
     let procedures: Vec<&&UnitSnapshot> = units.iter().filter(|unit| unit.kind != INTERFACE_BODY).collect();
     let unit = match (found, procedures.as_slice()) {
         (Some(unit), _) => unit,
@@ -178,7 +178,7 @@ fn dummy<'s>(
     unit.arrays.iter().find(|declared| declared.array == wanted)
 }
 
-/// The rank of a reference to an array of this rank; `None` if that can't be said.
+/// Returns the rank of a reference to an array of this rank, or `None` if it is unknown.
 fn effective_rank(used: &ArrayUse, rank: usize) -> Option<usize> {
     let Some(subscripts) = &used.subscripts else { return Some(rank) };
     Some(subscripts.iter().filter(|subscript| matches!(subscript, SymbolicSubscript::Section(..))).count())

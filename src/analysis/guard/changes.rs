@@ -1,4 +1,4 @@
-//! The arrays that changed: their declarations and allocations side by side, and what became of their dimensions.
+//! The arrays that changed: their old and new declarations and allocations, and the change of their layouts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,15 +9,15 @@ use super::report::{ArrayReport, ComparedUse, UseClass};
 use super::snapshot::{ArrayDeclaration, Snapshot, UnitSnapshot, UseKind, list, own_name};
 use super::verdict::{LoopChange, Pair};
 
-/// What one program declares of an array: the declarations of all units that have it (of a COMMON block's, several),
-/// and the bounds of its allocations.
+/// The declarations of an array in one program version, and the bounds of its allocations. A COMMON array has one
+/// declaration per unit.
 #[derive(Default)]
 struct ProgramDeclarations<'s> {
     all: Vec<&'s ArrayDeclaration>,
     allocated: BTreeSet<&'s [SymbolicSubscript]>,
 }
 
-/// What is declared of an array before and now.
+/// The old and new declarations of an array.
 #[derive(Default)]
 struct DeclarationPair<'s> {
     before: ProgramDeclarations<'s>,
@@ -28,9 +28,9 @@ struct DeclarationPair<'s> {
 pub(super) struct ChangedArrays<'s> {
     declared: BTreeMap<String, DeclarationPair<'s>>,
     layouts: BTreeMap<String, Layout>,
-    /// The bounds before and now.
+    /// The old and new bounds.
     pub bounds: BTreeMap<String, (Vec<SymbolicSubscript>, Vec<SymbolicSubscript>)>,
-    /// What old arrays are called now.
+    /// The new names of old arrays.
     pub names: Renamings,
 }
 
@@ -68,12 +68,12 @@ impl<'s> ChangedArrays<'s> {
         self.layouts.get(array).is_some_and(|layout| !layout.is_same())
     }
 
-    /// What became of the dimensions of an array, which has this rank.
+    /// Returns the change of layout for an array of this rank.
     pub fn layout(&self, array: &str, rank: usize) -> Layout {
         self.layouts.get(array).cloned().unwrap_or_else(|| Layout::same(rank))
     }
 
-    /// The rank of an array before and now, by its declarations.
+    /// Returns the old and new declared rank of an array.
     pub fn ranks(&self, array: &str) -> Option<(usize, usize)> {
         let declared = self.declared.get(array)?;
         Some((declared.bounds_before()?.len(), declared.bounds_now()?.len()))
@@ -104,7 +104,7 @@ impl<'s> ChangedArrays<'s> {
 }
 
 impl<'s> DeclarationPair<'s> {
-    /// Of the declarations of today one that is new, if there is one.
+    /// Returns a current declaration that the old version does not have.
     fn changed_now(&self) -> Option<&'s ArrayDeclaration> {
         let is_new = |now: &&&'s ArrayDeclaration| self.before.all.iter().all(|before| before.bounds != now.bounds);
         self.now.all.iter().find(is_new).or(self.now.all.first()).copied()
@@ -115,14 +115,14 @@ impl<'s> DeclarationPair<'s> {
         Some(self.before.allocations_of(declared).next().unwrap_or(declared))
     }
 
-    /// Of the bounds of today those that are new, if there are some.
+    /// Returns current bounds that the old version does not have.
     fn bounds_now(&self) -> Option<&'s [SymbolicSubscript]> {
         let declared = self.changed_now()?.bounds.as_ref();
         let new = self.now.allocations_of(declared).find(|bounds| !self.before.allocated.contains(bounds));
         Some(new.or_else(|| self.now.allocations_of(declared).next()).unwrap_or(declared))
     }
 
-    /// Declarations of a COMMON block's array that are as they were while others changed.
+    /// Returns the declarations of a COMMON array that were not updated along with the others.
     fn left_behind(&self, changed: &'s ArrayDeclaration) -> Vec<ComparedUse> {
         let is_old = |now: &&&ArrayDeclaration| {
             now.bounds != changed.bounds && self.before.all.iter().any(|before| before.bounds == now.bounds)
@@ -140,7 +140,7 @@ impl<'s> DeclarationPair<'s> {
     }
 }
 
-/// Adds what a program declares to one side of what is declared, by the names that arrays have now.
+/// Adds the declarations of one program version, keyed by the current names of the arrays.
 fn add_declarations<'s>(
     declared: &mut BTreeMap<String, DeclarationPair<'s>>,
     program: &'s Snapshot,
@@ -158,7 +158,7 @@ fn add_declarations<'s>(
 }
 
 impl<'s> ProgramDeclarations<'s> {
-    /// The bounds of allocations that fit a declaration which leaves its bounds to them.
+    /// Returns the bounds of the allocations that fit a deferred-shape declaration.
     fn allocations_of(&self, declared: &[SymbolicSubscript]) -> impl Iterator<Item = &'s [SymbolicSubscript]> {
         let (rank, is_deferred) = (declared.len(), is_deferred(declared));
         self.allocated.iter().copied().filter(move |bounds| is_deferred && bounds.len() == rank)
@@ -176,7 +176,7 @@ fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSub
         .filter_map(|used| Some((&*used.array, used.subscripts.as_deref()?)))
 }
 
-/// How many uses follow a layout.
+/// Counts the uses that agree with a layout.
 fn votes(layout: &Layout, uses: &[(UseSite<'_>, UseSite<'_>)]) -> usize {
     let no_loops = LoopChange::default();
     let follows = |(before, now): &&(UseSite<'_>, UseSite<'_>)| {

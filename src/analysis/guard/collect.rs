@@ -1,8 +1,7 @@
-//! The uses of arrays in one statement, and the loops that it opens.
+//! Collects the array uses of one statement, and the loops that it opens.
 //!
-//! At each reference the walk knows what is done with it ([`UseKind`]): by its access mode and what stands around it.
-//! Which text of the statement is no part of what distinguishes it from others, subscripts and bounds, it notes as
-//! spans.
+//! The access mode and the context of a reference determine its [`UseKind`]. The collector also records the spans of
+//! subscripts and bounds, which are ignored when statements are matched.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -23,18 +22,18 @@ use crate::syntax::visit::{
 };
 use crate::syntax::*;
 
-/// The arrays that a statement uses, as they come.
+/// Collects the array uses of a statement, in source order.
 pub(super) struct UseCollector<'r, 't> {
     pub recorder: &'r FileRecorder<'t>,
     /// The statement.
     pub id: StatementId,
     pub uses: Vec<ArrayUse>,
     pub loops: Vec<LoopBounds>,
-    /// The lists of subscripts and the bounds of loops.
+    /// The spans of subscript lists and loop bounds.
     pub masked: Vec<Span>,
-    /// What a value is read for here: as an index, to be transferred, or for its own sake.
+    /// The kind of use for a value that is read here: an index, an I/O item, or a plain read.
     reading: UseKind,
-    /// What an actual argument is used for here.
+    /// The kind of use for an actual argument here.
     argument: UseKind,
 }
 
@@ -47,7 +46,7 @@ impl<'t> StatementVisitor<'t> for UseCollector<'_, 't> {
         self.statement(&action.kind);
     }
 
-    /// It may use the arrays that it names.
+    /// An unparsed statement may use every array that it names.
     fn not_understood(&mut self) {
         let tree = self.recorder.tree;
         let statement = &tree.statements[self.id];
@@ -59,7 +58,7 @@ impl<'t> StatementVisitor<'t> for UseCollector<'_, 't> {
 
 impl<'t> Visitor<'t> for UseCollector<'_, 't> {
     fn name(&mut self, name: Identifier, access: Access) {
-        // A namelist is what transfers its arrays.
+        // A namelist group stands for the I/O of its arrays.
         if access == Access::Listed {
             self.mentioned(name.name, UseKind::InputOutput, name.span);
         }
@@ -69,7 +68,7 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
         let role = match access {
             Access::Called => return self.call(reference),
             Access::PointerAssigned => return self.used(reference, &UseKind::Write, Lists::AreBounds),
-            // It is used for nothing; what it has for a shape then is not said.
+            // This use does not depend on the shape.
             Access::Deallocated | Access::Nullified => return walk_reference(self, reference, access),
             Access::Assigned | Access::DoVariable => UseKind::Write,
             Access::Allocated => UseKind::Allocate,
@@ -102,11 +101,11 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
     }
 }
 
-/// What the last list of a reference is.
+/// The meaning of the last list in a reference.
 #[derive(Clone, Copy, PartialEq)]
 enum Lists {
     AreSubscripts,
-    /// Bounds that a pointer gets: it is used as a whole.
+    /// The new bounds of a pointer, which is used as a whole.
     AreBounds,
 }
 
@@ -146,7 +145,7 @@ impl<'r, 't> UseCollector<'r, 't> {
                 DoControl::While(condition) => self.expression(condition, Access::Read),
                 DoControl::Forever => {}
             },
-            // The access of each of their names determines what these do with arrays.
+            // The access mode of each name determines how these statements use arrays.
             declarative!()
             | Kind::PointerAssignment { .. }
             | Kind::Call { .. }
@@ -189,7 +188,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         }
     }
 
-    /// An array that is named as a whole.
+    /// Records a use of a whole array.
     fn mentioned(&mut self, name: Name, role: UseKind, span: Span) {
         let FileRecorder { tree, resolved, .. } = *self.recorder;
         let Some(symbol) = resolved.symbol_at(self.id, name) else { return };
@@ -235,14 +234,14 @@ impl<'r, 't> UseCollector<'r, 't> {
         }
     }
 
-    /// Subscripts, or what may be: what is read there is an index.
+    /// Visits lists that may be subscripts. Arrays that are read in them are used as indices.
     fn indices(&mut self, lists: &'t [ArgumentList]) {
         let before = std::mem::replace(&mut self.reading, UseKind::Index);
         lists.iter().for_each(|list| walk_list(self, list, Access::Read));
         self.reading = before;
     }
 
-    /// A reference part by part: each array on the way is used. The role is that of the last part.
+    /// Records a use of each array along a reference. `role` applies to the last part.
     fn used(&mut self, reference: &'t Reference, role: &UseKind, lists: Lists) {
         let FileRecorder { tree, resolved, .. } = *self.recorder;
         let classes = resolved.classify(tree, self.id, reference);
@@ -253,7 +252,7 @@ impl<'r, 't> UseCollector<'r, 't> {
             let name = tree.names.text(part.name.name);
             let owner = type_;
             let symbol = (at == 0).then(|| resolved.symbol_at(self.id, part.name.name)).flatten();
-            // A name of ASSOCIATE for a whole variable is that variable.
+            // An associate name for a whole variable is an alias of it.
             let symbol = symbol.map(|symbol| canonical(resolved, symbol));
             type_ = match owner.and_then(|owner| owner.derived()) {
                 Some(owner) if at > 0 => resolved.component(owner, name).and_then(|component| component.type_),
@@ -291,7 +290,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         }
     }
 
-    /// The component that a name of ASSOCIATE stands for, if it is one as a whole: `t => grid%t`.
+    /// Returns the component that an associate name denotes, if it is a whole component: `t => grid%t`.
     fn associated(&self, symbol: SymbolId) -> Option<String> {
         let FileRecorder { tree, resolved, .. } = *self.recorder;
         let (statement, selector) = selector_of(tree, resolved, symbol)?;
@@ -343,7 +342,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         for part in before {
             part.lists.iter().for_each(|list| walk_list(self, list, Access::Read));
         }
-        // Which procedure a type-bound one is depends on the type.
+        // The target of a type-bound call depends on the type.
         let mark = if before.is_empty() { "" } else { "%" };
         let name = format!("{mark}{}", self.recorder.text(last.name.name));
         self.arguments(&name, last);
@@ -364,7 +363,8 @@ impl<'r, 't> UseCollector<'r, 't> {
         self.reading = reading;
     }
 
-    /// An intrinsic function: if it is asked about one dimension of an array, that is what the array is used for.
+    /// Visits a reference to an intrinsic function. If it names one dimension of an array, the use records that
+    /// dimension.
     fn intrinsic(&mut self, name: &str, part: &'t Part) {
         let names = &self.recorder.tree.names;
         let Some(list) = part.lists.first() else { return };
@@ -375,7 +375,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         for (at, item) in list.items.iter().enumerate() {
             let ArgumentValue::Expression(value) = &item.value else { continue };
             let role = match dimension {
-                // The number is what may have to change: it is compared, not matched.
+                // The dimension number may need to change, so it is compared and not used for matching.
                 Some((_, Some(number))) if std::ptr::eq(number, value) => {
                     self.masked.push(value.span);
                     continue;
@@ -394,7 +394,7 @@ impl<'r, 't> UseCollector<'r, 't> {
     }
 }
 
-/// Whether a function takes arrays as wholes; the others go element by element, or ask about a type.
+/// Returns whether a function takes whole arrays, as opposed to being elemental or a type inquiry.
 fn takes_wholes(function: &Intrinsic) -> bool {
     match function.shape {
         ResultShape::Elemental | ResultShape::Sequence | ResultShape::Unknown => false,
@@ -414,14 +414,14 @@ fn takes_wholes(function: &Intrinsic) -> bool {
     }
 }
 
-/// The dimension that an intrinsic function is asked about, and the argument that says so.
+/// Returns the dimension that an intrinsic function refers to, and the argument that specifies it.
 fn asked_dimension<'l>(
     function: &Intrinsic,
     list: &'l ArgumentList,
     names: &NameTable,
 ) -> Option<(u32, Option<&'l Expression>)> {
     let Some(value) = function.argument("dim", list, names) else {
-        // Where none is named, they shift along the first.
+        // Shifts default to the first dimension.
         return (function.shape == ResultShape::Shifted).then_some((1, None));
     };
     let number = u32::try_from(sum_of(value, names).as_constant()?).ok()?;
@@ -444,10 +444,10 @@ fn reshaped(value: &Expression, target: &Reference, names: &NameTable) -> Option
     values.iter().all(is_plain).then(|| extents.collect())
 }
 
-/// Which component of which type, or as much as is known.
+/// Returns the key of a component, qualified by its type if that is known.
 fn component_key(resolved: &Resolved, owner: Option<SymbolType>, name: &str) -> String {
     let mut at = owner.and_then(|owner| owner.derived());
-    // The type that has it itself; chains of extension longer than this would be a ring.
+    // Find the ancestor type that declares the component. The limit guards against cyclic extension.
     for _ in 0..64 {
         let Some(table) = at.and_then(|id| resolved.derived_type(id)) else { break };
         if table.parent.is_none() || table.components.iter().any(|component| component.name == name) {

@@ -1,8 +1,7 @@
-//! What the comments of a file say of arrays, with all that is needed to determine what they should say after a change
-//! of layouts.
+//! The specification comments of a file, with the data needed to update them after a change of layout.
 //!
-//! Entry point: [`FileComments::new`]. It is plain data, so that the comments of all files that share a region variable
-//! can be looked at together.
+//! Entry point: [`FileComments::new`]. The result is plain data, so that the comments of all files that share a region
+//! variable can be examined together.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -18,85 +17,85 @@ use crate::solve::Solver;
 use crate::source::Span;
 use crate::syntax::{StatementId, UnitId, UnitKind};
 
-/// The comments of a file and of what it includes.
+/// The specification comments of a file and of its included files.
 #[derive(Clone, Debug)]
 pub struct FileComments {
     /// The file.
     pub path: PathBuf,
-    /// The specifications that stand above a statement.
+    /// The specifications that are attached to a statement.
     pub comments: Vec<SpecificationComment>,
     /// The region variables that it declares.
     pub regions: Vec<RecordedRegion>,
 }
 
-/// A specification.
+/// A specification comment.
 #[derive(Clone, Debug)]
 pub struct SpecificationComment {
-    /// What it says.
+    /// The parsed specification.
     pub specification: Specification,
-    /// Where.
+    /// The location of the comment.
     pub place: CommentPlace,
     /// The region variables that it names.
     pub names: BTreeSet<RegionVariableId>,
-    /// What its region means in the highest rank, if it has a meaning.
+    /// The meaning of its region in the highest rank, if it is valid.
     pub meaning: Option<Unf<Interval>>,
-    /// What it says of each of its arrays.
+    /// Its claim about each of its arrays.
     pub claims: Vec<CommentClaim>,
 }
 
 /// The declaration of a region variable.
 #[derive(Clone, Debug)]
 pub struct RecordedRegion {
-    /// Which one.
+    /// The identity of the variable.
     pub id: RegionVariableId,
-    /// What it says.
+    /// The parsed declaration.
     pub declaration: RegionDeclaration,
-    /// Where.
+    /// The location of the comment.
     pub place: CommentPlace,
     /// The region variables that it names.
     pub names: BTreeSet<RegionVariableId>,
 }
 
-/// Where a comment stands.
+/// The location of a comment, and whether it can be edited.
 #[derive(Clone, Debug)]
 pub struct CommentPlace {
-    /// Its text.
+    /// The location of its text.
     pub location: Location,
     /// Its lines, if it has lines of its own.
     pub lines: Option<CommentLines>,
-    /// Whether it stands in the named file, above a statement that stands there too.
+    /// Whether both the comment and its statement are in the input file itself.
     pub is_editable: bool,
 }
 
-/// A region variable of the program: the unit that declares it, with its file unless it is a module, and its name in
-/// lower case.
+/// The identity of a region variable: its declaring unit, its file unless the unit is a module, and its lower-case
+/// name.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct RegionVariableId {
     /// The unit.
     pub unit: String,
-    /// The file, of a unit that exports nothing.
+    /// The file, if the unit exports nothing.
     pub file: Option<PathBuf>,
     /// The name.
     pub name: String,
 }
 
-/// What a specification says of one array.
+/// The claim of a specification about one array.
 #[derive(Clone, Debug)]
 pub struct CommentClaim {
-    /// How the array is read; `None` if it is not, or in a way that can't be specified.
+    /// The reads of the array, or `None` if it is not read or its reads cannot be specified.
     pub read: Option<ReadArray>,
     /// Whether the claim holds.
     pub holds: bool,
 }
 
-/// Which dimension of the left side the reads of an array follow in a dimension.
+/// The dimension of the left side that the reads follow in one dimension of an array.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FollowedDimension {
-    /// The one that is followed where nothing is said, or none.
+    /// The default dimension, or none.
     Usual,
-    /// This one, from 1.
+    /// The dimension with this number, from 1.
     Along(usize),
-    /// Several.
+    /// Different reads follow different dimensions.
     Several,
 }
 
@@ -109,16 +108,16 @@ pub struct ReadArray {
     pub root: Location,
     /// Each read: its statement, and the reference.
     pub reads: Vec<(Location, Location)>,
-    /// The offsets of each read, from whichever variable they count.
+    /// The offsets of each read, ignoring their directions.
     pub offsets: Vec<Offsets>,
-    /// For each dimension which dimension of the left side every read follows there.
+    /// The dimension of the left side that the reads follow, for each dimension of the array.
     pub followed: Vec<FollowedDimension>,
-    /// Whether none is repeated.
+    /// Whether no read is repeated.
     pub read_once: bool,
 }
 
 impl FileComments {
-    /// What the comments of a file say.
+    /// Collects the comments of a file.
     pub fn new(input: CheckInput<'_>, solver: &mut dyn Solver) -> Self {
         let scopes = input.scopes;
         let attached = input.specifications.attached.iter().enumerate();
@@ -155,7 +154,7 @@ fn of_claim(input: CheckInput<'_>, claim: &check::CheckedClaim<'_>) -> CommentCl
             let read = read_array(input, computation, &access.spelling, reads);
             Some(ReadArray { read_once: access.read_once, followed: followed(access), ..read })
         }
-        // There is no offset, and so nothing to say.
+        // There are no offsets to specify.
         Err(undescribed) if undescribed.reason == Reason::AbsoluteOnly => {
             let reads = undescribed.classified.iter();
             let reads = reads.map(|read| (read.statement, read.span, vec![None; read.coordinates.len()]));
@@ -198,7 +197,7 @@ fn followed(access: &ArrayAccess) -> Vec<FollowedDimension> {
     (0..access.usual.len()).map(in_dimension).collect()
 }
 
-/// Which region variables a region names at a place.
+/// Resolves the region variables that a region names at a position in a unit.
 fn names(scopes: &RegionScopes<'_>, region: &Region, unit: Option<UnitId>, order: usize) -> BTreeSet<RegionVariableId> {
     let of = |(name, source): (String, RegionSource<'_>)| match source {
         RegionSource::Here(declared) => id(scopes, declared),

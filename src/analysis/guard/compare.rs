@@ -1,4 +1,4 @@
-//! Two snapshots side by side: which arrays changed, and what became of their uses.
+//! Compares two snapshots: finds the arrays that changed and classifies their uses.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
@@ -12,22 +12,22 @@ use super::report::{ArrayReport, ComparedUse};
 use super::snapshot::{ArrayUse, Snapshot, UnitSnapshot};
 use super::statement::{ComparedStatement, UnitLoops};
 
-/// What comparing gives.
+/// The result of comparing two programs.
 #[derive(Clone, Debug, Default)]
 pub struct ProgramComparison {
-    /// The arrays whose layout or declaration changed, or of whose uses something is to be reported, by name.
+    /// The arrays whose layout or declaration changed, or that have a use to report, sorted by name.
     pub arrays: Vec<ArrayReport>,
-    /// Units that are the same.
+    /// The number of matched units.
     pub units: usize,
-    /// Units that are gone.
+    /// The units that were removed.
     pub gone: Vec<String>,
-    /// Units that are new.
+    /// The units that were added.
     pub added: Vec<String>,
-    /// Statements of the new program that were not understood.
+    /// The number of unparsed statements in the new program.
     pub not_understood: usize,
 }
 
-/// Compares two programs. What has one name in several files gets different names in both.
+/// Compares two programs. Entities that have the same name in several files are first renamed in both.
 pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     disambiguate::units(old, new);
     let units = matching::units(old, new);

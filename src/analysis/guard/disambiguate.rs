@@ -1,9 +1,9 @@
-//! Names that mean different things in one code base, made different: a package often holds several programs, and each
-//! has its own main program, its own `decode`, its own COMMON block `/data/`.
+//! Makes ambiguous names unique. A package often contains several programs, each with its own main program, its own
+//! `decode` and its own COMMON block `/data/`.
 //!
-//! Units of one name in several files are called `name (file)`; a name from another file means the one whose file is
-//! nearest. Arrays of a COMMON block that were declared in several ways were several blocks, each called by what it
-//! was: `/data (4,n)/x`.
+//! Units with the same name in several files are renamed to `name (file)`. A reference from another file resolves to
+//! the unit in the nearest file. A COMMON block whose arrays had several different declarations is split into several
+//! blocks, named after their old declarations: `/data (4,n)/x`.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::Path;
@@ -14,13 +14,13 @@ use super::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, list, top_name}
 /// The kind of a unit that only declares a procedure.
 pub const INTERFACE_BODY: &str = "interface body";
 
-/// The name of a unit itself: without its hosts, and without what was added here.
+/// Returns the name of a unit without its hosts and without the disambiguating suffix.
 pub fn plain_name(unit: &str) -> &str {
     let own = unit.rsplit("::").next().unwrap_or(unit);
     own.split_once(" (").map_or(own, |(name, _)| name)
 }
 
-/// Of some files the one that has most directories in common with another; the first of several.
+/// Returns the file that shares the most directories with `to`. The first one wins a tie.
 pub fn nearest<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, to: &str) -> Option<&'f F> {
     let common = |file: &str| {
         let (one, other) = (Path::new(file).components(), Path::new(to).components());
@@ -36,7 +36,7 @@ pub fn nearest<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, to: &s
     best.map(|(_, file)| file)
 }
 
-/// Makes the names of units that stand in several files different, in both programs alike.
+/// Disambiguates the names of units that occur in several files, consistently in both programs.
 pub fn units(old: &mut Snapshot, new: &mut Snapshot) {
     let owners = [&*old, &*new].map(owners);
     let in_several: BTreeSet<String> = owners
@@ -65,7 +65,7 @@ pub fn units(old: &mut Snapshot, new: &mut Snapshot) {
     }
 }
 
-/// For each name of a unit without host the files in which such a unit stands.
+/// Maps the name of each top-level unit to the files that define such a unit.
 fn owners(snapshot: &Snapshot) -> BTreeMap<String, BTreeSet<String>> {
     let mut owners: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for unit in snapshot.units.iter().filter(|unit| unit.kind != INTERFACE_BODY && !unit.name.contains("::")) {
@@ -81,11 +81,10 @@ enum ProgramVersion {
     New,
 }
 
-/// The other name of an array in a unit of one of the programs, if it gets one.
+/// Returns the new name of an array in a unit of one program version, if it is renamed.
 type NewName<'n> = &'n dyn Fn(ProgramVersion, &UnitSnapshot, &str) -> Option<String>;
 
-/// Gives arrays other names in all that units say of them. Statements that both programs share stay shared where both
-/// give the same names.
+/// Renames arrays throughout both snapshots. Statements that the two share stay shared if both rename them alike.
 fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: NewName<'_>) {
     let names = |side: ProgramVersion, snapshot: &Snapshot| -> Vec<ArrayRenamings> {
         snapshot.units.iter().map(|unit| names_in(unit, side, new_name)).collect()
@@ -97,7 +96,7 @@ fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: NewName<'_>) 
     for (at, unit) in old.units.iter_mut().enumerate() {
         let now = by_statements.get(&Arc::as_ptr(&unit.statements)).copied();
         if let Some(now) = now.filter(|&now| old_names[at] == new_names[now]) {
-            // Left to the new unit alone meanwhile, so that renaming needs no copy.
+            // Drop this reference for now, so that the new unit can rename the statements without copying them.
             unit.statements = Arc::default();
             shared.push((at, now));
         }
@@ -114,10 +113,10 @@ fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: NewName<'_>) 
     }
 }
 
-/// The other names of arrays, by their names.
+/// A map from array names to their replacements.
 type ArrayRenamings = HashMap<Arc<str>, Arc<str>>;
 
-/// The other names of the arrays that a unit uses.
+/// Returns the replacement names of the arrays that a unit uses.
 fn names_in(unit: &UnitSnapshot, side: ProgramVersion, new_name: NewName<'_>) -> ArrayRenamings {
     let mut met: HashSet<&str> = HashSet::new();
     let mut names = ArrayRenamings::new();
@@ -131,7 +130,7 @@ fn names_in(unit: &UnitSnapshot, side: ProgramVersion, new_name: NewName<'_>) ->
     names
 }
 
-/// Gives the arrays that a unit declares other names, and those that it uses the ones that are given.
+/// Renames the arrays that a unit declares, and applies the given renamings to those that it uses.
 fn rename_arrays_in(
     unit: &mut UnitSnapshot,
     names: &ArrayRenamings,
@@ -143,7 +142,7 @@ fn rename_arrays_in(
             array.array = name;
         }
     }
-    // Without a statement that is renamed they stay shared.
+    // The statements stay shared if none is renamed.
     if names.is_empty() || unit.statements.is_empty() {
         return;
     }
@@ -154,13 +153,13 @@ fn rename_arrays_in(
     }
 }
 
-/// Makes COMMON blocks different that were declared in different ways. `pairs`: units that are the same.
+/// Disambiguates COMMON blocks that had different declarations. `pairs` lists the matched units.
 pub fn common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(usize, usize)]) {
     let old_of: HashMap<usize, usize> = pairs.iter().map(|&(old, new)| (new, old)).collect();
     let bounds = |unit: &UnitSnapshot, array: &str| {
         unit.arrays.iter().find(|declared| declared.array == array).map(|declared| list(Some(&declared.bounds)))
     };
-    // What each array was: by what is declared now, and for each unit.
+    // Find the old declaration of each array, by its new declaration and for each unit.
     let mut groups: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     let mut by_now: HashMap<(String, String), String> = HashMap::new();
     let mut of_new: HashMap<(String, String), String> = HashMap::new();
@@ -198,7 +197,7 @@ pub fn common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(usize, us
             ProgramVersion::Old => &of_old,
             ProgramVersion::New => &of_new,
         };
-        // An internal procedure uses what its host declares.
+        // An internal procedure uses the declarations of its host.
         let mut at = Some(unit.name.as_str());
         let group = loop {
             let unit = at?;

@@ -1,4 +1,4 @@
-//! From what was compared to findings, array by array.
+//! Turns the result of a comparison into findings, grouped by array.
 
 #[cfg(test)]
 use schemars::JsonSchema;
@@ -12,22 +12,22 @@ use super::spelling::Speller;
 use crate::diagnostics::counts::counted;
 use crate::diagnostics::{Allowances, Finding, Location, Mark, Note, Rule};
 
-/// What programs are told of an array whose layout was compared, with the finding that heads its uses.
+/// The description of a compared array. It accompanies the finding that precedes the array's uses.
 #[derive(Serialize, Debug)]
 #[serde(rename_all = "camelCase")]
 #[cfg_attr(test, derive(JsonSchema))]
 pub struct ArrayRecord<'a> {
     /// Which array, in lower case: `module::name`, `/block/name` or `type%component`.
     name: &'a str,
-    /// Its declaration before, if it was found.
+    /// The old declaration, if it was found.
     before: Option<DeclarationRecord<'a>>,
-    /// Its declaration now.
+    /// The new declaration.
     now: Option<DeclarationRecord<'a>>,
     /// Whether its uses have to change.
     is_changed: bool,
-    /// What became of its dimensions, in words; empty if nothing did.
+    /// The change of its dimensions in words, or an empty string if there is none.
     layout: String,
-    /// Number of uses that are gone.
+    /// The number of uses that were removed.
     gone: usize,
 }
 
@@ -35,7 +35,7 @@ pub struct ArrayRecord<'a> {
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(JsonSchema))]
 struct DeclarationRecord<'a> {
-    /// The array, as it was called there.
+    /// The name of the array in that version.
     name: String,
     /// Its bounds: `(10,0:n)`.
     bounds: String,
@@ -46,13 +46,13 @@ struct DeclarationRecord<'a> {
     type_: String,
 }
 
-/// What programs are told of a use of an array.
+/// The description of a use of an array.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(JsonSchema))]
 pub struct UseRecord<'a> {
     /// The array, as [`ArrayRecord`] calls it.
     array: &'a str,
-    /// The program unit that the use stands in.
+    /// The program unit that contains the use.
     unit: String,
     #[cfg_attr(
         test,
@@ -88,7 +88,7 @@ impl UseRecord<'_> {
     const NAME: &'static str = "use";
 }
 
-/// The findings about one array: what changed, then its uses.
+/// The findings about one array: its change, followed by its uses.
 #[derive(Clone, Debug)]
 pub struct ArrayFindings {
     /// G001, unless a comment allows it.
@@ -100,7 +100,7 @@ pub struct ArrayFindings {
 }
 
 impl ArrayFindings {
-    /// The same without what comments allow.
+    /// Removes the findings that comments suppress.
     pub fn without(mut self, allowances: &mut Allowances) -> Self {
         self.heading = self.heading.filter(|finding| !allowances.silence(finding, None));
         self.uses.retain(|finding| !allowances.silence(finding, None));
@@ -128,7 +128,7 @@ fn group(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFindings> {
     Some(ArrayFindings { heading: Some(heading), uses, is_harmless: array.is_harmless() })
 }
 
-/// What changed about an array.
+/// Describes the change of an array.
 fn headline(array: &ArrayReport) -> String {
     let name = &array.array;
     let (Some(before), Some(now)) = (&array.before, &array.now) else {
@@ -157,7 +157,7 @@ fn headline(array: &ArrayReport) -> String {
     what.join("; ")
 }
 
-/// How many uses there are of each class that occurs, in words.
+/// Formats the number of uses in each class that occurs.
 fn counts_in_words(count: impl Fn(UseClass) -> usize) -> String {
     let of = |class: UseClass, one: &str, several: &str| match count(class) {
         0 => None,

@@ -1,9 +1,8 @@
-//! The comments that a change of layouts makes old, and their new texts.
+//! Finds the comments that a change of layout makes out of date, and computes their new text.
 //!
-//! Two ways lead to a new text. A region variable gets a new declaration if all that is connected to it follows the
-//! same change ([`renewals`]) and if everything holds on the changed text. Every other specification whose uses follow
-//! gives way to the inferred one, which is what `check` would write. What belongs to code that stands in an included
-//! file or a macro is reported, not edited.
+//! A region variable gets a new declaration if everything connected to it has the same change ([`renewals`]) and all
+//! specifications hold afterwards. Any other specification whose uses are up to date is replaced by the inferred one,
+//! as `check` would do. Comments on code from an included file or a macro are reported but not edited.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -23,19 +22,19 @@ use crate::source::LineColumn;
 use crate::workspace::program::Program;
 use crate::workspace::{Driver, OtherFiles, Project, SourceOptions};
 
-/// What the comments of a program are checked with.
+/// The context for checking the comments of a program.
 pub struct Comments<'c> {
     /// The threads.
     pub driver: &'c Driver,
-    /// The program as it is.
+    /// The current version of the program.
     pub program: &'c Program,
     /// How comments are checked.
     pub options: CheckOptions,
 }
 
 impl Comments<'_> {
-    /// G007: the comments that are old although the uses that they speak of follow. `project`: the files that were
-    /// recorded.
+    /// Returns G007 for the comments that are out of date although their uses were updated. `project` contains the
+    /// recorded files.
     pub fn out_of_date(&self, project: &Project, now: &Snapshot, comparison: &ProgramComparison) -> Vec<Finding> {
         let session = Session::new(project, self.options.clone());
         let judgement = UseOutcomes::new(comparison);
@@ -53,7 +52,7 @@ impl Comments<'_> {
         };
         let numbered: Vec<(usize, &FileComments)> = files[..own].iter().enumerate().collect();
         found.extend(self.driver.map(&numbered, of_file).into_iter().flatten());
-        // What is included in several files is reported once.
+        // Report a comment once even if several files include it.
         found.sort_by(|one, other| {
             (&one.location, &one.message, inferred(one), one.fix.is_none()).cmp(&(
                 &other.location,
@@ -68,7 +67,7 @@ impl Comments<'_> {
         found
     }
 
-    /// The files of the units in which a use was judged.
+    /// Returns the files of the units that have a compared use.
     fn listed(&self, now: &Snapshot, comparison: &ProgramComparison) -> Vec<PathBuf> {
         let uses = comparison.arrays.iter().flat_map(|array| &array.uses);
         let paths: HashSet<PathBuf> = uses.filter_map(|used| Some(used.statement.location()?.path)).collect();
@@ -81,7 +80,7 @@ impl Comments<'_> {
         files.map(|file| file.path.clone()).collect()
     }
 
-    /// What the comments of some files say; those that can't be read are left out.
+    /// Collects the comments of some files, skipping unreadable files.
     fn described(&self, session: &Session<'_, Check>, paths: &[PathBuf]) -> Vec<FileComments> {
         let one = |path: &PathBuf| {
             let view = session.project().read(path).ok()?;
@@ -93,7 +92,7 @@ impl Comments<'_> {
         self.driver.map(paths, one).into_iter().flatten().collect()
     }
 
-    /// Adds the other files that name a region variable which is exported and may have to change.
+    /// Adds the other files that use an exported region variable that may have to change.
     fn add_sharing(&self, files: &mut Vec<FileComments>, judgement: &UseOutcomes<'_>) {
         let is_old = |file: &FileComments| {
             file.comments.iter().any(|comment| {
@@ -104,7 +103,7 @@ impl Comments<'_> {
         if !files.iter().any(is_old) {
             return;
         }
-        // The modules of files that the change doesn't concern are not indexed yet.
+        // The modules of unaffected files are not indexed yet.
         let Program { options, .. } = self.program;
         let paths = self.program.paths();
         let project = self.driver.project(&paths, &paths, options.clone(), OtherFiles::Never, || {});
@@ -130,7 +129,7 @@ impl Comments<'_> {
         }
     }
 
-    /// The renewals after which every comment concerned holds, on the changed text; and the others.
+    /// Partitions the renewals by whether all their comments hold in the edited text.
     fn verified(&self, files: &[FileComments], renewals: Vec<Renewal>) -> (Vec<Renewal>, Vec<Renewal>) {
         let (possible, not_made): (Vec<Renewal>, Vec<Renewal>) = renewals.into_iter().partition(|renewal| {
             renewal.vanishing.is_empty() && renewal.texts.iter().all(|text| text.place.lines.is_some())
@@ -178,7 +177,8 @@ impl Comments<'_> {
 const NOT_EDITABLE: &str =
     "No automatic fix: the comment is in an included file, or above code from an included file or a macro";
 
-/// The findings on what changes with a region variable. If a part of it can't be edited, nothing is.
+/// Returns the findings for the comments that change with a region variable. If one of them cannot be edited, none gets
+/// a fix.
 fn of_renewal(renewal: &Renewal) -> Vec<Finding> {
     let is_editable = |text: &NewText| text.place.is_editable;
     let is_edited = renewal.texts.iter().all(is_editable);
@@ -207,7 +207,7 @@ fn of_renewal(renewal: &Renewal) -> Vec<Finding> {
     renewal.texts.iter().map(of_text).collect()
 }
 
-/// The findings on region variables of which nothing would be left.
+/// Returns the findings for region variables that would become empty.
 fn vanishing(renewal: &Renewal) -> Vec<Finding> {
     let stale = |(place, name): &(CommentPlace, String)| {
         let message = format!("Region variable '{name}' describes only the dimension that was removed");
@@ -220,7 +220,7 @@ fn vanishing(renewal: &Renewal) -> Vec<Finding> {
 
 const OLD: &str = "The specification is out of date: the array and its uses have a new layout";
 
-/// The findings on specifications of a file that give way to the inferred ones.
+/// Returns the findings for the specifications of a file that must be replaced by inferred ones.
 fn expanded(
     session: &Session<'_, Check>,
     file: &FileComments,
@@ -244,7 +244,7 @@ fn expanded(
     result.findings.iter().filter(|finding| is_about_code(finding)).map(out_of_date).collect()
 }
 
-/// Whether a finding says that code and comment differ.
+/// Returns whether a finding reports a mismatch between code and comment.
 fn is_about_code(finding: &Finding) -> bool {
     let about = [
         &rules::INVALID_DIMENSION,
@@ -277,11 +277,11 @@ fn out_of_date(finding: &Finding) -> Finding {
     stale
 }
 
-/// Makes the changes of one file, unless they are only to be shown; gives them as a diff.
+/// Applies the changes to one file, unless `only_show` is set, and returns them as a diff.
 ///
 /// # Errors
 ///
-/// When the file can't be read or written, or they would change more than comments.
+/// If the file cannot be read or written, or the changes would affect more than comments.
 pub fn rewrite(project: &Project, path: &Path, changes: &[LineChange], only_show: bool) -> anyhow::Result<Vec<u8>> {
     let view = project.read(path)?;
     let original = view.bytes();
@@ -295,7 +295,7 @@ pub fn rewrite(project: &Project, path: &Path, changes: &[LineChange], only_show
     Ok(edit::unified_diff(path, original, &fixed))
 }
 
-/// The changes of the files that findings ask for, by file.
+/// Collects the fixes of the findings, by file.
 pub fn changes(findings: &[Finding]) -> Vec<(PathBuf, Vec<LineChange>)> {
     let mut by_file: BTreeMap<&PathBuf, Vec<&LineChange>> = BTreeMap::new();
     for finding in findings {

@@ -1,36 +1,35 @@
-//! How the layout of an array changed: which dimension is which of the old ones, which are new, and by how much indices
-//! moved.
+//! The change of an array's layout: the mapping from old to new dimensions, and the shift of their indices.
 //!
-//! Extents tell dimensions apart; where they don't (`a(n,n)`, deferred shapes), the uses do: the layout is the one that
-//! most of them follow. A lower bound that moves together with its upper bound (`1:n` to `0:n-1`) shifts all indices;
-//! one that moves alone adds elements and leaves every index as it is.
+//! Dimensions are matched by their extents. If that is ambiguous (`a(n,n)`, deferred shapes), the layout that most uses
+//! agree with is chosen. A lower bound that moves together with its upper bound (`1:n` to `0:n-1`) shifts all indices.
+//! A lower bound that moves alone adds elements and shifts nothing.
 
 use super::affine::{SymbolicSubscript, TextualSum};
 use crate::limits;
 
-/// Ranks up to which every order of dimensions is tried; of higher ones those that keep the order, and exchanges of
-/// two.
+/// The highest rank for which every permutation is tried. For higher ranks, only order-preserving mappings and single
+/// swaps are.
 const EVERY_ORDER: usize = 4;
 
-/// What became of the dimensions of an array.
+/// The change of an array's dimensions.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Layout {
-    /// For each dimension of today the old one that it is, or `None` if it is new.
+    /// The old dimension of each current dimension, or `None` if it is new.
     pub from: Vec<Option<usize>>,
-    /// For each dimension of today, by how much indices are greater than before.
+    /// The increase of the indices in each current dimension.
     pub shift: Vec<i64>,
-    /// For each dimension of today, how many elements it has more because its lower bound moved alone: no index moves
-    /// then, but what uses the whole dimension has another extent.
+    /// The number of elements that each current dimension gained because only its lower bound moved. Indices are
+    /// unaffected, but a use of the whole dimension has a different extent.
     pub grown: Vec<i64>,
-    /// The rank before.
+    /// The old rank.
     pub old_rank: usize,
-    /// Whether something says so: the extents, or a use that follows. Else the rank changed, and which dimension is
-    /// which can't be determined.
+    /// Whether the extents or a use support this mapping. If not, the rank changed and the dimensions cannot be
+    /// matched.
     pub is_known: bool,
 }
 
 impl Layout {
-    /// Nothing changed.
+    /// Returns the unchanged layout.
     pub fn same(rank: usize) -> Self {
         Layout {
             from: (0..rank).map(Some).collect(),
@@ -41,12 +40,12 @@ impl Layout {
         }
     }
 
-    /// The rank now.
+    /// Returns the new rank.
     pub fn rank(&self) -> usize {
         self.from.len()
     }
 
-    /// Whether every subscript means what it meant.
+    /// Returns whether every subscript keeps its meaning.
     pub fn is_same(&self) -> bool {
         self.rank() == self.old_rank
             && self.from.iter().enumerate().all(|(at, from)| *from == Some(at))
@@ -58,7 +57,7 @@ impl Layout {
         self.rank() != self.old_rank || self.from.iter().enumerate().any(|(at, from)| *from != Some(at))
     }
 
-    /// The old dimensions that are gone.
+    /// Returns the old dimensions that were removed.
     pub fn dropped(&self) -> Vec<usize> {
         (0..self.old_rank).filter(|&old| !self.from.contains(&Some(old))).collect()
     }
@@ -68,17 +67,17 @@ impl Layout {
         (0..self.rank()).filter(|&new| self.from[new].is_none()).collect()
     }
 
-    /// Which dimension of today an old one is.
+    /// Returns the current dimension of an old one.
     pub fn now(&self, old: usize) -> Option<usize> {
         self.from.iter().position(|&from| from == Some(old))
     }
 
-    /// The dimensions that there were and still are, as (old, new), in the order of today.
+    /// Returns the surviving dimensions as (old, new), in their current order.
     pub fn kept(&self) -> Vec<(usize, usize)> {
         self.from.iter().enumerate().filter_map(|(new, old)| old.map(|old| (old, new))).collect()
     }
 
-    /// What changed, in words: `rank 2, now 3: dimension 3 is new`.
+    /// Describes the change in words: `rank changed from 2 to 3, dimension 3 is new`.
     pub fn words(&self) -> String {
         let mut words = Vec::new();
         if self.rank() != self.old_rank {
@@ -137,7 +136,7 @@ pub fn deduce(old: &[SymbolicSubscript], new: &[SymbolicSubscript], votes: &dyn 
         let kept: Vec<usize> = layout.from.iter().filter_map(|from| *from).collect();
         let inversions: usize =
             (0..kept.len()).map(|at| kept[at..].iter().filter(|&&later| later < kept[at]).count()).sum();
-        // Of two equally good ones, the new dimension is the last.
+        // In a tie, prefer the layout whose new dimension is the last.
         let late: usize = layout.added().iter().map(|&new| layout.rank() - new).sum();
         (inversions, late, layout.dropped().iter().map(|&old| layout.old_rank - old).sum::<usize>())
     };
@@ -158,7 +157,7 @@ pub fn deduce(old: &[SymbolicSubscript], new: &[SymbolicSubscript], votes: &dyn 
     best
 }
 
-/// The ways in which dimensions can have become others: each of the lesser number is one of the greater.
+/// Returns the possible mappings between dimensions. Each dimension of the lower rank maps to one of the higher rank.
 fn candidates(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
     let kept = old.min(new);
     if old.max(new) <= EVERY_ORDER {
@@ -168,7 +167,7 @@ fn candidates(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
     }
     let mut in_order = Vec::new();
     extend(&mut vec![None; new], 0, kept, old, false, &mut in_order);
-    // Exchanges are only tried where no dimension comes or goes.
+    // Swaps are tried only if the rank is unchanged.
     let mut found = in_order.clone();
     for first in 0..new {
         for second in first + 1..new {
@@ -182,7 +181,7 @@ fn candidates(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
     found
 }
 
-/// Each dimension is the first old one of its extent; those that are left over are the same in order.
+/// Maps each dimension to the first old one with the same extent, and the remaining ones in order.
 fn by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> Vec<Option<usize>> {
     let mut left: Vec<usize> = (0..old.len()).collect();
     let mut from: Vec<Option<usize>> = new
@@ -206,7 +205,7 @@ fn extend(
     in_any_order: bool,
     found: &mut Vec<Vec<Option<usize>>>,
 ) {
-    // A search among so many dimensions would not end.
+    // The number of mappings grows factorially with the rank.
     const MAX_COUNT: usize = 4096;
     if limits::reached!(MAX_COUNT, found.len() >= MAX_COUNT) || from.len() - at < left {
         return;
@@ -227,7 +226,7 @@ fn extend(
     extend(from, at + 1, left, old, in_any_order, found);
 }
 
-/// By how much the indices of a dimension are greater than before.
+/// Returns the increase of the indices in a dimension.
 pub fn shift(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
     let Some(lower) = new.lower().distance_from(&old.lower()) else { return 0 };
     match (old.upper(), new.upper()) {
@@ -237,7 +236,7 @@ pub fn shift(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
     }
 }
 
-/// How many elements more a dimension has at its lower end while its upper bound stays.
+/// Returns the number of elements that a dimension gained at its lower end, if its upper bound is unchanged.
 fn grown(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
     match (old.upper(), new.upper(), new.lower().distance_from(&old.lower())) {
         (Some(before), Some(now), Some(lower)) if before == now => lower.saturating_neg(),
@@ -256,7 +255,7 @@ fn has_same_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) -> bool {
     }
 }
 
-/// The number of elements but one; `None` on overflow.
+/// Returns the number of elements minus one, or `None` on overflow.
 fn extent(lower: &TextualSum, upper: &TextualSum) -> Option<TextualSum> {
     upper.clone().checked_add_multiple(lower, -1)
 }

@@ -1,6 +1,7 @@
-//! Lock files: a snapshot as text that can be committed. It is JSON, a line for each array and each statement, without
-//! line numbers, in an order that depends on nothing but the program: so a change of the program is a change of the
-//! lines that say it.
+//! Lock files: snapshots in a text form that can be committed.
+//!
+//! The format is JSON with one line per array and per statement. It has no line numbers, and its order depends only on
+//! the program, so a change of the program changes only the corresponding lines.
 
 use std::io::Write;
 
@@ -8,16 +9,16 @@ use serde::{Deserialize, Serialize};
 
 use super::snapshot::Snapshot;
 
-/// The version of the format; another one is refused.
+/// The version of the format. Files with another version are rejected.
 const VERSION: u32 = 1;
 
-/// Why a text is no lock file that can be read.
+/// The reason why a lock file cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub enum LockError {
-    /// It is no JSON of the right form, or a reference in it can't be read.
+    /// The JSON has the wrong structure, or contains an invalid reference.
     #[error("not a camfort-rs lock file: {0}")]
     Form(#[from] serde_json::Error),
-    /// Another version wrote it.
+    /// The file has another format version.
     #[error("the lock file has version {0}, but this program reads version {VERSION}; save it again")]
     Version(u32),
 }
@@ -48,7 +49,7 @@ pub fn write(snapshot: &Snapshot, to: &mut impl Write) -> std::io::Result<()> {
     to.write_all(b"\n]}\n")
 }
 
-/// Items of a list, a line each.
+/// Writes the items of a list, one per line.
 fn lines(to: &mut impl Write, items: &[impl Serialize]) -> std::io::Result<()> {
     let mut separator = "\n  ";
     for item in items {
@@ -64,11 +65,11 @@ pub fn is_lock(text: &str) -> bool {
     text.trim_start().starts_with("{\"camfort-rs lock\"")
 }
 
-/// The snapshot that a text holds.
+/// Parses a lock file.
 ///
 /// # Errors
 ///
-/// When it is no lock file, or one of another version.
+/// If the text is not a lock file, or has another version.
 pub fn read(text: &str) -> Result<Snapshot, LockError> {
     #[derive(Deserialize)]
     struct Head {

@@ -1,9 +1,9 @@
-//! Which unit, and within it which statement, of the old program is which of the new one.
+//! Matches the units and statements of the old program to those of the new one.
 //!
-//! Units are the same if name, kind and file are; what is left over is matched by name, then by how much of their
-//! statements they share. Statements are aligned by their texts without subscripts (so that a refactoring of subscripts
-//! doesn't get in the way), then, between two that are aligned, by what they do; what was moved to another place is
-//! found by its text.
+//! Units match if their name, kind and file are equal. The remaining units are matched by name, and then by the share
+//! of statements that they have in common. Statements are aligned by their text without subscripts, which a refactoring
+//! leaves unchanged. Statements between two aligned ones are matched by their actions, and moved statements by their
+//! text.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, VecDeque};
 use std::hash::Hash;
@@ -18,10 +18,10 @@ use super::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, UseKind, own_na
 use crate::diagnostics::edit::differences;
 use crate::diagnostics::fingerprint::fnv1a;
 
-/// Units that share less than this part of their statements are not the same.
+/// The minimum share of common statements for two units to match.
 const LEAST_SHARED: f64 = 0.5;
 
-/// Which units are the same, as indices (old, new), in the order of the new ones.
+/// Returns the indices of the matching units as (old, new), in the order of the new ones.
 pub fn units(old: &Snapshot, new: &Snapshot) -> Vec<(usize, usize)> {
     let mut matching = UnitMatching {
         old: &old.units,
@@ -53,7 +53,7 @@ impl UnitMatching<'_> {
         self.pairs.push((old, new));
     }
 
-    /// Pairs what has the same key, if there are as many with it on both sides, in order.
+    /// Pairs the units with equal keys in order, if both sides have the same number of them.
     fn by_key(&mut self, key: impl Fn(&UnitSnapshot) -> (String, String, String)) {
         let by_key = |units: &[UnitSnapshot], free: &[bool]| {
             let mut by_key: BTreeMap<_, Vec<usize>> = BTreeMap::new();
@@ -81,7 +81,7 @@ impl UnitMatching<'_> {
                 }
             }
         }
-        // What is there under its old name was not renamed.
+        // A unit whose old name still exists was not renamed.
         let names = |units: &[UnitSnapshot]| -> BTreeSet<String> {
             units.iter().map(|unit| plain_name(&unit.name).to_owned()).collect()
         };
@@ -94,7 +94,7 @@ impl UnitMatching<'_> {
         for (old, unit) in self.old.iter().enumerate().filter(|(at, _)| self.old_free[*at]) {
             let mut shared: BTreeMap<usize, usize> = BTreeMap::new();
             for statement in unit.statements.iter().filter(|statement| !statement.uses.is_empty()) {
-                // What half the program says distinguishes no unit from another.
+                // A statement that occurs in many units does not help to distinguish them.
                 let units = with.get(&statement.hash).filter(|units| units.len() < 64);
                 units.into_iter().flatten().for_each(|&new| *shared.entry(new).or_default() += 1);
             }
@@ -116,7 +116,8 @@ impl UnitMatching<'_> {
     }
 }
 
-/// Whether two units declare mostly arrays of the same names: short units share their statements with many.
+/// Returns whether two units mostly declare arrays with the same names. This is needed because short units share their
+/// statements with many others.
 fn has_arrays_of(old: &UnitSnapshot, new: &UnitSnapshot) -> bool {
     let names = |unit: &UnitSnapshot| -> BTreeSet<String> {
         unit.arrays.iter().map(|declared| own_name(&declared.array).to_owned()).collect()
@@ -125,21 +126,21 @@ fn has_arrays_of(old: &UnitSnapshot, new: &UnitSnapshot) -> bool {
     2 * old.intersection(&new).count() >= old.len().max(new.len())
 }
 
-/// The statements of two units on their way to be paired.
+/// The state of matching the statements of two units.
 struct StatementMatching<'s> {
     old: &'s [StatementSnapshot],
     new: &'s [StatementSnapshot],
-    /// Equal for two that follow each other in every use.
+    /// The tokens of the old and new statements. Two are equal if every use follows the change.
     tokens: (&'s [u64], &'s [u64]),
-    /// Arrays that have another name now.
+    /// The arrays that were renamed.
     names: &'s BTreeMap<String, String>,
     pairs: Vec<(usize, usize)>,
     old_left: Vec<usize>,
     new_left: Vec<usize>,
 }
 
-/// What statements are aligned by: their tokens, in the gaps between these their texts but for subscripts, in the gaps
-/// between those what they do.
+/// The key by which statements are aligned. Each level fills the gaps of the previous one: tokens, then text without
+/// subscripts, then actions.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum AlignmentLevel {
     Token,
@@ -147,8 +148,8 @@ enum AlignmentLevel {
     Head,
 }
 
-/// Which statements of two units are the same, as indices (old, new), in the order of the new ones. The tokens are
-/// equal for two that follow each other in every use; `names`: arrays that have another name now.
+/// Returns the indices of the matching statements of two units as (old, new), in the order of the new ones. Two tokens
+/// are equal if every use follows the change. `names` lists the renamed arrays.
 pub fn statements(
     (old, old_tokens): (&[StatementSnapshot], &[u64]),
     (new, new_tokens): (&[StatementSnapshot], &[u64]),
@@ -210,7 +211,7 @@ impl<'s> StatementMatching<'s> {
         }
     }
 
-    /// Pairs what is left over and has the same key, in order.
+    /// Pairs the remaining statements with equal keys, in order.
     fn pair_left<K: Hash + Eq>(&mut self, key: impl Fn(&'s StatementSnapshot, &BTreeMap<String, String>) -> K) {
         let mut by_key: HashMap<K, VecDeque<usize>> = HashMap::new();
         for &at in &self.old_left {
@@ -228,7 +229,7 @@ impl<'s> StatementMatching<'s> {
     }
 }
 
-/// Which uses of two statements that are the same are the same: in order, array by array.
+/// Pairs the uses of two matched statements, in order for each array.
 pub fn uses(
     old: &StatementSnapshot,
     new: &StatementSnapshot,
@@ -241,7 +242,7 @@ pub fn uses(
     equal.flat_map(|op| op.old_range().zip(op.new_range())).collect()
 }
 
-/// What of a role must be the same.
+/// Returns the part of a use kind that must be equal for two uses to match.
 fn kind_group(role: &UseKind) -> UseKind {
     match role {
         UseKind::Argument(..) | UseKind::InputOutput => UseKind::Read,

@@ -1,17 +1,17 @@
-//! Guard: what a change of array layouts leaves behind.
+//! `guard`: finds the array uses that were not updated after a change of layout.
 //!
-//! A dimension is added to an array, two are swapped, a lower bound moves, and a thousand uses must follow. Guard
-//! compares the program before and after, use by use, and reports those that don't.
+//! When an array gains a dimension, two dimensions are swapped or a lower bound moves, every use must be updated. Guard
+//! compares each use before and after the change.
 //!
-//! Glossary. *Snapshot*: a program reduced to its arrays and their uses, from sources ([`ProgramRecorder`]) or from a
-//! lock file ([`lock`]). *Layout*: which dimension of an array is which of the old ones, and how indices moved. *Use*:
-//! one reference to an array. It *follows* when it is the old one, transformed by the change of its array (and by that
-//! of the loops around it); it is *still old* when it is as it was and may not be; it *differs otherwise* when it
-//! changed in a way that the layout doesn't explain.
+//! - *snapshot*: a program reduced to its arrays and their uses, built from sources ([`ProgramRecorder`]) or from a
+//!   lock file ([`lock`]);
+//! - *layout*: the mapping from an array's old dimensions to its new ones, and the shift of their indices;
+//! - *use*: one reference to an array. It *follows* the change (is up to date) if it equals the old use, transformed by
+//!   the change of the array and of the enclosing loops. It is *stale* if it is unchanged but should have changed. It
+//!   *changed unexpectedly* if the layout does not explain its change.
 //!
-//! Entry point: [`examine`]; result: [`GuardOutcome`], by array. Text decides first: subscripts are compared as sums
-//! with a constant. Where they are written in another way the specifications that inference gives decide, and they also
-//! find what changed outside of the subscripts.
+//! Entry point: [`examine`]; result: [`GuardOutcome`]. Subscripts are first compared as sums with a constant. If they
+//! were rewritten, the inferred specifications decide. These also reveal changes outside the subscripts.
 
 pub mod affected;
 mod affine;

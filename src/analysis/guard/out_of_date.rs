@@ -1,7 +1,7 @@
-//! What became of the arrays that a comment speaks of, and whether the comment is old because of that.
+//! Decides whether a change of layout has made a specification out of date.
 //!
-//! A claim is *old* if it is wrong, every use that it speaks of follows, and it was right before: what it says is what
-//! the code reads, but for the change of layout. One that was wrong before is no matter of the change.
+//! A claim is *out of date* if it is wrong now, all its uses follow the change, and it would be right without the
+//! change. A claim that was already wrong is not reported.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -16,21 +16,21 @@ use crate::diagnostics::Location;
 use crate::region::{Budget, Component, IntegerSet, Interval, Scheme, Unf};
 use crate::source::LineColumn;
 
-/// A place in some file.
+/// A position in some file.
 type SourcePosition = (PathBuf, LineColumn);
 
 fn position(location: &Location) -> SourcePosition {
     (location.path.clone(), location.start)
 }
 
-/// What a comparison says of the statements and references of the new program.
+/// The results of a comparison, indexed by the statements and references of the new program.
 pub struct UseOutcomes<'c> {
     statements: HashMap<SourcePosition, StatementOutcome>,
     /// The layout of the array of a reference.
     references: HashMap<SourcePosition, &'c Layout>,
 }
 
-/// What is said of a statement.
+/// The result for one statement.
 #[derive(Clone, Copy)]
 struct StatementOutcome {
     /// Whether all its uses follow.
@@ -39,16 +39,16 @@ struct StatementOutcome {
     shift: bool,
 }
 
-/// What became of the array of a claim.
+/// The effect of the change on the array of a claim.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ReadChange {
-    /// The change concerns no statement of the computation.
+    /// The change affects no statement of the computation.
     Nothing,
     /// Every use follows.
     Follows {
-        /// What became of the dimensions.
+        /// The change of the array's dimensions.
         layout: Layout,
-        /// Whether the array may lie at other offsets, seen from the left side, as indices moved.
+        /// Whether shifted indices may have changed the offsets relative to the left side.
         shift: bool,
     },
     /// Not every use follows.
@@ -56,7 +56,7 @@ pub enum ReadChange {
 }
 
 impl<'c> UseOutcomes<'c> {
-    /// What is said of the uses that were compared.
+    /// Indexes the compared uses.
     pub fn new(comparison: &'c ProgramComparison) -> Self {
         let mut judgement = UseOutcomes { statements: HashMap::new(), references: HashMap::new() };
         for array in &comparison.arrays {
@@ -78,7 +78,7 @@ impl<'c> UseOutcomes<'c> {
         judgement
     }
 
-    /// What became of an array that is read.
+    /// Returns the effect of the change on an array that is read.
     pub fn change(&self, read: &ReadArray) -> ReadChange {
         let statements = read.reads.iter().map(|(statement, _)| statement).chain([&read.root]);
         let outcome: Vec<StatementOutcome> =
@@ -97,7 +97,7 @@ impl<'c> UseOutcomes<'c> {
         }
     }
 
-    /// Whether a claim of a comment is old.
+    /// Returns whether a claim of a comment is out of date.
     pub fn is_old(&self, comment: &SpecificationComment, claim: &CommentClaim) -> bool {
         let Some(read) = claim.read.as_ref().filter(|_| !claim.holds) else { return false };
         match self.change(read) {
@@ -107,13 +107,13 @@ impl<'c> UseOutcomes<'c> {
     }
 }
 
-/// Whether what a comment says is what the code reads, but for the change of layout: compared in the dimensions that
-/// are old and new.
+/// Returns whether a comment would match the reads without the change of layout. Only the surviving dimensions are
+/// compared.
 fn was_right(comment: &SpecificationComment, read: &ReadArray, layout: &Layout, shift: bool) -> bool {
     let said = &comment.specification;
     let is_of_rank = read.offsets.iter().all(|offsets| offsets.len() == layout.rank());
     let keeps_dimensions = layout.added().is_empty() && layout.dropped().is_empty();
-    // Without a dimension reads become the same, with another one they don't stay the same.
+    // Adding or removing a dimension can change whether two reads are equal.
     if !is_of_rank || (keeps_dimensions && said.read_once != read.read_once) {
         return false;
     }
@@ -131,11 +131,11 @@ fn was_right(comment: &SpecificationComment, read: &ReadArray, layout: &Layout, 
         return false;
     };
     if shift {
-        // Where the bounds of what lies at other offsets would be is not known.
+        // A bound cannot be shifted, because it depends on the origin.
         if said.approximation != Approximation::Exact {
             return true;
         }
-        // The lowest offsets show by how much the code lies higher than what is claimed.
+        // The lowest offsets give the shift between the code and the claim.
         let by =
             |at: usize| lowest(&code, at).zip(lowest(&claimed, at)).map_or(0, |(now, was)| now.saturating_sub(was));
         let moves: Vec<(usize, i64)> = (0..kept.len()).map(|at| (at, by(at))).collect();
@@ -150,7 +150,7 @@ fn was_right(comment: &SpecificationComment, read: &ReadArray, layout: &Layout, 
     is_lower && is_upper
 }
 
-/// The lowest offset that is specified of a dimension.
+/// Returns the lowest specified offset in a dimension.
 fn lowest(region: &Unf<IntegerSet>, dimension: usize) -> Option<i64> {
     let of_scheme = |scheme: &Scheme<IntegerSet>| match &scheme.components[dimension] {
         Component::Within(set) => set.ranges().first().map(|range| range.0),

@@ -1,4 +1,4 @@
-//! From two recorded programs to all that is reported of them.
+//! Computes everything that is reported about two recorded programs.
 
 use super::compare::{ProgramComparison, compare};
 use super::findings::{ArrayFindings, groups};
@@ -10,19 +10,19 @@ use crate::diagnostics::Finding;
 use crate::workspace::Driver;
 use crate::workspace::program::Program;
 
-/// What a change leaves behind. Findings that a comment allows are left out.
+/// The result of `guard`, without the findings that comments suppress.
 pub struct GuardOutcome {
-    /// What became of each array and use.
+    /// The result for each array and use.
     pub comparison: ProgramComparison,
-    /// The findings on them, array by array.
+    /// The findings about the arrays and uses, grouped by array.
     pub groups: Vec<ArrayFindings>,
     /// The findings on specification comments that are out of date, with their fixes.
     pub comments: Vec<Finding>,
-    /// The findings on comments that allow a rule of guard to no purpose.
+    /// The findings about unused `allow` comments for the G rules.
     pub unused_allowances: Vec<Finding>,
 }
 
-/// Compares the two sides, of which `program` is the present one; its comments are checked with these options.
+/// Compares the two versions. `program` is the current one, and its comments are checked with `options`.
 pub fn examine(driver: &Driver, sides: &mut Sides, program: &Program, options: CheckOptions) -> GuardOutcome {
     let comparison = driver.install(|| compare(&mut sides.before.snapshot, &mut sides.now.snapshot));
     let mut comments =

@@ -1,4 +1,4 @@
-//! From an analysed file to its units with their arrays and uses.
+//! Extracts the units of an analysed file, with their arrays and uses.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -19,7 +19,8 @@ use crate::names::{BaseType, Resolved, ScopeKind, Symbol, SymbolId, SymbolType};
 use crate::source::Span;
 use crate::syntax::*;
 
-/// The units of a file. `file` is what the file is called in the comparison; `inference` what is inferred for it.
+/// Records the units of a file. `file` is its name in the comparison, and `inference` contains its inferred
+/// specifications.
 pub fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, file: &str) -> Vec<UnitSnapshot> {
     let (texts, subscripts, bounds) = (Pool::default(), Pool::default(), Pool::default());
     let recorder =
@@ -89,7 +90,7 @@ fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
     subprogram.dummies.iter().map(name).collect()
 }
 
-/// For each unit and name in a COMMON block the name of the block.
+/// Maps each unit and COMMON variable to the name of its block.
 fn common_blocks(tree: &Tree) -> HashMap<(UnitId, Name), String> {
     let mut blocks = HashMap::new();
     for (id, statement) in tree.statements.iter_enumerated() {
@@ -104,22 +105,22 @@ fn common_blocks(tree: &Tree) -> HashMap<(UnitId, Name), String> {
     blocks
 }
 
-/// What is needed to record the statements of a file.
+/// The context for recording the statements of a file.
 pub(super) struct FileRecorder<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     blocks: HashMap<(UnitId, Name), String>,
     paths: Vec<(u32, Arc<PathBuf>)>,
-    /// The texts of all uses.
+    /// The interned strings of all uses.
     pub texts: Pool<str>,
-    /// Their subscripts, and the bounds of arrays.
+    /// The interned subscripts and array bounds.
     pub subscripts: Pool<[SymbolicSubscript]>,
-    /// The bounds of loops.
+    /// The interned loop bounds.
     pub bounds: Pool<SymbolicSubscript>,
 }
 
 impl FileRecorder<'_> {
-    /// The place of a span.
+    /// Returns the source location of a span.
     pub fn place(&self, span: Span) -> Provenance {
         let (_, start, end) = self.tree.source.texts.locate(span);
         let at = self.paths.partition_point(|(base, _)| *base <= span.start).max(1) - 1;
@@ -131,7 +132,7 @@ impl FileRecorder<'_> {
         self.tree.names.text(name)
     }
 
-    /// Which array a symbol is.
+    /// Returns the qualified name of the array that a symbol denotes.
     pub fn array(&self, id: SymbolId) -> String {
         let symbol = self.resolved.symbol(id);
         let name = self.text(symbol.name);
@@ -176,7 +177,7 @@ impl FileRecorder<'_> {
         module.map_or(path.clone(), |module| format!("{}::{}", self.text(module), plain_name(&path)))
     }
 
-    /// Which of the BLOCK constructs of its unit a construct is, from 1.
+    /// Returns the number of a BLOCK construct within its unit, from 1.
     fn number_of_block(&self, construct: ConstructId) -> usize {
         let unit = self.tree.constructs[construct].unit;
         let before = &self.tree.constructs[..=construct];
@@ -247,7 +248,7 @@ impl FileRecorder<'_> {
         Some(ArrayDeclaration { array: self.array(symbol_id), type_, kind, bounds, place })
     }
 
-    /// The number of loops around a statement; the header of a loop stands outside of it.
+    /// Returns the number of loops around a statement. The header of a loop is outside that loop.
     fn depth(&self, id: StatementId) -> u32 {
         let mut depth = 0;
         let mut at = self.tree.construct_of[id];
@@ -281,12 +282,12 @@ impl FileRecorder<'_> {
         })
     }
 
-    /// The cooked text of a statement without what stands under these spans.
+    /// Returns the cooked text of a statement without the masked spans.
     fn unmasked(&self, id: StatementId, mut masked: Vec<Span>) -> Vec<u8> {
         let source = &self.tree.source;
         let Some(logical) = source.statements.get(id.index()) else { return Vec::new() };
         masked.sort_unstable();
-        // One span for those that overlap, so that the last one that begins before a place says all.
+        // Merge overlapping spans, so that only the last span that starts before a position can cover it.
         let mut disjoint: Vec<Span> = Vec::with_capacity(masked.len());
         for span in masked {
             match disjoint.last_mut() {
@@ -325,7 +326,7 @@ fn kind_of(symbol: &Symbol, shape: &ArraySpec) -> &'static str {
     }
 }
 
-/// What a statement does, in few words.
+/// Returns a short description of a statement's action.
 #[expect(clippy::wildcard_enum_match_arm, reason = "heads only help to match statements, and lock files hold them")]
 fn head(kind: &StatementKind, names: &NameTable) -> String {
     let path = |reference: &Reference| {

@@ -1,4 +1,4 @@
-//! The analysis `guard` file by file, and the two versions of a program recorded as far as a change concerns them.
+//! The per-file analysis of `guard`, and the recording of the parts of two program versions that a change affects.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::ops::ControlFlow;
@@ -20,7 +20,7 @@ use crate::diagnostics::{Allowances, Registry, Rule, paths};
 use crate::workspace::program::{Program, SourceFile, Versions};
 use crate::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup};
 
-/// What `guard` can be asked.
+/// The options of `guard`.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct GuardOptions {
     /// Whether to infer as the paper and CamFort do.
@@ -29,14 +29,14 @@ pub struct GuardOptions {
     pub rules: Registry,
 }
 
-/// What is recorded of a file.
+/// The recorded data of one file.
 #[derive(Debug)]
 pub struct RecordedFile {
     /// Its units.
     pub units: Vec<UnitSnapshot>,
-    /// How it spells names.
+    /// The spellings of its names.
     pub spellings: Vec<NameSpelling>,
-    /// What its comments allow.
+    /// Its `allow` comments.
     pub allowances: Allowances,
 }
 
@@ -87,58 +87,58 @@ impl Analysis for Guard {
     }
 }
 
-/// A snapshot, and what kept files out of it.
+/// A snapshot, with the errors that excluded files from it.
 #[derive(Debug, Default)]
 pub struct Recorded {
     /// The units.
     pub snapshot: Snapshot,
-    /// How its files spell names; not known from a lock file.
+    /// The spellings of its names. A lock file has none.
     pub spellings: ProgramSpellings,
-    /// What the comments of its files allow.
+    /// The `allow` comments of its files.
     pub allowances: Allowances,
-    /// A sentence for each file that is missing in it.
+    /// An error message for each file that is missing from the snapshot.
     pub failures: Vec<String>,
     /// How much of its files was analysed; not known from a lock file.
     pub coverage: Coverage,
 }
 
-/// Both versions of a program, recorded as far as the change concerns them.
+/// Both versions of a program, restricted to the parts that the change affects.
 pub struct Sides {
-    /// As it was.
+    /// The old version.
     pub before: Recorded,
-    /// As it is.
+    /// The new version.
     pub now: Recorded,
-    /// The files as they are.
+    /// The files of the new version.
     pub project: Project,
-    /// Number of files that the change doesn't concern.
+    /// The number of files that the change does not affect.
     pub unchanged: usize,
 }
 
 impl Sides {
-    /// What spells names as the two versions do.
+    /// Returns the speller for the names of both versions.
     pub fn speller(&self) -> Speller<'_> {
         Speller { now: &self.now.spellings, before: &self.before.spellings }
     }
 }
 
-/// How a program is recorded.
+/// Records programs as snapshots.
 pub struct ProgramRecorder<'r> {
     /// The threads.
     pub driver: &'r Driver,
-    /// What is asked.
+    /// The options of the analysis.
     pub options: GuardOptions,
-    /// Is called with the number of files that were looked at once more.
+    /// A callback that receives the number of additional files visited.
     pub progress: &'r mut dyn FnMut(usize),
 }
 
 impl ProgramRecorder<'_> {
-    /// Records all files of a program: each is looked at twice.
+    /// Records all files of a program, visiting each one twice.
     pub fn program(&mut self, program: &Program) -> (Recorded, Project) {
         self.files(program, &program.paths(), &program.files, &|_, _| {})
     }
 
-    /// Records some files of a program, against the modules of others too. `reduce` takes what is of no interest from
-    /// the units of a file.
+    /// Records some files of a program, using the modules of other files too. `reduce` removes the irrelevant parts
+    /// from the units of a file.
     fn files(
         &mut self,
         program: &Program,
@@ -182,8 +182,7 @@ impl ProgramRecorder<'_> {
         (recorded, project)
     }
 
-    /// Records two versions of a program, as far as the change between them concerns their files: each is looked at
-    /// three times at most.
+    /// Records the files of two program versions that the change affects, visiting each one at most three times.
     pub fn versions(&mut self, Versions { before, now }: &Versions) -> Sides {
         let (concern_of, of_changed) = self.concerns(before, now);
         let concern = |file: &SourceFile| concern_of.get(&file.name).copied().unwrap_or(Concern::Compared);
@@ -210,11 +209,11 @@ impl ProgramRecorder<'_> {
         Sides { before: recorded_before, now: recorded_now, project, unchanged }
     }
 
-    /// What the change is to the files that are the same in both versions, by their names, and the words of the others.
+    /// Returns the effect of the change on each unchanged file, by name, and the words of the changed files.
     fn concerns(&mut self, before: &Program, now: &Program) -> (BTreeMap<String, Concern>, Words) {
         let old_by_name: HashMap<&String, usize> =
             before.files.iter().enumerate().map(|(at, file)| (&file.name, at)).collect();
-        // A file that can't be read is not the same as any other, and reported when it is recorded.
+        // An unreadable file counts as changed, and is reported when it is recorded.
         let read = |program: &Program, file: &SourceFile| program.options.files.read(&file.path).ok();
         let words_of = |bytes: Option<Vec<u8>>| bytes.map(|bytes| Words::new(&bytes)).unwrap_or_default();
         let look = |file: &SourceFile| {
@@ -251,7 +250,7 @@ impl ProgramRecorder<'_> {
     }
 }
 
-/// What a unit is found by in another version: its name, kind and file.
+/// The key that identifies a unit across versions: its name, kind and file.
 type UnitKey<'u> = (&'u str, &'u str, &'u str);
 
 fn key(unit: &UnitSnapshot) -> UnitKey<'_> {
@@ -262,8 +261,7 @@ fn by_key(snapshot: &Snapshot) -> HashMap<UnitKey<'_>, &UnitSnapshot> {
     snapshot.units.iter().map(|unit| (key(unit), unit)).collect()
 }
 
-/// Lets a unit of the old version hold the statements of the new one where they are the same: most are, and they are
-/// most of what is stored.
+/// Makes an old unit share the statements of the new one if they are equal. This saves most of the memory.
 fn share_statements(unit: &mut UnitSnapshot, now: &HashMap<UnitKey<'_>, &UnitSnapshot>) {
     if let Some(now) = now.get(&key(unit))
         && now.statements == unit.statements

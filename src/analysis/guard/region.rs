@@ -1,4 +1,4 @@
-//! What a specification becomes when the layouts of the arrays change.
+//! Transforms a specification according to a change of layout.
 
 use super::layout::Layout;
 use crate::analysis::stencil::spec::{
@@ -6,10 +6,10 @@ use crate::analysis::stencil::spec::{
 };
 use crate::region::{Budget, Component, IntegerSet, Scheme, Unf};
 
-/// Steps for one comparison of two regions.
+/// The step limit for comparing two regions.
 pub const STEPS: u64 = 1 << 20;
 
-/// What is specified of one array: whether each element is read once, and its regions, one for each bound.
+/// The specification of one array: whether each element is read once, and one region per bound.
 #[derive(Clone, Debug)]
 pub struct Specified {
     /// Whether no subscript is read twice.
@@ -28,7 +28,7 @@ impl Specified {
     }
 }
 
-/// What some specifications say of an array of this rank.
+/// Parses the specifications of an array of this rank.
 pub fn specified(specifications: &[String], name: &str, rank: usize) -> Option<Specified> {
     let mut found = Specified { read_once: false, regions: Vec::new(), text: String::new() };
     for text in specifications {
@@ -54,12 +54,11 @@ fn without_names(specification: &Specification) -> String {
     text.split(" :: ").next().unwrap_or_default().to_owned()
 }
 
-/// Whether what is specified now is what was specified before, by a change of layout; `None` if that can't be said.
-/// `shift`: for each dimension of today, how much farther the array lies from the left side than before. In a new
-/// dimension it may be pointed or unconstrained.
+/// Returns whether the new specification is the old one transformed by the layout, or `None` if that is unknown.
+/// `shift` is the increase of the offsets in each current dimension. A new dimension may be pointed or unconstrained.
 pub fn follows(old: &Specified, new: &Specified, layout: &Layout, shift: &[i64]) -> Option<bool> {
     let is_exact = |one: &Specified| matches!(one.regions.as_slice(), [(Approximation::Exact, _)]);
-    // A bound is the nearest set that can be written down, and what is nearest depends on where the origin is.
+    // A bound is the nearest expressible set, which depends on the position of the origin.
     if shift.iter().any(|&shift| shift != 0) && !(is_exact(old) && is_exact(new)) {
         return None;
     }
@@ -90,7 +89,8 @@ fn is_transformed(before: &Unf<IntegerSet>, now: &Unf<IntegerSet>, layout: &Layo
     expected.is_same_set(&now, &mut Budget::new(STEPS)).ok()
 }
 
-/// A region in some of its dimensions, in this order, each moved by a number; `None` if there is no such region.
+/// Projects a region onto some dimensions, in the given order and with the given shifts. Returns `None` if that is
+/// impossible.
 pub fn in_dimensions(region: &Unf<IntegerSet>, moves: &[(usize, i64)]) -> Option<Unf<IntegerSet>> {
     let mut schemes = Vec::new();
     for scheme in region.schemes() {

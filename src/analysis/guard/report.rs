@@ -1,4 +1,4 @@
-//! What comparing says of an array and of each of its uses.
+//! The result of a comparison for one array and each of its uses.
 
 use std::collections::BTreeMap;
 
@@ -8,20 +8,20 @@ use super::snapshot::{ArrayDeclaration, ArrayUse, Provenance, list};
 /// The classes of uses, the most suspicious first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum UseClass {
-    /// It changed beyond what the layout explains.
+    /// The use changed in a way that the layout does not explain.
     DiffersOtherwise,
-    /// It is as it was, and may not be.
+    /// The use is stale: it is unchanged but should have changed.
     StillOld,
-    /// An argument whose shape the dummy argument has no more.
+    /// The use is an argument that no longer matches its dummy argument.
     Argument,
-    /// It can't be said.
+    /// The use cannot be compared.
     NotCompared,
-    /// It is the old one, transformed.
+    /// The use was updated correctly.
     Follows,
 }
 
 impl UseClass {
-    /// The name in data.
+    /// Returns the name of the class in JSON.
     pub fn name(self) -> &'static str {
         match self {
             UseClass::DiffersOtherwise => "differs-otherwise",
@@ -38,22 +38,22 @@ impl UseClass {
 pub struct ComparedUse {
     /// The class.
     pub class: UseClass,
-    /// The unit it stands in.
+    /// The unit that contains the use.
     pub unit: String,
-    /// What is said of it, in a sentence; empty if it follows.
+    /// The message, which is empty if the use follows the change.
     pub why: String,
-    /// Further sentences.
+    /// Additional remarks.
     pub notes: Vec<String>,
-    /// The use.
+    /// The location of the use.
     pub place: Provenance,
-    /// The subscripts to blame, each with what it would be.
+    /// The wrong subscripts, each with a label that gives the expected subscript.
     pub subscripts: Vec<(Provenance, String)>,
-    /// The statement.
+    /// The location of the statement.
     pub statement: Provenance,
 }
 
 impl ComparedUse {
-    /// A declaration that is still old.
+    /// Creates the report for a stale declaration.
     pub(super) fn of_declaration(declared: &ArrayDeclaration, unit: &str, why: String) -> Self {
         ComparedUse {
             class: UseClass::StillOld,
@@ -67,20 +67,20 @@ impl ComparedUse {
     }
 }
 
-/// An array with what became of it.
+/// The result of the comparison for one array.
 #[derive(Clone, Debug)]
 pub struct ArrayReport {
-    /// Which array, as it is called now.
+    /// The current name of the array.
     pub array: String,
-    /// Its declaration before.
+    /// The old declaration.
     pub before: Option<ArrayDeclaration>,
-    /// Its declaration now.
+    /// The new declaration.
     pub now: Option<ArrayDeclaration>,
-    /// What became of its dimensions.
+    /// The change of its dimensions.
     pub layout: Layout,
-    /// Its uses in the new program, by class, then place.
+    /// Its uses in the new program, sorted by class and then by location.
     pub uses: Vec<ComparedUse>,
-    /// Uses in statements that are gone.
+    /// The number of uses in statements that were removed.
     pub gone: usize,
 }
 
@@ -90,7 +90,7 @@ impl ArrayReport {
         self.uses.iter().filter(|used| used.class == class).count()
     }
 
-    /// Whether nothing has to be done: the declaration is another, and every subscript means what it meant.
+    /// Returns whether nothing must be done, because the declaration changed but every subscript keeps its meaning.
     pub fn is_harmless(&self) -> bool {
         !self.is_changed() && self.uses.iter().all(|used| used.class >= UseClass::NotCompared)
     }
@@ -100,12 +100,12 @@ impl ArrayReport {
         !self.layout.is_same()
     }
 
-    /// The array of a use, of which nothing is known to have changed unless it is there already.
+    /// Returns the report for the array of a use, creating an unchanged one if necessary.
     pub(super) fn of_use<'a>(arrays: &'a mut BTreeMap<String, ArrayReport>, used: &ArrayUse) -> &'a mut ArrayReport {
         arrays.entry(used.array.to_string()).or_insert_with(|| ArrayReport::unknown(&used.array))
     }
 
-    /// An array of whose declaration nothing is known.
+    /// Creates the report for an array whose declaration is unknown.
     pub(super) fn unknown(array: &str) -> ArrayReport {
         ArrayReport {
             array: array.to_owned(),
@@ -117,7 +117,7 @@ impl ArrayReport {
         }
     }
 
-    /// Whether it changed, or something is wrong with a use of it.
+    /// Returns whether the array changed or has a faulty use.
     pub(super) fn is_reported(&self) -> bool {
         let declared = |declaration: &Option<ArrayDeclaration>| {
             declaration.as_ref().map(|one| (list(Some(&one.bounds)), one.kind.clone(), one.type_.clone()))

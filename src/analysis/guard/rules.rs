@@ -1,8 +1,8 @@
-//! Rules about what a change of array layouts leaves behind. Their examples are pairs of programs, before and now.
+//! The G rules and their explanations. Each example is a pair of program versions.
 
 use crate::diagnostics::{Example, Level, Rule};
 
-/// The rules of guard, by code.
+/// All G rules, ordered by code.
 pub const ALL: &[&Rule] = &[
     &LAYOUT_CHANGED,
     &STALE_ARRAY_USE,
@@ -13,7 +13,8 @@ pub const ALL: &[&Rule] = &[
     &SPECIFICATION_OUT_OF_DATE,
 ];
 
-/// A loop over an array with this declaration and these reads, with what stands above and below its statement.
+/// Builds a loop over an array from its declaration, its reads, and optional lines above the statement and below the
+/// loop.
 macro_rules! step {
     ($declared:literal, $reads:literal) => {
         step!($declared, $reads, "", "")
@@ -39,10 +40,10 @@ macro_rules! step {
     };
 }
 
-/// The loop as it was.
+/// The old version of the loop.
 const BEFORE: &str = step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)");
 
-/// A procedure that gets an array with this shape, and its caller with an array of that shape.
+/// Builds a caller and a callee from the shapes of the actual and the dummy argument.
 macro_rules! call {
     ($actual:literal, $dummy:literal, $element:literal) => {
         concat!(

@@ -1,8 +1,7 @@
-//! What guard keeps of a program: no lines and no text, but every array, every statement that uses one, and every
-//! specification.
+//! The data that guard records about a program: every array, every statement that uses one, and every specification.
 //!
-//! A [`Snapshot`] is the whole of what is compared, whether it comes from sources or from a lock file
-//! ([`super::lock`]). What is known of sources in addition, the places, is not part of it in the sense of equality.
+//! Only [`Snapshot`]s are compared, whether they come from sources or from a lock file ([`super::lock`]). A snapshot
+//! from sources also has source locations, which are ignored when testing for equality.
 
 use std::borrow::Borrow;
 use std::cell::RefCell;
@@ -19,7 +18,7 @@ use super::affine::{SymbolicSubscript, split};
 use crate::diagnostics::Location;
 use crate::source::LineColumn;
 
-/// A program.
+/// The recorded form of a program.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 pub struct Snapshot {
     /// The units, by name, kind and file.
@@ -34,27 +33,27 @@ pub struct UnitSnapshot {
     pub name: String,
     /// `subroutine`, `module`, …
     pub kind: String,
-    /// The file, from the root of the comparison, with slashes.
+    /// The path of the file, relative to the root of the comparison and with slashes.
     pub file: String,
     /// The dummy arguments in order.
     pub dummies: Vec<String>,
     /// The arrays that it declares, in source order.
     pub arrays: Vec<ArrayDeclaration>,
-    /// Its statements that use an array or open a loop, in source order. Two versions of a unit that differ in nothing
-    /// share them, with the places of the new one.
+    /// The statements that use an array or open a loop, in source order. Two identical versions of a unit share them,
+    /// with the locations of the new one.
     #[serde(deserialize_with = "shared::deserialize")]
     pub statements: Arc<Vec<StatementSnapshot>>,
-    /// How many of its statements were not understood; not known from a lock file.
+    /// The number of unparsed statements. A lock file does not record it.
     #[serde(skip)]
     pub not_understood: usize,
 }
 
-/// Where something stands in the sources; nowhere, if it comes from a lock file.
+/// A source location, which is absent for data from a lock file.
 #[derive(Clone, Debug, Default)]
 pub struct Provenance(pub Option<(Arc<PathBuf>, LineColumn, LineColumn)>);
 
 impl PartialEq for Provenance {
-    /// Places are no part of what is compared.
+    /// Locations are ignored in comparisons.
     fn eq(&self, _: &Provenance) -> bool {
         true
     }
@@ -71,7 +70,7 @@ impl Provenance {
 /// The declaration of an array.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ArrayDeclaration {
-    /// Which array: `unit::name`, `module::name`, `type%component`, `/block/name`.
+    /// The qualified name: `unit::name`, `module::name`, `type%component` or `/block/name`.
     pub array: String,
     /// Its type: `real(8)`.
     #[serde(rename = "type", with = "shared")]
@@ -79,10 +78,10 @@ pub struct ArrayDeclaration {
     /// The kind of declaration: `explicit shape`, `allocatable`, …
     #[serde(with = "shared")]
     pub kind: Arc<str>,
-    /// Its bounds as written, a dimension each.
+    /// Its bounds as written, one per dimension.
     #[serde(flatten, with = "bounds")]
     pub bounds: Arc<[SymbolicSubscript]>,
-    /// Where.
+    /// The location of the declaration.
     #[serde(skip)]
     pub place: Provenance,
 }
@@ -90,27 +89,27 @@ pub struct ArrayDeclaration {
 /// A statement that uses arrays or opens a loop.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct StatementSnapshot {
-    /// What it does, in few words: `b=`, `call step`, `do`.
+    /// A short description of its action: `b=`, `call step`, `do`.
     #[serde(rename = "statement", with = "shared")]
     pub head: Arc<str>,
-    /// Depends on its text but for the subscripts of arrays and the bounds of loops.
+    /// A hash of its text, excluding array subscripts and loop bounds.
     #[serde(with = "hexadecimal")]
     pub hash: u64,
-    /// In how many loops it stands.
+    /// The number of enclosing loops.
     pub depth: u32,
-    /// The loops that it opens (a one-line FORALL's go round itself).
+    /// The loops that it opens. Those of a one-line FORALL enclose the statement itself.
     #[serde(default, skip_serializing_if = "ThinVec::is_empty")]
     pub loops: ThinVec<LoopBounds>,
     /// The arrays that it uses, as written from left to right.
     #[serde(default, skip_serializing_if = "ThinVec::is_empty")]
     pub uses: ThinVec<ArrayUse>,
-    /// What inference says of it.
+    /// Its inferred specifications.
     #[serde(default, skip_serializing_if = "ThinVec::is_empty")]
     pub specifications: ThinVec<String>,
-    /// Why it says nothing of some arrays: name and reason.
+    /// The name of each array without a specification, and the reason.
     #[serde(default, skip_serializing_if = "ThinVec::is_empty")]
     pub unspecified: ThinVec<(String, String)>,
-    /// Where.
+    /// The location of the statement.
     #[serde(skip)]
     pub place: Provenance,
 }
@@ -140,25 +139,25 @@ impl TryFrom<String> for LoopBounds {
     }
 }
 
-/// One reference to an array. (What is the same in many, here and above, is shared within a file: texts and sums.)
+/// One reference to an array. As in the other snapshot types, strings and sums are interned per file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub struct ArrayUse {
-    /// What is done with it.
+    /// The kind of use.
     pub role: UseKind,
-    /// Which array.
+    /// The qualified name of the array.
     pub array: Arc<str>,
     /// Its name as written, with the components that lead to it: `d%y`.
     pub name: Arc<str>,
     /// The subscripts; `None` if it is used as a whole.
     pub subscripts: Option<Arc<[SymbolicSubscript]>>,
-    /// The reference.
+    /// The location of the reference.
     pub place: Provenance,
-    /// Each of its subscripts.
+    /// The location of each subscript.
     pub places: ThinVec<Provenance>,
 }
 
-/// Values of which each is kept once.
+/// An interner that stores each value once.
 pub(super) struct Pool<T: ?Sized>(RefCell<FxHashSet<Arc<T>>>);
 
 impl<T: ?Sized> Default for Pool<T> {
@@ -168,7 +167,7 @@ impl<T: ?Sized> Default for Pool<T> {
 }
 
 impl<T: ?Sized + Hash + Eq> Pool<T> {
-    /// The one that is equal to a value.
+    /// Returns the shared copy of a value.
     pub fn get<V: Borrow<T> + Into<Arc<T>>>(&self, value: V) -> Arc<T> {
         let mut known = self.0.borrow_mut();
         if let Some(shared) = known.get(value.borrow()) {
@@ -180,19 +179,19 @@ impl<T: ?Sized + Hash + Eq> Pool<T> {
     }
 }
 
-/// Items without room for more, as there are many lists and none grows.
+/// Collects items without spare capacity, because there are many lists and none of them grows.
 pub(super) fn exact<T>(items: impl ExactSizeIterator<Item = T>) -> ThinVec<T> {
     let mut list = ThinVec::with_capacity(items.len());
     list.extend(items);
     list
 }
 
-/// What is done with an array.
+/// The ways in which an array can be used.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum UseKind {
-    /// Its value is used, element by element where it is an array's.
+    /// Its value is read, element by element if the reference is an array.
     Read,
-    /// It stands in a subscript.
+    /// It appears in a subscript.
     Index,
     /// It is assigned to.
     Write,
@@ -200,21 +199,21 @@ pub enum UseKind {
     Allocate,
     /// It is the argument of a procedure: name, and position from 1 or keyword.
     Argument(Arc<str>, Arc<str>),
-    /// An intrinsic function is asked about one of its dimensions, from 1: `size(a, 2)`, `sum(a, dim=1)`.
+    /// An intrinsic function refers to one of its dimensions, from 1: `size(a, 2)`, `sum(a, dim=1)`.
     Inquiry(Arc<str>, u32),
-    /// It is read or written.
+    /// It is an item of an I/O statement.
     InputOutput,
     /// DATA.
     Data,
     /// EQUIVALENCE.
     Equivalence,
-    /// It is assigned what RESHAPE gives, of this shape.
+    /// It is assigned the result of RESHAPE with this shape.
     Reshape,
-    /// It is named in a statement that was not understood.
+    /// It is named in an unparsed statement.
     NotUnderstood,
 }
 
-/// The roles that are a word.
+/// The kinds of use that are written as a single word.
 const USE_KINDS: [(UseKind, &str); 9] = [
     (UseKind::Read, "read"),
     (UseKind::Index, "index"),
@@ -238,7 +237,7 @@ impl Display for UseKind {
 }
 
 impl UseKind {
-    /// What `Display` wrote.
+    /// Parses the output of `Display`.
     fn parse(text: &str) -> Option<Self> {
         let parts: Vec<&str> = text.split(',').collect();
         match parts.as_slice() {
@@ -250,24 +249,24 @@ impl UseKind {
     }
 }
 
-/// The array's own name: the last part of what identifies it.
+/// Returns the last part of an array's qualified name.
 pub fn own_name(array: &str) -> &str {
     array.rsplit(['%', '/', ':']).next().unwrap_or(array)
 }
 
-/// The outermost of the units in a name: the first part of what identifies a unit or an array of one.
+/// Returns the first part of a qualified name, which is the outermost unit.
 pub fn top_name(name: &str) -> &str {
     name.split("::").next().unwrap_or(name)
 }
 
-/// Subscripts in brackets, or nothing.
+/// Formats subscripts in parentheses, or returns an empty string for `None`.
 pub fn list(subscripts: Option<&[SymbolicSubscript]>) -> String {
     let Some(subscripts) = subscripts else { return String::new() };
     let texts: Vec<String> = subscripts.iter().map(SymbolicSubscript::to_string).collect();
     format!("({})", texts.join(","))
 }
 
-/// Subscripts that [`list`] wrote.
+/// Parses the output of [`list`].
 pub fn parse_list(text: &str) -> Option<Vec<SymbolicSubscript>> {
     let inner = text.strip_prefix('(')?.strip_suffix(')')?;
     Some(split(inner, ',').into_iter().filter(|text| !text.is_empty()).map(SymbolicSubscript::parse).collect())
@@ -303,7 +302,7 @@ impl TryFrom<String> for ArrayUse {
 }
 
 impl ArrayUse {
-    /// What `Display` wrote.
+    /// Parses the output of `Display`.
     fn parse(text: &str) -> Option<Self> {
         let (role, rest) = text.split_once(' ')?;
         let (reference, name) =
@@ -323,7 +322,7 @@ impl ArrayUse {
     }
 }
 
-/// Bounds in a lock file: how many dimensions, and the text.
+/// Serialises bounds as the number of dimensions and their text.
 mod bounds {
     use std::sync::Arc;
 
@@ -348,7 +347,7 @@ mod bounds {
     }
 }
 
-/// What is shared, as if it were not.
+/// Serialises a shared value as a plain one.
 mod shared {
     use std::sync::Arc;
 
@@ -366,7 +365,7 @@ mod shared {
     }
 }
 
-/// Hashes in a lock file: JSON's numbers have not so many digits.
+/// Serialises hashes as hexadecimal strings, because JSON numbers have too few digits.
 mod hexadecimal {
     use serde::{Deserialize, Deserializer, Serializer, de::Error};
 

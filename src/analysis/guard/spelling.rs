@@ -1,8 +1,8 @@
-//! Names in findings as the source spells them.
+//! Restores the source's letter case of the names in findings.
 //!
-//! What is compared has no letter case, and a lock file has none. So the spellings are kept beside the snapshot, and
-//! put into a sentence when it becomes a finding. The lines of the finding would not do: it names the module of an
-//! array, a dummy argument in another file, a bound that is gone.
+//! Snapshots and lock files are in lower case, so the spellings are stored separately and substituted into each
+//! message. The finding's own source lines are not enough: a message may name a module, a dummy argument in another
+//! file, or a bound that was removed.
 
 use std::cmp::Ordering;
 use std::path::PathBuf;
@@ -15,7 +15,7 @@ use crate::source::{LineColumn, is_name_byte};
 use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
 use crate::syntax::{Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, Tree};
 
-/// How a file spells a name from some place on.
+/// The spelling of a name in a file, from some position on.
 #[derive(PartialEq, Eq, Debug)]
 pub struct NameSpelling {
     text: Box<str>,
@@ -23,7 +23,7 @@ pub struct NameSpelling {
     from: LineColumn,
 }
 
-/// The first spelling of each name in a file and in each that it includes, and those that differ from the one before.
+/// Returns the first spelling of each name in a file and in each included file, and every later change of spelling.
 pub fn name_spellings(tree: &Tree) -> Vec<NameSpelling> {
     let mut collector = SpellingCollector {
         tree,
@@ -41,11 +41,11 @@ pub fn name_spellings(tree: &Tree) -> Vec<NameSpelling> {
 
 struct SpellingCollector<'t> {
     tree: &'t Tree,
-    /// The statement at hand.
+    /// The current statement.
     statement: StatementId,
     /// The path of each text, by its base.
     paths: FxHashMap<u32, Arc<PathBuf>>,
-    /// What was last written for a name, by the base of the text.
+    /// The latest spelling of each name, by the base of the text.
     latest: FxHashMap<(u32, Name), &'t [u8]>,
     found: Vec<NameSpelling>,
 }
@@ -83,16 +83,16 @@ impl<'t> StatementVisitor<'t> for SpellingCollector<'t> {
         walk_statement(self, &action.kind);
     }
 
-    /// Which of its words are names is not known.
+    /// The names in an unparsed statement are unknown.
     fn not_understood(&mut self) {}
 }
 
-/// The spellings of a program, ordered by name and place.
+/// The spellings of a program, sorted by name and location.
 #[derive(Debug, Default)]
 pub struct ProgramSpellings(Vec<NameSpelling>);
 
 impl ProgramSpellings {
-    /// Those of all files.
+    /// Combines the spellings of all files.
     pub fn new(mut all: Vec<NameSpelling>) -> Self {
         all.sort_by(|one, other| {
             caseless_order(&one.text, &other.text).then_with(|| (&one.path, one.from).cmp(&(&other.path, other.from)))
@@ -102,7 +102,8 @@ impl ProgramSpellings {
         ProgramSpellings(all)
     }
 
-    /// A name as it was last written up to the end of a place, else as further down in that file, else as in another.
+    /// Returns the last spelling of a name up to the end of a location. Falls back to a later one in that file, and
+    /// then to another file.
     fn nearest(&self, name: &str, place: &Location) -> Option<&str> {
         let rest = &self.0[self.0.partition_point(|one| caseless_order(&one.text, name).is_lt())..];
         let of_name = &rest[..rest.partition_point(|one| one.text.eq_ignore_ascii_case(name))];
@@ -121,41 +122,41 @@ fn caseless_order(one: &str, other: &str) -> Ordering {
 /// Spells names for a finding.
 #[derive(Clone, Copy)]
 pub struct Speller<'s> {
-    /// The program as it is.
+    /// The spellings of the new version.
     pub now: &'s ProgramSpellings,
-    /// The program as it was, for the names that are gone.
+    /// The spellings of the old version, for names that were removed.
     pub before: &'s ProgramSpellings,
 }
 
 impl Speller<'_> {
-    /// A sentence with the names between its quotation marks and brackets spelt as they are nearest to a place.
+    /// Respells the names inside the quotes and parentheses of a sentence, using the spellings nearest to a location.
     pub fn sentence(self, sentence: &str, place: &Location) -> String {
         respelt(sentence, |name| self.now.nearest(name, place).or_else(|| self.before.nearest(name, place)))
     }
 
-    /// The same of what identifies an array or a unit: `module::name`.
+    /// Respells a qualified name such as `module::name`.
     pub fn identity(self, identity: &str, place: &Location) -> String {
         self.sentence(&format!("'{identity}'"), place).trim_matches('\'').to_owned()
     }
 }
 
-/// A sentence with the names between its quotation marks and brackets spelt otherwise.
+/// Respells the names inside the quotes and parentheses of a sentence.
 fn respelt<'s>(sentence: &str, spelling: impl Fn(&str) -> Option<&'s str>) -> String {
     let mut result = String::with_capacity(sentence.len());
     let (mut is_quoted, mut depth) = (false, 0);
     let mut rest = sentence;
     while let Some(next) = rest.chars().next() {
         let word = rest.bytes().take_while(|&byte| is_name_byte(byte)).count();
-        // The file that tells units of one name apart is no name: `step (old/step.f90)::u`.
+        // The file that disambiguates a unit is not a name: `step (old/step.f90)::u`.
         let file =
             rest.starts_with(" (").then(|| rest.find(')')).flatten().filter(|&end| rest[end..].starts_with(")::"));
         let (part, tail) = rest.split_at(file.map_or(word.max(next.len_utf8()), |end| end + 1));
-        // Nor are words with a blank between them: `main program::u`.
+        // Neither is a phrase of several words: `main program::u`.
         let is_phrase = result.ends_with(' ') || tail.starts_with(' ') && !tail.starts_with(" (");
         let is_exponent = matches!(result.as_bytes(), [.., b'0'..=b'9', b'.']);
         let is_name = word > 0 && (is_quoted || depth > 0) && !is_phrase && !is_exponent;
         match next {
-            // An apostrophe inside of a word is no quotation mark.
+            // An apostrophe inside a word is not a quotation mark.
             '\'' => is_quoted = !is_quoted && !result.bytes().last().is_some_and(is_name_byte),
             '(' => depth += 1,
             ')' => depth -= 1,

@@ -1,5 +1,5 @@
-//! A statement that uses an array whose layout changed: the verdict on each of its uses, first by the text of the
-//! subscripts, then by how uses are combined with each other, then by the specifications of the whole statement.
+//! Classifies the uses in a statement whose arrays changed their layout. It compares the subscripts first, then the way
+//! the uses are combined, and finally the specifications of the whole statement.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -19,7 +19,7 @@ use crate::intrinsics::{self, ResultShape};
 /// The loops of a unit.
 pub(super) struct UnitLoops<'s> {
     unit: &'s UnitSnapshot,
-    /// For each statement the number of that with the innermost loops around it.
+    /// For each statement, the index of the statement that opens its innermost enclosing loop.
     around: Vec<Option<usize>>,
 }
 
@@ -38,7 +38,7 @@ impl<'s> UnitLoops<'s> {
         UnitLoops { unit, around }
     }
 
-    /// The loops around a statement, and its own, from the outside.
+    /// Returns the loops around a statement and those that it opens, outermost first.
     fn around(&self, at: usize) -> Vec<&'s LoopBounds> {
         let groups = std::iter::successors(Some(at), |&at| self.around[at]).map(|at| &self.unit.statements[at].loops);
         let groups: Vec<&ThinVec<LoopBounds>> = groups.collect();
@@ -59,15 +59,15 @@ pub(super) struct ComparedStatement<'a, 's> {
     pub loops: (&'a UnitLoops<'s>, &'a UnitLoops<'s>),
 }
 
-/// What the uses of a statement have in common.
+/// The context that the uses of a statement share.
 struct UseContext<'a> {
     /// The loops around the old statement.
     old: &'a [&'a LoopBounds],
     /// The loops around the new one.
     new: &'a [&'a LoopBounds],
-    /// What became of them.
+    /// The change of these loops.
     change: &'a LoopChange,
-    /// The arrays with another layout that the new statement has in subscripts.
+    /// The changed arrays that appear in the subscripts of the new statement.
     in_subscripts: &'a [&'a str],
 }
 
@@ -76,8 +76,8 @@ impl<'s> ComparedStatement<'_, 's> {
         &self.unit.statements[self.at]
     }
 
-    /// Judges every use of the statement; those of arrays that didn't change are reported only if they differ. Gives
-    /// the arrays of which something else may have changed.
+    /// Classifies every use of the statement. A use of an unchanged array is reported only if it differs. Returns the
+    /// arrays whose specification changed unexpectedly.
     pub fn into_arrays(self, arrays: &mut BTreeMap<String, ArrayReport>) -> Vec<Suspicion> {
         let mut verdicts = self.verdicts();
         let suspicions = self.by_regions(&mut verdicts);
@@ -157,14 +157,14 @@ impl<'s> ComparedStatement<'_, 's> {
                 !outcome.subscripts.is_empty() && outcome.subscripts.iter().all(|(at, _)| may_be(at));
         }
         let is_handed_on = matches!(new.role, UseKind::Argument(..)) && outcome.class == UseClass::Follows;
-        // An element or a section that goes by sequence association is the beginning of a row of elements.
+        // An element or section that is passed by sequence association also passes the following elements.
         match is_handed_on && self.calls.is_row(self.unit, new) {
             true => self.handed_on(new),
             false => outcome,
         }
     }
 
-    /// A use that had no counterpart.
+    /// Classifies a use that has no old counterpart.
     fn verdict_on_new(&self, used: &ArrayUse) -> UseVerdict {
         let layout = self.changes.layout(&used.array, 0);
         match &used.subscripts {
@@ -178,7 +178,7 @@ impl<'s> ComparedStatement<'_, 's> {
         }
     }
 
-    /// An array that was and is used as a whole.
+    /// Classifies a whole-array use that was also one before.
     fn whole(&self, new: &ArrayUse) -> UseVerdict {
         let layout = self.changes.layout(&new.array, 0);
         let is_grown = layout.grown.iter().any(|&grown| grown != 0);
@@ -200,7 +200,7 @@ impl<'s> ComparedStatement<'_, 's> {
         UseVerdict::new(UseClass::NotCompared, why)
     }
 
-    /// An argument whose dummy argument is not known, or gets a row of elements.
+    /// Classifies an argument whose dummy argument is unknown, or that is passed by sequence association.
     fn handed_on(&self, new: &ArrayUse) -> UseVerdict {
         let UseKind::Argument(procedure, _) = &new.role else { return UseVerdict::follows() };
         if self.calls.is_indifferent(procedure) || !self.changes.layout(&new.array, 0).moves_dimensions() {
@@ -214,8 +214,8 @@ impl<'s> ComparedStatement<'_, 's> {
         UseVerdict::new(UseClass::NotCompared, why)
     }
 
-    /// Whether what is combined element by element still conforms, dimension by dimension: `a = b` doesn't if the
-    /// dimensions of one of them changed places.
+    /// Checks that element-wise operands still conform in each dimension. `a = b` does not if the dimensions of only
+    /// one were swapped.
     fn conformity(&self, old: &'s StatementSnapshot, pairs: &HashMap<usize, usize>, verdicts: &mut [UseVerdict]) {
         let uses = &self.statement().uses;
         let is_elementwise = |used: &ArrayUse| match used.role {
@@ -234,9 +234,9 @@ impl<'s> ComparedStatement<'_, 's> {
             .filter(|(_, run)| run.before > 0)
             .collect();
         let Some((first, expected)) = runs.first() else { return };
-        // Where a vector subscript runs over a dimension too, the numbers differed before.
+        // Skip operands whose ranks already differed, as they do with a vector subscript.
         for (at, run) in runs.iter().filter(|(_, run)| run.before == expected.before && *run != *expected) {
-            // The one to blame is the one that changed; what differs already is reported as such.
+            // Blame the operand that changed, unless it already has a worse verdict.
             let changed = if self.changes.is_changed(&uses[*at].array) { *at } else { *first };
             if verdicts[changed].class >= UseClass::NotCompared {
                 let what =
@@ -279,8 +279,8 @@ impl<'s> ComparedStatement<'_, 's> {
         Some(ElementwiseShape { now: now.collect(), grown, before: before.len() })
     }
 
-    /// Where subscripts are written in another way, the specifications decide; where they are not, the specifications
-    /// may still differ.
+    /// Compares the old and new specifications. They decide for subscripts that were rewritten, and may reveal a change
+    /// where the subscripts look right.
     fn by_regions(&self, verdicts: &mut [UseVerdict]) -> Vec<Suspicion> {
         let mut suspicions = Vec::new();
         let Some((old_unit, old_at)) = self.before else { return suspicions };
@@ -313,8 +313,8 @@ impl<'s> ComparedStatement<'_, 's> {
         suspicions
     }
 
-    /// What to report when the specification of an array is not the old one transformed: the uses whose index in a new
-    /// dimension is another than that of most uses in the unit, else the whole statement at one of its uses.
+    /// Builds the report for a specification that is not the transformed old one. It blames the uses whose index in a
+    /// new dimension differs from most uses in the unit, or else the whole statement.
     fn suspicion(&self, used: &ArrayUse, before: &Specified, now: &Specified, layout: &Layout) -> Suspicion {
         let notes = vec![format!("old specification: '{}'", before.text), format!("new specification: '{}'", now.text)];
         let mut reported: Vec<ComparedUse> = Vec::new();
@@ -339,8 +339,8 @@ impl<'s> ComparedStatement<'_, 's> {
         Suspicion { used: used.clone(), unit: self.unit.name.clone(), reported }
     }
 
-    /// The uses of an array in this unit whose index in a new dimension is over the same variable as that of most, and
-    /// another one.
+    /// Returns the uses of an array in this unit whose index in a new dimension has the majority's variable but a
+    /// different offset.
     fn odd_ones(&self, array: &str, layout: &Layout) -> Vec<(&'s ArrayUse, usize)> {
         let uses =
             || self.unit.statements.iter().flat_map(|statement| &statement.uses).filter(|used| *used.array == *array);
@@ -360,8 +360,8 @@ impl<'s> ComparedStatement<'_, 's> {
         odd
     }
 
-    /// What was and is specified of an array in this statement, and how its indices moved against those of the left
-    /// side.
+    /// Returns the old and new specification of an array in this statement, and the shift of its indices relative to
+    /// the left side.
     fn specified(
         &self,
         old: &StatementSnapshot,
@@ -400,11 +400,11 @@ impl<'s> ComparedStatement<'_, 's> {
 /// The dimensions that a use runs over, as a section or a whole array.
 #[derive(PartialEq, Eq)]
 struct ElementwiseShape {
-    /// In order, each as the number of the one that it was before among those that were run over.
+    /// For each dimension in order, its index among the dimensions that the old use ran over.
     now: Vec<Option<usize>>,
-    /// How many elements each has more.
+    /// The number of elements that each dimension gained.
     grown: Vec<i64>,
-    /// How many there were.
+    /// The number of dimensions that the old use ran over.
     before: usize,
 }
 
@@ -416,7 +416,7 @@ pub(super) struct Suspicion {
 }
 
 impl Suspicion {
-    /// Reports it, unless a use that flows to the statement may be the cause, which is reported then.
+    /// Reports the array, unless an already reported use that flows to the statement may be the cause.
     pub fn report(self, arrays: &mut BTreeMap<String, ArrayReport>) {
         let array = ArrayReport::of_use(arrays, &self.used);
         let is_suspicious = |used: &ComparedUse| used.class < UseClass::NotCompared && used.unit == self.unit;
@@ -431,7 +431,8 @@ impl Suspicion {
     }
 }
 
-/// Whether an index is a loop's variable, perhaps shifted, or a number: then what is written says what is read.
+/// Returns whether an index is a constant, or a loop variable with an optional offset. Its text then determines the
+/// element.
 fn is_plain(index: &SymbolicSubscript, loops: &[&LoopBounds]) -> bool {
     match index {
         SymbolicSubscript::Index(index) => {

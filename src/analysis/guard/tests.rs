@@ -1,4 +1,4 @@
-//! Small programs before and now, and what guard says of them.
+//! Tests guard on pairs of small programs.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -19,7 +19,7 @@ use crate::workspace::{Project, SourceOptions};
 #[schemars(title = "camfort-rs guard --format json")]
 #[allow(dead_code, reason = "only its schema is asked for")]
 struct GuardDocument<'d> {
-    /// A change that a reader could trip over raises it.
+    /// The format version, which an incompatible change raises.
     #[schemars(extend("const" = VERSION))]
     version: u32,
     findings: Vec<GuardFinding<'d>>,
@@ -30,7 +30,7 @@ struct GuardDocument<'d> {
 struct GuardFinding<'d> {
     #[serde(flatten)]
     finding: FindingRecord<'d, WitnessRecord>,
-    /// With G001: the array, of which the findings behind it speak.
+    /// With G001: the array that the following findings are about.
     #[serde(skip_serializing_if = "Option::is_none")]
     array: Option<ArrayRecord<'d>>,
     /// With the other findings of a comparison: the use.
@@ -165,7 +165,7 @@ fn moved_lines_and_statements_are_the_same() {
         "temp(i-1,j) + temp(i+1,j) + temp(i,j-1) + temp(i,j+1)",
         "temp(j,i-1) + temp(j,i+1) + temp(j-1,i) + temp(j+1,i)",
     );
-    // The second pair of loops now stands before the first.
+    // The second pair of loops now comes before the first.
     let rows: Vec<&str> = exchanged.lines().collect();
     let moved = [&rows[..3], &["  ! moved"], &rows[8..13], &rows[3..8], &rows[13..]].concat().join("\n");
     assert!(reported(&compared(STEP, &moved)).is_empty(), "{:?}", reported(&compared(STEP, &moved)));
@@ -279,8 +279,7 @@ end subroutine
     assert_eq!(lines(&compared(before, &now), UseClass::StillOld), [3]);
 }
 
-/// Statements that are alike, or lines of one statement, are many where code is generated: what compares each with each
-/// does not come to an end.
+/// Generated code has many similar statements and very long ones, on which a quadratic comparison would not finish.
 #[test]
 fn among_many_that_are_alike_the_one_that_stayed_is_found() {
     let count = 20_000;
@@ -318,7 +317,7 @@ fn a_shifted_array_is_followed_by_indices_or_by_loops() {
         .replace("do i = 2, n", "do i = 1, n - 1")
         .replace("a(1) = 0", "a(0) = 0");
     assert!(reported(&compared(before, &by_loop)).is_empty(), "{:?}", reported(&compared(before, &by_loop)));
-    // The loop moved, and 'b', which did not, is no more where it was.
+    // The loop moved and 'b' did not, so its offset has changed.
     let half = by_loop.replace("b(0:n-1)", "b(n)");
     assert_eq!(lines(&compared(before, &half), UseClass::DiffersOtherwise), [5]);
     assert_eq!(lines(&compared(before, &by_loop.replace("a(0) = 0", "a(1) = 0")), UseClass::StillOld), [7]);
@@ -489,7 +488,7 @@ fn programs_beside_each_other_are_kept_apart() {
     };
     let (one, other) = (program("(10,20)", "(1,2)"), program("(30)", "(3)"));
     let before = snapshot(&[("one/a.f90", &one)]);
-    // A second program of the same names is no change of the first.
+    // A second program with the same names does not change the first.
     let beside = snapshot(&[("one/a.f90", &one), ("other/a.f90", &other)]);
     assert!(reported(&compare(before, beside.clone())).is_empty());
     let changed = program("(20,10)", "(1,2)");
@@ -575,7 +574,7 @@ fn what_was_not_understood_is_told() {
     assert_eq!(comparison.not_understood, 1);
 }
 
-/// Of an unchanged file what a change in another file can concern is kept, with the loops around it.
+/// Only the uses that another file's change can affect are retained, with their enclosing loops.
 #[test]
 fn uses_that_no_changed_file_names_are_dropped() {
     let changed =

@@ -1,10 +1,9 @@
-//! Region variables whose declarations a change of layouts makes old.
+//! Finds the region variables that a change of layout makes out of date.
 //!
-//! A region variable is shared: its declaration may only change if everything that names it changes in the same way. So
-//! region variables and comments are taken together as far as they are connected ([`Renewal`]): a comment with the
-//! region variables that it names and with the other comments on its arrays. If every use that they speak of follows,
-//! and all by the same change, each region of the connected ones is renumbered; whether all of them hold then is for
-//! the caller to verify, on the changed text.
+//! A region variable is shared, so its declaration may change only if all its users change in the same way. Comments
+//! and region variables are therefore grouped into connected components ([`Renewal`]). A comment is connected to the
+//! region variables that it names and to the other comments on its arrays. If all uses in a component follow the same
+//! change, all its regions are renumbered. The caller must verify that they hold in the edited text.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,10 +16,10 @@ use crate::analysis::stencil::spec::{Region, RegionConstant, RegionDeclaration, 
 use crate::region::{Direction, Interval};
 use crate::source::LineColumn;
 
-/// What is to stand in the place of a comment.
+/// The replacement for a comment.
 #[derive(Clone, Debug)]
 pub struct NewText {
-    /// Where.
+    /// The location of the comment.
     pub place: CommentPlace,
     /// The text, from its keyword on.
     pub text: String,
@@ -28,18 +27,18 @@ pub struct NewText {
     pub declared: Option<String>,
 }
 
-/// Region variables and comments that are connected, and how they change.
+/// A connected group of region variables and comments, with their changes.
 #[derive(Clone, Debug)]
 pub struct Renewal {
-    /// What changes of them.
+    /// The replacements.
     pub texts: Vec<NewText>,
-    /// The comments, as (file, comment), which must hold then.
+    /// The comments that must hold afterwards, as indices (file, comment).
     pub comments: Vec<(usize, usize)>,
-    /// The region variables of which nothing would be left that could be written.
+    /// The region variables that would become empty.
     pub vanishing: Vec<(CommentPlace, String)>,
 }
 
-/// The region variables that may change, with all that is connected to them.
+/// Returns the region variables that may change, each with its connected group.
 pub fn renewals(files: &[FileComments], judgement: &UseOutcomes<'_>) -> Vec<Renewal> {
     let network = Network::new(files);
     let mut seen: BTreeSet<usize> = BTreeSet::new();
@@ -55,9 +54,9 @@ pub fn renewals(files: &[FileComments], judgement: &UseOutcomes<'_>) -> Vec<Rene
     found
 }
 
-/// Which comments and region variables name which.
+/// The graph of references between comments and region variables.
 struct Network<'f> {
-    /// File, comment in it, the comment.
+    /// Each comment, with the index of its file and its index in that file.
     comments: Vec<(usize, usize, &'f SpecificationComment)>,
     regions: BTreeMap<&'f RegionVariableId, Vec<&'f RecordedRegion>>,
     /// The comments and the region variables that name a region variable.
@@ -66,7 +65,7 @@ struct Network<'f> {
     on: BTreeMap<(usize, (LineColumn, &'f str)), Vec<usize>>,
 }
 
-/// What is connected.
+/// A connected component of the graph.
 #[derive(Default)]
 struct Connected<'f> {
     comments: BTreeSet<usize>,
@@ -124,7 +123,7 @@ impl<'f> Network<'f> {
         }
     }
 
-    /// How what is connected changes; `None` if not everything changes, and in the same way.
+    /// Returns the changes for a component, or `None` unless all its members change in the same way.
     fn renewal(&self, connected: &Connected<'f>, judgement: &UseOutcomes<'_>) -> Option<Renewal> {
         let comments: Vec<(usize, usize, &SpecificationComment)> =
             connected.comments.iter().map(|&number| self.comments[number]).collect();
@@ -172,12 +171,13 @@ fn key(file: usize, read: &ReadArray) -> (usize, (LineColumn, &str)) {
     (file, (read.root.start, read.name.as_str()))
 }
 
-/// How regions are renumbered.
+/// A renumbering of the dimensions in regions.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Renumbering {
-    /// For each old dimension that of today, from 0, with what is followed there; `None` if it is gone.
+    /// For each old dimension, its current number from 0 and the dimension that it follows, or `None` if it was
+    /// removed.
     now: Vec<Option<(usize, FollowedDimension)>>,
-    /// The new dimensions in which every read stands where the left side does, from 0, with what is followed there.
+    /// The new dimensions, from 0, in which every read has offset 0, each with the dimension that it follows.
     pointed: Vec<(usize, FollowedDimension)>,
 }
 
@@ -185,8 +185,8 @@ struct Renumbering {
 struct NoSuchDimension;
 
 impl Renumbering {
-    /// By a change of layout, for an array that is read so; `None` if no constant says what is read in a new dimension,
-    /// or if the reads follow several dimensions of the left side in one.
+    /// Derives the renumbering from a change of layout and the reads of the array. Returns `None` if no constant
+    /// describes a new dimension, or if the reads in one dimension follow several dimensions of the left side.
     fn new(layout: &Layout, read: &ReadArray) -> Option<Self> {
         if read.followed.contains(&FollowedDimension::Several) {
             return None;
@@ -206,11 +206,11 @@ impl Renumbering {
         Some(Renumbering { now: now.collect(), pointed })
     }
 
-    /// What becomes of a region; `None` if no constraint is left of it.
+    /// Renumbers a region. Returns `None` if no constraint remains.
     ///
     /// # Errors
     ///
-    /// If it names a dimension that the array never had.
+    /// If the region names a dimension that the array never had.
     fn region(&self, region: &Region) -> Result<Option<Region>, NoSuchDimension> {
         Ok(self.renumbered(region)?.map(|region| self.pointed(region)))
     }
@@ -233,7 +233,7 @@ impl Renumbering {
                 left.sort_by_key(lowest_dimension);
                 flatten(left, Region::Product)
             }
-            // A sum with one term that is everything is everything.
+            // A sum with an unconstrained term is unconstrained.
             Region::Sum(terms) => operands(terms)?.into_iter().collect::<Option<_>>().map(Region::Sum),
         })
     }
@@ -257,7 +257,7 @@ impl Renumbering {
     }
 }
 
-/// A constant that says what is followed in its dimension, unless its offsets are free.
+/// Sets the `along` attribute of a constant to the followed dimension, unless its offsets are free.
 fn following(constant: RegionConstant, followed: FollowedDimension) -> RegionConstant {
     let direction = match followed {
         FollowedDimension::Along(dimension) => Direction::Along(dimension),
@@ -269,7 +269,7 @@ fn following(constant: RegionConstant, followed: FollowedDimension) -> RegionCon
     }
 }
 
-/// Whether a region is pointed in the new dimensions because a region variable in it is, whose declaration changes too.
+/// Returns whether a region is pointed in the new dimensions through a region variable whose declaration changes too.
 fn is_pointed(region: &Region) -> bool {
     match region {
         Region::Variable(_) => true,

@@ -1,4 +1,4 @@
-//! One use before and after: does it follow the change of its array?
+//! Decides whether one use follows the change of its array.
 
 use std::collections::BTreeMap;
 
@@ -8,26 +8,26 @@ use super::report::UseClass;
 use super::snapshot::{ArrayUse, LoopBounds, UseKind};
 use crate::diagnostics::counts::counted;
 
-/// What became of a use.
+/// The verdict on one use.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct UseVerdict {
-    /// In one word.
+    /// The class of the use.
     pub class: UseClass,
-    /// How, in a sentence; empty if it follows.
+    /// The message, which is empty if the use follows the change.
     pub why: String,
-    /// The subscripts to blame, from 0, each with what it would be.
+    /// The index of each wrong subscript, from 0, with a label that gives the expected subscript.
     pub subscripts: Vec<(usize, String)>,
-    /// Whether it differs in nothing but how an index may be written: `a(im1)` is `a(i-1)` now.
+    /// Whether the only difference may be the spelling of an index, as when `a(im1)` becomes `a(i-1)`.
     pub may_be_rewritten: bool,
 }
 
 impl UseVerdict {
-    /// One that blames no subscript.
+    /// Creates a verdict that blames no subscript.
     pub fn new(class: UseClass, why: String) -> Self {
         UseVerdict { class, why, subscripts: Vec::new(), may_be_rewritten: false }
     }
 
-    /// It is what the old one becomes by the change.
+    /// Creates the verdict that the use was updated correctly.
     pub fn follows() -> Self {
         UseVerdict::new(UseClass::Follows, String::new())
     }
@@ -36,15 +36,15 @@ impl UseVerdict {
 /// How the loops around a statement changed.
 #[derive(Clone, Debug, Default)]
 pub struct LoopChange {
-    /// Variables that have another name now.
+    /// The loop variables that were renamed.
     pub names: BTreeMap<String, String>,
-    /// By how much the values of a variable (by its name of today) are greater than before.
+    /// The increase in the values of each loop variable, by its current name.
     pub shift: BTreeMap<String, i64>,
 }
 
 impl LoopChange {
-    /// The change from these loops to those. Loops over the same variable with the same bounds are the same, then those
-    /// with the same bounds, then those over the same variable.
+    /// Computes the change from the old loops to the new ones. Loops are matched by variable and bounds, then by
+    /// bounds, and then by variable.
     pub fn between(old: &[&LoopBounds], new: &[&LoopBounds]) -> Self {
         let mut change = LoopChange::default();
         let (mut old_left, mut new_left) = (old.to_vec(), new.to_vec());
@@ -77,7 +77,7 @@ impl LoopChange {
         }
     }
 
-    /// What an old index is today, in an array whose indices are greater by `shift`.
+    /// Returns the expected form of an old index, in an array whose indices increased by `shift`.
     fn expected(&self, old: &TextualSum, shift: i64) -> TextualSum {
         let now = renamed_sum(old, &self.names);
         let of_loop = self.shift.iter().find(|(variable, _)| is_over(&now, variable)).map_or(0, |(_, shift)| *shift);
@@ -85,25 +85,25 @@ impl LoopChange {
     }
 }
 
-/// A use before and now, with what changed about its array.
+/// The old and new version of a use, with the change of its array.
 #[derive(Clone, Copy, Debug)]
 pub struct Pair<'s> {
-    /// Before.
+    /// The old use.
     pub old: &'s ArrayUse,
-    /// Now.
+    /// The new use.
     pub new: &'s ArrayUse,
     /// How the array changed.
     pub layout: &'s Layout,
-    /// The bounds of its declaration (or of every allocation), before and now, where they are known.
+    /// The old and new bounds of the array's declaration or allocations, where they are known.
     pub bounds: (&'s [SymbolicSubscript], &'s [SymbolicSubscript]),
     /// How the loops around it changed.
     pub loops: &'s LoopChange,
-    /// The names of arrays with another layout that stand in subscripts here: those uses are judged by themselves.
+    /// The changed arrays that appear in the subscripts. Their uses are classified separately.
     pub in_subscripts: &'s [&'s str],
 }
 
 impl Pair<'_> {
-    /// The verdict on a use that has subscripts, or had; whole arrays are for others to judge, who know the rest of the
+    /// Classifies a use that has or had subscripts. Whole-array uses are classified elsewhere, with the rest of the
     /// statement.
     pub fn verdict(self) -> UseVerdict {
         let (layout, new) = (self.layout, self.new);
@@ -137,7 +137,7 @@ impl Pair<'_> {
         self.compare(old, now, &expected)
     }
 
-    /// What the old subscripts become; `None` for a dimension that is new.
+    /// Returns the expected new subscripts, with `None` for a new dimension.
     pub fn expected(self, old: &[SymbolicSubscript], is_bounds: bool) -> Vec<Option<SymbolicSubscript>> {
         let of = |(new, from): (usize, &Option<usize>)| {
             let shift = self.layout.shift[new];
@@ -149,7 +149,7 @@ impl Pair<'_> {
         self.layout.from.iter().enumerate().map(of).collect()
     }
 
-    /// Whether two subscripts are the same, but for what arrays with another layout are asked for in them.
+    /// Returns whether two subscripts are equal, ignoring the subscripts of changed arrays inside them.
     fn is_same(self, one: &SymbolicSubscript, other: &SymbolicSubscript) -> bool {
         one == other || {
             let names = self.in_subscripts;
@@ -176,11 +176,11 @@ impl Pair<'_> {
             expected.iter().map(|one| one.as_ref().map_or("…".to_owned(), SymbolicSubscript::to_string)).collect();
         let expected_text = format!("{}({})", self.new.name, shown.join(","));
         let renamed = |index: &SymbolicSubscript| index.map(&|index| renamed_sum(index, &self.loops.names));
-        // Every old subscript still stands where it stood.
+        // Every old subscript is still in its old position.
         let common = old.len().min(now.len());
         let stayed = |at: usize| is_same(&renamed(&old[at]), &now[at]) || is_same(&old[at], &now[at]);
         let is_old = (0..common).all(stayed) && old.len() <= now.len();
-        // One that moves over a dimension whose indices shifted, and over nothing else that did.
+        // The only differences are subscripts that should have shifted and did not.
         let unmoved = |at: usize| self.layout.from[at].is_some_and(|from| is_same(&renamed(&old[from]), &now[at]));
         let is_unmoved =
             !self.layout.is_same() && differing.iter().all(|&at| self.layout.shift[at] != 0 && unmoved(at));
@@ -200,7 +200,7 @@ impl Pair<'_> {
         UseVerdict { subscripts, ..UseVerdict::new(class, why) }
     }
 
-    /// `size(a, 2)` and the like: which dimension is asked about.
+    /// Classifies a use such as `size(a, 2)` by the dimension that it names.
     fn asked(self, old: u32, now: u32) -> UseVerdict {
         let name = &self.new.name;
         let expected = self.layout.now(old as usize - 1).map(|at| at as u32 + 1);
@@ -222,7 +222,7 @@ impl Pair<'_> {
     }
 }
 
-/// A text without what stands in brackets behind some names.
+/// Removes the parenthesised lists that follow the given names.
 fn without_lists(text: &str, names: &[&str]) -> String {
     let mut result = String::with_capacity(text.len());
     let mut rest = text;
@@ -242,7 +242,7 @@ fn without_lists(text: &str, names: &[&str]) -> String {
     result + rest
 }
 
-/// The bounds of an allocation, higher by a number.
+/// Shifts the bounds of an allocation.
 fn moved_bounds(old: &SymbolicSubscript, shift: i64) -> SymbolicSubscript {
     match (shift, old) {
         (0, _) => old.clone(),
@@ -257,7 +257,7 @@ fn moved_bounds(old: &SymbolicSubscript, shift: i64) -> SymbolicSubscript {
     }
 }
 
-/// What is said of a use with another number of subscripts than its array has dimensions.
+/// Returns the message for a use whose number of subscripts differs from the array's rank.
 pub fn wrong_number(used: &ArrayUse, subscripts: usize, layout: &Layout) -> String {
     let number = counted(subscripts, "subscript");
     format!("'{}' has {number}, but the array now has rank {}", used.text(), layout.rank())

@@ -1,4 +1,4 @@
-//! The analysis `inputs`: the reading plans of the main programs of a file.
+//! The per-file analysis of `inputs`: builds the reading plan of each main program.
 
 use std::cell::RefCell;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! Operations on values, element by element for arrays, as the compiled program computes them.
+//! Arithmetic on scalar and array values, with the same results as the compiled program.
 
 use std::cmp::Ordering;
 

@@ -1,4 +1,4 @@
-//! COMMON blocks: where variables stand in them. Units that lay a block out alike share its variables one by one.
+//! The positions of variables in COMMON blocks. Units that declare a block with the same layout share its variables.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;

@@ -1,4 +1,4 @@
-//! What is known of the values of variables while a data file is read.
+//! The known values of variables while a data file is being checked.
 
 use super::data::DataPosition;
 use super::expression::{DataVariable, DataVariableId};

@@ -1,7 +1,7 @@
-//! Checks data files against a reading plan: follows its steps, reads what they read, and says what is wrong with it.
+//! Validates data files against a reading plan: executes its steps, reads the data and reports the faults.
 //!
-//! What is wrong counts as unknown from there on. Where it is not known any more how a file goes on (a count of rounds
-//! that is no number, a branch that depends on a value that can't be read) nothing more is said of it.
+//! An invalid value is treated as unknown from then on. Checking of a file stops once the position in it is unknown,
+//! for example after a loop count or a branch condition that could not be read.
 
 use std::fs::File;
 use std::path::PathBuf;

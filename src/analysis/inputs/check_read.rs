@@ -1,5 +1,4 @@
-//! How a READ step is followed: its items or its group are read from the data file, stored, and checked against what
-//! the program needs.
+//! Executes one READ step: reads its items or its namelist group, stores the values, and checks their conditions.
 
 use std::rc::Rc;
 

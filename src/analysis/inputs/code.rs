@@ -1,5 +1,6 @@
-//! What reading data needs of a procedure: a graph of assignments, branches, loops, READs and failures over variables,
-//! plain data without spans into trees. Everything else only forgets the variables that it may change.
+//! The intermediate form of a procedure for `inputs`: a graph of assignments, branches, loops, READs and failures.
+//!
+//! It is plain data, without spans into trees. Any other statement only makes the variables that it may change unknown.
 
 use std::sync::Arc;
 

@@ -1,12 +1,13 @@
-//! What must be true behind a READ so that a failing statement is not reached: weakest preconditions, backward over the
-//! graph of a program, with the READs as the places to stop at.
+//! Computes the conditions that must hold after each READ for the program not to fail. They are weakest preconditions,
+//! propagated backward over the program's graph until they reach a READ.
 //!
-//! Each failing place is looked at by itself, and the others count as if what they need were given: of two tests in a
-//! row the second needs no mention of the first. A condition goes up past a READ that gives a value to nothing in it
-//! and whose failure is a failure of the program; else it stays there. Around a loop that reads, conditions go a fixed
-//! number of times; what is left out makes a condition weaker, so what it finds broken is. A loop that does not read
-//! gives a condition for every value of its variable, or for the first round only if it may be left. Only the ways from
-//! a READ to the failing place are followed.
+//! Each failure point is analysed separately, assuming that the others pass. So the second of two consecutive tests
+//! does not mention the first. A condition moves above a READ only if the READ assigns none of its variables and an
+//! error in the READ stops the program.
+//!
+//! A condition is propagated around a loop with READs a fixed number of times. This can only weaken it, so a reported
+//! violation is always real. A loop without READs yields a condition for all values of its variable, or only for the
+//! first iteration if the loop can exit early. Only paths from a READ to the failure point are visited.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;

@@ -1,4 +1,4 @@
-//! Which OPEN statements units are connected by, as that flows through the graph of a program.
+//! A dataflow analysis that finds the OPEN statements that may have connected each unit.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;

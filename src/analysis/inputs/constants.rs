@@ -1,7 +1,7 @@
-//! Which units READ statements mean: values that flow through the graph.
+//! Propagates constants through the graph to find the unit of each READ statement.
 //!
-//! A variable that gets a value which is not known (a free unit from a function, NEWUNIT) holds what that statement
-//! gave it: an OPEN and a READ of this value are of the same unit.
+//! An unknown value, such as a unit from a function or from NEWUNIT, is identified by the statement that produced it.
+//! An OPEN and a READ with the same such value refer to the same unit.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;

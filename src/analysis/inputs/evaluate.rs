@@ -1,8 +1,8 @@
-//! The values of expressions on data, as the compiled program computes them: integers of their kinds, reals of kinds 4
-//! and 8 rounded after each operation, texts compared as if padded with blanks.
+//! Evaluates expressions on data as the compiled program would. Integers respect their kind, reals of kinds 4 and 8 are
+//! rounded after each operation, and strings are compared as if padded with blanks.
 //!
-//! What is not known makes what depends on it unknown, so a condition that is false is false in the program. So are
-//! operations whose result is left to the processor: an integer that overflows, functions that are not exact.
+//! Anything that depends on an unknown value is unknown, so a condition that is false here is false in the program.
+//! Processor-dependent results, such as integer overflow and inexact functions, are also unknown.
 
 use smallvec::SmallVec;
 

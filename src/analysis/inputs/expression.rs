@@ -1,8 +1,8 @@
-//! Expressions over the variables that a program reads: what conditions, counts and assignments are made of.
+//! Expressions over the variables that a program reads, used in conditions, counts and assignments.
 //!
-//! A variable is a scalar or an array of an intrinsic type; a component of a structure is a variable of its own
-//! (`grid%nx`), and one of an array of structures is an array. What the language can't say is
-//! [`DataExpression::Unknown`], which may be anything: a condition is broken only if it is false whatever that is.
+//! A variable is a scalar or an array of intrinsic type. A structure component is a separate variable (`grid%nx`), and
+//! a component of an array of structures is an array. Unsupported expressions become [`DataExpression::Unknown`]. A
+//! condition is violated only if it is false for every value of its unknown parts.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! Expressions as Fortran text.
+//! Prints expressions as Fortran text.
 
 use super::expression::{DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId};
 use crate::engines::backward::BindingStrength;

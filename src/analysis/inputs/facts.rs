@@ -1,4 +1,4 @@
-//! Data files that are checked against a plan, and what is wrong with them.
+//! The data files that are checked against a plan, and the faults found in them.
 
 use std::path::PathBuf;
 use std::sync::Arc;

@@ -1,7 +1,7 @@
-//! The files of a plan: which READ is of which, and where a file begins anew.
+//! Assigns the READ statements of a plan to files, and finds where a file is reopened.
 //!
-//! A READ is of the OPENs that may have connected its unit; OPENs that one READ may be of are of one file of the plan,
-//! and so are OPENs of one unit with the same FILE=.
+//! A READ belongs to the OPEN statements that may have connected its unit. Two OPEN statements refer to the same file
+//! of the plan if they share a READ, or have the same unit and FILE= value.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! What is wrong with data, as findings.
+//! Turns the faults in data files into findings.
 
 use super::facts::{Catches, DataFault, DataPath, FactKind};
 use super::plan::{FailurePoint, Plan, PlanSite};

@@ -1,4 +1,4 @@
-//! The intrinsic functions that conditions on data use, where their results are exact.
+//! Evaluates the intrinsic functions in conditions on data, where their results are exact.
 
 use super::arithmetic::{Data, as_real, both, each, operation, rounded};
 use super::expression::DataOperator;

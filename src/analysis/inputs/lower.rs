@@ -1,7 +1,7 @@
-//! From the statements of a unit to the graph of a [`ProcedureCode`].
+//! Lowers the statements of a unit to the graph of a [`ProcedureCode`].
 //!
-//! The graph is built from behind: what follows a statement is there before it, and where a label or the beginning of a
-//! loop is needed earlier, an empty node stands for it.
+//! The graph is built backward, so a statement's successor already exists. An empty node serves as a placeholder for a
+//! label or loop header that has not been lowered yet.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! CALL: which procedure it means, what it passes, what it may change.
+//! Lowers a CALL: its callee, its arguments, and the variables that it may change.
 
 use super::code::{ActualArgument, CodeNodeId, Invocation, NodeKind, Presence};
 use super::expression::{DataExpression, DataOperator};

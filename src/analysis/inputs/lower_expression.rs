@@ -1,4 +1,4 @@
-//! From expressions of a syntax tree to [`DataExpression`]s, and from names to variables.
+//! Lowers syntax expressions to [`DataExpression`]s, and names to variables.
 
 use rustc_hash::FxHashMap;
 

@@ -1,4 +1,4 @@
-//! Constructs and jumps: DO, IF, SELECT CASE and the like as loops and branches.
+//! Lowers DO, IF, SELECT CASE, other constructs and jumps to loops and branches.
 
 use super::code::{CodeLine, CodeNodeId, DoLoop, NodeKind, successors};
 use super::expression::{DataExpression, DataOperator, DataVariableId};

@@ -1,4 +1,4 @@
-//! READ, OPEN, CLOSE and the like: from their control lists and items to nodes.
+//! Lowers READ, OPEN, CLOSE and other I/O statements to nodes.
 
 use super::code::{
     CallKind, CodeNodeId, InputItem, NodeKind, Open, Positioning, ReadForm, ReadStatement, UNKNOWN_GROUP,

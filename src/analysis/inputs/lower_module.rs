@@ -1,4 +1,4 @@
-//! Namelist groups, and what a module exports to the units of other files: these groups, and initial values.
+//! Lowers namelist groups, and collects the groups and initial values that a module exports to other files.
 
 use super::code::{GroupVariable, Module, ReadForm, UNKNOWN_GROUP, UsedGroup};
 use super::lower::Lower;

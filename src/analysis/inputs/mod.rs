@@ -1,11 +1,11 @@
-//! What a program assumes of the data that it reads, and whether data files keep it.
+//! `inputs`: finds the assumptions that a program makes about its input, and validates data files against them.
 //!
-//! 1. `lower`: each procedure becomes a graph of assignments, branches, loops, READs and failures (`code`);
-//! 2. `program`: a main program with all that it calls becomes one graph; `constants`, `connections`, `files`: the
-//!    units and files of its READs;
-//! 3. `conditions`: what must be true behind each READ, by weakest preconditions; `structure`: the graph as a tree of
-//!    steps, the [`Plan`];
-//! 4. `check`: a plan is followed on data files, read by [`data`], its conditions evaluated by `evaluate`.
+//! 1. `lower` turns each procedure into a graph of assignments, branches, loops, READs and failures (`code`).
+//! 2. `program` inlines the callees of a main program into one graph. `constants`, `connections` and `files` find the
+//!    unit and the file of each READ.
+//! 3. `conditions` computes the conditions that must hold after each READ, as weakest preconditions. `structure` turns
+//!    the graph into a tree of steps, the [`Plan`].
+//! 4. `check` executes a plan on data files. [`data`] reads the values and `evaluate` evaluates the conditions.
 //!
 //! Entry points: [`Inputs`] → [`InputsOutcome`]; [`check`](check()) → [`CheckedData`].
 

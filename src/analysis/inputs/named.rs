@@ -1,4 +1,4 @@
-//! Which data file stands for which file of a plan.
+//! Matches the data files on the command line to the files of a plan.
 
 use std::path::{Path, PathBuf};
 

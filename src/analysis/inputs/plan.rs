@@ -1,5 +1,5 @@
-//! A reading plan: what a program reads, in order, with what it needs of it. Plain data; the JSON of
-//! `camfort-rs inputs --format json` and `--plan`.
+//! A reading plan: the values that a program reads, in order, with their conditions. It is plain data, and is the JSON
+//! format of `camfort-rs inputs --format json` and `--plan`.
 
 use serde::{Deserialize, Serialize};
 

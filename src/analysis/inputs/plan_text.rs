@@ -1,4 +1,4 @@
-//! A reading plan as text: for each file what is read from it.
+//! Prints a reading plan as text, file by file.
 
 use std::fmt::Write;
 

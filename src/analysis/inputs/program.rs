@@ -1,7 +1,8 @@
-//! A main program with the procedures that it calls put in their places: one graph, one table of variables.
+//! Inlines the callees of a main program into one graph with one table of variables.
 //!
-//! A large program does not fit, and most of it computes. Calls are followed in the order in which they are made: those
-//! that lead to files as long as there is room, others only for a while behind each READ, where its values are checked.
+//! A large program is too big to inline completely, and most of it does no I/O. Calls are visited in execution order.
+//! Calls that lead to I/O are inlined until the size limit is reached. Other calls are inlined only shortly after a
+//! READ, where its values are likely to be checked.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;

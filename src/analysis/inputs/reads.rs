@@ -1,4 +1,4 @@
-//! What a READ statement gives values to.
+//! The variables that a READ statement assigns.
 
 use super::code::{InputItem, NodeKind, ReadForm, ReadStatement};
 use super::expression::{DataExpression, DataVariableId};

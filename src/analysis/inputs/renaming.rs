@@ -1,4 +1,4 @@
-//! The variables of a procedure as those of the program.
+//! Maps the variables of a procedure to those of the inlined program.
 
 use super::code::InputItem;
 use super::expression::{DataExpression, DataSubscript, DataVariable, DataVariableId};

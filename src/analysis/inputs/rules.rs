@@ -1,4 +1,4 @@
-//! The rules about data files, by code.
+//! The I rules and their explanations.
 
 use crate::diagnostics::{Example, Level, Rule};
 

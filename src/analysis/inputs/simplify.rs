@@ -1,5 +1,4 @@
-//! Conditions as a person would write them: constants are added up, and of alternatives on one integer those are left
-//! out that others imply.
+//! Simplifies conditions for display: folds constants, and drops redundant alternatives on one integer.
 
 use super::expression::{DataExpression, DataOperator, DataVariable};
 use super::types::type_of;

@@ -1,4 +1,4 @@
-//! Leaves out of a plan what nothing that is read depends on.
+//! Slices a plan: removes the steps that no READ depends on.
 
 use rustc_hash::FxHashSet;
 

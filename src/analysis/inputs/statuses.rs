@@ -1,4 +1,4 @@
-//! What IOSTAT decides: the ways on which a status is known are led past the tests of it.
+//! Jump threading for IOSTAT: a path on which the status is known bypasses the tests of that status.
 
 use rustc_hash::FxHashMap;
 

@@ -1,8 +1,8 @@
-//! From the graph of a program to a reading plan: loops become repetitions, branches that read differently
-//! alternatives, jumps out of a loop exits. What does not read, and what nothing read depends on, is left out.
+//! Turns the graph of a program into a reading plan. Loops become repetitions, branches that read differently become
+//! alternatives, and jumps out of a loop become exits. Code that no READ depends on is omitted.
 //!
-//! Ways that only lead to a failure are no ways: what they need stands as conditions behind the READs. A graph that is
-//! not made of such pieces (a jump into a loop) gives a plan that ends there.
+//! Paths that always fail are omitted too, because they are already represented by the conditions after the READs. The
+//! plan ends where the graph is not structured, such as at a jump into a loop.
 
 use std::rc::Rc;
 

@@ -1,5 +1,5 @@
-//! The steps of loops. One that reads is a repetition. Of one that does not it is known neither what it leaves in the
-//! variables that it changes, nor by which of its exits it is left.
+//! Builds the steps for loops. A loop with READs becomes a repetition. After a loop without READs, the variables that
+//! it changes and the exit that it takes are unknown.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;

@@ -1,4 +1,4 @@
-//! READ steps: the file, the items, what is needed behind it, and what the program does where it fails.
+//! Builds READ steps: the file, the items, the conditions that follow, and the program's error handling.
 
 use super::code::{CodeLine, CodeNodeId, InputItem, NodeKind, ReadForm, ReadStatement, successors};
 use super::data::FormatSpecification;

@@ -1,4 +1,4 @@
-//! The procedures that a call may mean, and what is found out of those that are not followed.
+//! The possible callees of a call, and the side effects of callees that are not inlined.
 
 use std::sync::Arc;
 

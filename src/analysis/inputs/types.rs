@@ -1,4 +1,4 @@
-//! The types of expressions, and what a value becomes when it is assigned to a variable of another type.
+//! The types of expressions, and the conversion of values on assignment.
 
 use super::expression::{DataExpression, DataOperator, DataVariable};
 use super::value::{DataType, Value};

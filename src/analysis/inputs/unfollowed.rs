@@ -1,6 +1,5 @@
-//! Procedures that a program calls and that are not followed: functions, those that are called again from within, those
-//! of which it is not known which one is meant. What they may do all the same is found out: whether they read, whether
-//! they end the program, what they change that the program knows.
+//! Computes the side effects of callees that are not inlined: functions, recursive procedures and ambiguous callees. It
+//! finds whether they read input, whether they end the program, and which tracked variables they change.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;

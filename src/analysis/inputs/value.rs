@@ -1,4 +1,4 @@
-//! Values of Fortran's intrinsic types, and the types of what a program reads.
+//! Values of Fortran's intrinsic types, and the types of input variables.
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! The ways behind a branch: where they meet, though some lead past that, and whether they fail.
+//! Finds the point where the paths after a branch join, even if some bypass it, and whether they always fail.
 
 use std::collections::VecDeque;
 

@@ -1,4 +1,4 @@
-//! The analysis `requires` file by file.
+//! The per-file analysis of `requires`.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -19,12 +19,12 @@ use crate::solve::DecisionProcedure;
 use crate::syntax::{Intent, StatementKind, UnitId};
 use crate::workspace::{FileView, SummaryLookup};
 
-/// What `requires` can be asked.
+/// The options of `requires`.
 #[derive(Clone, Debug)]
 pub struct RequireOptions {
-    /// What decides conditions.
+    /// The solver for conditions.
     pub solver: DecisionProcedure,
-    /// What counts as a failure.
+    /// The statements that count as failures.
     pub failures: FailureOptions,
     /// The rules that comments can name.
     pub rules: Registry,
@@ -35,16 +35,16 @@ pub struct RequireOptions {
     pub schema_entry: Option<String>,
 }
 
-/// What `requires` says of a file.
+/// The result of `requires` for one file.
 #[derive(Debug)]
 pub struct RequiresOutcome {
-    /// What is found, in order of place.
+    /// The findings, sorted by location.
     pub findings: Vec<Finding>,
-    /// What the procedures need, in the order of the file.
+    /// The requirements of the procedures, in source order.
     pub procedures: Vec<ProcedureRequirements>,
 }
 
-/// Finds out what keeps procedures from stopping.
+/// The analysis that finds the conditions under which procedures do not stop.
 #[derive(Debug)]
 pub struct Requires {
     options: RequireOptions,
@@ -122,7 +122,7 @@ impl Analysis for Requires {
     }
 }
 
-/// The arguments that a procedure is given: all but those that it only gives back.
+/// Returns the input arguments of a procedure: all except those that it only returns.
 fn arguments(conditions: &FileConditions<'_>, unit: UnitId, outcome: &UnitRequirements) -> Vec<ArgumentRecord> {
     let (tree, resolved) = (conditions.calls.procedures.tree, conditions.calls.procedures.resolved);
     let Some(&last) = conditions.calls.procedures.statements(unit).last() else { return Vec::new() };

@@ -1,26 +1,27 @@
-//! Conditions as trees, for programs.
+//! Conditions as trees, for JSON output.
 
 use serde::Serialize;
 
 use crate::engines::backward::text::text;
 use crate::engines::backward::{Formula, FormulaOperator, FormulaSubscript, Kind};
 
-/// A condition, or an expression in it. Each has `kind`; what it says as text stands beside it.
+/// A condition, or an expression inside one. Every node has a `kind`. The text of the whole condition is given
+/// separately.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(tag = "kind", rename_all = "camelCase")]
 pub enum ConditionRecord {
-    /// An integer, a real number, a truth value or a text, which is without trailing blanks.
+    /// An integer, a real number, a logical value, or a string without trailing blanks.
     Constant { value: serde_json::Value },
     /// A variable on entry, with its components.
     Variable { text: String },
     /// An element or a section of an array.
     Element { of: Box<ConditionRecord>, subscripts: Vec<SubscriptRecord> },
-    /// A substring; a bound that is not there is that of the text.
+    /// A substring. An absent bound defaults to that of the string.
     Substring { of: Box<ConditionRecord>, first: Option<Box<ConditionRecord>>, last: Option<Box<ConditionRecord>> },
-    /// A value of which nothing is known.
+    /// An unknown value.
     Unknown { text: String },
-    /// The counter of a `forAll` around it, by its name.
+    /// The counter of an enclosing `forAll`, by name.
     Counter { name: String },
     /// An array constructor.
     Array { parts: Vec<ConditionRecord> },
@@ -28,7 +29,8 @@ pub enum ConditionRecord {
     Call { name: String, arguments: Vec<ConditionRecord> },
     /// `+`, `-`, `*`, `/`, `**` or `//` of two operands; `-` of one.
     Operation { operator: &'static str, operands: Vec<ConditionRecord> },
-    /// A comparison; `isNegated`: it is that the relation does not hold, which NaN makes another.
+    /// A comparison. `isNegated` means that the relation does not hold, which differs from the opposite relation for
+    /// NaN.
     #[serde(rename_all = "camelCase")]
     Comparison {
         relation: &'static str,
@@ -43,7 +45,7 @@ pub enum ConditionRecord {
     All { parts: Vec<ConditionRecord> },
     /// At least one part holds.
     Any { parts: Vec<ConditionRecord> },
-    /// Both sides have one truth value.
+    /// Both sides have the same truth value.
     Equivalent { left: Box<ConditionRecord>, right: Box<ConditionRecord> },
     /// The body holds for all values of a counter.
     ForAll {
@@ -62,7 +64,7 @@ pub enum ConditionRecord {
 pub enum SubscriptRecord {
     /// One element, or a vector of subscripts.
     Index { index: Box<ConditionRecord> },
-    /// A triplet; what is not there is that of the array.
+    /// A triplet. An absent bound defaults to that of the array.
     Section {
         first: Option<Box<ConditionRecord>>,
         last: Option<Box<ConditionRecord>>,
@@ -77,7 +79,7 @@ impl ConditionRecord {
     }
 }
 
-/// A formula as a tree, inside of quantifiers with these numbers and names.
+/// Converts a formula. `counters` has the numbers and names of the enclosing quantifiers.
 fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionRecord {
     let mut go = |part: &Formula| Box::new(record(part, counters));
     match formula.kind() {

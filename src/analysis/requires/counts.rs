@@ -1,16 +1,16 @@
-//! How many requirements are found, and of which kind.
+//! Counts of requirements, by kind.
 
 use super::entry::ProcedureRequirements;
 use crate::diagnostics::counts::{Additive, counted};
 
-/// How many requirements procedures have.
+/// The numbers of requirements, by kind.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct RequirementCounts {
-    /// Those after which the program stops exactly if they are false.
+    /// Requirements whose violation is equivalent to the program stopping.
     pub exact: usize,
-    /// Those that hold something that was not followed.
+    /// Requirements that contain an unknown value.
     pub approximate: usize,
-    /// Those whose conditions were given up.
+    /// Failure points whose condition could not be computed.
     pub undecided: usize,
 }
 
@@ -23,7 +23,7 @@ impl Additive for RequirementCounts {
 }
 
 impl RequirementCounts {
-    /// Those of procedures.
+    /// Counts the requirements of some procedures.
     pub fn from_procedures<'p>(procedures: impl IntoIterator<Item = &'p ProcedureRequirements>) -> Self {
         let mut counts = RequirementCounts::default();
         for procedure in procedures {

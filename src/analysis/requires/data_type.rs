@@ -1,14 +1,14 @@
-//! Types of what is given to a procedure, down to components of intrinsic types.
+//! The types of a procedure's inputs, expanded down to components of intrinsic type.
 
 use crate::engines::backward::{Type, type_of};
 use crate::names::{Resolved, Shape, SymbolId, SymbolType};
 
-/// A type with what a schema says of it.
+/// The parts of a type that a schema can express.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SchemaType {
     /// The type of an element.
     pub base: ElementType,
-    /// Of each dimension the extent, where that is constant.
+    /// The extent of each dimension, if it is constant.
     pub extents: Vec<Option<i64>>,
 }
 
@@ -21,7 +21,7 @@ pub enum ElementType {
     Object(Vec<(String, SchemaType)>),
 }
 
-/// Components of components of … are followed no deeper: a type may hold itself.
+/// The maximum nesting depth of components. A type may be recursive.
 const MAX_DEPTH: u8 = 6;
 
 impl SchemaType {

@@ -1,4 +1,5 @@
-//! What is listed of a procedure: for people the requirements of those that nothing calls, for programs those of all.
+//! The listing of a procedure's requirements. Human-readable formats list only procedures without callers, and JSON
+//! lists all.
 
 use serde::Serialize;
 
@@ -11,28 +12,28 @@ use crate::engines::backward::text::text;
 use crate::engines::backward::{Requirement, SourceLocation, Undecided};
 use crate::source::{SourceTexts, Span};
 
-/// What a procedure needs where it is entered.
+/// The requirements of a procedure on entry.
 #[derive(Clone, Debug)]
 pub struct ProcedureRequirements {
     /// Its name, lower case.
     pub name: String,
-    /// The unit with those around it.
+    /// The qualified name of the unit.
     pub path: String,
     /// The statement that opens it.
     pub span: Span,
     /// Whether no other procedure of the file calls it.
     pub is_outermost: bool,
-    /// What it needs, in the order of the failing statements.
+    /// The requirements, in the order of the failing statements.
     pub requirements: Vec<Requirement>,
-    /// Where it may fail under conditions that are not found out.
+    /// The failure points whose condition could not be computed.
     pub undecided: Vec<Undecided>,
-    /// The arguments that it is given; empty unless a schema of it is wanted.
+    /// The input arguments. It is empty unless a schema of this procedure was requested.
     pub arguments: Vec<ArgumentRecord>,
     /// The namelist groups that it reads, each with its variables; empty unless a schema of it is wanted.
     pub groups: Vec<(String, Vec<(String, SchemaType)>)>,
 }
 
-/// An argument that a procedure is given.
+/// An input argument of a procedure.
 #[derive(Clone, Debug)]
 pub struct ArgumentRecord {
     /// Its name, lower case.
@@ -48,19 +49,19 @@ pub struct ArgumentRecord {
 pub struct RequirementsEntry<'p> {
     /// The procedure.
     pub procedure: &'p ProcedureRequirements,
-    /// Whether a person sees it.
+    /// Whether human-readable formats list it.
     pub is_shown: bool,
-    /// Whether a person sees where conditions were given up.
+    /// Whether human-readable formats list its undecided failure points.
     pub shows_undecided: bool,
 }
 
 impl<'p> RequirementsEntry<'p> {
-    /// The requirements that a person sees.
+    /// Returns the requirements for human-readable formats.
     fn listed_requirements(&self) -> &'p [Requirement] {
         if self.is_shown { &self.procedure.requirements } else { &[] }
     }
 
-    /// What a person sees of what was given up.
+    /// Returns the undecided failure points for human-readable formats.
     fn listed_undecided(&self) -> &'p [Undecided] {
         if self.shows_undecided { &self.procedure.undecided } else { &[] }
     }
@@ -113,10 +114,10 @@ impl Entry for RequirementsEntry<'_> {
     }
 }
 
-/// Texts longer than this don't decide where the places stand.
+/// The maximum width of a condition that still affects the alignment of the locations.
 const WIDEST: usize = 60;
 
-/// A procedure, for programs.
+/// A procedure with its requirements.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -125,20 +126,20 @@ pub struct ProcedureRecord<'p> {
     path: String,
     /// Its name, lower case.
     procedure: &'p str,
-    /// The unit with those around it: `module::procedure`.
+    /// The qualified name of the unit: `module::procedure`.
     unit: &'p str,
     /// The statement that opens it.
     span: SpanRecord,
     /// Whether no other procedure of the file calls it.
     is_outermost: bool,
-    /// What it needs where it is entered, in the order of the failing statements. What follows from earlier ones may be
-    /// left out.
+    /// The requirements on entry, in the order of the failing statements. A requirement that follows from earlier ones
+    /// may be omitted.
     requirements: Vec<RequirementRecord<'p>>,
-    /// Where it may fail under conditions that were given up.
+    /// The failure points whose condition could not be computed.
     undecided: Vec<GivenUpRecord<'p>>,
 }
 
-/// A requirement, for programs.
+/// A requirement.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -147,15 +148,15 @@ struct RequirementRecord<'p> {
     text: String,
     /// The condition as a tree.
     condition: ConditionRecord,
-    /// The failing place.
+    /// The location of the failure.
     at: PlaceRecord,
-    /// The text that it reports.
+    /// The message that the program prints there.
     message: Option<&'p str>,
     /// The calls that lead there, the outermost first.
     via: Vec<PlaceRecord>,
-    /// Whether the program stops there exactly if this (and nothing before it) is false.
+    /// Whether the program stops there exactly when this condition is false and all earlier ones hold.
     exact: bool,
-    /// What makes it approximate.
+    /// The reason why it is approximate.
     #[serde(skip_serializing_if = "Option::is_none")]
     because: Option<CauseRecord>,
 }
@@ -179,18 +180,18 @@ impl<'p> RequirementRecord<'p> {
     }
 }
 
-/// A failing place whose condition was given up, for programs.
+/// A failure point whose condition could not be computed.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct GivenUpRecord<'p> {
-    /// The failing place.
+    /// The location of the failure.
     at: PlaceRecord,
-    /// The text that it reports.
+    /// The message that the program prints there.
     message: Option<&'p str>,
     /// The calls that lead there, the outermost first.
     via: Vec<PlaceRecord>,
-    /// Why: `too large`, `control jumps into a loop`, `nothing is known of the condition`,
-    /// `the procedure calls itself`, or `too many nested calls`.
+    /// The reason: `too large`, `control jumps into a loop`, `the condition is unknown`, `the procedure calls itself`
+    /// or `too many nested calls`.
     reason: &'static str,
 }
 
@@ -205,17 +206,17 @@ impl<'p> GivenUpRecord<'p> {
     }
 }
 
-/// What makes a requirement approximate.
+/// The statement that makes a requirement approximate.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct CauseRecord {
     /// The statement.
     at: PlaceRecord,
-    /// What it may change; `null`: it decides the way.
+    /// The value that it may change, or `null` if it decides the path.
     value: Option<String>,
 }
 
-/// A place in any file.
+/// A position in any file.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct PlaceRecord {

@@ -1,4 +1,4 @@
-//! What is reported of a unit.
+//! Builds the findings of the R rules for one unit.
 
 use super::rules;
 use crate::diagnostics::{Finding, Location, Mark, Note, Severity};
@@ -39,7 +39,7 @@ pub fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Fin
     findings
 }
 
-/// A requirement in a sentence.
+/// Describes a requirement in a sentence.
 fn needed(requirement: &Requirement) -> String {
     let text = backward::text::text(&requirement.shown());
     let message = requirement.message.as_ref().map(|message| format!(" \"{message}\"")).unwrap_or_default();
@@ -50,12 +50,12 @@ fn needed(requirement: &Requirement) -> String {
     format!("{need} at {}{message}", place(&requirement.at))
 }
 
-/// A place as `file:line`.
+/// Formats a location as `file:line`.
 pub fn place(at: &SourceLocation) -> String {
     format!("{}:{}", at.file.display(), at.line)
 }
 
-/// Dummy arguments that must have certain values, of which no comment of the procedure speaks.
+/// Reports the dummy arguments that have a requirement but are not mentioned in the procedure's comments.
 fn undocumented(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Finding> {
     let mut findings = Vec::new();
     let Some(opening) = tree.units[unit].opening else { return findings };

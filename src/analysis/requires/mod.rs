@@ -1,8 +1,7 @@
-//! What must be true where a procedure is entered, so that it does not stop the program.
+//! `requires`: the conditions that must hold on entry to a procedure for it not to stop the program.
 //!
-//! The engine of [preconditions](crate::engines::backward) finds the requirements of each procedure; here they become
-//! findings (`findings`), entries that are listed (`entry`, `requirement_line`, `condition`), and a JSON Schema
-//! (`schema`).
+//! The [backward engine](crate::engines::backward) computes the requirements of each procedure. This module turns them
+//! into findings (`findings`), listings (`entry`, `requirement_line`, `condition`) and a JSON Schema (`schema`).
 
 mod analysis;
 mod condition;

@@ -1,5 +1,5 @@
-//! Requirements as they are printed for a person: conditions that are equal once for all calls that lead to one failing
-//! place, and long ones that are not exact by their number only, together for each place.
+//! Groups requirements into printed lines. Equal conditions that lead to the same failure point share a line. Long
+//! approximate conditions are only counted, per failure point.
 
 use std::collections::HashMap;
 use std::ops::RangeInclusive;
@@ -8,30 +8,29 @@ use super::findings::place;
 use crate::engines::backward::text::text;
 use crate::engines::backward::{Formula, Kind, Requirement, SourceLocation, Undecided};
 
-/// Approximate conditions are printed in so many characters; of several longer ones at one failing place only how many
-/// there are.
+/// The maximum printed length of an approximate condition. Several longer ones at one failure point are only counted.
 const MAX_LENGTH: usize = 80;
 
-/// One alone at its failing place is printed in so many.
+/// The maximum printed length of a condition that is alone at its failure point.
 const MAX_ALONE_LENGTH: usize = 400;
 
-/// What requirements of one line have in common: whether they are exact, the condition if it is printed, failing place
-/// and message.
+/// The key that groups requirements into a line: exactness, the condition if it is printed, the failure point and the
+/// message.
 type Key<'p> = (bool, Option<String>, &'p SourceLocation, Option<&'p str>);
 
 /// One line of a listing.
 #[derive(Debug)]
 pub struct RequirementLine<'p> {
-    /// The requirements that it reports: several at one failing place, in the order of the procedure.
+    /// The requirements of this line, which share a failure point, in the order of the procedure.
     requirements: Vec<&'p Requirement>,
-    /// Their condition, if it is one and short enough.
+    /// Their condition, if they share one and it is short enough.
     condition: Option<String>,
-    /// Of conditions that are not printed: how many parts they have.
+    /// The range of the number of parts in the conditions that are not printed.
     parts: RangeInclusive<usize>,
 }
 
 impl<'p> RequirementLine<'p> {
-    /// Requirements as lines, each where its first requirement stands.
+    /// Groups requirements into lines, ordered by their first requirement.
     pub fn all(requirements: &'p [Requirement]) -> Vec<RequirementLine<'p>> {
         let mut lines: Vec<RequirementLine<'p>> = Vec::new();
         let mut known: HashMap<Key<'_>, usize> = HashMap::new();
@@ -62,7 +61,7 @@ impl<'p> RequirementLine<'p> {
         lines
     }
 
-    /// The condition, or how many there are.
+    /// Returns the condition, or the number of conditions.
     pub fn condition(&self) -> String {
         if let Some(condition) = &self.condition {
             return condition.clone();
@@ -75,7 +74,7 @@ impl<'p> RequirementLine<'p> {
         }
     }
 
-    /// Exactness, place, message and ways.
+    /// Returns the exactness, location, message and call paths.
     pub fn source(&self) -> String {
         let Some(Requirement { condition, at, message, via, .. }) = self.requirements.first() else {
             return String::new();
@@ -103,7 +102,7 @@ impl<'p> RequirementLine<'p> {
     }
 }
 
-/// What stands for the parts of a condition that are not shown.
+/// Returns the placeholder for the parts of a condition that are not shown.
 fn left_out(condition: &Formula, shown: &Formula) -> &'static str {
     match condition.kind() {
         Kind::Any(_) if condition != shown => " .or. ?",
@@ -112,7 +111,7 @@ fn left_out(condition: &Formula, shown: &Formula) -> &'static str {
     }
 }
 
-/// How many conditions a condition connects.
+/// Counts the atomic conditions in a condition.
 fn parts(condition: &Formula) -> usize {
     match condition.kind() {
         Kind::All(inner) | Kind::Any(inner) => inner.iter().map(parts).sum(),
@@ -123,13 +122,13 @@ fn parts(condition: &Formula) -> usize {
     }
 }
 
-/// Place, message and way of what was given up.
+/// Returns the location, message, call path and reason of an undecided failure point.
 pub fn source_of_undecided(one: &Undecided) -> String {
     let Undecided { at, message, via, reason } = one;
     format!("undecided  {}  ({})", failing_place(at, message.as_deref(), via), reason.text())
 }
 
-/// A failing place, its message, and the calls that lead there.
+/// Formats a failure point, its message, and the calls that lead to it.
 fn failing_place(at: &SourceLocation, message: Option<&str>, via: &[SourceLocation]) -> String {
     let mut text = place(at);
     if let Some(message) = message {

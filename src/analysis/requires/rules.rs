@@ -1,11 +1,11 @@
-//! The rules about procedures that stop the program, by code.
+//! The R rules and their explanations.
 
 use crate::diagnostics::{Example, Level, Rule};
 
-/// All of them.
+/// All R rules, ordered by code.
 pub const ALL: &[&Rule] = &[&CALL_ALWAYS_FAILS, &NEVER_RETURNS, &REQUIREMENT_UNDOCUMENTED];
 
-/// What these rules have in common.
+/// The defaults of the R rules.
 const OF_REQUIREMENTS: Rule = Rule { commands: &["requires"], ..Rule::DEFAULT };
 
 /// R001.

@@ -1,9 +1,9 @@
-//! The requirements of a procedure as JSON Schema (draft 2020-12).
+//! Expresses the requirements of a procedure as JSON Schema (draft 2020-12).
 //!
-//! What is given to the procedure is an object: its arguments, or an object for each namelist group that it reads. A
-//! condition on one of them becomes a schema of its value. A condition that relates two of them, or that no keyword
-//! says, counts as true, in the form in which nothing is negated but comparisons: so nothing right is refused. It
-//! stands in the keyword `x-requires`.
+//! The input is an object that contains the procedure's arguments, or one object per namelist group that it reads. A
+//! condition on one value becomes the schema of that value. Conditions that relate two values, or that no keyword can
+//! express, are listed under `x-requires`. In the schema they are replaced by true, after negations have been pushed
+//! down to the comparisons, so valid input is never rejected.
 
 use serde_json::{Map, Value, json};
 
@@ -15,7 +15,7 @@ use crate::engines::backward::{
     any, build, not,
 };
 
-/// A schema of a procedure; `approximate`: also of requirements that are not exact.
+/// Builds the schema of a procedure's input. With `approximate`, inexact requirements are included.
 pub fn schema(procedure: &ProcedureRequirements, approximate: bool) -> Value {
     let groups = &procedure.groups;
     let names = PropertyNames { procedure };
@@ -54,7 +54,7 @@ pub fn schema(procedure: &ProcedureRequirements, approximate: bool) -> Value {
     made
 }
 
-/// What JSON has for a type.
+/// Returns the JSON Schema of a Fortran type.
 fn type_schema(of: &SchemaType) -> Value {
     let mut made = match &of.base {
         ElementType::Intrinsic(Type::Integer(_)) => json!({ "type": "integer" }),
@@ -68,7 +68,7 @@ fn type_schema(of: &SchemaType) -> Value {
             json!({ "type": "object", "properties": properties })
         }
     };
-    // Rows of the first dimension hold what the others run through.
+    // The first dimension is the outermost array.
     for extent in of.extents.iter().rev() {
         made = json!({ "type": "array", "items": made });
         if let (Some(extent), Value::Object(made)) = (extent, &mut made) {
@@ -78,16 +78,16 @@ fn type_schema(of: &SchemaType) -> Value {
     made
 }
 
-/// What the variables of a procedure are called in the document.
+/// The names of a procedure's variables in the document.
 struct PropertyNames<'p> {
     procedure: &'p ProcedureRequirements,
 }
 
-/// The way to a value in the document.
+/// The path to a value in the document.
 struct Path {
     /// The names of the objects, outermost first.
     steps: Vec<String>,
-    /// What the value is if it is not given.
+    /// The default of the value.
     default: Option<Formula>,
 }
 
@@ -118,14 +118,14 @@ impl PropertyNames<'_> {
         made
     }
 
-    /// A condition as a schema; `None` if no keyword says it. In an alternative a value that is not given decides
-    /// nothing.
+    /// Converts a condition to a schema, or returns `None` if no keyword expresses it. Within an alternative, an absent
+    /// value must not satisfy it.
     fn schema(&self, condition: &Formula, is_alternative: bool) -> Option<Value> {
         match condition.kind() {
             Kind::Logical(true) => Some(json!({})),
             Kind::Logical(false) => Some(json!({ "not": {} })),
             Kind::All(parts) => {
-                // What is left out counts as true.
+                // An omitted part counts as true.
                 let said: Vec<Value> = parts.iter().filter_map(|part| self.schema(part, is_alternative)).collect();
                 (!said.is_empty()).then(|| json!({ "allOf": said }))
             }
@@ -168,7 +168,7 @@ impl PropertyNames<'_> {
         }
     }
 
-    /// Alternatives: those that say which text a value is together.
+    /// Converts a disjunction, merging the alternatives that compare one value with strings.
     fn alternatives(&self, parts: &[Formula]) -> Option<Value> {
         let mut said: Vec<Value> = Vec::new();
         let mut met: Vec<Formula> = Vec::new();
@@ -288,7 +288,7 @@ impl PropertyNames<'_> {
         Some(nested_schema(&path.steps, schema, false))
     }
 
-    /// A schema of a value, in its place in the document.
+    /// Nests the schema of a value at its path in the document.
     fn value(
         &self,
         value: &Formula,
@@ -301,7 +301,7 @@ impl PropertyNames<'_> {
         Some(nested_schema(&path.steps, schema, is_alternative && breaks))
     }
 
-    /// Where a variable stands in the document, if it does.
+    /// Returns the path of a variable in the document, if it has one.
     fn path(&self, value: &Formula) -> Option<Path> {
         match value.kind() {
             Kind::Value(variable) => {
@@ -325,7 +325,7 @@ impl PropertyNames<'_> {
         }
     }
 
-    /// What a namelist variable is if it is not given.
+    /// Returns the default value of a namelist variable.
     fn default(&self, group: &str, variable: &str) -> Option<Value> {
         let mut found = None;
         for requirement in &self.procedure.requirements {
@@ -344,7 +344,7 @@ impl PropertyNames<'_> {
     }
 }
 
-/// A schema at the end of a way through objects; `is_required`: the last of them must be there.
+/// Nests a schema inside objects along a path. `is_required` is whether the last property must be present.
 fn nested_schema(steps: &[String], schema: Value, is_required: bool) -> Value {
     let mut made = schema;
     for (number, step) in steps.iter().enumerate().rev() {
@@ -357,7 +357,7 @@ fn nested_schema(steps: &[String], schema: Value, is_required: bool) -> Value {
     made
 }
 
-/// The value of which a condition says that it is a certain text or number.
+/// Returns the value that a condition compares for equality with a constant string or number.
 fn equal_constant(condition: &Formula) -> Option<&Formula> {
     match condition.kind() {
         Kind::Compare(of, left, right)
@@ -380,8 +380,8 @@ fn holds_for(condition: &Formula, value: &Formula) -> bool {
     build::comparison(*of, value.clone(), right.clone()).is_logical(true)
 }
 
-/// A constant that a value of a type is compared with. A number of single precision is the shortest decimal that is
-/// read as it, so that what is written the same is equal.
+/// Converts a constant that is compared with a value of the given type. A single-precision number becomes the shortest
+/// decimal that reads back as it, so that equal spellings compare equal.
 fn constant(of: &Formula, type_: Type) -> Option<Value> {
     match of.kind() {
         Kind::Integer(value) => Some((*value).into()),

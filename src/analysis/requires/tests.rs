@@ -1,4 +1,4 @@
-//! The documented schema is made from the records.
+//! Checks that the documented schema matches the record types.
 
 use schemars::JsonSchema;
 
@@ -10,7 +10,7 @@ use crate::diagnostics::render::json::{FileRecord, FindingRecord, VERSION};
 #[schemars(title = "camfort-rs requires --format json")]
 #[allow(dead_code, reason = "only its schema is asked for")]
 struct RequiresDocument<'d> {
-    /// A change that a reader could trip over raises it.
+    /// The format version, which an incompatible change raises.
     #[schemars(extend("const" = VERSION))]
     version: u32,
     files: Vec<FileRecord>,

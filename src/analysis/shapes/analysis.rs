@@ -1,4 +1,4 @@
-//! The analysis `shapes` file by file.
+//! The per-file analysis of `shapes`.
 
 use std::path::PathBuf;
 use std::sync::Arc;

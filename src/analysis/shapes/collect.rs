@@ -1,4 +1,4 @@
-//! What expressions demand of shapes and bounds, and the shapes that they have.
+//! Computes the shapes of expressions, and collects their shape and bounds obligations.
 
 use crate::diagnostics::Rule;
 use crate::engines::forward::{

@@ -1,5 +1,5 @@
-//! What intrinsic functions demand of their arguments, and the shapes of their results (Fortran 2023, 16.9). How the
-//! shape follows stands in the row of the table of intrinsics; here is what that means for extents.
+//! The obligations of intrinsic functions on their arguments, and the extents of their results (Fortran 2023, 16.9).
+//! The table of intrinsics gives the shape rule of each function, and this module applies it.
 
 use crate::engines::forward::{Amount, Point, Subject};
 use crate::intrinsics::{Intrinsic, ResultShape};

@@ -1,5 +1,4 @@
-//! What is kept of a file over a run: what others must know of its procedures, and what is reported of it when its turn
-//! comes.
+//! The cached results of a file: the summaries that other files need, and the findings to report later.
 
 use std::cell::LazyCell;
 use std::sync::Arc;

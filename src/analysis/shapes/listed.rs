@@ -1,5 +1,4 @@
-//! What is listed of a procedure: with `--assumptions` what it takes for granted of its arguments and of variables of
-//! others, with `--undecided` of which statements it is not known whether they are certain to fail.
+//! The listing of a procedure: its preconditions (`--assumptions`) and its undecided checks (`--undecided`).
 
 use std::sync::Arc;
 

@@ -1,9 +1,9 @@
-//! Whether arrays fit, before the run: shapes that differ, subscripts out of bounds, arguments that are too small, and
-//! what is right only on a square grid.
+//! `shapes`: finds shape mismatches, out-of-bounds subscripts, arguments that are too small, and code that is correct
+//! only on a square grid.
 //!
-//! Each statement says what it demands of shapes and bounds (`statement`, `collect`, `intrinsic`); what becomes of that
-//! the engine of [obligations](crate::engines::forward) finds out; the words are made here (`text`). A
-//! finding that probably does no harm becomes a note (`mitigation`).
+//! `statement`, `collect` and `intrinsic` generate the obligations of each statement. The [forward
+//! engine](crate::engines::forward) checks them, and `text` words the findings. `mitigation` turns findings that are
+//! probably harmless into notes.
 
 mod analysis;
 mod arguments;

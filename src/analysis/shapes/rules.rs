@@ -1,4 +1,4 @@
-//! The rules about the shapes of arrays, by code.
+//! The A rules and their explanations.
 
 use crate::diagnostics::{Example, Level, Rule};
 

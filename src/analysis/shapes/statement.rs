@@ -1,4 +1,4 @@
-//! What a statement demands.
+//! Collects the obligations of a statement.
 
 use crate::engines::forward::{
     Amount, ExplicitArgument, Obligation, Point, ProcedureCall, StatementObligations, Subject, Tolerance,

@@ -1,5 +1,5 @@
-//! References to arrays as positions in array element order: the parts of dummy arrays that a statement accesses, and
-//! subscripts that deliberately run on into the next column.
+//! Array references as positions in array element order. This finds the part of a dummy array that a statement
+//! accesses, and subscripts that deliberately run into the next column.
 
 use crate::engines::forward::{
     DimensionBounds, DummyAccess, LastAccess, LoopRegionId, Point, ProcedureCall, is_at_least, passed_footprint,

@@ -1,4 +1,4 @@
-//! What subscripts and sections demand of the bounds of their array, and the shape that they select.
+//! The bounds obligations of subscripts and sections, and the shape that they select.
 
 use smallvec::SmallVec;
 

@@ -1,4 +1,5 @@
-//! What callers must know of a procedure: its dummy arguments, what it may change, and whether it may end the program.
+//! The summary of a procedure for its callers: its dummy arguments, the variables that it may change, and whether it
+//! may end the program.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! The schema in `docs` is made from the records.
+//! Checks that the schema in `docs` matches the record types.
 
 use schemars::JsonSchema;
 

@@ -1,4 +1,4 @@
-//! The words of findings.
+//! Words the findings of the A rules.
 
 use crate::diagnostics::counts::capitalised;
 use crate::diagnostics::{Finding, Location, Mark, Rule, Severity};
@@ -240,16 +240,23 @@ fn hint(
     Some(format!("to stay within the bounds, run the loop {word} {better}, or make the {side} bound {wider}"))
 }
 
+/// Adds a remark for each open obligation. The two bounds of one subscript have the same text, which is shown once.
+fn list_requirements(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, finding: &mut Finding) {
+    for &number in &judged.open {
+        let remark = format!("the statement requires: {}", demand_text(unit, &judged.demands[number]));
+        if !finding.remarks().any(|earlier| earlier == remark) {
+            finding.remark(remark);
+        }
+    }
+}
+
 fn contradiction(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, with_earlier: bool) -> Finding {
     let message = match with_earlier {
         true => "The array sizes that this statement requires contradict those of earlier statements",
         false => "The array sizes that this statement requires contradict each other",
     };
     let mut finding = Finding::new(&rules::CONTRADICTORY_SIZES, location(unit, judged), message);
-    for &number in &judged.open {
-        let demand = &judged.demands[number];
-        finding.remark(format!("the statement requires: {}", demand_text(unit, demand)));
-    }
+    list_requirements(unit, judged, &mut finding);
     finding
 }
 
@@ -302,10 +309,7 @@ fn only_if(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equali
     if of_callee {
         finding.severity = Severity::Warning;
     }
-    for &number in &judged.open {
-        let demand = &judged.demands[number];
-        finding.remark(format!("the statement requires: {}", demand_text(unit, demand)));
-    }
+    list_requirements(unit, judged, &mut finding);
     finding
 }
 

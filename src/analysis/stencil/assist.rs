@@ -1,7 +1,7 @@
-//! What an editor wants to know of a file at once: what is wrong, what each computation reads and could be specified
-//! by, which specifications and region variables stand where.
+//! Everything that an editor shows for a file: findings, the reads and inferred specifications of each computation, and
+//! the locations of specifications and region variables.
 //!
-//! Result: [`AssistOutcome`], plain data with places as a person counts them.
+//! Result: [`AssistOutcome`], plain data with line and column positions.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -20,29 +20,29 @@ use crate::source::{LineColumn, SourceForm, SourceTexts, Span};
 use crate::syntax::{Tree, UnitId, UnitKind};
 use crate::workspace::{FileView, SummaryLookup, analyse_branches};
 
-/// What can be asked.
+/// The options of the analysis for editors.
 #[derive(Clone, Debug)]
 pub struct AssistOptions {
-    /// What of `check`.
+    /// The options of `check`.
     pub check: CheckOptions,
     /// The marker of comments that are to be inserted.
     pub marker: char,
-    /// Characters of an inserted line up to which it is not broken.
+    /// The maximum length of an inserted line.
     pub line_length: Option<usize>,
 }
 
-/// What an editor gets to know of a file.
+/// The results for one file that an editor shows.
 #[derive(Clone, Debug, Default)]
 pub struct AssistOutcome {
-    /// What is wrong, in order of place.
+    /// The findings, sorted by location.
     pub findings: Vec<Finding>,
-    /// The computations of the named file, in order of place.
+    /// The computations of the input file, in source order.
     pub computations: Vec<AssistedComputation>,
-    /// The specifications of the named file that stand above a statement, in order of place.
+    /// The attached specifications of the input file, in source order.
     pub specifications: Vec<WrittenSpecification>,
     /// Every mention of a region variable in the named file.
     pub regions: Vec<RegionMention>,
-    /// First and last line of the statements and specifications that go on over several lines, in order of place.
+    /// The first and last line of each multi-line statement and specification, in source order.
     pub blocks: Vec<(u32, u32)>,
     /// Whether the file is in fixed form.
     pub is_fixed_form: bool,
@@ -81,11 +81,11 @@ fn add_new<T>(known: &mut Vec<T>, further: Vec<T>, position: fn(&T) -> LineColum
 pub struct AssistedComputation {
     /// The statement.
     pub location: Location,
-    /// The unit it stands in, as `module::procedure`.
+    /// The enclosing unit, as `module::procedure`.
     pub unit: String,
     /// The arrays that it reads, in the order of their first reads.
     pub arrays: Vec<AssistedArray>,
-    /// What can be inserted above it: of arrays that no specification speaks of.
+    /// The comments that can be inserted for the arrays without a specification.
     pub insertions: Vec<LineInsertion>,
 }
 
@@ -94,13 +94,13 @@ pub struct AssistedComputation {
 pub struct AssistedArray {
     /// Its name as spelt in the first read.
     pub name: String,
-    /// What is read of it; empty if that can't be described.
+    /// Its reads, or none if they cannot be described.
     pub reads: Vec<AssistedRead>,
     /// Whether no element is read twice.
     pub read_once: bool,
-    /// What is inferred, a text for each line.
+    /// The inferred specifications, one per line.
     pub specifications: Vec<String>,
-    /// Why nothing is.
+    /// The reason why nothing is inferred.
     pub reason: Option<&'static str>,
 }
 
@@ -109,22 +109,22 @@ pub struct AssistedArray {
 pub struct AssistedRead {
     /// The reference.
     pub location: Location,
-    /// The offset in each dimension; `None` where the index is none.
+    /// The offset in each dimension, or `None` if the index is not an offset.
     pub offsets: Vec<Option<i64>>,
-    /// The same as text: `(-1, 0)`.
+    /// The offsets as text: `(-1, 0)`.
     pub text: String,
 }
 
 /// A specification in a comment.
 #[derive(Clone, Debug)]
 pub struct WrittenSpecification {
-    /// From its keyword to its end.
+    /// The location, from its keyword to its end.
     pub location: Location,
     /// Its text, on one line.
     pub text: String,
-    /// The statement that it stands above.
+    /// The statement below it.
     pub statement: Location,
-    /// The arrays that it speaks of, in lower case.
+    /// The lower-case names of its arrays.
     pub arrays: Vec<String>,
 }
 
@@ -133,7 +133,7 @@ pub struct WrittenSpecification {
 pub struct RegionMention {
     /// The variable.
     pub variable: RegionVariable,
-    /// Where its name stands.
+    /// The location of its name.
     pub location: Location,
     /// Whether it is declared here.
     pub is_declaration: bool,
@@ -146,7 +146,7 @@ pub struct RegionMention {
 pub struct RegionVariable {
     /// Its name in lower case.
     pub name: String,
-    /// What it belongs to: the module that exports it, or the place of its declaration.
+    /// Its scope: the module that exports it, or the location of its declaration.
     pub scope: String,
 }
 
@@ -161,7 +161,7 @@ pub struct Assist {
 
 impl Analysis for Assist {
     const NAME: &'static str = "server";
-    /// They are those of `check`.
+    /// Its rules are those of `check`.
     const RULES: &'static [&'static Rule] = &[];
     type Options = AssistOptions;
     type Summary = FileFunctions;
@@ -218,7 +218,7 @@ impl Assist {
         &self.stencils.options
     }
 
-    /// The region variables that the named file mentions, without a look at its computations.
+    /// Returns the mentions of region variables in the input file, without analysing its computations.
     pub fn regions(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> Vec<RegionMention> {
         let file = self.stencils.comments(view, context);
         let scopes = file.scopes();
@@ -248,7 +248,7 @@ fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineIns
     found
 }
 
-/// The offset that an index is.
+/// Decodes an index as an offset, if it is one.
 fn offset(index: i64) -> Option<i64> {
     match DecodedIndex::decode(index) {
         DecodedIndex::Offset(_, offset) => Some(offset),
@@ -318,7 +318,7 @@ fn one_line(text: &SpecificationText) -> String {
     words.join(" ")
 }
 
-/// Every mention of a region variable in the named file, in order of place.
+/// Returns every mention of a region variable in the input file, in source order.
 fn region_mentions(scopes: &RegionScopes<'_>, specifications: &Specifications) -> Vec<RegionMention> {
     let texts = &scopes.tree.source.texts;
     let mut found = Vec::new();
@@ -338,7 +338,8 @@ fn region_mentions(scopes: &RegionScopes<'_>, specifications: &Specifications) -
     found
 }
 
-/// The uses of region variables in a region, which stands in a text, a unit, and behind so many specifications.
+/// Collects the uses of region variables in a region, given its text, its unit and the number of specifications before
+/// it.
 fn uses(
     scopes: &RegionScopes<'_>,
     region: &Region,
@@ -380,7 +381,7 @@ fn own_variable(tree: &Tree, declared: &attach::DeclaredRegion) -> RegionVariabl
     RegionVariable { name: declared.declaration.name.key(), scope }
 }
 
-/// First and last line of what goes on over several lines in the named file.
+/// Returns the first and last line of each multi-line statement and specification in the input file.
 fn blocks(tree: &Tree, specifications: &Specifications) -> Vec<(u32, u32)> {
     let texts = &tree.source.texts;
     let statements = tree.source.statements.iter().map(|statement| statement.span);

@@ -1,16 +1,16 @@
-//! What `infer` and `check` count.
+//! The counts that `infer` and `check` report.
 
 use std::collections::BTreeMap;
 
 use super::infer::{Inference, Reason, Unspecified};
 use crate::diagnostics::counts::{Additive, counted, table};
 
-/// What `check` counts.
+/// The counts of `check`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct CheckCounts {
     /// Specifications in comments.
     pub checked: usize,
-    /// Those of them that hold.
+    /// Specifications that hold.
     pub holding: usize,
 }
 
@@ -33,16 +33,16 @@ impl CheckCounts {
     }
 }
 
-/// What `infer` counts.
+/// The counts of `infer`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct InferenceCounts {
     /// Array computations.
     computations: usize,
-    /// Those with at least one specification.
+    /// Computations with at least one specification.
     specified_computations: usize,
-    /// Those with a specification for every array that has a shape to state.
+    /// Computations with a specification for every array that has a stencil shape.
     fully_specified: usize,
-    /// Those without an index that is read from an array, computed by a function or not linear.
+    /// Computations without an index that is non-linear, read from an array or computed by a function.
     linear_computations: usize,
     /// Specification lines.
     specifications: usize,
@@ -99,7 +99,8 @@ impl InferenceCounts {
         }
     }
 
-    /// The share of computations of which all is said, two lines; empty if there are none.
+    /// Returns two lines with the share of fully specified computations, or an empty string if there are no
+    /// computations.
     pub fn shares(&self) -> String {
         let share = |of: usize| 100.0 * self.fully_specified as f64 / of.max(1) as f64;
         match self.computations {
@@ -121,7 +122,7 @@ impl InferenceCounts {
     }
 }
 
-/// Whether an array has no shape to state: it is read at fixed places only.
+/// Returns whether an array has no stencil shape, because it is read only at fixed indices.
 fn is_shapeless(array: &Unspecified) -> bool {
     array.reason == Reason::AbsoluteOnly
 }

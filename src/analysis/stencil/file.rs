@@ -1,4 +1,4 @@
-//! A file as the analyses of stencils see it, and what they keep over a run.
+//! A file as the stencil analyses see it, and the caches that they share over a run.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -13,20 +13,20 @@ use crate::diagnostics::{self, Levels, Registry};
 use crate::solve::{DecisionProcedure, Memo, Solver};
 use crate::workspace::{FileView, SummaryLookup};
 
-/// What every analysis of stencils can be asked.
+/// The options that all stencil analyses share.
 #[derive(Clone, Debug)]
 pub struct StencilOptions {
     /// Whether to do as the paper and CamFort do, without section 6 of docs/semantics.md.
     pub paper: bool,
-    /// Whether specifications whose every constant is `pointed` are left out of what is inferred.
+    /// Whether to omit inferred specifications that consist only of `pointed`.
     pub nontrivial: bool,
-    /// Whether fixed indices are said also in a dimension in which every read of an array has one.
+    /// Whether to specify fixed indices even in a dimension where every read has one.
     pub fixed: bool,
-    /// Whether it is said what is read at most where the index of one dimension is not known.
+    /// Whether to infer an upper bound when the index of one dimension is unknown.
     pub partial_dimensions: bool,
     /// Whether the reads of every computation are listed.
     pub lists_reads: bool,
-    /// What decides whether code and specification agree.
+    /// The solver that compares code with specifications.
     pub solver: DecisionProcedure,
     /// The rules that comments can name.
     pub rules: Registry,
@@ -62,26 +62,26 @@ impl StencilOptions {
     }
 }
 
-/// What is sought in a file.
+/// The computations to find in a file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Depth {
     /// The computations of the program units that hold a specification.
     Specified,
-    /// All of its computations, and what can be said of them.
+    /// All computations, with their inferred specifications.
     Inference,
 }
 
-/// What every analysis of stencils keeps over a run.
+/// The state that a stencil analysis retains over a run.
 #[derive(Debug)]
 pub struct Stencils {
-    /// What it was asked.
+    /// The options of the run.
     pub options: StencilOptions,
     decided: Memo,
     drafts: DraftCache,
     regions: RegionsByFile,
 }
 
-/// What others must know of a file: what its functions read.
+/// The summary of a file for other files is the reads of its functions.
 impl Library for SummaryLookup<'_, FileFunctions> {
     fn functions_of(&self, file: &Path) -> Option<std::sync::Arc<FileFunctions>> {
         self.of_file(file)
@@ -94,17 +94,17 @@ pub fn summarise(view: &FileView<'_>, others: &SummaryLookup<'_, FileFunctions>)
 }
 
 impl Stencils {
-    /// Nothing is known yet.
+    /// Creates the state with empty caches.
     pub fn new(options: StencilOptions) -> Self {
         Stencils { options, decided: Memo::default(), drafts: DraftCache::default(), regions: RegionsByFile::default() }
     }
 
-    /// A solver that asks what was not decided yet.
+    /// Returns a solver that uses the run's cache.
     pub fn solver(&self) -> impl Solver + '_ {
         self.decided.before(self.options.solver.solver())
     }
 
-    /// The computations of a file, as far as they are wanted, and its comments.
+    /// Finds the requested computations of a file, and its comments.
     pub fn file<'v>(
         &'v self,
         view: &'v FileView<'v>,
@@ -129,7 +129,7 @@ impl Stencils {
         StencilFile { view, modules, specifications, computations, inference, paper: self.options.paper }
     }
 
-    /// The comments of a file alone.
+    /// Finds only the comments of a file.
     pub fn comments<'v>(&'v self, view: &'v FileView<'v>, context: &'v Context<'_, FileFunctions>) -> StencilFile<'v> {
         let modules = ModuleRegions::new(context.project, &self.regions);
         let specifications = attach::specifications(view.tree(), view.names(), modules);
@@ -138,20 +138,19 @@ impl Stencils {
     }
 }
 
-/// What a file holds: what its comments specify, and its computations, among which is every statement that a
-/// specification stands above.
+/// A file's specifications and computations. The computations include every statement that has a specification.
 pub struct StencilFile<'v> {
     view: &'v FileView<'v>,
     modules: ModuleRegions<'v>,
     specifications: Specifications,
     computations: Vec<Computation>,
-    /// What inference says of the computations, if it was asked.
+    /// The inferred specifications, if they were requested.
     pub inference: Inference,
     paper: bool,
 }
 
 impl StencilFile<'_> {
-    /// What its region variables stand for.
+    /// Returns the resolver for its region variables.
     pub fn scopes(&self) -> RegionScopes<'_> {
         RegionScopes {
             tree: self.view.tree(),
@@ -161,7 +160,7 @@ impl StencilFile<'_> {
         }
     }
 
-    /// All that is checked against each other.
+    /// Returns the input for checking the file.
     pub fn check_input<'s>(&'s self, scopes: &'s RegionScopes<'s>) -> CheckInput<'s> {
         CheckInput {
             scopes,

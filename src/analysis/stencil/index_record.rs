@@ -1,12 +1,12 @@
-//! Indices and ranges of indices as records for programs.
+//! Indices and index ranges as JSON records.
 
 use serde::Serialize;
 
 use super::computations::{ConstantNames, Offsets};
 use crate::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, SOME_FIXED};
 
-/// What a subscript is relative to the left side: an offset from the variable that is expected there; one from another
-/// variable; one from a variable that the left side has not; a fixed index; or `null`, as good as any.
+/// A subscript relative to the left side. It is an offset from the expected variable, from another variable of the left
+/// side, or from a variable that is not on the left side. It may also be a fixed index, or `null` for any index.
 #[derive(Clone, PartialEq, Eq, Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(untagged)]
@@ -15,15 +15,15 @@ pub enum IndexRecord {
     Offset(i64),
     /// An offset from the variable in another dimension of the left side, counted from 1.
     Along { offset: i64, along: usize },
-    /// An offset from a variable that the left side has not.
+    /// An offset from a variable that is not on the left side.
     Free { offset: i64, free: bool },
-    /// A fixed index: a number, the name of a constant, or some (`null`).
+    /// A fixed index: a number, the name of a constant, or `null` if it is unknown.
     Fixed { fixed: FixedRecord },
-    /// Any.
+    /// Any index.
     Any(()),
 }
 
-/// A fixed index: its value, the name of a constant, or `null` for some index.
+/// A fixed index: its value, the name of a constant, or `null` if it is unknown.
 #[derive(Clone, PartialEq, Eq, Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(untagged)]
@@ -32,7 +32,7 @@ pub enum FixedRecord {
     Value(i64),
     /// The name of a constant.
     Name(String),
-    /// Some index.
+    /// An unknown index.
     Some(()),
 }
 
@@ -46,7 +46,7 @@ pub enum RangeRecord {
     Offsets(i64, i64, bool),
     /// Offsets from the variable in another dimension of the left side, counted from 1.
     Along { offsets: (i64, i64, bool), along: usize },
-    /// Offsets from a variable that the left side has not.
+    /// Offsets from a variable that is not on the left side.
     Free { offsets: (i64, i64, bool), free: bool },
     /// A fixed index.
     Fixed { fixed: FixedRecord },
@@ -63,7 +63,7 @@ pub fn index_records(offsets: &Offsets, names: &ConstantNames) -> Vec<IndexRecor
     offsets.iter().enumerate().map(record).collect()
 }
 
-/// The index at a place on the line, in a dimension counted from 0.
+/// Converts an encoded index in a dimension, counted from 0.
 pub fn index_record(dimension: usize, code: i64, names: &ConstantNames) -> IndexRecord {
     match DecodedIndex::decode(code) {
         DecodedIndex::Offset(Direction::Usual, offset) => IndexRecord::Offset(offset),

@@ -1,7 +1,8 @@
-//! Stencil specifications: what each array computation reads, in words that can be inferred and checked.
+//! Stencil specifications: descriptions of the elements that each array computation reads, which can be inferred and
+//! checked.
 //!
-//! Two analyses, [`Infer`] and [`Check`], of which each does a part of the other's work: what is inferred is not
-//! inserted where what stands there already is wrong, and a specification that is wrong gives way to the inferred one.
+//! The two analyses, [`Infer`] and [`Check`], use each other. `infer` inserts nothing where an existing specification
+//! is wrong, and `check` replaces a wrong specification with the inferred one.
 
 pub mod assist;
 pub mod attach;

@@ -1,4 +1,4 @@
-//! The schemas in `docs` are made from the records.
+//! Checks that the schemas in `docs` match the record types.
 
 use schemars::JsonSchema;
 
@@ -11,7 +11,7 @@ use crate::diagnostics::render::json::{FileRecord, FindingRecord, VERSION};
 #[schemars(title = "camfort-rs infer --format json")]
 #[allow(dead_code, reason = "only its schema is asked for")]
 struct InferDocument<'d> {
-    /// A change that a reader could trip over raises it.
+    /// The format version, which an incompatible change raises.
     #[schemars(extend("const" = VERSION))]
     version: u32,
     files: Vec<FileRecord>,
@@ -23,7 +23,7 @@ struct InferDocument<'d> {
 #[schemars(title = "camfort-rs check --format json")]
 #[allow(dead_code, reason = "only its schema is asked for")]
 struct CheckDocument<'d> {
-    /// A change that a reader could trip over raises it.
+    /// The format version, which an incompatible change raises.
     #[schemars(extend("const" = VERSION))]
     version: u32,
     findings: Vec<FindingRecord<'d, WitnessRecord>>,

@@ -1,4 +1,4 @@
-//! The analysis `survey` file by file.
+//! The per-file analysis of `survey`.
 
 use rustc_hash::FxHashSet;
 
@@ -9,7 +9,7 @@ use crate::analysis::{Analysis, Context};
 use crate::diagnostics::Rule;
 use crate::workspace::{FileView, SummaryLookup};
 
-/// What `survey` can be asked.
+/// The options of `survey`.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct SurveyOptions {
     /// Whether to find computations as the paper and CamFort do.

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// Defines classes that have a name in reports, data and partial results, and a phrase that says what they hold.
+/// Defines an enum of classes. Each has a name for reports, data and partial results, and a description.
 macro_rules! classes {
     ($(#[$about:meta])* $name:ident { $($variant:ident = $text:literal: $phrase:literal,)+ }) => {
         $(#[$about])*
@@ -26,7 +26,7 @@ macro_rules! classes {
                 }
             }
 
-            /// What it holds, for a person.
+            /// Returns the human-readable description.
             pub fn phrase(self) -> &'static str {
                 match self {
                     $($name::$variant => $phrase,)+
@@ -37,7 +37,7 @@ macro_rules! classes {
 }
 
 classes! {
-    /// The left side of an assignment by its indices.
+    /// The class of an assignment's left side, by its indices.
     LeftClass {
         Variable = "variable": "a scalar",
         InductionVariables = "induction-variables": "every index an induction variable: b(i,j)",
@@ -51,7 +51,7 @@ classes! {
 }
 
 classes! {
-    /// The reads of one array by their indices.
+    /// The class of the reads of one array, by their indices.
     RightClass {
         Neighbourhood = "neighbourhood": "every index i + c: a(i,j-1)",
         NeighbourhoodAbsolute = "neighbourhood+absolute": "indices i + c and absolute ones: a(i,1)",
@@ -63,7 +63,7 @@ classes! {
 }
 
 classes! {
-    /// Whether what is read hangs together.
+    /// Whether the elements that are read are contiguous.
     Contiguity {
         Contiguous = "contiguous": "one piece: a(i) + a(i+1)",
         Disjoint = "disjoint": "several pieces: a(i) + a(i+2)",
@@ -71,7 +71,7 @@ classes! {
 }
 
 classes! {
-    /// Where what is read lies.
+    /// The position of the reads relative to the origin.
     Position {
         Origin = "origin": "over the origin: a(i)",
         Straddle = "straddle": "beside the origin: a(i-1) + a(i+1)",
@@ -88,7 +88,7 @@ classes! {
 }
 
 classes! {
-    /// The induction variables on the left beside those on the right.
+    /// The relation between the induction variables on the left and on the right.
     Relation {
         Direct = "direct": "the same, each in the same dimension: b(i,j) = a(i,j)",
         Permutation = "permutation": "the same in other dimensions: b(i,j) = a(j,i)",
@@ -99,7 +99,7 @@ classes! {
 }
 
 classes! {
-    /// A specification by its constants other than `pointed` (paper, section 7).
+    /// The class of a specification, by its constants other than `pointed` (paper, section 7).
     Action {
         AllPointed = "all-pointed": "pointed only",
         Single = "single-action": "one forward, backward or centered",
@@ -119,7 +119,7 @@ classes! {
 }
 
 impl LeftClass {
-    /// Whether it makes the assignment a stencil: an array at neighbourhood indices.
+    /// Returns whether the left side is an array with neighbourhood indices, which makes the assignment a stencil.
     pub fn is_neighbourhood(self) -> bool {
         matches!(self, LeftClass::InductionVariables | LeftClass::Neighbourhood | LeftClass::NeighbourhoodAbsolute)
     }
@@ -137,22 +137,22 @@ impl RightClass {
     }
 }
 
-/// All that is recorded of how one computation reads one array. Every table of section 2 is a sum over these.
+/// The classes of one array in one computation. Every table of section 2 is a sum over categories.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Category {
     /// The left side.
     pub left: LeftClass,
     /// The reads.
     pub right: RightClass,
-    /// Of static patterns.
+    /// The contiguity, if the pattern is static.
     pub contiguity: Option<Contiguity>,
-    /// Of static patterns.
+    /// The position, if the pattern is static.
     pub position: Option<Position>,
-    /// Of static patterns.
+    /// The reuse of elements, if the pattern is static.
     pub reuse: Option<Reuse>,
-    /// Of static patterns whose left side is not other.
+    /// The relation between the sides, if the pattern is static and the left side has a known form.
     pub relation: Option<Relation>,
-    /// Whether the offsets are not those that are written, as the left side has an offset itself.
+    /// Whether the offsets differ from the written ones, because the left side has an offset too.
     pub relativised: bool,
 }
 

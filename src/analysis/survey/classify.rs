@@ -1,4 +1,4 @@
-//! From the forms of the indices of a computation to its classes (paper, section 2.1).
+//! Derives the classes of a computation from the forms of its indices (paper, section 2.1).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,21 +6,21 @@ use super::class::{Category, LeftClass, Relation, Reuse, RightClass};
 use super::pattern::{self, OffsetVector};
 use crate::analysis::stencil::computations::{Axis, FormedRead, IndexForm};
 
-/// What an index moves along: an induction variable or section, and the factor before it. Two sides that scan with
-/// different factors have nothing in common: `b(i) = a(2*i)`.
+/// The direction of an index: an induction variable or section, and its factor. Sides with different factors are
+/// unrelated: `b(i) = a(2*i)`.
 type Scan = (Axis, i64);
 
-/// What is recorded of how one array is read.
+/// The classification of the reads of one array.
 #[derive(Clone, Debug)]
 pub struct ReadClasses {
     /// The classes.
     pub category: Category,
-    /// The canonical text of the offsets, of neighbourhood patterns whose reads agree on what each dimension runs
-    /// along.
+    /// The canonical text of the offsets, for a neighbourhood pattern whose reads agree on the direction of each
+    /// dimension.
     pub shape: Option<String>,
 }
 
-/// The class of a left side; no indices: a scalar.
+/// Classifies a left side. `None` is a scalar.
 pub fn left_class(left: Option<&[IndexForm]>) -> LeftClass {
     let Some(indices) = left else { return LeftClass::Variable };
     let is_bare = |index: &IndexForm| matches!(index, IndexForm::Neighbour(_, 0));
@@ -47,8 +47,8 @@ pub fn right_class(reads: &[FormedRead]) -> RightClass {
     }
 }
 
-/// Classifies the reads of one array beside the left side. Of what may be no array at all, nothing is recorded but
-/// that.
+/// Classifies the reads of one array relative to the left side. If the name may not be an array, only that fact is
+/// recorded.
 pub fn classify(left: Option<&[IndexForm]>, reads: &[FormedRead], is_array: bool) -> ReadClasses {
     let right = if is_array { right_class(reads) } else { RightClass::Other };
     let left_class = left_class(left);
@@ -76,7 +76,7 @@ pub fn classify(left: Option<&[IndexForm]>, reads: &[FormedRead], is_array: bool
     category.relativised = relative != written;
     category.contiguity = Some(match scans {
         Some(_) => pattern::contiguity(&relative),
-        // Along different variables nothing is beside anything.
+        // Reads along different variables are never adjacent.
         None => super::class::Contiguity::Disjoint,
     });
     category.position = Some(pattern::position(&relative));
@@ -90,7 +90,7 @@ pub fn references(reads: &[FormedRead]) -> usize {
     reads.iter().map(|read| (read.span.start, read.span.end, read.ordinal)).collect::<BTreeSet<_>>().len()
 }
 
-/// Which forms occur.
+/// The index forms that occur.
 struct Forms {
     neighbour: bool,
     affine: bool,
@@ -113,7 +113,7 @@ impl Forms {
     }
 }
 
-/// What an index runs along, and its offset.
+/// Returns the direction and offset of an index.
 fn scan(index: &IndexForm) -> Option<(Scan, i64)> {
     match index {
         IndexForm::Neighbour(axis, offset) => Some(((*axis, 1), *offset)),
@@ -122,7 +122,8 @@ fn scan(index: &IndexForm) -> Option<(Scan, i64)> {
     }
 }
 
-/// What each dimension runs along, nothing where all reads are absolute; `None` if the reads do not agree.
+/// Returns the direction of each dimension, with `None` for a dimension where all reads are absolute. Returns `None` if
+/// the reads disagree.
 fn scans_of(reads: &[FormedRead]) -> Option<Vec<Option<Scan>>> {
     let mut scans: Vec<Option<Scan>> = vec![None; reads.first()?.indices.len()];
     for read in reads {
@@ -140,7 +141,7 @@ fn scans_of(reads: &[FormedRead]) -> Option<Vec<Option<Scan>>> {
     Some(scans)
 }
 
-/// How the left side relates to reads whose dimensions run along these.
+/// Relates the left side to reads with the given directions.
 fn relation(left: &[IndexForm], right: Option<&[Option<Scan>]>) -> Relation {
     let (Some(right), Some(_)) = (right, shifts_of(left)) else { return Relation::Inconsistent };
     let placed = |scans: &mut dyn Iterator<Item = Option<Scan>>| -> BTreeSet<(usize, Scan)> {
@@ -159,7 +160,7 @@ fn relation(left: &[IndexForm], right: Option<&[Option<Scan>]>) -> Relation {
     }
 }
 
-/// The offsets on the left; `None` if one of them is not alone: `b(i,i+1)` has no origin.
+/// Returns the offsets on the left, or `None` if a variable has several: `b(i,i+1)` has no origin.
 fn shifts_of(left: &[IndexForm]) -> Option<BTreeMap<Scan, i64>> {
     let mut shifts = BTreeMap::new();
     for (scan, offset) in left.iter().filter_map(scan) {
@@ -179,7 +180,7 @@ fn points(reads: &[FormedRead], shifts: &BTreeMap<Scan, i64>) -> BTreeSet<Offset
     reads.iter().map(|read| read.indices.iter().map(component).collect()).collect()
 }
 
-/// Whether two reads, written in two places, have the same subscripts.
+/// Returns whether two separate references have the same subscripts.
 fn is_repeated(reads: &[FormedRead]) -> bool {
     let mut written: BTreeMap<&[IndexForm], (u32, u32, u32)> = BTreeMap::new();
     reads.iter().any(|read| {

@@ -1,5 +1,5 @@
-//! Exact counts: of a file, a package, a study. Adding is associative and commutative, with nothing as its neutral
-//! element.
+//! Exact counts for a file, a package or a study. Addition is associative and commutative, and the empty counts are its
+//! identity.
 
 use std::collections::BTreeMap;
 
@@ -10,14 +10,14 @@ use super::class::Category;
 use super::outcome::{SpecificationClass, SpecificationOutcome};
 use super::size::Sizes;
 
-/// How often each of some things occurs; what never occurs is not listed.
+/// The number of occurrences of each key. Keys that never occur are absent.
 pub type Histogram<K> = BTreeMap<K, u64>;
 
 /// The counts of some files.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Counts {
-    /// How long they are, and how much of that was understood.
+    /// Their sizes, and the share that was parsed.
     #[serde(flatten)]
     pub sizes: Sizes,
     /// Assignments to which arrays flow.
@@ -25,7 +25,7 @@ pub struct Counts {
     /// Array computations by their classes.
     #[serde(with = "pairs")]
     pub categories: Histogram<Category>,
-    /// Array computations by what can be specified.
+    /// Array computations by their specification outcome.
     #[serde(with = "pairs")]
     pub outcomes: Histogram<SpecificationOutcome>,
     /// Array computations by the number of dimensions.
@@ -34,7 +34,7 @@ pub struct Counts {
     /// Array computations by the number of references.
     #[serde(with = "pairs")]
     pub subscripts: Histogram<u32>,
-    /// Array computations by the canonical texts of their offsets, of neighbourhood patterns.
+    /// Array computations with a neighbourhood pattern, by the canonical text of their offsets.
     #[serde(with = "pairs")]
     pub shapes: Histogram<String>,
     /// Specifications by their classes.
@@ -81,7 +81,7 @@ impl Counts {
         add(&mut self.flow_lengths, &other.flow_lengths);
     }
 
-    /// Each count as a share of all that is counted with it, so that counts of different sizes weigh the same.
+    /// Converts each count to a share of its histogram, so that packages of different sizes weigh the same.
     fn normalized(&self) -> Self {
         Counts {
             sizes: self.sizes,
@@ -107,7 +107,7 @@ fn count<K: Ord>(histogram: &mut Histogram<K>, key: K) {
     *histogram.entry(key).or_default() += 1;
 }
 
-/// What the counts of a histogram add up to when they are made shares.
+/// The sum of a normalised histogram.
 const ALL_SHARES: u64 = 1_000_000_000_000;
 
 /// The counts as shares of their sum.
@@ -115,7 +115,8 @@ fn normalized<K: Ord + Clone>(histogram: &Histogram<K>) -> Histogram<K> {
     shares(histogram, histogram.values().sum())
 }
 
-/// The counts as shares of a whole. Sums are rounded, not the counts, so that shares add up as the counts do.
+/// Converts counts to shares of a whole. Running sums are rounded instead of single counts, so the shares add up
+/// exactly.
 fn shares<K: Ord + Clone>(histogram: &Histogram<K>, whole: u64) -> Histogram<K> {
     let share = |count: u64| (u128::from(count) * u128::from(ALL_SHARES)).checked_div(u128::from(whole)).unwrap_or(0);
     let mut sum = 0;
@@ -159,8 +160,8 @@ impl Study {
         total
     }
 
-    /// The mean of all packages, each of which weighs as much as any other: its percentages are the means of theirs.
-    /// Packages without anything to count are left out.
+    /// Returns the mean of all packages with equal weights, so its percentages are the means of theirs. Empty packages
+    /// are excluded.
     pub fn mean(&self) -> Counts {
         let mut mean = Counts::default();
         self.packages.values().for_each(|counts| mean.add(&counts.normalized()));
@@ -168,7 +169,7 @@ impl Study {
     }
 }
 
-/// Histograms as lists of pairs: JSON has no other keys than texts.
+/// Serialises histograms as lists of pairs, because JSON keys must be strings.
 mod pairs {
     use serde::de::Error;
     use serde::{Deserialize, Deserializer, Serialize, Serializer};

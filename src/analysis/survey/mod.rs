@@ -1,13 +1,13 @@
-//! The empirical study of array computations (paper, sections 2 and 7) on any code base.
+//! The empirical study of array computations (paper, sections 2 and 7), for any code base.
 //!
-//! - *assignment*: one in a loop, or to a whole array or section, to which array reads flow;
-//! - *array computation*: such an assignment with one of the arrays that flow to it: what is classified and counted;
-//! - *category*: the classes of one computation; every table of section 2 is a sum over categories;
-//! - *package*: files that are analysed together, each against the modules of all; *study*: the counts of packages.
+//! - *assignment*: an assignment that receives array reads, and is in a loop or assigns a whole array or section;
+//! - *array computation*: an assignment paired with one array that flows to it. This is the unit that is counted;
+//! - *category*: the classes of one computation. Every table of section 2 is a sum over categories;
+//! - *package*: files that are analysed together and share their modules;
+//! - *study*: the counts of some packages.
 //!
-//! Entry points: [`survey`] classifies the computations of one file; [`Counts`] are exact sums of that, and adding them
-//! is associative and commutative, so a study can be split in any way. Percentages come about only when something is
-//! printed.
+//! [`survey`] classifies the computations of one file, and [`Counts`] sums the results exactly. Addition is associative
+//! and commutative, so a study can be split in any way. Percentages are computed only for printing.
 
 mod analysis;
 mod class;
@@ -35,7 +35,7 @@ use super::stencil::computations::{FormedComputation, Reason};
 use super::stencil::infer::{InsertionPoints, Language};
 use crate::syntax::Tree;
 
-/// What the study holds of one file.
+/// The survey's results for one file.
 #[derive(Clone, Debug, Default)]
 pub struct FileSurvey {
     /// Its size.
@@ -53,11 +53,11 @@ pub struct Assignment {
     pub column: u32,
     /// The program unit, as `module::procedure`.
     pub unit: String,
-    /// Whether `infer` looks at it: an induction variable occurs in some index on the right.
+    /// Whether `infer` treats it as a root, because an index on the right has an induction variable.
     pub is_root: bool,
     /// Number of further assignments that flow to it.
     pub flow_length: u32,
-    /// The arrays, in the order of their first reads: a computation each.
+    /// One computation per array, in the order of their first reads.
     pub arrays: Vec<ArrayRow>,
 }
 
@@ -72,15 +72,15 @@ pub struct ArrayRow {
     pub dimensionality: u32,
     /// Number of references to it.
     pub subscripts: u32,
-    /// The canonical text of its offsets ([`points`] reads it), of neighbourhood patterns.
+    /// The canonical text of the offsets of a neighbourhood pattern. [`points`] parses it.
     pub shape: Option<String>,
-    /// What can be specified.
+    /// The specification outcome.
     pub outcome: SpecificationOutcome,
-    /// The specifications: none, one or two bounds.
+    /// The specifications: none, one, or two bounds.
     pub specifications: Vec<SpecificationClass>,
 }
 
-/// Classifies the computations of one file, which were found as the paper and CamFort do or not.
+/// Classifies the computations of one file. `paper` is whether they were found as in the paper and CamFort.
 pub fn survey(tree: &Tree, bytes: &[u8], computations: &[FormedComputation], paper: bool) -> FileSurvey {
     let places = InsertionPoints::new(tree, computations.iter().map(|formed| &formed.computation));
     FileSurvey {

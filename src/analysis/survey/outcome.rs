@@ -1,4 +1,4 @@
-//! What can be specified of one array in one computation (paper, section 7), and if nothing, why.
+//! The specification outcome for one array in one computation (paper, section 7), or the reason why there is none.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,7 +8,7 @@ use crate::analysis::stencil::infer::{Approximation, ComputationKind, Language, 
 use crate::analysis::stencil::spec::{Region, convert};
 use crate::region::IntervalKind;
 
-/// What came of one array in one computation.
+/// The result of inference for one array in one computation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub enum SpecificationOutcome {
@@ -16,7 +16,7 @@ pub enum SpecificationOutcome {
     Exact,
     /// An upper bound alone.
     AtMost,
-    /// A lower bound alone: the least set around the reads is everything.
+    /// Only a lower bound, because the least enclosing region is everything.
     AtLeast,
     /// Both bounds.
     Both,
@@ -47,7 +47,7 @@ impl SpecificationOutcome {
         }
     }
 
-    /// What it means, for a person.
+    /// Returns the human-readable description.
     pub fn phrase(self) -> &'static str {
         match self {
             SpecificationOutcome::Exact => "a specification describes the reads exactly",
@@ -76,7 +76,7 @@ impl TryFrom<String> for SpecificationOutcome {
 /// One specification of one array: an exact one or a bound.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct SpecificationClass {
-    /// Whether it is a stencil; else an access.
+    /// Whether it is a `stencil`, as opposed to an `access`.
     pub is_stencil: bool,
     /// Exact or a bound.
     pub bound: Bound,
@@ -114,7 +114,7 @@ pub fn specifications(access: &ArrayAccess, language: Language) -> Vec<Specifica
     classified.collect()
 }
 
-/// What came of an array with these specifications.
+/// Returns the outcome for an array with these specifications.
 pub fn outcome(specifications: &[SpecificationClass]) -> SpecificationOutcome {
     match specifications {
         [] => SpecificationOutcome::Nothing(Reason::AbsoluteOnly),
@@ -127,7 +127,7 @@ pub fn outcome(specifications: &[SpecificationClass]) -> SpecificationOutcome {
     }
 }
 
-/// What an expression consists of.
+/// The counts of the parts of a region expression.
 #[derive(Default)]
 struct Operators {
     products: u32,

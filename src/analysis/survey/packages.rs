@@ -1,4 +1,4 @@
-//! From the paths that were named to packages and their files.
+//! Finds the packages and their files from the paths on the command line.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -12,7 +12,7 @@ use crate::workspace::discovery::{self, DiscoveredFiles, Exclusions};
 /// Files that are analysed together.
 #[derive(Debug)]
 pub struct Package {
-    /// Its name: that of its directory, unless two have the same.
+    /// The name of its directory, or the whole path if that name is ambiguous.
     pub name: String,
     /// Its directory.
     pub directory: PathBuf,
@@ -21,7 +21,7 @@ pub struct Package {
 }
 
 impl Package {
-    /// How a file of it is called in results, wherever it lies.
+    /// Returns the name of one of its files in results, which does not depend on the package's location.
     pub fn name_of(&self, file: &Path) -> FileName {
         let below = file.strip_prefix(&self.directory).unwrap_or(file);
         let parts = below.components().map(|part| part.as_os_str().to_string_lossy());
@@ -29,21 +29,20 @@ impl Package {
     }
 }
 
-/// The packages, and the paths that can't be read, each with what the system said.
+/// The packages that were found, and the paths that could not be read.
 #[derive(Debug, Default)]
 pub struct Packages {
     /// The packages by name.
     pub all: Vec<Package>,
-    /// What can't be read.
+    /// The unreadable paths, each with its error message.
     pub unreadable: Vec<(PathBuf, String)>,
 }
 
-/// Finds the packages: each directory that was named, or, with `split`, each directory in one; files that were named by
-/// themselves make the package of the directory that they lie in. Of directories inside each other the inner one has
-/// the files.
+/// Finds the packages. Each named directory is a package or, with `split`, each of its subdirectories. A named file
+/// belongs to the package of its directory. If directories are nested, a file belongs to the inner one.
 pub fn find(paths: &[PathBuf], split: bool, exclusions: &Exclusions) -> anyhow::Result<Packages> {
     let mut found = Packages::default();
-    // What is searched for each package.
+    // The paths to search for each package.
     let mut roots: BTreeMap<PathBuf, Vec<PathBuf>> = BTreeMap::new();
     for path in paths {
         match fs::metadata(path) {
@@ -87,7 +86,7 @@ fn directories_in(path: &Path) -> anyhow::Result<Vec<PathBuf>> {
     Ok(found)
 }
 
-/// A name for each directory: its own, or all of its path if others are called the same.
+/// Returns the name of each directory, or its whole path if the name is ambiguous.
 fn names_of<'a>(directories: impl Iterator<Item = &'a PathBuf>) -> Vec<String> {
     let own = |directory: &Path| {
         let resolved = directory.canonicalize().or_else(|_| std::env::current_dir());

@@ -1,5 +1,5 @@
-//! Partial results: a header and a record for each file, lines of JSON. What is written once is never changed, so a run
-//! that is interrupted loses at most the line that it was writing.
+//! The format of partial results: JSON Lines, with a header and one record per file. Records are only appended, so an
+//! interrupted run loses at most the line that it was writing.
 
 use std::collections::BTreeMap;
 use std::io::{self, BufRead};
@@ -10,7 +10,7 @@ use thiserror::Error;
 use super::counts::{Counts, Study};
 use crate::diagnostics::fingerprint::fnv1a;
 
-/// Raised when records change their meaning.
+/// The format version, which is raised when records change their meaning.
 const VERSION: u32 = 1;
 
 /// The first line.
@@ -20,14 +20,14 @@ pub struct PartialHeader {
     /// The version of the records.
     #[serde(rename = "camfort-rs survey")]
     version: u32,
-    /// The version of the program: another one may classify otherwise.
+    /// The version of the program, because another version may classify differently.
     program: String,
-    /// The options that bear on classification.
+    /// The options that affect classification.
     options: String,
 }
 
 impl PartialHeader {
-    /// That of this program with these options.
+    /// Creates the header for this program with these options.
     pub fn new(options: String) -> Self {
         PartialHeader { version: VERSION, program: env!("CARGO_PKG_VERSION").to_owned(), options }
     }
@@ -43,7 +43,7 @@ pub struct FileName {
     pub path: String,
 }
 
-/// What came of one file.
+/// The record for one file.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FileCounts {
@@ -55,13 +55,13 @@ pub struct FileCounts {
     pub counts: Counts,
 }
 
-/// The digest of a text: FNV-1a of 128 bits. It tells texts apart that differ by accident.
+/// The 128-bit FNV-1a digest of a text. It detects accidental differences, not malicious ones.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub struct Digest(u128);
 
 impl Digest {
-    /// That of some bytes.
+    /// Computes the digest of some bytes.
     pub fn new(bytes: &[u8]) -> Self {
         Digest(fnv1a(bytes))
     }
@@ -81,7 +81,7 @@ impl TryFrom<String> for Digest {
     }
 }
 
-/// What keeps a partial result from being used.
+/// The reason why a partial result cannot be used.
 #[derive(Debug, Error)]
 #[allow(missing_docs, reason = "the messages say it")]
 pub enum PartialError {
@@ -119,11 +119,11 @@ pub struct PartialReader<R> {
 }
 
 impl<R: BufRead> PartialReader<R> {
-    /// Reads the header; `None` if there is nothing yet, or a part of a line only.
+    /// Reads the header. Returns `None` if the input is empty or has only an incomplete line.
     ///
     /// # Errors
     ///
-    /// If this is no partial result.
+    /// If the input is not a partial result.
     pub fn new(mut input: R) -> Result<Option<Self>, PartialError> {
         let mut text = Vec::new();
         input.read_until(b'\n', &mut text)?;
@@ -149,11 +149,11 @@ impl<R: BufRead> PartialReader<R> {
         self.whole
     }
 
-    /// The next record; `None` at the end, or before a last line that was cut off.
+    /// Returns the next record, or `None` at the end or before a truncated last line.
     ///
     /// # Errors
     ///
-    /// If a line is no record.
+    /// If a line is not a valid record.
     pub fn next_record(&mut self) -> Result<Option<FileCounts>, PartialError> {
         let mut text = Vec::new();
         self.input.read_until(b'\n', &mut text)?;
@@ -167,24 +167,24 @@ impl<R: BufRead> PartialReader<R> {
     }
 }
 
-/// Adds partial results up. The same file in two of them is counted once. What is kept in addition to the sums is a
-/// name and a digest for each file.
+/// The sum of partial results, in which each file is counted once. Besides the sums, it stores a name and a digest per
+/// file.
 #[derive(Debug, Default)]
 pub struct PartialMerge {
     /// The sums.
     pub study: Study,
-    /// Files that were met again.
+    /// The number of duplicate files.
     pub met_again: u64,
     header: Option<PartialHeader>,
     known: BTreeMap<FileName, Digest>,
 }
 
 impl PartialMerge {
-    /// Takes note of a header.
+    /// Records a header.
     ///
     /// # Errors
     ///
-    /// If it differs from those before it.
+    /// If it differs from an earlier one.
     pub fn header(&mut self, header: &PartialHeader) -> Result<(), PartialError> {
         match &self.header {
             Some(known) if known != header => {
@@ -197,11 +197,11 @@ impl PartialMerge {
         }
     }
 
-    /// Adds a record; whether it is of a file that was not met before.
+    /// Adds a record, and returns whether its file is new.
     ///
     /// # Errors
     ///
-    /// If it is of a file that was met before with another text.
+    /// If the file was already added with different contents.
     pub fn add(&mut self, record: &FileCounts) -> Result<bool, PartialError> {
         match self.known.get(&record.file) {
             Some(known) if *known != record.digest => return Err(PartialError::OtherText(record.file.clone())),

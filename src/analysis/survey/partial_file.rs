@@ -1,4 +1,4 @@
-//! The file of `--partial`: records are put behind those that are there as soon as a file is done.
+//! The file of `--partial`, to which a record is appended as soon as a source file is done.
 
 use std::fs::{File, OpenOptions};
 use std::io::{BufRead, BufReader, Seek, SeekFrom, Write};
@@ -14,12 +14,12 @@ use crate::workspace::files;
 pub struct PartialFile {
     path: PathBuf,
     file: File,
-    /// What it held at the start.
+    /// Its contents when it was opened.
     before: PartialMerge,
 }
 
 impl PartialFile {
-    /// Opens a partial result, or begins one. A last line that was cut off is taken away.
+    /// Opens or creates a partial result, and removes a truncated last line.
     pub fn open(path: &Path, header: &PartialHeader) -> anyhow::Result<Self> {
         let about = || format!("partial result '{}'", path.display());
         refuse_escaping_links(path).with_context(|| format!("cannot write '{}'", path.display()))?;
@@ -44,7 +44,7 @@ impl PartialFile {
         Ok(PartialFile { path: path.to_path_buf(), file, before })
     }
 
-    /// Whether a file is done: there is a record for this text of it. An error if there is one for another text.
+    /// Returns whether there is a record for a file with this digest. Fails if its record has another digest.
     pub fn is_done(&self, file: &FileName, digest: Digest) -> anyhow::Result<bool> {
         match self.before.known().get(file) {
             Some(known) if *known != digest => Err(anyhow!(
@@ -59,7 +59,7 @@ impl PartialFile {
 
     /// Adds a record.
     pub fn add(&mut self, record: &FileCounts) -> anyhow::Result<()> {
-        // In one piece, so that what is interrupted is one line at most.
+        // Write in one call, so that an interruption damages at most one line.
         let written = self.file.write_all(line(record).as_bytes());
         written.with_context(|| format!("'{}' could not be written", self.path.display()))
     }
@@ -70,8 +70,8 @@ impl PartialFile {
     }
 }
 
-/// Adds the records of a partial result to others, and gives each new one on; the number of bytes up to the end of the
-/// last whole line.
+/// Adds the records of a partial result to a merge, and passes each new one on. Returns the number of bytes up to the
+/// end of the last complete line.
 fn read(
     input: impl BufRead,
     merge: &mut PartialMerge,
@@ -87,9 +87,9 @@ fn read(
     Ok(reader.whole())
 }
 
-/// Adds up partial results; all records, each once, also go to a new one if it is asked for.
+/// Merges partial results. If `into` is given, each distinct record is also written there.
 ///
-/// The notes say of which results something is missing.
+/// The returned notes name the results that are incomplete.
 pub fn merge(paths: &[PathBuf], into: Option<&Path>) -> anyhow::Result<(PartialMerge, Vec<String>)> {
     let mut merged = PartialMerge::default();
     let mut notes = Vec::new();
@@ -116,7 +116,7 @@ pub fn merge(paths: &[PathBuf], into: Option<&Path>) -> anyhow::Result<(PartialM
     Ok((merged, notes))
 }
 
-/// A partial result that is there when it is whole.
+/// A new partial result, which appears only once it is complete.
 struct NewPartial {
     path: PathBuf,
     file: NewFile,

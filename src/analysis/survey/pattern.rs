@@ -1,19 +1,19 @@
-//! The set of offsets that an array is read at: whether it hangs together, where it lies, and its canonical text.
+//! The set of offsets at which an array is read: its contiguity, its position and its canonical text.
 //!
-//! A point has one component for each dimension: an offset, or everything (`None`) where the index is absolute.
+//! A point has one component per dimension: an offset, or `None` (every offset) for an absolute index.
 
 use std::collections::{BTreeSet, VecDeque};
 
 use super::class::{Contiguity, Position};
 
-/// What is read: an offset for each dimension, or everything.
+/// The position of a read: for each dimension an offset, or `None` for every offset.
 pub type OffsetVector = Vec<Option<i64>>;
 
 /// Patterns of more points than this are described by their number of dimensions only.
 pub const MAX_POINTS: usize = 125;
 
-/// Whether the points hang together by steps of one in one dimension. The origin may serve as a stepping stone, whether
-/// it is read or not: `a(i-1) + a(i+1)` is what `centered(…, nonpointed)` denotes.
+/// Classifies whether the points are connected by unit steps in one dimension. The origin may serve as a connection
+/// even if it is not read, because `centered(…, nonpointed)` denotes `a(i-1) + a(i+1)`.
 pub fn contiguity(points: &BTreeSet<OffsetVector>) -> Contiguity {
     let mut with_origin = points.clone();
     if let Some(first) = points.first() {
@@ -36,7 +36,7 @@ fn is_connected(points: &BTreeSet<OffsetVector>) -> bool {
     pending.is_empty()
 }
 
-/// Whether two points are at most one step apart. Everything is at no distance from anything.
+/// Returns whether two points are at most one step apart. An unconstrained component is at distance 0 from any other.
 fn are_neighbours(left: &OffsetVector, right: &OffsetVector) -> bool {
     let apart = |(left, right): (&Option<i64>, &Option<i64>)| match (left, right) {
         (Some(left), Some(right)) => left.abs_diff(*right),
@@ -45,7 +45,7 @@ fn are_neighbours(left: &OffsetVector, right: &OffsetVector) -> bool {
     left.len() == right.len() && left.iter().zip(right).map(apart).fold(0, u64::saturating_add) <= 1
 }
 
-/// Where the point lies that is nearest to the origin.
+/// Classifies the position of the point that is nearest to the origin.
 pub fn position(points: &BTreeSet<OffsetVector>) -> Position {
     let distance = |point: &OffsetVector| point.iter().flatten().map(|offset| offset.unsigned_abs()).max().unwrap_or(0);
     match points.iter().map(distance).min() {
@@ -66,7 +66,7 @@ pub fn text(points: &BTreeSet<OffsetVector>) -> String {
     points.iter().map(one).collect::<Vec<_>>().join(" ")
 }
 
-/// The points that a canonical text stands for; `None` if it is none, or describes too many points to list them.
+/// Parses a canonical text. Returns `None` if it is invalid, or if it only summarises a large pattern.
 pub fn points(text: &str) -> Option<BTreeSet<OffsetVector>> {
     let component = |text: &str| match text {
         "*" => Some(None),

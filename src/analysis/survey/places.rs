@@ -1,15 +1,14 @@
-//! Where the computations of a study stand: for each class of each package the first ones, so that a reader of the page
-//! gets from a number to code.
+//! Sample source locations for each class of each package, so that the HTML page can link its numbers to code.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::partial::FileName;
 use super::{ArrayRow, Assignment, Category, Counts, FileSurvey, SpecificationClass, SpecificationOutcome};
 
-/// So many computations are kept of each class.
+/// The number of sample computations per class.
 const KEPT: usize = 3;
 
-/// One array computation and where it stands. They are ordered by their places.
+/// One array computation with its location, by which occurrences are ordered.
 #[derive(Clone, Debug)]
 pub struct Occurrence {
     /// The file.
@@ -32,7 +31,7 @@ impl Occurrence {
         Counts { arrays: BTreeMap::from([(self.arrays, 1)]), ..Counts::of_file(&file) }
     }
 
-    /// What it is counted as.
+    /// Returns the classes in which it is counted.
     fn classes(&self) -> Vec<CountClass> {
         let array = self.array();
         let mut classes = vec![
@@ -53,7 +52,7 @@ impl Occurrence {
     }
 }
 
-/// What [`Counts`] count by.
+/// A key of one of the histograms in [`Counts`].
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum CountClass {
     Category(Category),
@@ -66,7 +65,7 @@ enum CountClass {
     FlowLength(u32),
 }
 
-/// The first computations of each class, in the order of their places, whatever the order in which files are added.
+/// The first computations of each class by location, independent of the order in which files are added.
 #[derive(Clone, Debug, Default)]
 pub struct FirstOccurrences {
     packages: BTreeMap<String, BTreeMap<CountClass, Vec<Occurrence>>>,
@@ -93,7 +92,7 @@ impl FirstOccurrences {
         }
     }
 
-    /// Each place once, in order.
+    /// Returns each occurrence once, in order.
     pub fn all(&self) -> Vec<&Occurrence> {
         let mut known = BTreeSet::new();
         let places = self.packages.values().flat_map(BTreeMap::values).flatten();

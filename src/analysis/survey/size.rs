@@ -1,4 +1,4 @@
-//! How long a file is, and whether it was understood (paper, Table 1).
+//! The size of a file, and whether it was fully parsed (paper, Table 1).
 
 #[cfg(test)]
 use schemars::JsonSchema;
@@ -14,25 +14,25 @@ use crate::syntax::Tree;
 pub struct Sizes {
     /// Files.
     pub files: u64,
-    /// Files of which everything was understood: each statement, each preprocessor line, and how constructs nest.
+    /// Files that were fully parsed: every statement, every preprocessor line, and the nesting of constructs.
     pub understood_files: u64,
     /// Lines that are neither blank nor comment.
     pub physical_lines: u64,
-    /// Those of them in files that were understood.
+    /// Physical lines in files that were fully parsed.
     pub understood_physical_lines: u64,
-    /// Lines, whatever stands on them.
+    /// All lines, including blank lines and comments.
     pub raw_lines: u64,
-    /// Those of them in files that were understood.
+    /// Raw lines in files that were fully parsed.
     pub understood_raw_lines: u64,
-    /// Statements, those of included files too.
+    /// Statements, including those of included files.
     pub statements: u64,
-    /// Statements that were not understood.
+    /// Statements that could not be parsed.
     #[serde(alias = "notUnderstood")]
     pub not_understood_statements: u64,
 }
 
 impl Sizes {
-    /// The size of one file with this text that gave this tree.
+    /// Measures one file from its contents and its tree.
     pub fn of_file(bytes: &[u8], tree: &Tree) -> Self {
         let unparsed = tree.not_understood().count();
         let stray = tree.source.notes.iter().filter(|(_, note)| is_trouble(note)).count();
@@ -74,7 +74,7 @@ impl Sizes {
         ]
     }
 
-    /// The sizes of these files and of others.
+    /// Adds two sizes.
     pub fn plus(self, other: Self) -> Self {
         Sizes {
             files: self.files.saturating_add(other.files),
@@ -120,7 +120,7 @@ fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     })
 }
 
-/// Whether a line holds no code. Directives such as `!$omp` stand in comments.
+/// Returns whether a line contains no code. Directives such as `!$omp` count as comments.
 fn is_blank_or_comment(line: &[u8], form: SourceForm) -> bool {
     let is_fixed_comment = form == SourceForm::Fixed && matches!(line.first(), Some(b'c' | b'C' | b'*' | b'd' | b'D'));
     is_fixed_comment || line.trim_ascii_start().first().is_none_or(|&byte| byte == b'!')

@@ -1,4 +1,4 @@
-//! Adding up is exact, whatever the order and the grouping.
+//! Tests that addition is exact in any order and grouping.
 
 use std::io::Cursor;
 
@@ -16,7 +16,7 @@ fn one_of<T: Copy + std::fmt::Debug + 'static>(all: &'static [T]) -> impl Strate
 }
 
 prop_compose! {
-    /// Classes that go together as classification puts them.
+    /// Generates combinations of classes that classification can produce.
     fn category()(
         left in one_of(LeftClass::ALL), right in one_of(RightClass::ALL), contiguity in one_of(Contiguity::ALL),
         position in one_of(Position::ALL), reuse in one_of(Reuse::ALL), relation in one_of(Relation::ALL),
@@ -156,7 +156,7 @@ proptest! {
         prop_assert_eq!(whole.total(), total);
     }
 
-    /// Merging what overlaps is merging what does not.
+    /// Duplicate files do not change the result of a merge.
     #[test]
     fn files_that_are_met_again_change_nothing(records in records(), again in any::<prop::sample::Index>()) {
         let mut doubled = records.clone();
@@ -166,7 +166,7 @@ proptest! {
         prop_assert_eq!(study(&doubled), study(&records));
     }
 
-    /// Records come back from the text of a partial result, all or, where it was cut off, the first ones.
+    /// Parsing a partial result returns all its records or, if it is truncated, a prefix of them.
     #[test]
     fn records_come_back(records in records(), cut in any::<prop::sample::Index>()) {
         let header = PartialHeader::new("paper false".to_owned());

@@ -1,4 +1,4 @@
-//! What can be typed behind `camfort-rs survey`.
+//! The arguments of `camfort-rs survey`.
 
 use std::path::PathBuf;
 

@@ -1,8 +1,7 @@
-//! `camfort-rs survey PATH…` and `camfort-rs survey merge FILE…`: package by package, each file's computations are
-//! classified and counted.
+//! `camfort-rs survey PATH…` and `camfort-rs survey merge FILE…`: classify and count the computations of each package.
 //!
-//! A package's files are analysed against the modules of that package only, so that a study can be split by packages
-//! (and a package by `--share`) without changing it. What is kept of a file are its counts.
+//! A file is analysed against the modules of its own package only. So a study can be split by package, or by `--share`,
+//! without changing its result. Only the counts of a file are retained.
 
 pub mod arguments;
 

@@ -1,40 +1,39 @@
-//! What a file has beside its content: owner, permissions, extended attributes, and access control lists, which are
-//! such attributes.
+//! Preserves the metadata of a file: owner, permissions and extended attributes, including access control lists.
 
 use std::ffi::OsString;
 use std::fs::{File, Metadata};
 use std::io;
 use std::path::Path;
 
-/// The access control list of a file, as Linux keeps it. A new file may have one from its directory.
+/// The attribute in which Linux stores the access control list. A new file may inherit one from its directory.
 #[cfg(unix)]
 const ACCESS_LIST: &str = "system.posix_acl_access";
 
-/// What of a file its successor could not be given.
+/// Metadata that could not be copied to the replacement of a file.
 #[derive(Debug)]
 pub enum Lost {
-    /// Its owner or group: only the superuser gives files away.
+    /// The owner or group, which only the superuser can change.
     Owner,
     /// An extended attribute.
     Attribute(OsString),
 }
 
-/// Gives `new` what `old` has beside its content.
+/// Copies the metadata of `old` to `new`. Returns the first item that the system does not permit to copy.
 ///
 /// # Errors
 ///
-/// When the system fails. What it doesn't allow is no error but given back.
+/// If a system call fails for another reason.
 pub fn transfer(old: &Path, metadata: &Metadata, new: &File) -> io::Result<Option<Lost>> {
     if !give_owner(new, metadata)? {
         return Ok(Some(Lost::Owner));
     }
     let lost = give_attributes(old, new)?;
-    // Last: another owner takes bits of the mode away, and an access control list changes them.
+    // Set the mode last: changing the owner or the access control list alters it.
     new.set_permissions(metadata.permissions())?;
     Ok(lost.map(Lost::Attribute))
 }
 
-/// Whether the file has the owner and group of the old one now.
+/// Copies the owner and group, and returns whether that was permitted.
 #[cfg(unix)]
 fn give_owner(new: &File, old: &Metadata) -> io::Result<bool> {
     use std::os::unix::fs::{MetadataExt, fchown};
@@ -44,7 +43,7 @@ fn give_owner(new: &File, old: &Metadata) -> io::Result<bool> {
     }
     match fchown(new, Some(old.uid()), Some(old.gid())) {
         Ok(()) => Ok(true),
-        // The second: whom the system of a container doesn't know.
+        // `InvalidInput` means that the user is unknown inside this container.
         Err(error) if matches!(error.kind(), io::ErrorKind::PermissionDenied | io::ErrorKind::InvalidInput) => {
             Ok(false)
         }
@@ -57,13 +56,13 @@ fn give_owner(_: &File, _: &Metadata) -> io::Result<bool> {
     Ok(true)
 }
 
-/// The first attribute that the file can't be given.
+/// Copies the extended attributes, and returns the first one that could not be set.
 #[cfg(unix)]
 fn give_attributes(old: &Path, new: &File) -> io::Result<Option<OsString>> {
     use xattr::FileExt;
     let names = match xattr::list(old) {
         Ok(names) => names.collect::<Vec<OsString>>(),
-        // A file system without attributes.
+        // The file system has no extended attributes.
         Err(error) if error.kind() == io::ErrorKind::Unsupported => return Ok(None),
         Err(error) => return Err(error),
     };
@@ -71,7 +70,7 @@ fn give_attributes(old: &Path, new: &File) -> io::Result<Option<OsString>> {
         new.remove_xattr(ACCESS_LIST)?;
     }
     for name in names {
-        // One that is gone meanwhile, or that may not be read, is none that could be lost here.
+        // Skip an attribute that has disappeared or is not readable.
         let Some(value) = xattr::get(old, &name)? else { continue };
         let is_there = new.get_xattr(&name).is_ok_and(|own| own.as_ref() == Some(&value));
         if !is_there && new.set_xattr(&name, &value).is_err() {

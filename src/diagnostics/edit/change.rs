@@ -4,7 +4,7 @@ use super::{line_end_at, lines, split_byte_order_mark, without_line_end};
 use crate::source::line_end;
 use std::collections::BTreeSet;
 
-/// Lines of a text and what stands there instead.
+/// A replacement of whole lines.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct LineChange {
     /// The first line to be replaced, from 1; or, with a count of 0, the line above which the new ones go.
@@ -30,7 +30,7 @@ impl LineChange {
     }
 }
 
-/// Changes by place, each once; of two that would touch the same lines in different ways the first.
+/// Sorts changes by position and removes duplicates. If two changes conflict, the first one wins.
 pub fn in_turn<'c>(changes: impl Iterator<Item = &'c LineChange>) -> Vec<LineChange> {
     let mut next = 0;
     let mut changes: Vec<LineChange> = changes.collect::<BTreeSet<_>>().into_iter().cloned().collect();
@@ -42,8 +42,8 @@ pub fn in_turn<'c>(changes: impl Iterator<Item = &'c LineChange>) -> Vec<LineCha
     changes
 }
 
-/// The text with these changes, which are in order and don't overlap; one that reaches behind the last line changes
-/// nothing there. Each new line gets the line end of the line whose place it takes. Every other byte stays.
+/// Applies sorted, non-overlapping changes to a text. The part of a change beyond the last line is ignored. Each new
+/// line gets the line end of the line that it replaces, and all other bytes are preserved.
 pub fn change(original: &[u8], changes: &[LineChange]) -> Vec<u8> {
     let (mark, text) = split_byte_order_mark(original);
     let lines = lines(text);
@@ -63,8 +63,8 @@ pub fn change(original: &[u8], changes: &[LineChange]) -> Vec<u8> {
     result
 }
 
-/// Whether a text differs from the original by these changes only: the new lines stand where they should, and around
-/// them every line is as it was. (Written without a look at [`change`], as its witness.)
+/// Returns whether `edited` differs from `original` by exactly these changes. It is implemented independently of
+/// [`change`], so that it can verify its result.
 pub fn is_change_of(edited: &[u8], original: &[u8], changes: &[LineChange]) -> bool {
     let (old_mark, old) = split_byte_order_mark(original);
     let (new_mark, new) = split_byte_order_mark(edited);
@@ -121,7 +121,7 @@ mod tests {
             let mut changes = Vec::new();
             for (skipped, replaced, lines) in parts {
                 let first_line = next + skipped;
-                // Nothing goes behind a last line that has no end.
+                // Nothing can be appended after a last line without a line end.
                 if first_line + replaced > count {
                     break;
                 }

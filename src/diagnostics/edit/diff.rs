@@ -1,4 +1,4 @@
-//! Unified diffs of bytes, which may be no valid UTF-8.
+//! Unified diffs of byte strings, which need not be valid UTF-8.
 
 use std::hash::Hash;
 use std::ops::Range;
@@ -9,7 +9,7 @@ use similar::{Algorithm, DiffOp, capture_diff_slices, group_diff_ops};
 
 use crate::diagnostics::paths;
 
-/// Lines of context around a change, as `diff -u` and git give.
+/// The number of context lines around a change, as in `diff -u` and git.
 const CONTEXT: usize = 3;
 
 /// Returns the operations that turn one sequence into another.
@@ -26,12 +26,12 @@ pub fn differences<T: Eq + Hash>(algorithm: Algorithm, old: &[T], new: &[T]) -> 
     capture_diff_slices(algorithm, old, new)
 }
 
-/// The change from `old` to `new` as a unified diff that `git apply` and `patch -p1` take; empty when nothing changed.
+/// Returns a unified diff from `old` to `new` for `git apply` or `patch -p1`. It is empty if nothing changed.
 ///
-/// Lines end with LF here as they do for those tools, also where the program sees CR.
+/// Only LF ends a line here, as for those tools, even in a file with CR line ends.
 ///
-/// An absolute path loses its root in the headers, as git has no absolute names; so does one that leads out of the
-/// working directory by `..`, which these tools refuse.
+/// The tools accept neither absolute paths nor `..`. So for an absolute path, or one outside the working directory, the
+/// headers contain the absolute path without its root.
 pub fn unified_diff(path: &Path, old: &[u8], new: &[u8]) -> Vec<u8> {
     let old_lines: Vec<&[u8]> = old.split_inclusive(|&byte| byte == b'\n').collect();
     let new_lines: Vec<&[u8]> = new.split_inclusive(|&byte| byte == b'\n').collect();
@@ -52,7 +52,7 @@ pub fn unified_diff(path: &Path, old: &[u8], new: &[u8]) -> Vec<u8> {
     result
 }
 
-/// The two header lines. A name with bytes that would break the line is quoted as git quotes it.
+/// Returns the two header lines. A name with special bytes is quoted as git does.
 fn header(path: &Path) -> Vec<u8> {
     let leads_up = path.components().any(|component| component == Component::ParentDir);
     let here = std::env::current_dir().unwrap_or_default();
@@ -64,7 +64,7 @@ fn header(path: &Path) -> Vec<u8> {
     for (sign, side) in [("---", "a/"), ("+++", "b/")] {
         result.extend_from_slice(format!("{sign} ").as_bytes());
         result.extend(quoted_as_git_does(&[side.as_bytes(), relative].concat()));
-        // A name with a blank ends at a tab, or patch would cut it there.
+        // Terminate a name that contains a blank with a tab, or patch would cut it at the blank.
         result.extend_from_slice(if relative.contains(&b' ') { b"\t\n" } else { b"\n" });
     }
     result
@@ -86,8 +86,7 @@ fn quoted_as_git_does(name: &[u8]) -> Vec<u8> {
     result
 }
 
-/// A range of lines as a hunk's header gives it: first line and number of lines. An empty range is named by the line
-/// before it.
+/// Formats a range for a hunk header as first line and line count. An empty range uses the preceding line.
 fn numbers(range: Range<usize>) -> String {
     match range.len() {
         0 => format!("{},0", range.start),

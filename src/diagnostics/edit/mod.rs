@@ -1,14 +1,11 @@
-//! Changes to source files: whole comment lines, and nothing else.
+//! Edits of source files, in whole lines.
 //!
-//! The edits that this program makes to a person's file are to put comment lines above statements and to replace
-//! comment lines. Everything here keeps that promise small enough to check: an insertion is a list of
-//! [`LineInsertion`]s, [`apply`] makes the new text, [`without_insertions`] takes the lines out again (the caller
-//! compares with the original before it writes); a replacement is a list of [`LineChange`]s, made by [`change()`] and
-//! verified by [`is_change_of`]. [`write_atomically`] replaces a file in one step or not at all. [`unified_diff`] shows
-//! the same to a person.
+//! Edits are kept simple enough to verify before writing. An insertion is a list of [`LineInsertion`]s. [`apply`]
+//! produces the new text, and [`without_insertions`] removes the lines again so that the caller can compare with the
+//! original. A replacement is a list of [`LineChange`]s, applied by [`change()`] and verified by [`is_change_of`].
+//! [`write_atomically`] replaces a file in one step or not at all. [`unified_diff`] shows an edit to the user.
 //!
-//! Glossary: a *line* ends with LF; a CR before it belongs to the line end (CRLF). In a text without any LF it ends
-//! with CR, else a lone CR is an ordinary byte.
+//! A *line* ends with LF or CRLF. In a text without any LF, lines end with CR. Otherwise a lone CR is an ordinary byte.
 
 use crate::source::line_end;
 
@@ -30,21 +27,21 @@ pub use write::{NewFile, WriteError, write_atomically, write_new};
 /// The byte order mark that some editors put at the start of UTF-8 text. It belongs to no line.
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
-/// One comment line to be put in front of a line.
+/// A comment line to insert before an existing line.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LineInsertion {
-    /// The line (from 1) of the original text above which it goes; a number behind the last line means the last line.
+    /// The number of the original line, from 1, above which it is inserted. A larger number means the last line.
     pub before_line: u32,
     /// The line, without line end.
     pub text: Vec<u8>,
 }
 
-/// The text with the lines inserted: those for one line in the order of the list, each with the line end of the line
-/// that it stands above. Every other byte stays.
+/// Returns the text with the lines inserted. Insertions above the same line keep their order, and get that line's line
+/// end. All other bytes are preserved.
 pub fn apply(original: &[u8], insertions: &[LineInsertion]) -> Vec<u8> {
     let (_, text) = split_byte_order_mark(original);
     if text.is_empty() {
-        // There is no line above which anything could go.
+        // There is no line to insert above.
         return original.to_vec();
     }
     let insertions = in_order(insertions, lines(text).len()).into_iter();
@@ -56,8 +53,7 @@ pub fn apply(original: &[u8], insertions: &[LineInsertion]) -> Vec<u8> {
     change(original, &insertions.map(as_change).collect::<Vec<_>>())
 }
 
-/// The inverse of [`apply`]: the edited text without the lines that were inserted, or `None` when one of them isn't
-/// where it should be.
+/// Undoes [`apply`]. Returns `None` if an inserted line is not at its expected position.
 pub fn without_insertions(edited: &[u8], insertions: &[LineInsertion]) -> Option<Vec<u8>> {
     let (mark, text) = split_byte_order_mark(edited);
     let lines = lines(text);
@@ -77,7 +73,7 @@ pub fn without_insertions(edited: &[u8], insertions: &[LineInsertion]) -> Option
     Some(result)
 }
 
-/// The insertions by line index (from 0, at most that of the last line), those of one line in their order.
+/// Stably sorts the insertions by their zero-based line index, which is clamped to the last line.
 fn in_order(insertions: &[LineInsertion], line_count: usize) -> Vec<(usize, &LineInsertion)> {
     let last = line_count.saturating_sub(1);
     let mut ordered: Vec<_> =
@@ -86,8 +82,8 @@ fn in_order(insertions: &[LineInsertion], line_count: usize) -> Vec<(usize, &Lin
     ordered
 }
 
-/// The line end for a line that goes above the line at `index`: the last line may have none, and then the line above it
-/// decides.
+/// Returns the line end for an insertion above the line at `index`. If that is the last line and has no line end, the
+/// line before it decides.
 fn line_end_at<'text>(lines: &[&'text [u8]], index: usize, line_end: u8) -> &'text [u8] {
     let ends = [Some(index), index.checked_sub(1)];
     ends.into_iter()
@@ -109,7 +105,7 @@ fn lines(text: &[u8]) -> Vec<&[u8]> {
     text.split_inclusive(|&byte| byte == line_end).collect()
 }
 
-/// A line of a text whose lines end with this byte.
+/// Strips the line end from a line of a text whose lines end with `line_end`.
 fn without_line_end(line: &[u8], line_end: u8) -> &[u8] {
     let Some(text) = line.strip_suffix(&[line_end]) else { return line };
     text.strip_suffix(b"\r").filter(|_| line_end == b'\n').unwrap_or(text)

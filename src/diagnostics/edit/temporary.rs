@@ -1,5 +1,4 @@
-//! Temporary files that vanish however this process ends, if the system lets it do anything before: when they are
-//! dropped, and when [`remove_all`] is called for a signal.
+//! Temporary files that are removed when they are dropped, or when a signal handler calls [`remove_all`].
 
 use std::collections::BTreeSet;
 use std::fs::{File, Permissions};
@@ -10,25 +9,25 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use tempfile::NamedTempFile;
 
-/// The temporary files that exist. Signals come to the process, so this is the process's too.
+/// The temporary files that currently exist. It is global because signals are delivered to the whole process.
 static EXISTING: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
 
 fn existing() -> MutexGuard<'static, BTreeSet<PathBuf>> {
     EXISTING.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Removes all temporary files; from now on none can be made. For a process that is about to end.
+/// Removes all temporary files and prevents the creation of new ones. Call it only just before the process ends.
 pub fn remove_all() {
     let existing = existing();
     for path in existing.iter() {
-        // One that can't be removed can't be helped.
+        // Nothing can be done if the removal fails.
         let _ = std::fs::remove_file(path);
     }
-    // Another thread that begins a file waits until the process has ended.
+    // Never release the lock, so that a thread that creates a file blocks until the process ends.
     mem::forget(existing);
 }
 
-/// A temporary file that may take the place of another.
+/// A temporary file that can atomically replace another file.
 #[derive(Debug)]
 pub struct Temporary {
     file: NamedTempFile,
@@ -36,7 +35,7 @@ pub struct Temporary {
 }
 
 impl Temporary {
-    /// Makes one in a directory; without `permissions` it is the owner's only.
+    /// Creates a temporary file in `directory`. Without `permissions`, only its owner can access it.
     pub fn new_in(directory: &Path, permissions: Option<Permissions>) -> io::Result<Self> {
         let mut builder = tempfile::Builder::new();
         builder.prefix(".camfort-rs-").suffix(".tmp");
@@ -55,7 +54,7 @@ impl Temporary {
         self.file.as_file()
     }
 
-    /// Flushes it to the disk and gives it a name, in place of what has that name now.
+    /// Flushes the file to disk and renames it to `path`, replacing any existing file.
     pub fn persist(self, path: &Path) -> io::Result<()> {
         self.as_file().sync_all()?;
         self.file.persist(path).map(drop).map_err(|error| error.error)

@@ -1,10 +1,10 @@
-//! Comment lines that are broken so that they are no longer than wanted.
+//! Wraps comment lines to a maximum length.
 
 use super::LineInsertion;
 
-/// The insertions with their lines broken behind blanks, `*` and `+`, so that none has more characters than `columns`
-/// where that can be. A line that goes on ends with `&`, and the next has the same beginning (blanks, comment sign and
-/// marker) and then `&`. Without `columns` none is broken.
+/// Wraps the inserted lines after blanks, `*` and `+`, so that they fit in `columns` characters where possible. A
+/// continued line ends with `&`. The next line repeats the indentation, comment sign and marker, followed by `&`.
+/// Nothing is wrapped if `columns` is `None`.
 pub fn wrapped(insertions: Vec<LineInsertion>, columns: Option<usize>) -> Vec<LineInsertion> {
     let Some(columns) = columns else { return insertions };
     insertions.into_iter().flat_map(|insertion| wrap(insertion, columns)).collect()
@@ -15,7 +15,7 @@ fn wrap(insertion: LineInsertion, columns: usize) -> Vec<LineInsertion> {
     if text.chars().count() <= columns {
         return vec![insertion];
     }
-    // Blanks, sign and marker, and the blank behind them.
+    // The prefix consists of the indentation, the comment sign, the marker and one blank.
     let indent = text.len() - text.trim_start().len();
     let head = text[indent..].find(' ').map_or(text.len(), |at| indent + at + 1);
     let (head, mut rest) = text.split_at(head);
@@ -34,8 +34,7 @@ fn wrap(insertion: LineInsertion, columns: usize) -> Vec<LineInsertion> {
     lines.into_iter().map(line).collect()
 }
 
-/// Where a text can be broken: at the last place that leaves no more than so many characters before it, or else at the
-/// first; `None` if there is none.
+/// Returns the last break position with at most `room` characters before it, or else the first break position.
 fn break_before(text: &str, room: usize) -> Option<usize> {
     let breaks = text.char_indices().filter(|(at, sign)| matches!(sign, ' ' | '*' | '+') && *at + 1 < text.len());
     let ends = breaks.map(|(at, sign)| (at + sign.len_utf8(), text[..=at].trim_end().chars().count()));
@@ -65,7 +64,7 @@ mod tests {
         assert_eq!(lines(text, 80), [text]);
         let expected = ["  != stencil readOnce, pointed(dim=1)* &", "  != & centered(depth=1, dim=2) :: a"];
         assert_eq!(lines(text, 42), expected);
-        // Where a word is longer than a line, the line is longer than wanted.
+        // A word that is longer than a line is not broken.
         assert_eq!(lines("c= access readOnce", 3), ["c= access &", "c= & readOnce"]);
         assert!(lines(text, 24).iter().all(|line| line.len() <= 28));
     }

@@ -9,22 +9,22 @@ use super::attributes::{Lost, transfer};
 use super::links::refuse_escaping_links;
 use super::temporary::Temporary;
 
-/// Why a file was not written. It then is as it was.
+/// The reason why a file was not written. The file is unchanged.
 #[derive(Debug, thiserror::Error)]
 pub enum WriteError {
     /// The file's mode, or the system, forbids writing to it.
     #[error("'{}' is read-only", .0.display())]
     ReadOnly(PathBuf),
-    /// The file isn't what was read: somebody else has written to it since.
+    /// Another program has modified the file since it was read.
     #[error("'{}' was changed by another program during this run", .0.display())]
     ChangedMeanwhile(PathBuf),
-    /// A directory, a device, a pipe.
+    /// The path is a directory, a device or a pipe.
     #[error("'{}' is not a regular file", .0.display())]
     NotARegularFile(PathBuf),
-    /// The file belongs to another user or group, and whoever runs this can't give files away.
+    /// The file belongs to another user or group, and the current user cannot preserve that.
     #[error("'{}' would lose its owner or group, because camfort-rs runs as a different user", .0.display())]
     OwnerLost(PathBuf),
-    /// The system doesn't let the new file have an extended attribute of the old one.
+    /// An extended attribute could not be copied to the new file.
     #[error("'{}' would lose its attribute '{}'", .path.display(), .attribute.display())]
     AttributeLost {
         /// The file.
@@ -32,26 +32,26 @@ pub enum WriteError {
         /// The attribute's name.
         attribute: OsString,
     },
-    /// The system refused something else.
+    /// Any other system error.
     #[error("'{}' could not be written: {source}", .path.display())]
     System {
         /// The file.
         path: PathBuf,
-        /// What the system said.
+        /// The underlying error.
         source: io::Error,
     },
 }
 
-/// Replaces the content of the file at `path` by `new`, if it still is `original`.
+/// Replaces the contents of the file at `path` with `new`, if they still equal `original`.
 ///
-/// The new content goes to a temporary file in the same directory, is flushed to the disk, and takes the old file's
-/// place by a rename: whoever interrupts this leaves the old file or the new one, never half of one. Owner,
-/// permissions, access control lists and extended attributes stay. A symbolic link stays a link; the file it leads to
-/// is replaced, unless [`refuse_escaping_links`] objects. Other hard links to the file keep the old content.
+/// The new contents are written to a temporary file in the same directory, flushed, and renamed over the old file. An
+/// interruption therefore leaves either the old file or the new one. The owner, permissions, access control lists and
+/// extended attributes are preserved. For a symbolic link, the target is replaced, unless [`refuse_escaping_links`]
+/// objects. Other hard links keep the old contents.
 ///
 /// # Errors
 ///
-/// When something of this can't be; then the file is as it was.
+/// If any step fails. The file is then unchanged.
 pub fn write_atomically(path: &Path, original: &[u8], new: &[u8]) -> Result<(), WriteError> {
     let system = |source| WriteError::System { path: path.to_path_buf(), source };
     refuse_escaping_links(path).map_err(system)?;
@@ -71,21 +71,21 @@ pub fn write_atomically(path: &Path, original: &[u8], new: &[u8]) -> Result<(), 
             return Err(WriteError::AttributeLost { path: path.to_path_buf(), attribute });
         }
     }
-    // As late as possible, so that as little time as possible is left for another program to write in.
+    // Compare as late as possible, to minimise the window in which another program can write.
     if fs::read(&real).map_err(system)? != original {
         return Err(WriteError::ChangedMeanwhile(path.to_path_buf()));
     }
     temporary.persist(&real).map_err(system)?;
-    // The rename is on the disk when the directory is. Where directories can't be flushed nothing is lost but this.
+    // Flush the directory to make the rename durable. Some systems cannot, which costs only durability.
     let _ = File::open(folder).and_then(|folder| folder.sync_all());
     Ok(())
 }
 
-/// A file of results, which is there, or takes the place of an older one, when it is whole. (A pipe or device, such as
-/// `/dev/null`, is written to at once.)
+/// An output file that appears, or replaces an older file, only once it is complete. A pipe or a device such as
+/// `/dev/null` is written directly.
 #[derive(Debug)]
 pub struct NewFile {
-    /// The place, with symbolic links followed.
+    /// The destination, with symbolic links resolved.
     path: PathBuf,
     output: BufWriter<Sink>,
 }
@@ -106,11 +106,11 @@ impl Sink {
 }
 
 impl NewFile {
-    /// Begins a file at `path`.
+    /// Starts writing a file at `path`.
     ///
     /// # Errors
     ///
-    /// When nothing can be written in its directory, or [`refuse_escaping_links`] objects.
+    /// If its directory is not writable, or [`refuse_escaping_links`] objects.
     pub fn begin(path: &Path) -> io::Result<Self> {
         refuse_escaping_links(path)?;
         let metadata = fs::metadata(path).ok();
@@ -125,20 +125,20 @@ impl NewFile {
         Ok(NewFile { path, output: BufWriter::new(Sink::Temporary(temporary)) })
     }
 
-    /// Another way to write to it, for who wants to own what it writes to.
+    /// Returns another handle to the file, for a writer that needs to own one.
     ///
     /// # Errors
     ///
-    /// When the system has no more handles.
+    /// If the system has no more handles.
     pub fn handle(&self) -> io::Result<File> {
         self.output.get_ref().file().try_clone()
     }
 
-    /// Puts it in its place.
+    /// Moves the file to its destination.
     ///
     /// # Errors
     ///
-    /// When the system refuses to; what was there before still is.
+    /// If the system refuses. Any previous file is then unchanged.
     pub fn finish(self) -> io::Result<()> {
         match self.output.into_inner().map_err(|error| error.into_error())? {
             Sink::Temporary(temporary) => temporary.persist(&self.path),
@@ -147,11 +147,11 @@ impl NewFile {
     }
 }
 
-/// Writes a file of results, whole or not at all.
+/// Writes an output file atomically.
 ///
 /// # Errors
 ///
-/// When the system refuses to; what was there before still is.
+/// If the system refuses. Any previous file is then unchanged.
 pub fn write_new(path: &Path, content: &[u8]) -> io::Result<()> {
     let mut file = NewFile::begin(path)?;
     file.write_all(content)?;
@@ -178,8 +178,8 @@ impl Write for Sink {
     }
 }
 
-/// The permissions that new files have, less what the user's mask takes away; those of temporary files are the owner's
-/// only.
+/// Returns the default permissions of a new file, to which the umask applies. A temporary file would otherwise be
+/// private to its owner.
 fn usual_permissions() -> Option<fs::Permissions> {
     #[cfg(unix)]
     {
@@ -190,8 +190,8 @@ fn usual_permissions() -> Option<fs::Permissions> {
     None
 }
 
-/// A rename needs no permission to write to the file itself, so it is asked for here. The mode comes first, as it binds
-/// the superuser too.
+/// Checks that the file is writable, because a rename would bypass its permissions. The mode is tested first, so that
+/// it also stops the superuser.
 fn refuse_read_only(path: &Path, real: &Path, metadata: &Metadata) -> Result<(), WriteError> {
     let read_only = || WriteError::ReadOnly(path.to_path_buf());
     if metadata.permissions().readonly() {

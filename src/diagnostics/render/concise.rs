@@ -1,11 +1,10 @@
-//! One line per finding or sentence of an entry, as compilers and linters write and editors read: `path:line:column:
-//! …`.
+//! The `concise` format: one line per finding or entry, in the `path:line:column: …` style of compilers.
 
 use super::piece::Piece;
 use super::quotation::place;
 use crate::diagnostics::{Entry, Finding, Location, Report};
 
-/// The lines of one file, by place; of its findings those with these numbers.
+/// Renders the entries of one file and the findings with the `selected` indices, sorted by location.
 pub fn render<E: Entry>(report: &Report<'_, E>, selected: &[usize]) -> Vec<Piece> {
     let mut lines: Vec<(Location, Piece)> = Vec::new();
     for &number in selected {
@@ -23,7 +22,7 @@ pub fn render<E: Entry>(report: &Report<'_, E>, selected: &[usize]) -> Vec<Piece
     lines.into_iter().map(|(_, piece)| piece).collect()
 }
 
-/// One finding on a line of its own; what else it says follows the message.
+/// Renders one finding on one line, with its details after the message.
 pub fn line(finding: &Finding) -> String {
     let Finding { rule, severity, location, .. } = finding;
     format!("{}: {} {}: {}\n", place(&location.path, location.start), rule.code, severity.name(), finding.text())

@@ -1,4 +1,4 @@
-//! For a person: findings with the source lines they speak of, and entries under their statements.
+//! The `full` format: findings with their source lines, and entries below their statements.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -13,15 +13,15 @@ use super::style::Palette;
 use crate::diagnostics::{Entry, Finding, Location, Mark, Report, Severity};
 use crate::source::{LineColumn, SourceText, SourceTexts};
 
-/// Lines shown of a statement that goes over many.
+/// The maximum number of lines shown of a long statement.
 const MAX_EXCERPT_LENGTH: u32 = 6;
-/// Lines around a place that the renderer may show with it, where another place is near.
+/// The number of lines around a mark that may be shown when another mark is nearby.
 const CONTEXT: u32 = 3;
-/// Characters shown of a line: no line of a program that people read is longer, and generated ones go over megabytes.
+/// The maximum number of characters shown of a line. Generated code can have lines of megabytes.
 const MAX_LINE_LENGTH: usize = 400;
 
-/// The report on one file: its findings with these numbers, then its entries. Codes are links to this address, if there
-/// is one, with `{code}` in place of the code.
+/// Renders the selected findings of one file, followed by its entries. If there is a rule URL, each code links to it,
+/// with the code substituted for `{code}`.
 pub fn render<E: Entry>(
     report: &Report<'_, E>,
     selected: &[usize],
@@ -39,7 +39,7 @@ pub fn render<E: Entry>(
     pieces
 }
 
-/// One finding; without `texts` (a file that can't be read, whose path the message gives) there are no source lines.
+/// Renders one finding. `texts` is `None` for an unreadable file, which has no source lines to show.
 fn render_finding(finding: &Finding, texts: Option<&SourceTexts>, palette: &Palette, rule_url: Option<&str>) -> String {
     let level = match finding.severity {
         Severity::Error => Level::ERROR,
@@ -75,10 +75,10 @@ fn render_finding(finding: &Finding, texts: Option<&SourceTexts>, palette: &Pale
         group = group.element(Level::HELP.message(printable(text)));
     }
     let text = palette.renderer().render(&[group]);
-    // The renderer shows the control characters of ASCII; those of Latin 1 command some terminals too.
+    // The renderer escapes only ASCII control characters, but some terminals also obey those of Latin-1.
     let text = text.replace(|c: char| ('\u{80}'..='\u{9f}').contains(&c), "\u{FFFD}");
-    // The place stands below the message. Before an excerpt without a path the renderer puts an empty line and an empty
-    // place.
+    // The location follows the message. Before an excerpt without a path, the renderer prints an empty line and an
+    // empty location.
     let empty_place = finding.message.split('\n').count() + 2;
     let has_empty_place = excerpts.first().is_some_and(|excerpt| excerpt.path.is_none());
     let mut shown = String::with_capacity(text.len() + 1);
@@ -91,9 +91,9 @@ fn render_finding(finding: &Finding, texts: Option<&SourceTexts>, palette: &Pale
     shown
 }
 
-/// Some source lines as text, and what of them is marked.
+/// Some source lines, with their marked ranges.
 struct Excerpt {
-    /// The file, if it isn't that of the finding.
+    /// The file, unless it is the file of the finding.
     path: Option<String>,
     first_line: u32,
     text: String,
@@ -101,7 +101,7 @@ struct Excerpt {
 }
 
 struct MarkedRange {
-    /// In bytes of the excerpt.
+    /// The range in bytes of the excerpt.
     range: Range<usize>,
     label: String,
     is_primary: bool,
@@ -113,8 +113,8 @@ fn annotation(mark: &MarkedRange) -> Annotation<'_> {
     if mark.label.is_empty() { annotation } else { annotation.label(mark.label.as_str()) }
 }
 
-/// What is shown of a finding, file by file, its own first: the places that belong to it, and its own where none of
-/// them lies there or none is a primary one.
+/// Returns the excerpts of a finding, one per file, starting with its own file. The finding's own location is added as
+/// a mark if no mark is in its file or no mark is primary.
 fn excerpts(texts: &SourceTexts, finding: &Finding) -> Vec<Excerpt> {
     let is_primary = !finding.marks.iter().any(|mark| mark.is_primary);
     let own = Mark { location: finding.location.clone(), label: String::new(), is_primary };
@@ -135,8 +135,8 @@ fn excerpts(texts: &SourceTexts, finding: &Finding) -> Vec<Excerpt> {
     texts.into_iter().filter_map(of_text).collect()
 }
 
-/// The lines from the first to the last place, those between that are near none of them empty: the renderer leaves them
-/// out. Bytes that aren't UTF-8 become one replacement character each, as columns count them.
+/// Returns the lines from the first mark to the last. Lines that are far from every mark are emptied, so that the
+/// renderer omits them. Each invalid UTF-8 byte becomes one replacement character, which preserves the columns.
 fn excerpt(source: &SourceText, places: &[&Mark]) -> Option<Excerpt> {
     let last_of = |place: &Mark| {
         let Location { start, end, .. } = &place.location;
@@ -182,12 +182,13 @@ fn shortened(line: &[u8]) -> Cow<'_, str> {
     }
 }
 
-/// The byte at which a column (from 1, in characters) begins.
+/// Converts a column, counted in characters from 1, to a byte offset.
 fn byte_of_column(line: &str, column: u32) -> usize {
     line.char_indices().nth(column.max(1) as usize - 1).map_or(line.len(), |(byte, _)| byte)
 }
 
-/// One entry: place and unit, the statement's lines, and below them what was concluded. Empty if that is nothing.
+/// Renders one entry: its location, its unit, its source lines and its results. Returns an empty string if it has no
+/// results.
 fn render_entry<E: Entry>(texts: &SourceTexts, entry: &E, palette: &Palette) -> String {
     let conclusions = entry.lines(texts, palette);
     if conclusions.is_empty() {
@@ -210,7 +211,8 @@ fn render_entry<E: Entry>(texts: &SourceTexts, entry: &E, palette: &Palette) -> 
     text + "\n"
 }
 
-/// The numbered lines of a statement, with the common indentation taken off; the middle of a very long one is left out.
+/// Returns the numbered lines of a statement without their common indentation. The middle of a long statement is
+/// omitted.
 fn source_lines(texts: &SourceTexts, location: &Location) -> Vec<(String, String)> {
     let Some(source) = texts.of_path(&location.path) else { return Vec::new() };
     let last = location.end.line.min(source.line_count());

@@ -1,4 +1,4 @@
-//! Workflow commands of GitHub Actions: lines from which the service makes annotations beside the code.
+//! GitHub Actions workflow commands, which GitHub shows as annotations on the code.
 
 use std::fmt::Write;
 use std::path::Path;
@@ -16,7 +16,7 @@ pub fn command(root: &Path, finding: &Finding) -> String {
     let file = paths::relative_text(root, &at.path);
     let title = format!("{} {}", rule.code, rule.name);
     let mut command = format!("::{kind} title={},file={},line={}", property(&title), property(&file), at.start.line);
-    // The service takes columns only of a place within one line.
+    // GitHub accepts columns only for a location within one line.
     if at.start.line == at.end.line {
         let _ = write!(command, ",col={},endColumn={}", at.start.column, at.end.column);
     } else {
@@ -25,13 +25,13 @@ pub fn command(root: &Path, finding: &Finding) -> String {
     command + "::" + &data(&finding.text()) + "\n"
 }
 
-/// The escapes of a message. Other control characters have none.
+/// Escapes a message. The format has no escapes for other control characters.
 fn data(text: &str) -> String {
     let text = text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
     text.replace(char::is_control, "\u{FFFD}")
 }
 
-/// The escapes of a property's value.
+/// Escapes the value of a property.
 fn property(text: &str) -> String {
     data(text).replace(':', "%3A").replace(',', "%2C")
 }

@@ -7,9 +7,9 @@ use serde::Serialize;
 use super::json;
 use crate::diagnostics::{Finding, Severity, paths};
 
-/// What stands before the issues.
+/// The text before the issues.
 pub const HEAD: &str = "[\n";
-/// What stands behind the issues.
+/// The text after the issues.
 pub const TAIL: &str = "\n]\n";
 
 #[derive(Serialize)]

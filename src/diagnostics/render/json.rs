@@ -1,8 +1,8 @@
-//! The JSON documents, for other tools: `docs/json.md` explains them, `docs/infer.schema.json` and
-//! `docs/check.schema.json`, which are made from the records here and those of the analyses, state them.
+//! The JSON output. `docs/json.md` explains it. `docs/infer.schema.json` and `docs/check.schema.json` are generated
+//! from the record types here and in the analyses.
 //!
-//! The records are shared with the JSON Lines renderer. Fields are only ever added; what a reader could
-//! trip over raises [`VERSION`].
+//! The JSON Lines renderer shares these records. New fields may be added at any time. An incompatible change raises
+//! [`VERSION`].
 
 use std::io;
 use std::path::Path;
@@ -22,8 +22,8 @@ use crate::source::{LineColumn, SourceForm, SourceTexts, Span};
 /// The version of the format.
 pub const VERSION: u32 = 1;
 
-/// The document, one record on each line: a person can read it, and `diff` and `grep` can. Its first list is printed as
-/// it grows, the others wait for the end.
+/// The JSON document, with one record per line so that it works with `diff` and `grep`. Its first list is printed as it
+/// grows, and the others are buffered until the end.
 #[derive(Debug)]
 pub struct JsonDocument {
     contents: Contents,
@@ -45,17 +45,18 @@ impl JsonDocument {
         }
     }
 
-    /// What stands before the first file.
+    /// Returns the text before the first file.
     pub fn head(&self) -> String {
         let first = if self.contents == Contents::Findings { "findings" } else { "files" };
         format!("{{\"version\":{VERSION},\n\"{first}\":")
     }
 
-    /// Adds the records of a file, of its findings those that pass; and gives what can be printed of them.
+    /// Adds the records of a file, skipping the findings that `passes` rejects. Returns the text that can be printed
+    /// now.
     ///
     /// # Errors
     ///
-    /// When what waits can't be written to a temporary file.
+    /// If the buffered records cannot be written to a temporary file.
     pub fn add(&mut self, records: Records, passes: impl Fn(&Piece) -> bool) -> io::Result<String> {
         let mut text = String::new();
         if self.contents != Contents::Findings {
@@ -67,11 +68,11 @@ impl JsonDocument {
         Ok(text)
     }
 
-    /// Prints what stands behind the last file.
+    /// Prints the text after the last file.
     ///
     /// # Errors
     ///
-    /// Those of `print`, and when the temporary file can't be read.
+    /// If `print` fails, or the temporary file cannot be read.
     pub fn tail<E: From<io::Error>>(self, mut print: impl FnMut(&str) -> Result<(), E>) -> Result<(), E> {
         if let Contents::Entries(name) = self.contents {
             self.files.close(&mut print)?;
@@ -88,7 +89,7 @@ impl JsonDocument {
 #[derive(Debug, Default)]
 struct JsonList {
     has_elements: bool,
-    /// Where it waits, if other lists stand before it.
+    /// The buffer for this list, if other lists precede it.
     waiting: Option<Spool>,
 }
 
@@ -97,7 +98,7 @@ impl JsonList {
         JsonList { waiting: Some(Spool::default()), ..JsonList::default() }
     }
 
-    /// Adds a record; to `text` if it can be printed at once.
+    /// Appends a record to `text` if it can be printed now, or else to the buffer.
     fn add(&mut self, record: &str, text: &mut String) -> io::Result<()> {
         let before = if std::mem::replace(&mut self.has_elements, true) { ",\n" } else { "[\n" };
         match &mut self.waiting {
@@ -123,19 +124,19 @@ pub(super) fn text<T: Serialize>(value: &T) -> String {
     serde_json::to_string(value).expect("records of strings, numbers and lists can always be written")
 }
 
-/// What one file contributes to a document, each record as JSON.
+/// The JSON records that one file contributes to a document.
 #[derive(Debug, Default)]
 pub struct Records {
-    /// The file itself, if it is one of what is listed.
+    /// The record of the file itself, if files are listed.
     pub file: Option<String>,
-    /// Its entries, in source order.
+    /// The entries, in source order.
     pub entries: Vec<String>,
     /// Its findings.
     pub findings: Vec<Piece>,
 }
 
 impl Records {
-    /// The records of a file, each with what it is or without.
+    /// Builds the records of a file, with or without type tags.
     pub fn new<E: Entry>(report: &Report<'_, E>, tags: Tags) -> Self {
         let mut records = Records::default();
         if let (Some(texts), Some((summary, entries))) = (report.texts, &report.listing) {
@@ -149,17 +150,17 @@ impl Records {
     }
 }
 
-/// Whether a record says what it is.
+/// Whether each record carries its type.
 #[derive(Clone, Copy, Debug)]
 pub enum Tags {
-    /// No: it is an element of a list of such records.
+    /// Untagged, because the enclosing list determines the type.
     None,
-    /// In its member `type`; and a line ends behind it.
+    /// Tagged with a member `type`, and followed by a line end.
     Type,
 }
 
 impl Tags {
-    /// The text of a record, and what programs call such a record.
+    /// Serialises a record whose type is called `name`.
     pub fn line<T: Serialize>(self, name: &'static str, record: &T) -> String {
         #[derive(Serialize)]
         struct Tagged<'r, T> {
@@ -191,8 +192,8 @@ impl From<LineColumn> for PositionRecord {
     }
 }
 
-/// From the first character to behind the last. `path` is there only when it isn't that of the record: an included
-/// file.
+/// A range from the first character to the position after the last. `path` is present only if it differs from the
+/// record's path, as for an included file.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(JsonSchema))]
 pub struct SpanRecord {
@@ -203,12 +204,12 @@ pub struct SpanRecord {
 }
 
 impl SpanRecord {
-    /// A span in a record of the file whose texts these are.
+    /// Converts a span, for a record of the file with these texts.
     pub fn new(texts: &SourceTexts, span: Span) -> Self {
         SpanRecord::within(&texts.root().path, &Location::from_span(texts, span))
     }
 
-    /// A location in a record of a file.
+    /// Converts a location, for a record of `file`.
     fn within(file: &Path, at: &Location) -> Self {
         let path = (at.path != file).then(|| path_text(&at.path));
         SpanRecord { start: at.start.into(), end: at.end.into(), path }
@@ -221,7 +222,7 @@ impl SpanRecord {
 #[serde(rename_all = "camelCase")]
 pub struct FileRecord {
     path: String,
-    /// How it was read.
+    /// The source form in which it was read.
     #[cfg_attr(test, schemars(extend("enum" = ["fixed", "free"])))]
     form: &'static str,
     /// Number of statements.
@@ -273,17 +274,17 @@ pub struct FindingRecord<'f, W> {
     span: SpanRecord,
     /// What is wrong, in one sentence.
     message: &'f str,
-    /// Further sentences.
+    /// Additional remarks.
     notes: Vec<&'f str>,
     /// Advice on how to remove the fault.
     #[serde(skip_serializing_if = "Option::is_none")]
     help: Option<&'f str>,
     witness: Option<W>,
-    /// Other places that are part of it, those to blame first.
+    /// The labelled locations, primary ones first.
     related: Vec<RelatedRecord<'f>>,
-    /// What inference says of the arrays in question, a specification each.
+    /// The inferred specifications of the arrays concerned.
     inferred: Vec<&'f str>,
-    /// Changes of one reference after which the code conforms, the likeliest first.
+    /// Changes of one reference that would make the code conform, most likely first.
     repairs: Vec<RepairRecord<'f>>,
     fix: Option<FixRecord<'f>>,
     #[serde(flatten)]
@@ -319,7 +320,7 @@ impl<'f> FindingRecord<'f, &'f RawValue> {
     }
 }
 
-/// What else there is in a finding, under its names.
+/// The analysis-specific data of a finding, by name.
 #[derive(Debug)]
 struct OtherRecords<'f>(&'f [DataRecord]);
 
@@ -333,15 +334,15 @@ impl Serialize for OtherRecords<'_> {
     }
 }
 
-/// A place that is part of a finding.
+/// A labelled location that is part of a finding.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(JsonSchema), schemars(rename = "RelatedRecord"))]
 #[serde(rename_all = "camelCase")]
 struct RelatedRecord<'f> {
     span: SpanRecord,
-    /// What is to be said of it.
+    /// The label.
     label: &'f str,
-    /// Whether this is what is wrong, and not only what it is measured by.
+    /// Whether the location is the fault, as opposed to evidence.
     to_blame: bool,
 }
 
@@ -360,7 +361,7 @@ impl<'f> RelatedRecord<'f> {
 #[cfg_attr(test, derive(JsonSchema), schemars(rename = "RepairRecord"))]
 struct RepairRecord<'f> {
     span: SpanRecord,
-    /// What should stand there.
+    /// The new text.
     replacement: &'f str,
 }
 
@@ -375,15 +376,15 @@ impl<'f> RepairRecord<'f> {
 #[cfg_attr(test, derive(JsonSchema), schemars(rename = "FixRecord"))]
 #[serde(rename_all = "camelCase")]
 struct FixRecord<'f> {
-    /// What it does, as a command.
+    /// An imperative description.
     description: &'f str,
-    /// Whether it is safe: it means what stood there, or adds to it.
+    /// Whether the fix is safe: it preserves the meaning of the comments, or only adds to them.
     is_safe: bool,
-    /// The lines, by place; they don't overlap.
+    /// The changed lines, sorted and non-overlapping.
     changes: Vec<ChangeRecord<'f>>,
 }
 
-/// Lines of the finding's file and what stands there instead.
+/// A replacement of whole lines in the finding's file.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(JsonSchema), schemars(rename = "ChangeRecord"))]
 #[serde(rename_all = "camelCase")]
@@ -397,7 +398,7 @@ struct ChangeRecord<'f> {
 }
 
 impl<'f> FixRecord<'f> {
-    /// `None` when the lines aren't Unicode, which JSON can't hold.
+    /// Returns `None` if the lines are not valid Unicode, which JSON requires.
     fn new(fix: &'f Fix) -> Option<Self> {
         let changes = fix.changes.iter().map(ChangeRecord::new).collect::<Option<_>>()?;
         Some(FixRecord { description: fix.description, is_safe: fix.safe_changes.is_some(), changes })
@@ -411,7 +412,7 @@ impl<'f> ChangeRecord<'f> {
     }
 }
 
-/// JSON is Unicode; a path that isn't gets replacement characters.
+/// Converts a path to a string, replacing invalid Unicode.
 pub fn path_text(path: &Path) -> String {
     path.to_string_lossy().into_owned()
 }

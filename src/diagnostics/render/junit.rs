@@ -1,4 +1,4 @@
-//! JUnit's XML: a suite for each file, a failed test case for each finding, a passed one for a file without any.
+//! JUnit XML: one suite per file, one failed test case per finding, and a passed test case for a file without findings.
 
 use std::path::Path;
 
@@ -30,7 +30,7 @@ pub fn suite(name: &str, cases: Vec<TestCase>) -> TestSuite {
 pub fn case(root: &Path, finding: &Finding) -> TestCase {
     let (at, rule) = (&finding.location, finding.rule);
     let mut status = match finding.severity {
-        // A note asks for nothing to be done.
+        // A note requires no action, so it is not a failure.
         Severity::Note => TestCaseStatus::success(),
         Severity::Warning | Severity::Error => TestCaseStatus::non_success(NonSuccessKind::Failure),
     };
@@ -50,14 +50,14 @@ pub fn case(root: &Path, finding: &Finding) -> TestCase {
     case
 }
 
-/// The text with a replacement character for each that XML 1.0 has no place for (production 2).
+/// Replaces each character that XML 1.0 forbids (production 2).
 fn xml(text: &str) -> String {
     let has_no_place =
         |c: char| (c.is_ascii_control() && !"\t\n\r".contains(c)) || matches!(c, '\u{FFFE}' | '\u{FFFF}');
     text.replace(has_no_place, "\u{FFFD}")
 }
 
-/// The document.
+/// Renders the whole document.
 pub fn render(suites: Vec<TestSuite>) -> String {
     let mut report = Report::new("camfort-rs");
     report.add_test_suites(suites);

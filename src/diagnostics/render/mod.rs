@@ -1,4 +1,4 @@
-//! The renderers: one file per format, from plain data to text.
+//! The renderers, one file per output format.
 
 pub mod concise;
 pub mod full;

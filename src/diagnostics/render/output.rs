@@ -1,14 +1,12 @@
-//! The way from findings to the text of a run in some format.
+//! Turns the findings of a run into a document in the chosen format.
 //!
-//! Files are rendered on any thread and in any order: [`Output::render`] makes the [`Rendered`] of one [`Report`]. They
-//! then go, in the order of the files, into the one [`Document`] of the run, which gives back the text that can be
-//! printed at once: [`Document::head`], [`Document::add`] for each file, [`Document::tail`]. What these return, one
-//! after the other, is a whole document in its format, also when no file is added.
+//! [`Output::render`] turns one [`Report`] into a [`Rendered`], on any thread and in any order. The results are then
+//! added to the run's [`Document`] in file order. [`Document::head`], [`Document::add`] and [`Document::tail`] each
+//! return text that can be printed at once. Together they form a valid document, even if no file is added.
 //!
-//! What an included file holds is found with each file that includes it. Each finding is emitted once, in every format:
-//! of those with the same rule, place and text the document takes the first. In the format for people, so is what has
-//! its cause outside of the files, such as a missing module: the first file reports it, and the end says in how many
-//! more it was found.
+//! A finding in an included file is produced once per including file. The document emits only the first of the findings
+//! with the same rule, location and message. The `full` format also shows a finding with an external cause, such as a
+//! missing module, only once, and counts the other occurrences at the end.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::fmt::Write;
@@ -26,19 +24,19 @@ use super::{concise, full, github, gitlab, html, jsonl, junit, rdjsonl, sarif};
 use crate::diagnostics::fingerprint::{Fingerprints, fnv1a};
 use crate::diagnostics::{Entry, Finding, GapPolicy, Levels, Registry, Report, Rule, Severity, paths};
 
-/// Lines at the end of a report about causes that many files have in common.
+/// The maximum number of shared causes that are listed at the end of a report.
 const MAX_CAUSES: usize = 10;
 
 /// The formats of findings.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Format {
-    /// For a person, with the source lines.
+    /// Human-readable, with source lines.
     Full,
-    /// For a person and editors, a line each.
+    /// One line per finding, for people and editors.
     Concise,
     /// One JSON document.
     Json,
-    /// JSON, a line for each record.
+    /// JSON, one record per line.
     Jsonl,
     /// SARIF 2.1.0.
     Sarif,
@@ -46,50 +44,50 @@ pub enum Format {
     Github,
     /// The Code Quality report of GitLab.
     Gitlab,
-    /// JUnit's XML.
+    /// JUnit XML.
     Junit,
-    /// reviewdog's diagnostics, a line of JSON each.
+    /// reviewdog diagnostics, one JSON object per line.
     Rdjsonl,
     /// One self-contained page for a browser.
     Html,
 }
 
 impl Format {
-    /// Whether it is for a person who reads the terminal; if not, nothing else may be printed with it.
+    /// Returns whether the format is meant for a terminal. Other formats must not be mixed with any other output.
     pub fn is_for_people(self) -> bool {
         matches!(self, Format::Full | Format::Concise)
     }
 }
 
-/// How the findings of a run are printed.
+/// The settings for printing the findings of a run.
 #[derive(Clone, Debug)]
 pub struct Output {
     /// The format.
     pub format: Format,
-    /// The rules that there are.
+    /// All known rules.
     pub registry: Registry,
-    /// What the configuration makes of them.
+    /// The configured levels of the rules.
     pub levels: Levels,
     /// The findings that the coverage line stands for.
     pub gaps: GapPolicy,
-    /// Findings of a lower severity are not shown to people and services; JSON always holds everything.
+    /// The lowest severity that is shown. JSON ignores it and contains every finding.
     pub lowest_severity: Severity,
-    /// Colours, in the format for people.
+    /// The colours of the `full` format.
     pub palette: Palette,
-    /// The address of a rule's page, with `{code}` in place of the code, where codes are to be links: on a terminal, in
-    /// the format for people.
+    /// The URL of a rule's page, with `{code}` as a placeholder. If it is set, the `full` format shows codes as
+    /// terminal links.
     pub rule_url: Option<String>,
-    /// The working directory: services want paths that begin there.
+    /// The working directory, to which services expect paths to be relative.
     pub root: PathBuf,
-    /// The causes that were reported.
+    /// The external causes reported so far.
     pub causes: Causes,
 }
 
-/// What outside of the files a finding comes from: the rule, and what is missing.
+/// The external cause of a finding: its rule, and the name of the missing item.
 type Cause = (&'static Rule, String);
 
-/// What was reported of causes outside of the files: how often, and in which words first. The threads that render files
-/// look there for what they can leave out; the document alone adds to it.
+/// The external causes reported so far, each with its count and its first message. Rendering threads read it to skip
+/// repeated findings. Only the document writes to it.
 #[derive(Clone, Debug, Default)]
 pub struct Causes(Arc<Mutex<BTreeMap<Cause, (usize, String)>>>);
 
@@ -98,12 +96,12 @@ impl Causes {
         act(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Whether the cause of a finding was reported of another file.
+    /// Returns whether the cause of a finding was already reported for another file.
     fn were_reported(&self, finding: &Finding) -> bool {
         cause(finding).is_some_and(|cause| self.with_lock(|reported| reported.contains_key(&cause)))
     }
 
-    /// Counts a finding with this cause, and says whether it is the first.
+    /// Counts a finding with this cause, and returns whether it is the first.
     fn is_first(&self, cause: Cause, message: String) -> bool {
         self.with_lock(|reported| {
             let (count, _) = reported.entry(cause).or_insert((0, message));
@@ -112,7 +110,7 @@ impl Causes {
         })
     }
 
-    /// What was found again, most often first.
+    /// Lists the causes that occurred more than once, most frequent first.
     fn render(&self) -> String {
         let mut again: Vec<(usize, String)> =
             self.with_lock(|reported| reported.values().filter(|(count, _)| *count > 1).cloned().collect());
@@ -136,24 +134,24 @@ fn cause(finding: &Finding) -> Option<Cause> {
     Some((finding.rule, finding.cause.clone()?))
 }
 
-/// What one file contributes to a document.
+/// The contribution of one file to a document.
 #[derive(Debug, Default)]
 pub struct Rendered {
-    /// All its findings; the content refers to them by number.
+    /// All findings of the file. The content refers to them by index.
     findings: Vec<Reported>,
-    /// The numbers of those whose cause is reported once, with their messages.
+    /// The index, cause and message of each finding whose cause is reported only once.
     causes: Vec<(usize, Cause, String)>,
     content: DocumentContent,
 }
 
-/// What is left of a finding that was rendered.
+/// The data that is retained of a finding after rendering.
 #[derive(Clone, Copy, Debug)]
 pub struct Reported {
-    /// How much it matters.
+    /// The severity, after applying the configuration.
     pub severity: Severity,
-    /// Its rule.
+    /// The rule that reported it.
     pub rule: &'static Rule,
-    /// The same for findings that say the same.
+    /// A hash that is equal for duplicate findings.
     identity: u128,
 }
 
@@ -164,18 +162,18 @@ impl Reported {
         let place = format!("{}:{}:{}:{}", at.start.line, at.start.column, at.end.line, at.end.column);
         let text = finding.text();
         let parts = [rule.code.as_bytes(), path.as_os_str().as_encoded_bytes(), place.as_bytes(), text.as_bytes()];
-        // No part can end like the beginning of the next: a NUL is in no code, path or place.
+        // NUL is an unambiguous separator, because codes, paths and locations cannot contain it.
         Reported { severity: finding.severity, rule, identity: fnv1a(&parts.join(&0)) }
     }
 }
 
 #[derive(Debug)]
 enum DocumentContent {
-    /// Texts in their order.
+    /// Pieces of text, in order.
     Pieces(Vec<Piece>),
     /// Records of the JSON document.
     Records(Records),
-    /// A suite of JUnit's, by its name: the number of a finding and its case.
+    /// A JUnit suite: its name, and the test case for each finding index.
     Suite(String, Vec<(usize, TestCase)>),
 }
 
@@ -186,8 +184,7 @@ impl Default for DocumentContent {
 }
 
 impl Output {
-    /// Renders what is to be reported of a file. All findings pass through here, and get the severities that the
-    /// configuration gives.
+    /// Renders the report of a file, after applying the configured severities to its findings.
     pub fn render<E: Entry>(&self, mut report: Report<'_, E>) -> Rendered {
         self.levels.apply(&mut report.findings);
         self.gaps.apply(&self.levels, &mut report.findings);
@@ -231,7 +228,7 @@ impl Output {
     }
 }
 
-/// The document of a run: it takes what was rendered in order, and gives back what can be printed.
+/// The output document of a run. It accepts rendered files in order, and returns the text to print.
 #[derive(Debug)]
 pub struct Document {
     format: Format,
@@ -248,17 +245,17 @@ pub struct Document {
     closing: String,
 }
 
-/// What a file added to a document.
+/// The result of adding a file to a document.
 #[derive(Debug)]
 pub struct Emitted {
-    /// What can be printed of it.
+    /// The text that can be printed now.
     pub text: String,
     /// The findings that were not emitted before.
     pub findings: Vec<Reported>,
 }
 
 impl Document {
-    /// An empty document for what this output gives.
+    /// Creates an empty document in the format of `output`.
     pub fn new(output: &Output, contents: Contents) -> Self {
         Document {
             format: output.format,
@@ -278,7 +275,7 @@ impl Document {
         text.clone_into(&mut self.closing);
     }
 
-    /// What stands before the first file.
+    /// Returns the text before the first file.
     pub fn head(&self) -> String {
         match self.format {
             Format::Jsonl => jsonl::head(),
@@ -290,7 +287,7 @@ impl Document {
         }
     }
 
-    /// What stands between two findings.
+    /// Returns the text between two findings.
     fn separator(&self) -> &'static str {
         match self.format {
             Format::Sarif | Format::Gitlab => ",\n",
@@ -305,11 +302,11 @@ impl Document {
         }
     }
 
-    /// Takes the next file.
+    /// Adds the next file.
     ///
     /// # Errors
     ///
-    /// When what waits for the end can't be written to a temporary file.
+    /// If buffered output cannot be written to a temporary file.
     pub fn add(&mut self, rendered: Rendered) -> io::Result<Emitted> {
         let Rendered { findings, causes, content } = rendered;
         let is_new: Vec<bool> = findings.iter().map(|finding| self.emitted.insert(finding.identity)).collect();
@@ -339,11 +336,11 @@ impl Document {
         Ok(Emitted { text, findings: findings.collect() })
     }
 
-    /// Prints what stands behind the last file.
+    /// Prints the text after the last file.
     ///
     /// # Errors
     ///
-    /// Those of `print`, and when a temporary file can't be read.
+    /// If `print` fails, or a temporary file cannot be read.
     pub fn tail<E: From<io::Error>>(self, mut print: impl FnMut(&str) -> Result<(), E>) -> Result<(), E> {
         match self.format {
             Format::Json => self.records.tail(print),

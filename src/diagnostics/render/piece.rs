@@ -1,19 +1,18 @@
-//! What the renderers give: pieces of text, in the order in which they are printed.
+//! The output of a renderer: pieces of text, in printing order.
 
-/// What a run reports.
+/// The kinds of items that a run reports.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Contents {
-    /// Findings; also files and their entries, in the formats that have a place for them. A JSON document calls one of
-    /// them so.
+    /// Findings, and also files and their entries if the format supports them. The string is the JSON name of an entry.
     Entries(&'static str),
-    /// Findings alone.
+    /// Only findings.
     Findings,
 }
 
-/// A piece of text, and the number of the finding that it reports, if it reports one.
+/// A piece of output, with the index of the finding that it reports.
 #[derive(Debug)]
 pub struct Piece {
-    /// Which of the findings of the file it reports.
+    /// The index among the file's findings, or `None` for other text.
     pub finding: Option<usize>,
     /// The text.
     pub text: String,

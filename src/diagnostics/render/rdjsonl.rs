@@ -1,4 +1,4 @@
-//! reviewdog's diagnostics, a line of JSON each (`rdjsonl`), with fixes as suggestions.
+//! The `rdjsonl` format of reviewdog: one JSON diagnostic per line, with fixes as suggestions.
 
 use std::path::Path;
 
@@ -36,14 +36,14 @@ struct Code {
     value: &'static str,
 }
 
-/// From a position up to the one behind.
+/// A range with an exclusive end.
 #[derive(Serialize)]
 struct TextRange {
     start: Position,
     end: Position,
 }
 
-/// Both count from 1, columns in bytes of UTF-8.
+/// A line and a column, both from 1. The column counts bytes of UTF-8.
 #[derive(Serialize)]
 struct Position {
     line: u32,
@@ -84,7 +84,7 @@ pub fn diagnostic(root: &Path, texts: Option<&SourceTexts>, finding: &Finding) -
     line + "\n"
 }
 
-/// The column in bytes of the line as UTF-8.
+/// Converts a column in characters to a column in bytes of UTF-8.
 fn byte_column(text: Option<&SourceText>, at: LineColumn) -> u32 {
     let Some(text) = text else { return at.column };
     let line = String::from_utf8_lossy(text.line(at.line));
@@ -92,7 +92,7 @@ fn byte_column(text: Option<&SourceText>, at: LineColumn) -> u32 {
     before.map(char::len_utf8).sum::<usize>() as u32 + 1
 }
 
-/// A change of whole lines; `None` when the new ones aren't Unicode.
+/// Converts a change of whole lines. Returns `None` if the new lines are not valid Unicode.
 fn suggestion(change: &LineChange) -> Option<SuggestionRecord> {
     let line_start = |line| Position { line, column: 1 };
     let range =

@@ -14,12 +14,12 @@ use crate::diagnostics::edit::LineChange;
 use crate::diagnostics::{Finding, Fix, Level, Location, Registry, Rule, Suggestion, explanation, paths};
 use crate::source::{LineColumn, SourceText, SourceTexts};
 
-/// The schema that documents name.
+/// The URL of the SARIF schema.
 const SCHEMA: &str = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/os/schemas/sarif-schema-2.1.0.json";
 /// The name and version of our fingerprint (3.27.17).
 const FINGERPRINT: &str = "lineText/v1";
 
-/// What stands behind the results.
+/// The text after the results.
 pub const TAIL: &str = "\n]}]}\n";
 
 /// 3.18 `tool`, which has one component.
@@ -146,7 +146,7 @@ struct ArtifactContent {
     text: String,
 }
 
-/// What stands before the results: the tool with all its rules, and how columns count.
+/// Returns the text before the results: the tool, its rules and the unit of columns.
 pub fn head(registry: Registry) -> String {
     let version = env!("CARGO_PKG_VERSION");
     let rules = registry.rules().map(descriptor).collect();
@@ -202,7 +202,7 @@ pub fn result(
     })
 }
 
-/// The standard has the same words but for one.
+/// Returns SARIF's name for a level. Only one differs from ours.
 fn level(level: Level) -> &'static str {
     if level == Level::Off { "none" } else { level.name() }
 }
@@ -225,7 +225,7 @@ fn region(start: LineColumn, end: LineColumn) -> TextRegion {
     TextRegion { start_line: start.line, start_column: start.column, end_line: end.line, end_column: end.column }
 }
 
-/// A fix of whole lines, with the line ends of the file; `None` when the lines aren't Unicode.
+/// Converts a fix of whole lines, using the file's line ends. Returns `None` if the lines are not valid Unicode.
 fn sarif_fix(root: &Path, texts: Option<&SourceTexts>, path: &Path, fix: &Fix) -> Option<SarifFix> {
     let text = texts.and_then(|texts| texts.of_path(path));
     let replacements = fix.changes.iter().map(|change| replacement(text, change)).collect::<Option<_>>()?;

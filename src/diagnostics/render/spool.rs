@@ -1,29 +1,29 @@
-//! Text that can be printed only behind what is not known yet. It lies in memory up to a limit, and in an unnamed
-//! temporary file beyond that, so that a document may be larger than the memory.
+//! A buffer for text that must be printed after text that is not yet known. Beyond a size limit it spills to an unnamed
+//! temporary file, so a document may be larger than memory.
 
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Cursor, Read, Seek, SeekFrom, Write};
 
-/// Bytes that are kept in memory, and about as many that are read back at once.
+/// The maximum number of bytes in memory, and the approximate size of a chunk that is read back.
 const BUFFERED: usize = 4 << 20;
 const CHUNK: usize = 64 << 10;
 
 /// Lines that are written once and then read once.
 #[derive(Debug, Default)]
 pub struct Spool {
-    /// What is not in the file yet.
+    /// The bytes that have not been written to the file yet.
     buffer: Vec<u8>,
     file: Option<File>,
-    /// No temporary file can be made here: everything stays in memory.
+    /// Whether creating a temporary file has failed, so that everything stays in memory.
     is_confined: bool,
 }
 
 impl Spool {
-    /// Writes at the end.
+    /// Appends text.
     ///
     /// # Errors
     ///
-    /// When there is a temporary file that can't take it: a full disk.
+    /// If the temporary file cannot be written, for example because the disk is full.
     pub fn push(&mut self, text: &str) -> io::Result<()> {
         self.buffer.extend_from_slice(text.as_bytes());
         if self.buffer.len() < BUFFERED || self.is_confined {
@@ -42,11 +42,11 @@ impl Spool {
         Ok(())
     }
 
-    /// Reads everything back, some whole lines at a time.
+    /// Reads everything back, in chunks of whole lines.
     ///
     /// # Errors
     ///
-    /// Those of `print`, and when the temporary file can't be read.
+    /// If `print` fails, or the temporary file cannot be read.
     pub fn replay<E: From<io::Error>>(self, mut print: impl FnMut(&str) -> Result<(), E>) -> Result<(), E> {
         let Spool { buffer, file, .. } = self;
         let written: Box<dyn Read> = match file {

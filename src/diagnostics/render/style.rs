@@ -1,22 +1,22 @@
-//! The colours of what people read: the one place that knows them.
+//! The colours of human-readable output.
 
 use annotate_snippets::Renderer;
 use anstyle::{AnsiColor, Style};
 
-/// What parts of a text look like. Write `{strong}…{strong:#}`.
+/// The styles of human-readable text. Use them as `{strong}…{strong:#}`.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Palette {
-    /// What is to be found again.
+    /// Emphasised text.
     pub strong: Style,
-    /// What may be passed over.
+    /// Secondary details.
     pub faint: Style,
-    /// What is right.
+    /// Correct or inferred results.
     pub good: Style,
     has_colours: bool,
 }
 
 impl Palette {
-    /// Colours as ANSI escape sequences, or plain text.
+    /// Creates a palette of ANSI colours, or one for plain text.
     pub fn new(has_colours: bool) -> Self {
         if has_colours {
             let good = AnsiColor::Green.on_default();

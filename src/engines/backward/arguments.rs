@@ -1,4 +1,4 @@
-//! Which variables a statement changes, where more is known of the procedures that it calls than that they might.
+//! Finds the variables that a statement changes, using the summaries of its callees where they are available.
 
 use std::collections::BTreeSet;
 

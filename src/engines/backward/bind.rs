@@ -1,4 +1,4 @@
-//! What is said of a procedure's values, in terms of those of a caller where it calls.
+//! Translates a callee's formulas into the caller's terms at a call site.
 
 use std::cell::RefCell;
 

@@ -1,7 +1,8 @@
-//! Making expressions: constants are folded, comparisons of integers brought into one form, what decides a connective
-//! is decided, so that what comes out is what a person would write.
+//! Constructors of expressions. They fold constants, normalise integer comparisons and simplify connectives, so that
+//! the result is readable.
 //!
-//! Integers are mathematical; reals are folded in their kind, as a compiler does. What is not valid of NaN is not done.
+//! Integers are unbounded. Reals are folded in their own kind, as a compiler does. No simplification is applied that is
+//! invalid for NaN.
 
 use std::sync::Arc;
 

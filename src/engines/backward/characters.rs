@@ -1,4 +1,4 @@
-//! Conditions on the code of one character, as conditions on the character.
+//! Rewrites conditions on a character's code as conditions on the character.
 
 use super::build;
 use super::connect::{all, any};

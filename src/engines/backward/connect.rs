@@ -1,4 +1,4 @@
-//! What connects conditions: not, and, or, for all.
+//! Constructors of the logical connectives: not, and, or, for all.
 
 use std::sync::Arc;
 

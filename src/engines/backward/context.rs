@@ -1,5 +1,5 @@
-//! Conditions without what the conditions around them decide: of `a or (b and c)` only what `c` says where `a` does not
-//! hold and `b` does matters. So what is unknown is left out where nothing depends on it.
+//! Simplifies a condition using its context. In `a or (b and c)`, `c` matters only where `a` is false and `b` is true.
+//! This removes unknown parts that do not affect the result.
 
 use super::build::logical;
 use super::connect::{all, any, entails, implies, not};

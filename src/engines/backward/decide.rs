@@ -1,9 +1,9 @@
-//! Whether a condition can hold: as one on integers, for the solver.
+//! Decides whether a condition is satisfiable, by encoding it over integers for the solver.
 //!
-//! A text that is compared with literals is an integer that says which of them it is. A real that is compared with
-//! numbers is an integer that says between which of them it lies, below 0 where it has no order (NaN). Other
-//! comparisons of reals say how the two lie to each other. What is left is a truth value of its own. So the answer
-//! *impossible* is always right.
+//! A string that is compared with literals becomes the index of the literal that it equals. A real that is compared
+//! with numbers becomes the index of the interval that contains it, or a negative value for NaN. Other comparisons of
+//! reals encode the order of their operands. Anything else becomes a free Boolean variable. The encoding
+//! over-approximates, so the answer *impossible* is always right.
 
 use std::cell::RefCell;
 use std::sync::Arc;

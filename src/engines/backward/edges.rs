@@ -1,4 +1,4 @@
-//! Under what control goes from one block to the next.
+//! The conditions on the edges between basic blocks.
 
 use super::build;
 use super::connect::{all, any, not};

@@ -1,4 +1,4 @@
-//! What statements do to the values that a formula speaks of.
+//! The effect of a statement on the variables of a formula.
 
 use super::bind::ArgumentAssociation;
 use super::build;

@@ -1,4 +1,4 @@
-//! Where a unit ends the program without a failure: what comes behind is not reached then, in whoever calls it.
+//! Finds where a unit ends the program normally. The code after such a point is unreachable, in the callers too.
 
 use super::bind::ArgumentAssociation;
 use super::build;

@@ -1,5 +1,5 @@
-//! What holds where a block is entered, because of the branches that control passes on its way: behind
-//! `IF (INFO == 0) THEN` a condition on INFO need not be asked again, as long as INFO stays what it is.
+//! The facts that hold on entry to a block because of the branches that lead to it. After `IF (INFO == 0) THEN`, a
+//! condition on INFO need not be tested again until INFO changes.
 
 use std::ops::Range;
 

@@ -1,4 +1,4 @@
-//! Where a unit fails, and under what.
+//! The failure points of a unit, and their conditions.
 
 use rustc_hash::FxHashMap;
 

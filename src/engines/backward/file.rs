@@ -1,4 +1,4 @@
-//! A file: its procedures, each after those that it calls.
+//! Analyses the procedures of a file, callees first.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,5 +1,5 @@
-//! What is asked of the values that a unit gives back: where it fails nothing is given back, so there the value may be
-//! anything, and does not matter.
+//! Conditions on the values that a unit returns. A unit that fails returns nothing, so its result is unconstrained on
+//! that path.
 
 use super::build::{self, merge};
 use super::formula::{Formula, Kind, Type};

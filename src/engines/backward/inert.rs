@@ -1,7 +1,7 @@
-//! Statements that a condition passes unchanged, whatever it is.
+//! Finds statements that leave every condition unchanged.
 //!
-//! Each check of a chain is described as if the earlier ones had passed. Skipping these in one step keeps a chain of n
-//! checks from taking n² steps.
+//! Each check in a chain is described as if the earlier ones had passed. Skipping the earlier checks in one step
+//! prevents a chain of n checks from taking n² steps.
 
 use oxc_index::IndexVec;
 

@@ -1,5 +1,5 @@
-//! SIZE, ALLOCATED and the like ask about a variable and not for its value. They stay what they are when it gets
-//! other values; they change with its subscripts, and where it is allocated anew.
+//! Inquiry functions such as SIZE and ALLOCATED. Their result does not depend on the variable's value. It changes only
+//! with the subscripts, or when the variable is reallocated.
 
 use rustc_hash::FxHashMap;
 

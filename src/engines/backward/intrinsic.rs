@@ -1,4 +1,4 @@
-//! What references to intrinsic functions are simplified to.
+//! Simplifies references to intrinsic functions.
 
 use super::build::{arithmetic, compare, integer, logical, merge, number, real, text};
 use super::connect::{all, any};

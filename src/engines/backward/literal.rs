@@ -1,4 +1,4 @@
-//! What literal constants are worth.
+//! The values of literal constants.
 
 use super::build;
 use super::formula::Formula;

@@ -1,4 +1,4 @@
-//! The loops of a flow graph, those made of GO TO included, and what their iterations add to scalars.
+//! The loops of a flow graph, including GO TO loops, and the amount that each iteration adds to a scalar.
 
 use fixedbitset::FixedBitSet;
 use oxc_index::{IndexVec, index_vec};

@@ -1,4 +1,4 @@
-//! Expressions of the syntax tree as formulas over the values that variables have where they stand.
+//! Lowers syntax expressions to formulas over the current values of the variables.
 
 use std::sync::Arc;
 

@@ -1,11 +1,10 @@
-//! The engine under `requires`: what must be true where a procedure is entered, so that a condition holds
-//! wherever control passes a statement.
+//! The weakest-precondition engine behind `requires`. It computes the condition on entry to a procedure under which a
+//! given condition holds at a statement.
 //!
-//! A condition is a [`Formula`], a Fortran expression over the values that variables have at one point of a program.
-//! It is taken backward through the flow of a unit, statement by statement, as a weakest precondition: an assignment
-//! puts its right side in the place of the variable, a branch makes an implication, a loop a quantifier, a call what
-//! the procedure is known to give back. What is not followed is a value of which nothing is known, with the place that
-//! made it so.
+//! A condition is a [`Formula`]: a Fortran expression over the values of variables at one program point. It is
+//! propagated backward, statement by statement. An assignment substitutes its right side for the variable, a branch
+//! adds an implication, a loop adds a quantifier, and a call substitutes the callee's known results. Anything that is
+//! not modelled becomes an unknown value, tagged with its source location.
 
 mod arguments;
 mod bind;

@@ -1,4 +1,4 @@
-//! What counts as a failure.
+//! The options that define which statements are failures.
 
 /// What counts as a failure, beside what the language says.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

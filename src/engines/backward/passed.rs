@@ -1,4 +1,4 @@
-//! Variables of which it is left open whether they change: they are passed to procedures that need this one in turn.
+//! Variables whose modification is still undetermined, because they are passed to mutually recursive procedures.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 

@@ -1,4 +1,4 @@
-//! What callers know of a procedure, as plain data.
+//! The summary of a procedure for its callers, as plain data.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

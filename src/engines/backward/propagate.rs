@@ -1,11 +1,12 @@
-//! Conditions and values taken backward from one point of a unit to its entry.
+//! Propagates conditions and values backward from one point of a unit to its entry.
 //!
-//! What a block *needs* is a formula over the values at its beginning: if it holds there, then the condition that is
-//! asked for holds whenever control passes its statement. It follows from what the blocks behind it need. A way that
-//! always fails at another place needs nothing and decides nothing ([`Precondition`] is `None`): of a chain of checks
-//! each is described as if those before it had passed. A loop is entered once; its iterations are one formula for all
-//! values of its counter, or, if it does not count, a formula that taking it through the loop once more does not
-//! change.
+//! The precondition of a block is a formula over the values at its start. If it holds there, the target condition holds
+//! whenever control reaches the target statement. It is computed from the preconditions of the block's successors. A
+//! path that always fails elsewhere imposes no condition ([`Precondition`] is `None`), so each check in a chain is
+//! described as if the earlier ones had passed.
+//!
+//! Each loop is processed once. A counted loop yields one formula for all values of its counter. Any other loop yields
+//! a fixed point.
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;

@@ -1,4 +1,4 @@
-//! How values compare.
+//! Comparison operators.
 
 use std::cmp::Ordering;
 

@@ -1,4 +1,4 @@
-//! A condition for all values of a counter as one on sections of arrays.
+//! Rewrites a condition on all values of a counter as a condition on array sections.
 
 use super::build::{arithmetic, element};
 use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, QuantifiedRange};

@@ -1,4 +1,4 @@
-//! Where a unit fails: STOP and ERROR STOP, calls that end the program, calls of procedures that may fail.
+//! Finds the failure points of a unit: STOP, ERROR STOP, calls that end the program, and calls that may fail.
 
 use super::bind::ArgumentAssociation;
 use super::build;

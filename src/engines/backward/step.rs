@@ -1,4 +1,4 @@
-//! What is needed before a statement, if it is known what is needed behind it.
+//! Computes the precondition of one statement from its postcondition.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;

@@ -1,4 +1,4 @@
-//! Putting expressions in the place of others.
+//! Substitution in expressions.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! From the failures of a unit to what callers must know of it.
+//! Builds the summary of a unit from its failure points.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! An expression as it is written in Fortran.
+//! Prints expressions as Fortran text.
 
 use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, QuantifiedRange, Real};
 use super::relation::SignedRelation;

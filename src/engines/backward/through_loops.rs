@@ -1,5 +1,5 @@
-//! What is needed where a loop is entered: for a statement inside of it in all iterations, for one behind it with what
-//! the loop has changed.
+//! The precondition on entry to a loop. For a target inside the loop it covers all iterations, and for a target after
+//! the loop it accounts for the loop's effects.
 
 use fixedbitset::FixedBitSet;
 

@@ -1,4 +1,4 @@
-//! A unit under analysis: its variables, and where its statements stand.
+//! A unit under analysis: its variables and the positions of its statements.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

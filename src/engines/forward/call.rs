@@ -1,4 +1,4 @@
-//! What a called procedure takes for granted, as demands of the statement that calls it.
+//! Instantiates a callee's preconditions as proof obligations at the call site.
 
 use rustc_hash::FxHashMap;
 use thin_vec::ThinVec;

@@ -1,4 +1,4 @@
-//! What the procedures that a statement calls may change.
+//! The variables that the callees of a statement may change.
 
 use std::collections::BTreeSet;
 

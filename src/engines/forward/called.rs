@@ -1,4 +1,4 @@
-//! What a statement calls, found out once for each statement.
+//! The callees of each statement, resolved once.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! How often what became of demands.
+//! Counts of obligations, by verdict.
 
 use super::verdict::{CheckedStatement, Verdict};
 use crate::diagnostics::counts::Additive;

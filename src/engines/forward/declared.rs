@@ -1,4 +1,4 @@
-//! What a file declares: the shapes of arrays, the members of COMMON blocks, the variables that a unit mentions.
+//! The declarations of a file: array shapes, members of COMMON blocks, and the variables that each unit mentions.
 
 use std::collections::{BTreeMap, BTreeSet};
 

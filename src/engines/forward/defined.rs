@@ -1,5 +1,5 @@
-//! Operations and assignments that a procedure defines, as the types of their operands show: the intrinsic ones are for
-//! those of tables 10.2 and 10.8 only. What such a procedure does with shapes is its own affair.
+//! Recognises defined operations and assignments by the types of their operands. Only the combinations in tables 10.2
+//! and 10.8 are intrinsic. A defined operation has no conformance obligations.
 
 use crate::names::BaseType;
 use crate::syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, Reference, UnaryOperator};

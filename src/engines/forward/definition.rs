@@ -1,4 +1,5 @@
-//! Definitions of places that are made where a question comes to them: to most none ever does.
+//! Lazy definitions of symbolic variables. Most variables never appear in a query, so their definitions are never
+//! built.
 
 use std::rc::Rc;
 

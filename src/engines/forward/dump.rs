@@ -1,4 +1,4 @@
-//! The demands of a unit with what became of them, as text.
+//! Prints the obligations of a unit with their verdicts.
 
 use std::fmt::Write;
 

@@ -1,5 +1,5 @@
-//! The values of array elements: of the same array, with the same subscripts, and not changed in between, they are the
-//! same, whatever they are.
+//! The values of array elements. Two reads have the same unknown value if their array and subscripts are equal and the
+//! array has not changed between them.
 
 use crate::names::{PartClass, SymbolKind};
 use crate::symbolic::{SymbolicVariable, Term, places_of};

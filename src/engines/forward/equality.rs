@@ -1,5 +1,5 @@
-//! The equality of extents that a statement needs: right only for square arrays, nearly square ones where a border is
-//! left out, or for extents of 1.
+//! Finds the equality of extents that a statement needs: a square array, a nearly square array if a border is skipped,
+//! or an extent of 1.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! What was noted to hold in a unit: what earlier statements demanded, and what follows from it.
+//! The facts known in a unit: the obligations of earlier statements, and their consequences.
 
 use rustc_hash::FxHashSet;
 

@@ -1,4 +1,5 @@
-//! Whether what a statement is reached under says all that matters for what it demands.
+//! Detects path conditions with unknown parts that may be related to a statement's obligations. The verdict is then
+//! undecided.
 
 use std::collections::BTreeSet;
 

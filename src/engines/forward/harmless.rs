@@ -1,4 +1,4 @@
-//! Checks that keep a failure from being reported as certain harm.
+//! Recognises failures that are probably harmless.
 
 use crate::symbolic::{Condition, constant, place_term};
 

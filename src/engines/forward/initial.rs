@@ -1,4 +1,4 @@
-//! The initial values that declarations of a file give.
+//! The initial values in the declarations of a file.
 
 use rustc_hash::FxHashMap;
 

@@ -1,4 +1,4 @@
-//! What inquiry functions give: extents and bounds of arrays.
+//! The results of inquiry functions: the extents and bounds of arrays.
 
 use crate::intrinsics::Intrinsic;
 use crate::symbolic::{Condition, Term, constant, places_of, product, sum};

@@ -1,8 +1,7 @@
-//! What must hold in every iteration, asked of some of them.
+//! Instantiates an obligation in a loop at selected iterations.
 //!
-//! That a condition holds in all iterations implies that it does in the first and the last one. For comparisons that
-//! are linear in what a loop counts nothing more can be learned, and whatever the condition is, what follows from these
-//! instances follows from the whole. So no quantifier is needed, and where the first iteration fails, all fails.
+//! A condition that holds in all iterations holds in the first and the last. For comparisons that are linear in the
+//! counter, the converse is true as well. So no quantifier is needed: if an instance fails, the obligation fails.
 
 use std::rc::Rc;
 

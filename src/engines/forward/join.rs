@@ -1,4 +1,4 @@
-//! Where ways of control meet.
+//! Merges symbolic states where control-flow paths join.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;

@@ -1,4 +1,4 @@
-//! What of all that is known in a unit goes with a question.
+//! Selects the known facts that are relevant to a solver query.
 
 use std::collections::BTreeSet;
 

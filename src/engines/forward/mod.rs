@@ -1,15 +1,19 @@
-//! Obligations: what must hold whenever a statement is executed, else the program fails there.
+//! The symbolic execution engine behind `shapes`. It checks *obligations*: conditions that must hold whenever a
+//! statement is executed.
 //!
-//! An analysis says what statements demand ([`DemandSource`]); here it is found out what becomes of that. A unit is
-//! walked through once (`walk`), with what its variables are in terms of what they were on entry (`state`, `point`,
-//! `step`), and under what each block is reached (`edges`, `join`). What a statement demands is asked of the iteration
-//! that reaches it and of the first and last ones of the loops around it (`instance`), and judged (`judge`): it holds
-//! whatever the values, it fails whenever the statement is reached, or it is taken for granted. What a procedure takes
-//! for granted is plain data ([`ProcedureSummary`]), which becomes a demand where the procedure is called (`call`);
-//! what it tests before it comes back is known behind the call (`returns`).
+//! An analysis supplies the obligations of each statement ([`DemandSource`]). The engine visits a unit once (`walk`).
+//! It expresses each variable in terms of the values on entry (`state`, `point`, `step`), and computes the path
+//! condition of each block (`edges`, `join`). An obligation is instantiated at the current, first and last iteration of
+//! the enclosing loops (`instance`). It then either holds for all values, fails whenever the statement is reached, or
+//! is assumed.
 //!
-//! Glossary. *Place*: an integer (or truth value) of which a unit knows nothing but what is said of it. *Region*: a
-//! loop, or the unit. *Opaque*: not followed. *Exact*: not depending on what is opaque.
+//! The assumptions of a procedure form its [`ProcedureSummary`], and become obligations at its call sites (`call`).
+//! Conditions that the procedure tests before returning are known after the call (`returns`).
+//!
+//! - *symbolic variable* (or *place*): an integer or Boolean that is constrained only by the recorded facts;
+//! - *region*: a loop, or the whole unit;
+//! - *opaque*: not modelled;
+//! - *exact*: independent of all opaque values.
 
 mod allocation;
 mod applied;

@@ -1,4 +1,4 @@
-//! What an analysis asks of a statement.
+//! The obligations that an analysis attaches to a statement.
 
 use crate::diagnostics::Rule;
 use crate::source::Span;

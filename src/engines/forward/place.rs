@@ -1,4 +1,4 @@
-//! The places of one unit: what each symbolic integer of its terms stands for.
+//! The symbolic variables of one unit, and the meaning of each.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! A point of a unit, and what expressions are worth there.
+//! A program point, and the symbolic values of expressions there.
 
 use std::sync::Arc;
 

@@ -1,10 +1,9 @@
-//! The loops of a unit as regions of its statements: each iteration of a region gives values of their own to the places
-//! that come about in it.
+//! The loops of a unit as regions of statements. The symbolic variables created in a region have separate values in
+//! each iteration.
 //!
-//! In addition to DO constructs these are the loops that GO TO makes: what lies between a statement and a later one
-//! from which control goes back to it. Where such loops overlap, or control jumps into one, the region is made as large
-//! as all of that, and an iteration may begin at each statement that control goes back to. A unit in which control
-//! jumps into a DO construct, which the standard forbids (11.1.2.1), is not followed.
+//! Regions come from DO constructs and from backward GO TO statements. GO TO loops that overlap, or that are entered by
+//! a jump, are merged into one region. An iteration of it may begin at any target of a backward jump. A unit that jumps
+//! into a DO construct, which the standard forbids (11.1.2.1), is not analysed.
 
 use std::rc::Rc;
 

@@ -1,5 +1,5 @@
-//! Statements that give arrays other shapes: ALLOCATE, pointer assignment, ASSOCIATE, BLOCK, `move_alloc`, and what
-//! assignment to an allocatable array does.
+//! Statements that change the shape of an array: ALLOCATE, pointer assignment, ASSOCIATE, BLOCK, `move_alloc`, and
+//! assignment to an allocatable array.
 
 use crate::flow::canonical;
 use crate::names::ScopeKind;

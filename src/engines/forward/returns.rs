@@ -1,5 +1,5 @@
-//! What follows from control going on: behind calls, which came back, and behind what may end the unit; and under what
-//! a procedure comes back itself.
+//! The facts that follow from reaching a statement: earlier calls returned, and earlier exits were not taken. Also
+//! computes the condition under which a procedure returns.
 
 use crate::flow::{BlockId, FlowPosition};
 use crate::limits;

@@ -1,4 +1,4 @@
-//! What scalars and arrays are at a point of a unit.
+//! The symbolic state: the values of scalars and the shapes of arrays at a program point.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;

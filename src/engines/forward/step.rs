@@ -1,4 +1,4 @@
-//! What a statement does to the values of variables and the shapes of arrays.
+//! The effect of a statement on the symbolic state.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! From a unit that was looked at to what its callers must know.
+//! Builds the summary of an analysed unit for its callers.
 
 use std::path::PathBuf;
 

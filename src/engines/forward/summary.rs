@@ -1,4 +1,4 @@
-//! What is to be known of a procedure where it is called: plain data, without spans and trees.
+//! The summary of a procedure for its callers: plain data, without spans or trees.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;

@@ -1,4 +1,5 @@
-//! Of which kind of type an expression is: integers are followed, data is not, and says nothing of sizes.
+//! Classifies the type of an expression. Integers are modelled, while other data is opaque and assumed to be unrelated
+//! to sizes.
 
 use crate::intrinsics::ResultType;
 use crate::syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, Reference, UnaryOperator};

@@ -1,4 +1,4 @@
-//! A unit under analysis: its places, what its variables are on entry, and what is known to hold.
+//! A unit under analysis: its symbolic variables, its state on entry, and the known facts.
 
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};

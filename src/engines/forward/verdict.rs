@@ -1,4 +1,4 @@
-//! What becomes of the demands of a statement.
+//! Decides the verdict on the obligations of a statement.
 
 use std::collections::BTreeSet;
 

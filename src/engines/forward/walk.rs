@@ -1,9 +1,9 @@
-//! The way through a unit: block by block in the order of the text, with what variables are and under what each block
-//! is reached, both in terms of what there is on entry.
+//! Executes a unit symbolically, block by block in source order. Variables and path conditions are expressed in terms
+//! of the values on entry.
 //!
-//! This is the weakest precondition read from the other end: what a statement demands, with what its variables are put
-//! in, is what would be demanded on entry if it were brought backward assignment by assignment. Going forward, what a
-//! block is reached under is known before what it demands is asked, and a state serves all demands of a block.
+//! Substituting the current values into an obligation gives the same formula as its weakest precondition. The forward
+//! direction has two advantages: the path condition of a block is known before its obligations are checked, and one
+//! state serves all of them.
 
 use std::collections::BTreeMap;
 

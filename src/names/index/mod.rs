@@ -1,11 +1,11 @@
-//! The modules of a project: what each exports, through chains of USE, renames, ONLY lists, PUBLIC and PRIVATE.
+//! The modules of a project and their exports, through chains of USE, renames, ONLY lists, PUBLIC and PRIVATE.
 //!
-//! A [`ModuleIndex`] is made once of all module summaries and then shared. Names are looked up along the USE
-//! statements when they are asked for, so nothing is copied from module to module. Each file puts its own modules on
-//! top, as a second *layer*, so that it resolves by itself whatever other files of the project call theirs.
+//! A [`ModuleIndex`] is built once from all module summaries and then shared. Names are looked up along the USE
+//! statements on demand, so nothing is copied between modules. Each file adds its own modules as a second *layer*,
+//! which takes precedence over modules with the same name in other files.
 //!
-//! Of several modules of one name, a file sees the nearest (`namesakes`). If several are equally near, it sees a *tie*:
-//! a module that declares only the data on which they all agree, and that may declare anything else.
+//! If several modules have the same name, a file sees the nearest (`namesakes`). If several are equally near, it sees a
+//! *tie*: a module that declares the data on which they all agree, and that may declare anything else.
 
 mod build;
 

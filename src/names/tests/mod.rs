@@ -1,4 +1,4 @@
-//! Small texts, resolved; one expectation per rule.
+//! Tests of name resolution on small programs, one per language rule.
 
 mod modules;
 mod scopes;

@@ -1,4 +1,4 @@
-//! What crosses files: modules, submodules, rings, and what is missing.
+//! Tests of resolution across files: modules, submodules, cyclic USE and missing modules.
 
 use crate::names::tests::*;
 

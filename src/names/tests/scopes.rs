@@ -1,4 +1,4 @@
-//! Scopes within scopes: constructs with names of their own, contained procedures, interface bodies, implicit rules.
+//! Tests of nested scopes: constructs, contained procedures, interface bodies and implicit typing.
 
 use crate::names::tests::*;
 

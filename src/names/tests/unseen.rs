@@ -1,4 +1,4 @@
-//! Components of types whose declarations are in none of the files.
+//! Tests of components whose type declaration is missing.
 
 use super::*;
 

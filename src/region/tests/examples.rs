@@ -1,4 +1,4 @@
-//! Known answers: the kernels that every reader of the paper knows.
+//! Tests with known answers: the kernels of the paper.
 
 use super::{read, text};
 use crate::region::{Component, Inferred, RegionLanguage, infer_regions, shortest};

@@ -139,7 +139,7 @@ fn irregular_reads_take_bounded_time() {
     }
 }
 
-/// The places that tests read at.
+/// The indices at which the tests read.
 fn place() -> impl Strategy<Value = Option<DecodedIndex>> {
     prop_oneof![
         1 => Just(None),
@@ -156,7 +156,7 @@ fn reads(rank: usize, most: usize) -> impl Strategy<Value = Vec<SubscriptScheme>
         .prop_map(|reads| places(&reads.iter().map(Vec::as_slice).collect::<Vec<_>>()))
 }
 
-/// The integers at which sets of these places can differ.
+/// The integers at which sets of these indices can differ.
 fn window(rank: usize) -> Vec<Vec<i64>> {
     let offsets = (-4..=4).map(usual).chain((-3..=3).map(|offset| along(2, offset))).chain((-1..=1).map(free));
     let fixed = [Fixed(1), Fixed(2), DecodedIndex::named("wall"), SomeFixed].map(Some);
@@ -214,7 +214,7 @@ fn products_inside(union: &Unf<Interval>) -> Vec<IntervalScheme> {
     Unf::new(union.rank(), inside).drop_subsumed().schemes().to_vec()
 }
 
-/// The fewest constants of a cover of the points by so many of these products.
+/// The fewest constants in a cover of the points by `count` of these products.
 fn fewest_constants(points: &[Vec<i64>], products: &[IntervalScheme], count: usize) -> Option<usize> {
     let Some(first) = points.first() else { return Some(0) };
     let next = count.checked_sub(1)?;

@@ -1,4 +1,4 @@
-//! Laws of the lattice and of inference, against brute force on a window.
+//! Tests the laws of the lattice and of inference against brute force on a small window.
 
 use super::{read, text};
 use crate::region::{
@@ -44,7 +44,7 @@ pub(crate) fn reads(rank: usize, most: usize) -> impl Strategy<Value = Vec<Subsc
         .prop_map(|reads| reads.iter().map(|offsets| read(offsets)).collect())
 }
 
-/// The reads of a code that does what the specification says: free dimensions absolute, all others point by point.
+/// The reads of code that implements the specification: absolute in free dimensions, and point by point in the others.
 fn reads_of(union: &Unf<Interval>) -> Vec<SubscriptScheme> {
     let mut reads = Vec::new();
     for scheme in union.schemes() {
@@ -94,7 +94,7 @@ fn products_inside(rank: usize, holds: impl Fn(&[i64]) -> bool) -> Vec<IntervalS
     found
 }
 
-/// Whether so few products cover the points, by trying all ways to cover the first point that is left.
+/// Whether `count` products can cover the points, found by trying every candidate for the first uncovered point.
 fn coverable(points: &[Vec<i64>], products: &[IntervalScheme], count: usize) -> bool {
     let Some(first) = points.first() else { return true };
     count > 0

@@ -11,9 +11,9 @@ pub(crate) fn read(offsets: &[Option<i64>]) -> SubscriptScheme {
     Scheme::new(offsets.iter().map(|offset| offset.map_or(Component::Every, Component::Within)).collect())
 }
 
-/// A union as text: per dimension P, B, F or C with depth, `o` for nonpointed, S with amount and depth, X with a fixed
-/// index or `?`, `*` for an unconstrained one; behind it `>p` for what follows dimension p of the left side, `>` for
-/// what follows nothing of it.
+/// Formats a union. Each dimension is P, B, F or C with its depth, and `o` if nonpointed; S with amount and depth; X
+/// with a fixed index or `?`; or `*` if unconstrained. The suffix `>p` means along dimension p of the left side, and
+/// `>` means free.
 pub(crate) fn text(union: &Unf<super::Interval>) -> String {
     union.schemes().iter().map(scheme_text).collect::<Vec<_>>().join(" + ")
 }

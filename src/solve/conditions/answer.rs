@@ -1,11 +1,11 @@
-//! What is answered.
+//! The answers of a condition solver.
 
 use std::collections::BTreeMap;
 
 use super::linear::Problem;
 use crate::symbolic::{Condition, SymbolicVariable};
 
-/// Values of places; those that are not there may have any.
+/// The values of symbolic variables. A variable that is absent may have any value.
 pub type Model = BTreeMap<SymbolicVariable, i64>;
 
 /// Whether a condition can hold.
@@ -15,38 +15,38 @@ pub enum Satisfiable {
     Model(Model),
     /// It never holds.
     No,
-    /// The limit was reached, or what is known of products and the like is not enough.
+    /// The limit was reached, or the approximation of a non-linear operation is too weak.
     Unknown,
 }
 
-/// The model that values of a problem's variables are, if the condition holds with it.
+/// Converts the values of a problem's variables to a model, if they satisfy the condition.
 pub fn model(problem: &Problem, condition: &Condition, values: &[i64]) -> Option<Model> {
     let value = |place: SymbolicVariable| problem.variable_of(place).map_or(0, |variable| values[variable as usize]);
     let holds = condition.conjuncts().iter().all(|part| part.holds(&value) == Some(true));
     holds.then(|| problem.places().map(|(place, variable)| (place, values[variable as usize])).collect())
 }
 
-/// What is wanted of an answer.
+/// The kind of answer that the caller needs.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Effort {
-    /// Whether it is *no*.
+    /// Only whether the condition is unsatisfiable.
     Refute,
-    /// Whether it is *no* or there are values.
+    /// Unsatisfiability, or any model.
     Decide,
-    /// Small values, if there are such.
+    /// Unsatisfiability, or a model with small values if possible.
     FindSmall,
 }
 
-/// Which values are looked for where several will do.
+/// The values to prefer if there are several models.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Preference {
-    /// Small ones, for a person.
+    /// Small values, which are easy to read in a message.
     Small,
-    /// Such as differ, so that what holds with them holds for no special reason.
+    /// Distinct values, so that no equality holds by coincidence.
     Different,
 }
 
-/// The value that a variable gets if it may have any.
+/// Returns the value for an unconstrained variable.
 pub fn preferred(variable: u32, preference: Preference) -> i64 {
     match preference {
         Preference::Small => 1,

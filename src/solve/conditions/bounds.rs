@@ -1,16 +1,16 @@
-//! What single variables can be, as far as the rows of a conjunction say so one by one.
+//! The bounds on single variables that follow from the individual rows of a conjunction.
 
 use super::conjunction::Conjunction;
 use super::linear::{LinearFormula, Row, Variable};
 
-/// What single variables can be.
+/// The lower and upper bound of each variable.
 pub struct VariableBounds {
     of: Vec<(i64, i64)>,
-    /// Whether some variable can be nothing.
+    /// Whether some variable has no possible value.
     pub is_empty: bool,
 }
 
-/// Bounds beyond this are none.
+/// The magnitude beyond which a bound is ignored.
 const FAR: i64 = 1 << 40;
 
 impl VariableBounds {
@@ -43,7 +43,7 @@ impl VariableBounds {
         if bound.abs() >= FAR { None } else { bound.checked_mul(factor) }
     }
 
-    /// What follows for each variable of a row that, times a sign, is not negative.
+    /// Tightens the bounds of the variables in a row, given that `sign * row >= 0`.
     fn tighten(&mut self, row: &Row, sign: i64) -> bool {
         let mut finite = Some(0_i64);
         let mut unbounded = 0;
@@ -89,17 +89,17 @@ impl VariableBounds {
         })
     }
 
-    /// Whether a row, times a sign, is at least 0 whatever the variables are: its opposite is never positive.
+    /// Returns whether `sign * row >= 0` for all values within the bounds.
     fn is_never_negative(&self, row: &Row, sign: i64) -> bool {
         self.greatest_of(row, -sign).is_some_and(|greatest| greatest <= 0)
     }
 
-    /// Whether a row, times a sign, is negative whatever the variables are.
+    /// Returns whether `sign * row < 0` for all values within the bounds.
     fn is_always_negative(&self, row: &Row, sign: i64) -> bool {
         self.greatest_of(row, sign).is_some_and(|greatest| greatest < 0)
     }
 
-    /// Whether a formula holds, if the bounds say so.
+    /// Returns the truth value of a formula, if the bounds determine it.
     pub fn decide(&self, formula: &LinearFormula) -> Option<bool> {
         match formula {
             LinearFormula::NotNegative(row) => {

@@ -1,25 +1,25 @@
-//! What holds together, and the choices that are still to be made.
+//! A conjunction of constraints, with the disjunctions that remain to be split.
 
 use smallvec::SmallVec;
 
 use super::linear::{LinearFormula, Row, Variable};
 
-/// Formulas of which at least one holds. Each case that is tried has a copy of all.
+/// A disjunction of formulas. Each case of the search has its own copy.
 pub type Alternatives<'p> = SmallVec<[&'p LinearFormula; 4]>;
 
-/// What holds together: rows that are 0, rows that are not negative, and choices that are still to be made.
+/// A conjunction of equalities, inequalities, and disjunctions that have not been split yet.
 #[derive(Clone, Default)]
 pub struct Conjunction<'p> {
     /// Rows that are 0.
     pub zero: Vec<&'p Row>,
     /// Rows that are not negative.
     pub not_negative: Vec<&'p Row>,
-    /// The choices.
+    /// The disjunctions.
     pub choices: Vec<Alternatives<'p>>,
 }
 
 impl<'p> Conjunction<'p> {
-    /// Adds a formula; `false` if it is evident that all can't hold.
+    /// Adds a formula. Returns `false` if the conjunction is then evidently unsatisfiable.
     pub fn assume(&mut self, formula: &'p LinearFormula) -> bool {
         match formula {
             LinearFormula::All(parts) => parts.iter().all(|part| self.assume(part)),
@@ -48,7 +48,7 @@ impl<'p> Conjunction<'p> {
         }
     }
 
-    /// The parts of it that have no variable in common, in the order of what comes first in them.
+    /// Splits the conjunction into parts without common variables, ordered by their first constraint.
     pub fn parts(self, variable_count: usize) -> Vec<Self> {
         let mut sets = Sets((0..variable_count as Variable).collect());
         for row in self.zero.iter().chain(&self.not_negative) {
@@ -60,7 +60,7 @@ impl<'p> Conjunction<'p> {
             choice.iter().for_each(|of| unite_variables(&mut sets, of, &mut first));
         }
         let mut found: Vec<Self> = Vec::new();
-        // What speaks of no variable belongs to the first part.
+        // Constraints without variables go to the first part.
         let mut numbers = vec![usize::MAX; variable_count.max(1)];
         let mut number_of = |variable: Option<Variable>, found: &mut Vec<Self>| {
             let number = &mut numbers[variable.map_or(0, |variable| sets.find(variable) as usize)];
@@ -86,11 +86,11 @@ impl<'p> Conjunction<'p> {
     }
 }
 
-/// Variables that belong together: each has another one of its set, or itself.
+/// A union-find structure over variables. Each entry is the variable's parent, or the variable itself.
 struct Sets(Vec<Variable>);
 
 impl Sets {
-    /// The variable that stands for the set of one.
+    /// Returns the representative of a variable's set.
     fn find(&mut self, variable: Variable) -> Variable {
         let mut at = variable;
         while self.0[at as usize] != at {

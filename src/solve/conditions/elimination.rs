@@ -1,5 +1,5 @@
-//! Variables are eliminated from rows (Fourier and Motzkin, with coefficients divided by their common divisor and
-//! constants rounded down, as the variables are integers).
+//! Fourier-Motzkin elimination. Because the variables are integers, each row is divided by the greatest common divisor
+//! of its coefficients, and its constant is rounded down.
 
 use super::answer::{Preference, preferred};
 use super::conjunction::Conjunction;
@@ -8,30 +8,30 @@ use super::rows::Inequalities;
 use crate::limits;
 use crate::symbolic::gcd;
 
-/// Rows of one conjunction.
+/// The maximum number of rows in one conjunction.
 const MAX_ROWS: usize = 120;
 
-/// What is known of rows when all variables are eliminated.
+/// The result of eliminating all variables.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Eliminated {
-    /// They can't hold together.
+    /// The rows are unsatisfiable.
     Impossible,
-    /// They hold for the values that were given to their variables.
+    /// The rows hold for the values that were assigned to their variables.
     Values,
-    /// They may, for rational numbers at least, or the limit was reached.
+    /// The rows have a rational solution but no integer one was found, or the limit was reached.
     Unclear,
 }
 
 /// How a variable was eliminated.
 enum EliminationStep {
-    /// It is this, over variables that are eliminated later.
+    /// The variable equals this row, whose variables are eliminated later.
     Equals(Variable, Row),
-    /// These sums, in which it occurs, are not negative.
+    /// The variable occurs in these rows, which are non-negative.
     Bounded(Variable, Vec<Row>),
 }
 
-/// Eliminates all variables from the rows of a conjunction, and gives them values with which the rows hold; variables
-/// that occur in none keep theirs.
+/// Eliminates all variables from the rows of a conjunction, and assigns them values that satisfy the rows. Other
+/// variables keep their values.
 pub fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: Preference) -> Eliminated {
     let mut zero: Vec<Row> = conjunction.zero.iter().map(|&row| row.clone()).collect();
     let mut sums = Inequalities::default();
@@ -77,7 +77,8 @@ fn take_equality(zero: &mut Vec<Row>) -> Option<Row> {
     Some(zero.swap_remove(at))
 }
 
-/// Eliminates a variable of an equality; `Some(false)` if it can't hold, `None` on overflow.
+/// Eliminates a variable using an equality. Returns `Some(false)` if the equality is unsatisfiable, and `None` on
+/// overflow.
 fn eliminate_equality(
     sum: Row,
     zero: &mut [Row],
@@ -111,14 +112,15 @@ fn eliminate_equality(
     Some(true)
 }
 
-/// What two sums say together in which a variable has a positive and a negative coefficient.
+/// Combines two rows in which a variable has opposite signs into one row without it.
 fn combine(below: &Row, above: &Row, variable: Variable) -> Option<Row> {
     let (positive, negative) = (below.coefficient(&variable), above.coefficient(&variable).checked_neg()?);
     let divisor = i64::try_from(gcd(positive.unsigned_abs(), negative.unsigned_abs())).ok()?;
     below.clone().checked_mul(negative / divisor)?.checked_add_multiple(above, positive / divisor)
 }
 
-/// Gives values to all variables, the last eliminated first; `None` if there is no integer where one is needed.
+/// Assigns the variables in reverse order of elimination. Returns `None` if a variable has no integer value within its
+/// bounds.
 fn give_values(steps: &[EliminationStep], values: &mut [i64]) -> Option<()> {
     for step in steps.iter().rev() {
         match step {

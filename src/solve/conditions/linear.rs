@@ -1,4 +1,4 @@
-//! Conditions as linear formulae: each place and each operation is a variable.
+//! Linearises conditions: each symbolic variable and each non-linear operation becomes a solver variable.
 
 use std::collections::BTreeMap;
 
@@ -20,14 +20,14 @@ pub enum LinearFormula {
     NotNegative(Row),
     /// This row is 0.
     Zero(Row),
-    /// All of these hold; nothing is true.
+    /// A conjunction, which is true if empty.
     All(Vec<LinearFormula>),
-    /// At least one of these holds; nothing is false.
+    /// A disjunction, which is false if empty.
     Any(Vec<LinearFormula>),
 }
 
 impl LinearFormula {
-    /// A variable that it speaks of.
+    /// Returns one of the formula's variables.
     pub fn first_variable(&self) -> Option<Variable> {
         match self {
             LinearFormula::NotNegative(row) | LinearFormula::Zero(row) => row.atoms().next().copied(),
@@ -38,22 +38,22 @@ impl LinearFormula {
     }
 }
 
-/// A linear formula that holds if a condition does.
+/// A linear relaxation of a condition: it is satisfiable whenever the condition is.
 #[derive(Debug)]
 pub struct Problem {
-    /// All that holds: the condition, and what is known of its operations.
+    /// The formulas for the condition and for its operations.
     pub formulas: Vec<LinearFormula>,
     variables: FxHashMap<Atom, Variable>,
-    /// Variables for the truth values that places stand for: 0 or 1. In order, so that the same is made of conditions
-    /// that differ in the numbers of places only.
+    /// The 0-or-1 variable for each Boolean symbolic variable. The map is ordered, so that conditions that differ only
+    /// in the numbering of their variables give the same problem.
     truths: BTreeMap<SymbolicVariable, Variable>,
     count: Variable,
     products: usize,
-    /// Operations of which less is said than holds.
+    /// The operations that are only approximated.
     inexact: Vec<Inexact>,
 }
 
-/// An operation of which less is said than holds: a product, a division by what is no constant.
+/// An operation that is only approximated: a product, or a division by a non-constant.
 #[derive(Clone, Debug)]
 struct Inexact {
     operation: Operation,
@@ -61,7 +61,7 @@ struct Inexact {
     operands: Vec<Row>,
 }
 
-/// Products of which something is said: each brings choices with it.
+/// The maximum number of products that get constraints, because each adds disjunctions.
 const MAX_PRODUCTS: usize = 3;
 
 impl Problem {
@@ -86,12 +86,12 @@ impl Problem {
         self.count as usize
     }
 
-    /// The variable of a place, that of the number if it stands for a truth value, too.
+    /// Returns the solver variable for a symbolic variable. If it is also used as a Boolean, this is its numeric value.
     pub fn variable_of(&self, place: SymbolicVariable) -> Option<Variable> {
         self.variables.get(&Atom::SymbolicVariable(place)).or_else(|| self.truths.get(&place)).copied()
     }
 
-    /// The places with their variables.
+    /// Returns the symbolic variables with their solver variables.
     pub fn places(&self) -> impl Iterator<Item = (SymbolicVariable, Variable)> + '_ {
         let numbers = self.variables.iter().filter_map(|(atom, &variable)| match atom {
             Atom::SymbolicVariable(place) => Some((*place, variable)),
@@ -102,9 +102,8 @@ impl Problem {
         numbers.chain(truths.map(|(&place, &variable)| (place, variable)))
     }
 
-    /// The problem in which one operand of each product (the first, or the last), and what each division divides, are
-    /// all that is left to choose, the other operands being as they are for some values: a special case in which all is
-    /// linear. `None` if it is already, or on overflow.
+    /// Returns a linear special case of the problem. It fixes each divisor, and all operands of each product except the
+    /// first or the last, at their `values`. Returns `None` if the problem is already linear, or on overflow.
     pub fn linearised(&self, values: &[i64], first: bool) -> Option<Problem> {
         if self.inexact.is_empty() {
             return None;
@@ -142,7 +141,7 @@ impl Problem {
         Some(special)
     }
 
-    /// A place that stands for a number, too, is true where that is not 0.
+    /// Constrains a variable that is used both as a Boolean and as a number to be true exactly if it is not 0.
     fn link_truths(&mut self) -> Option<()> {
         for (&place, &truth) in &self.truths {
             let Some(&number) = self.variables.get(&Atom::SymbolicVariable(place)) else { continue };
@@ -188,7 +187,7 @@ impl Problem {
         Some(row)
     }
 
-    /// The truth value that a place stands for.
+    /// Returns the row for the Boolean value of a symbolic variable.
     fn truth(&mut self, place: SymbolicVariable) -> Option<Row> {
         if let Some(&known) = self.truths.get(&place) {
             return Some(Row::atom(known));
@@ -212,7 +211,7 @@ impl Problem {
         Some(variable)
     }
 
-    /// Says what is known of the result of an operation.
+    /// Adds the constraints on the result of an operation.
     fn define(&mut self, result: Variable, of: &Applied) -> Option<()> {
         let operands = of.operands.iter().map(|operand| self.row(operand)).collect::<Option<Vec<Row>>>()?;
         let result = Row::atom(result);
@@ -254,7 +253,7 @@ impl Problem {
         Some(())
     }
 
-    /// `left - right * q` for a quotient `q` of which nothing else is asked.
+    /// Constrains the result to `left - right * q`, for a fresh quotient `q`.
     fn remainder(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
         let Some(divisor) = right.as_constant() else {
             let positive = at_least(right, 1)?;
@@ -330,7 +329,8 @@ fn at_least(row: &Row, least: i64) -> Option<LinearFormula> {
     Some(not_negative(row.clone().checked_add_constant(least.checked_neg()?)?))
 }
 
-/// The greatest (with sign 1) or least (-1) of some rows: on the right side of each, and one of them.
+/// Constrains the result to the maximum (sign 1) or minimum (sign -1) of some rows: it bounds all of them and equals
+/// one.
 fn extreme(result: &Row, operands: &[Row], sign: i64) -> Option<Vec<LinearFormula>> {
     let mut known = Vec::new();
     let mut one_of = Vec::new();
@@ -343,7 +343,8 @@ fn extreme(result: &Row, operands: &[Row], sign: i64) -> Option<Vec<LinearFormul
     Some(known)
 }
 
-/// `left / right`, truncated: exact for a constant divisor, else that it lies between 0 and what is divided.
+/// Constrains the result to `left / right`, truncated. This is exact for a constant divisor. Otherwise the result is
+/// only bounded by 0 and the dividend.
 fn quotient(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
     let Some(divisor) = right.as_constant() else {
         let within = not_negative(minus(left, result)?);

@@ -1,12 +1,13 @@
-//! Deciding whether a condition over integers can hold.
+//! Decides whether a condition over integers is satisfiable.
 //!
-//! What is not linear is replaced by a variable of its own, about which the formula says what is known of the
-//! operation (`linear`): all of it for minima, maxima and division by a constant, some of it for products. So *no* is
-//! always right, and a model is one only after the condition itself was evaluated with it. Where any values will do,
-//! a condition is first tried with those of the one before, a few of them changed (`repair`). The native procedure
-//! (`native`) comes next: it takes apart what has no variable in common, splits cases and eliminates variables, and
-//! answers nearly everything in microseconds; Z3 (`z3`) is asked what is left. Both take the same formula, and the
-//! tests check them against each other and against all small values.
+//! Each non-linear operation is replaced by a fresh variable with constraints (`linear`). The constraints are exact for
+//! minima, maxima and division by a constant, and approximate for products. So *no* is always right, and a model is
+//! accepted only after evaluating the original condition with it.
+//!
+//! If any model will do, the previous model is tried first, with a few values changed (`repair`). The native procedure
+//! (`native`) comes next. It separates independent parts, splits cases and eliminates variables, and answers nearly
+//! every query in microseconds. Z3 (`z3`) decides the rest. Tests compare the two procedures with each other and with
+//! exhaustive search over small values.
 
 mod answer;
 mod bounds;
@@ -38,36 +39,36 @@ use answer::Effort;
 pub use answer::{Model, Satisfiable};
 pub use shared::SharedAnswers;
 
-/// Answers remembered at most by one solver.
+/// The maximum number of answers that one solver caches.
 const MAX_REMEMBERED: usize = 1 << 16;
 
-/// A solver of conditions with a memory.
+/// A solver for conditions, with a cache and a work limit.
 #[derive(Debug)]
 pub struct ConditionSolver {
     procedure: DecisionProcedure,
     shared: Arc<SharedAnswers>,
     known: FxHashMap<Condition, Satisfiable>,
-    /// Whether conditions can hold, as far as that was found out with some effort.
+    /// The satisfiability of earlier conditions, if it was decided, and the effort that was used.
     answered: FxHashMap<Condition, (Option<bool>, Effort)>,
-    /// The values with which the last condition held that was to be refuted, and those of the last one that was to
-    /// hold: the next of each kind mostly holds with nearly the same.
+    /// The last model found while refuting, and the last one found while satisfying. The next query of each kind
+    /// usually has a similar model.
     counterexample: Valuation,
     example: Valuation,
-    /// How much work is left: conjunctions of the native procedure, questions to Z3 for many.
+    /// The remaining work, in conjunctions of the native procedure. A query to Z3 counts as many.
     left: u32,
 }
 
-/// The work of one solver: some tenths of a second at most.
+/// The work limit of one solver, which takes at most some tenths of a second.
 const MAX_WORK: u32 = 4_000;
 
-/// What a question to Z3 counts for.
+/// The work that one query to Z3 counts as.
 const WORK_OF_Z3: u32 = 50;
 
-/// Z3 is asked of no more variables than these: it decides what is hard for its numbers, not for its length.
+/// The maximum number of variables in a query to Z3. It is meant for problems with hard arithmetic, not for long ones.
 const MAX_VARIABLES_FOR_Z3: usize = 16;
 
 impl ConditionSolver {
-    /// A solver that nothing was asked yet, and that knows what others have answered.
+    /// Creates a solver with its own empty cache, and access to the shared answers.
     pub fn new(procedure: DecisionProcedure, shared: Arc<SharedAnswers>) -> Self {
         ConditionSolver {
             procedure,
@@ -80,7 +81,7 @@ impl ConditionSolver {
         }
     }
 
-    /// Whether a condition can hold; the values are small where that can be.
+    /// Decides whether a condition is satisfiable. The model has small values if possible.
     pub fn satisfiable(&mut self, condition: &Condition) -> Satisfiable {
         if let Some(known) = trivial(condition) {
             return known;
@@ -96,17 +97,17 @@ impl ConditionSolver {
         answer
     }
 
-    /// Whether some conditions certainly never hold together.
+    /// Returns whether the conjunction of some conditions is certainly unsatisfiable.
     pub fn is_impossible(&mut self, conditions: &[Condition]) -> bool {
         self.find_out(conditions, Effort::Refute) == Some(false)
     }
 
-    /// Whether some conditions certainly hold together with some values.
+    /// Returns whether the conjunction of some conditions is certainly satisfiable.
     pub fn is_possible(&mut self, conditions: &[Condition]) -> bool {
         self.can_hold(conditions) == Some(true)
     }
 
-    /// Whether some conditions hold together with some values, if that is known.
+    /// Returns whether the conjunction of some conditions is satisfiable, or `None` if that is unknown.
     pub fn can_hold(&mut self, conditions: &[Condition]) -> Option<bool> {
         self.find_out(conditions, Effort::Decide)
     }
@@ -143,7 +144,7 @@ impl ConditionSolver {
         can_hold
     }
 
-    /// Whether it has done so much that it answers nothing any more.
+    /// Returns whether the solver has reached its work limit and answers no further queries.
     pub fn is_exhausted(&self) -> bool {
         self.left == 0
     }
@@ -169,7 +170,7 @@ impl ConditionSolver {
     }
 }
 
-/// What a procedure answers, with the work that it took.
+/// Runs a decision procedure, and returns its answer and the work that it took.
 fn decided(condition: &Condition, effort: Effort, procedure: DecisionProcedure) -> (Satisfiable, u32) {
     let Some(problem) = Problem::new(condition) else { return (Satisfiable::Unknown, 0) };
     let Decided { answer: native, is_relaxed, work } = native::decide(&problem, condition, effort);

@@ -1,5 +1,5 @@
-//! The native procedure: variables are eliminated from what holds in any case, and where the values that come out break
-//! a choice, its cases are tried.
+//! The native procedure. It eliminates variables from the unconditional constraints, and splits a disjunction into
+//! cases only if the resulting model violates it.
 
 use super::answer::{Effort, Model, Preference, Satisfiable, model, preferred};
 use super::bounds::VariableBounds;
@@ -9,26 +9,26 @@ use super::linear::{LinearFormula, Problem, Variable, value_of};
 use crate::limits;
 use crate::symbolic::Condition;
 
-/// Conjunctions looked at for one question.
+/// The maximum number of conjunctions examined for one query.
 const MAX_CASES: u32 = 100;
 
-/// Conjunctions looked at where only a *no* counts: what never holds mostly shows soon.
+/// The number of conjunctions examined when only a *no* matters. Unsatisfiability usually shows early.
 const FEWEST_CASES: u32 = 10;
 
-/// Those times the square of the number of variables, which is what a conjunction takes.
+/// The work limit when only a *no* matters. One conjunction costs the square of the number of variables.
 const WORK_FOR_NO: usize = 60_000;
 
-/// What the native procedure says, and the number of conjunctions that it looked at for that.
+/// The answer of the native procedure, and the work that it took.
 pub struct Decided {
     /// The answer.
     pub answer: Satisfiable,
-    /// Whether the linear formula can hold, so that there is no other answer but a model.
+    /// Whether the linear relaxation is satisfiable, so that the answer cannot be *no*.
     pub is_relaxed: bool,
-    /// The conjunctions.
+    /// The number of conjunctions examined.
     pub work: u32,
 }
 
-/// Whether a condition, whose problem this is, can hold.
+/// Decides whether a condition is satisfiable. `problem` is its linearisation.
 pub fn decide(problem: &Problem, condition: &Condition, effort: Effort) -> Decided {
     let most_cases = match effort {
         Effort::Refute => {
@@ -61,7 +61,7 @@ pub fn decide(problem: &Problem, condition: &Condition, effort: Effort) -> Decid
     Decided { answer, is_relaxed, work }
 }
 
-/// Takes out of the choices what the bounds of single variables decide; `false` if all can't hold.
+/// Simplifies the disjunctions using the bounds of the variables. Returns `false` if the conjunction is unsatisfiable.
 fn prune(conjunction: &mut Conjunction<'_>, variable_count: usize) -> bool {
     loop {
         let bounds = VariableBounds::new(conjunction, variable_count);
@@ -91,8 +91,8 @@ fn prune(conjunction: &mut Conjunction<'_>, variable_count: usize) -> bool {
     }
 }
 
-/// A search for values. What a conjunction says falls apart where its parts have no variable in common: each part is
-/// looked at by itself, so that choices of one are not tried with each choice of another.
+/// A search for a model. Parts of a conjunction that share no variable are solved separately, so that their cases do
+/// not multiply.
 struct ModelSearch<'p> {
     problem: &'p Problem,
     condition: &'p Condition,
@@ -103,15 +103,15 @@ struct ModelSearch<'p> {
     values: Vec<i64>,
 }
 
-/// What came of a conjunction.
+/// The result of solving one conjunction.
 enum CaseOutcome {
-    /// The condition holds with this.
+    /// This model satisfies the original condition.
     Model(Model),
-    /// It holds with the values that its variables have now.
+    /// The current values satisfy the conjunction.
     Values,
-    /// It never holds.
+    /// The conjunction is unsatisfiable.
     Impossible,
-    /// Some cases were left out.
+    /// Some cases were skipped because of the limit.
     GaveUp,
 }
 
@@ -161,7 +161,7 @@ impl<'p> ModelSearch<'p> {
         if open.is_empty() {
             return CaseOutcome::Values;
         }
-        // What is said of an operation may be broken by these values where the operation itself is not.
+        // These values may violate the approximation of an operation and still satisfy the real condition.
         if let Some(found) = self.model() {
             return CaseOutcome::Model(found);
         }
@@ -176,7 +176,7 @@ impl<'p> ModelSearch<'p> {
         outcome
     }
 
-    /// Tries what a conjunction can choose from; `has_values` if its rows hold with the values that there are.
+    /// Splits a disjunction and tries its cases. `has_values` is whether the current values satisfy the rows.
     fn choose(&mut self, mut conjunction: Conjunction<'p>, has_values: bool) -> CaseOutcome {
         let values = has_values.then_some(self.values.as_slice());
         let Some(next) = next_choice(&conjunction.choices, values) else { return CaseOutcome::GaveUp };
@@ -200,7 +200,7 @@ impl<'p> ModelSearch<'p> {
     }
 }
 
-/// The choice that is made next: the shortest of those that some values break, or of all.
+/// Selects the next disjunction to split: the shortest one that `values` violate or, without values, the shortest one.
 fn next_choice(choices: &[Alternatives<'_>], values: Option<&[i64]>) -> Option<usize> {
     let is_broken =
         |choice: &[&LinearFormula]| values.is_some_and(|values| !choice.iter().any(|part| holds(part, values)));

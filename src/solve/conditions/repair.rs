@@ -1,30 +1,29 @@
-//! Values with which a condition holds, made of values with which one like it does: what statements ask one after the
-//! other has most parts in common, so few values must change. Each step mends a part that is broken, by the change that
-//! breaks fewest others.
+//! Finds a model by local search from the model of a similar condition. Consecutive queries share most of their parts,
+//! so few values need to change. Each step satisfies one violated part, by the change that violates the fewest others.
 
 use super::answer::{Preference, preferred};
 use crate::symbolic::{Atom, Condition, Relation, SymbolicVariable, Term, places_of, value_of};
 
-/// Changes that are tried for one step.
+/// The maximum number of changes tried in one step.
 const MAX_CHANGES: usize = 12;
 
-/// Steps for one condition, in addition to one for each part that is broken at first.
+/// The maximum number of steps, in addition to one for each part that is violated initially.
 const MAX_STEPS: usize = 12;
 
-/// Steps in which a place keeps the value that it was given.
+/// The number of steps for which a changed variable keeps its new value.
 const KEPT: usize = 2;
 
-/// A value for each place.
+/// A value for each symbolic variable.
 #[derive(Debug, Default)]
 pub struct Valuation(Vec<i64>);
 
 impl Valuation {
-    /// The value of a place; those that were given none have some that differ.
+    /// Returns the value of a variable. Unassigned variables have distinct default values.
     pub fn value(&self, place: SymbolicVariable) -> i64 {
         self.0.get(place.0 as usize).copied().unwrap_or_else(|| preferred(place.0, Preference::Different))
     }
 
-    /// Gives a place a value, and gives back the one that it had.
+    /// Sets the value of a variable, and returns its previous value.
     pub fn replace(&mut self, place: SymbolicVariable, value: i64) -> i64 {
         while self.0.len() <= place.0 as usize {
             self.0.push(preferred(self.0.len() as u32, Preference::Different));
@@ -32,12 +31,12 @@ impl Valuation {
         std::mem::replace(&mut self.0[place.0 as usize], value)
     }
 
-    /// Whether a condition holds with them.
+    /// Returns whether these values satisfy a condition.
     pub fn holds(&self, condition: &Condition) -> bool {
         condition.holds(&|place| self.value(place)) == Some(true)
     }
 
-    /// Changes a few of them so that all of some conditions hold; if that is not found, they stay as they are.
+    /// Tries to change a few values so that all the conditions hold. Leaves the values unchanged on failure.
     pub fn repair(&mut self, parts: &[&Condition]) -> bool {
         let mut before = Vec::new();
         let is_repaired = self.search(parts, &mut before).is_some();
@@ -49,7 +48,7 @@ impl Valuation {
         is_repaired
     }
 
-    /// Mends one part after another; notes each place that is changed, with the value that it had.
+    /// Satisfies one part after another, and records the previous value of each changed variable in `before`.
     fn search(&mut self, parts: &[&Condition], before: &mut Vec<(SymbolicVariable, i64)>) -> Option<()> {
         let mut broken: Vec<&Condition> = parts.iter().copied().filter(|part| !self.holds(part)).collect();
         let (mut changes, mut tried, mut fewest) = (Vec::new(), Vec::new(), Vec::new());
@@ -61,7 +60,7 @@ impl Valuation {
             changes.clear();
             self.changes(broken[0], &mut changes);
             changes.retain(|(place, _)| before.iter().rev().take(KEPT).all(|(changed, _)| changed != place));
-            // What came about last is what fewest others depend on.
+            // Prefer the newest variables, because the fewest others depend on them.
             changes.sort_unstable_by(|one, other| other.cmp(one));
             changes.dedup();
             let mut best = None;
@@ -88,7 +87,7 @@ impl Valuation {
         Some(())
     }
 
-    /// Values of places with which a condition may hold.
+    /// Collects changes of one variable that may satisfy a condition.
     fn changes(&self, condition: &Condition, found: &mut Vec<(SymbolicVariable, i64)>) {
         match condition {
             Condition::True | Condition::False => {}
@@ -105,7 +104,7 @@ impl Valuation {
         }
     }
 
-    /// The same of a term that has this value.
+    /// Collects changes of one variable that may satisfy a comparison whose term currently has this value.
     fn changes_of_term(&self, relation: Relation, term: &Term, value: i64, found: &mut Vec<(SymbolicVariable, i64)>) {
         for (atom, factor) in term.terms() {
             match atom {
@@ -127,7 +126,8 @@ impl Valuation {
     }
 }
 
-/// By how much what has a factor in a term of some value must change for the term to compare so with 0.
+/// Returns the change of a variable with coefficient `factor` that makes a term with this value satisfy the relation to
+/// 0.
 fn change_of(relation: Relation, value: i64, factor: i64) -> Option<i64> {
     match relation {
         Relation::NotNegative if value >= 0 => None,

@@ -1,4 +1,4 @@
-//! Rows in the hands of elimination: few variables each, which are merged again and again.
+//! The sparse rows used during elimination. Each has few variables, and they are combined repeatedly.
 
 use std::hash::{Hash, Hasher};
 
@@ -6,7 +6,8 @@ use rustc_hash::FxHasher;
 
 use super::linear::{Row, Variable};
 
-/// Sums that are not negative, each with a hash of its terms; of those that differ in the number only the strictest.
+/// Non-negative rows, each with a hash of its terms. Among rows that differ only in their constant, only the strictest
+/// is stored.
 #[derive(Default)]
 pub struct Inequalities {
     hashes: Vec<u64>,
@@ -14,9 +15,9 @@ pub struct Inequalities {
 }
 
 impl Inequalities {
-    /// Adds a sum; `None` if it can't be.
+    /// Adds a row. Returns `None` if it is unsatisfiable.
     pub fn add(&mut self, sum: Row) -> Option<()> {
-        // By a divisor that is no number here it is not divided, which is right as well.
+        // If the divisor overflows, leaving the row undivided is also correct.
         let divisor = sum.divisor().unwrap_or(1);
         if divisor == 0 {
             return (sum.constant_term() >= 0).then_some(());
@@ -37,17 +38,17 @@ impl Inequalities {
         Some(())
     }
 
-    /// How many there are.
+    /// Returns the number of rows.
     pub fn len(&self) -> usize {
         self.sums.len()
     }
 
-    /// All of them.
+    /// Returns all rows.
     pub fn iter(&self) -> impl Iterator<Item = &Row> {
         self.sums.iter()
     }
 
-    /// Takes out those in which a variable occurs.
+    /// Removes and returns the rows in which a variable occurs.
     pub fn take(&mut self, variable: Variable) -> Vec<Row> {
         let mut kept = 0;
         for at in 0..self.sums.len() {

@@ -1,6 +1,6 @@
-//! Answers for all solvers of a run. The procedures of a library are often the same but for the type of their numbers,
-//! and what is asked about them is the same but for the numbers of places. An answer depends on nothing but the
-//! condition, so it does not matter who was first.
+//! A cache of answers shared by all solvers of a run. The procedures of a library often differ only in their numeric
+//! type, so their queries differ only in the numbering of variables. An answer depends only on the condition, so the
+//! order of queries does not matter.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -11,13 +11,13 @@ use super::answer::{Effort, Satisfiable};
 use crate::solve::DecisionProcedure;
 use crate::symbolic::{Atom, Condition, SymbolicVariable, Term};
 
-/// Answers kept at most.
+/// The maximum number of cached answers.
 const MAX_KEPT: usize = 1 << 16;
 
-/// Conditions with fewer comparisons are decided sooner than looked up.
+/// The minimum number of comparisons in a cached condition. Smaller ones are faster to decide than to look up.
 const SMALLEST: usize = 12;
 
-/// Answers to what was asked so far, by any thread.
+/// The answers to the queries of all threads so far.
 #[derive(Debug, Default)]
 pub struct SharedAnswers {
     kept: Mutex<FxHashMap<u128, Kept>>,
@@ -32,23 +32,23 @@ struct Kept {
 
 #[derive(Debug)]
 enum KeptAnswer {
-    /// The values of its places in order.
+    /// The values of the condition's variables, in order.
     Model(Box<[i64]>),
     No,
     Unknown,
 }
 
-/// A condition as it is looked up.
+/// The cache key of a query.
 pub struct AnswerKey {
-    /// What it is apart from the numbers of its places. Two conditions have the same of these 128 bits with a
-    /// probability that is no greater than that of a failure of the machine meanwhile.
+    /// A hash of the condition that ignores the numbering of its variables. With 128 bits, a collision is less likely
+    /// than a hardware failure.
     key: u128,
-    /// Its places in order.
+    /// The variables of the condition, in order.
     places: Vec<SymbolicVariable>,
 }
 
 impl AnswerKey {
-    /// The question whether a condition can hold; `None` if it is too small to be worth keeping.
+    /// Returns the key for a query, or `None` if the condition is too small to be worth caching.
     pub fn new(condition: &Condition, effort: Effort, procedure: DecisionProcedure) -> Option<Self> {
         if condition.size() < SMALLEST {
             return None;
@@ -66,7 +66,7 @@ impl AnswerKey {
 }
 
 impl SharedAnswers {
-    /// The answer to a question with the work that it took, if it was asked before.
+    /// Returns the cached answer to a query, and the work that it took.
     pub fn get(&self, question: &AnswerKey) -> Option<(Satisfiable, u32)> {
         let kept = self.lock();
         let Kept { answer, work } = kept.get(&question.key)?;
@@ -81,7 +81,7 @@ impl SharedAnswers {
         Some((answer, *work))
     }
 
-    /// Keeps the answer to a question.
+    /// Caches the answer to a query.
     pub fn keep(&self, question: &AnswerKey, answer: &Satisfiable, work: u32) {
         let answer = match answer {
             Satisfiable::Model(model) => {
@@ -97,16 +97,16 @@ impl SharedAnswers {
         }
     }
 
-    /// A thread that panicked left whole entries only: what is there is true.
+    /// Locks the cache. Poisoning is ignored, because a panicking thread leaves only complete entries.
     fn lock(&self) -> MutexGuard<'_, FxHashMap<u128, Kept>> {
         self.kept.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// Ends a list of parts, atoms or operands; nothing begins with it.
+/// The terminator of a list of parts, atoms or operands. No item begins with this byte.
 const END: u8 = u8::MAX;
 
-/// Writes a condition with each place as its number among its places.
+/// Serialises a condition, with each variable replaced by its index in `places`.
 fn write_condition(condition: &Condition, places: &[SymbolicVariable], bytes: &mut Vec<u8>) {
     match condition {
         Condition::True => bytes.push(0),

@@ -1,4 +1,4 @@
-//! The two procedures against each other, and against all small values.
+//! Compares the two procedures with each other and with exhaustive search over small values.
 
 use proptest::prelude::*;
 
@@ -7,7 +7,7 @@ use crate::symbolic::{
     Relation, SymbolicVariable, Term, constant, maximum, minimum, modulo, place_term, product, quotient, remainder,
 };
 
-/// How many places random conditions have.
+/// The number of variables in random conditions.
 const PLACES: u32 = 3;
 
 /// The values that are tried.
@@ -94,7 +94,7 @@ proptest! {
     }
 }
 
-/// A condition about other places in the same order.
+/// Renumbers the variables of a condition, preserving their order.
 fn renumbered(condition: &Condition, by: u32) -> Condition {
     condition.substitute(&|place| Some(place_term(SymbolicVariable(place.0 * 3 + by)))).expect("small")
 }

@@ -1,4 +1,5 @@
-//! Z3, for what the native procedure leaves open. Of Z3 nothing more is asked than in the encoding of regions.
+//! Uses Z3 for the conditions that the native procedure cannot decide. It calls only the same small part of Z3's
+//! interface as the encoding of regions.
 
 use std::{panic, thread};
 
@@ -10,16 +11,16 @@ use crate::symbolic::Condition;
 use ::z3::ast::{Bool, Int};
 use ::z3::{Params, SatResult};
 
-/// Z3's own measure of work for one question: some milliseconds.
+/// The resource limit of one query, in Z3's own unit. It takes some milliseconds.
 const RESOURCES: u32 = 8_000;
 
-/// The stack of the thread that asks, in bytes: what Z3 has as a program.
+/// The stack size of the querying thread, in bytes. It equals the stack that Z3 has as a standalone program.
 const STACK: usize = 8 << 20;
 
-/// Whether a condition, whose problem this is, can hold.
+/// Decides whether a condition is satisfiable. `problem` is its linearisation.
 ///
-/// How far Z3 gets with its resources, and which model it finds, depends on what its context was asked before, and so
-/// on which files a thread happened to take. A context belongs to a thread: each question gets a new one.
+/// Z3's progress and models depend on the earlier queries in its context, and would therefore depend on thread
+/// scheduling. A context belongs to a thread, so each query runs on a new one.
 pub fn decide(problem: &Problem, condition: &Condition) -> Satisfiable {
     let ask = || decide_in_this_context(problem, condition);
     thread::scope(|scope| match thread::Builder::new().stack_size(STACK).spawn_scoped(scope, ask) {

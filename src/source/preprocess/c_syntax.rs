@@ -1,5 +1,4 @@
-//! What a preprocessor for C makes of lines that are no directives: comments in `/* … */`, and backslashes that join
-//! lines.
+//! C preprocessor syntax on ordinary lines: `/* … */` comments, and backslashes that join lines.
 
 use std::borrow::Cow;
 

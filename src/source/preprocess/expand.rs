@@ -1,9 +1,9 @@
-//! Macro expansion: text in, text out.
+//! Macro expansion.
 //!
-//! A macro is not expanded in its own expansion. Text that came out of one is read again with that macro (and those
-//! around it) hidden; a name that was met while hidden gets a [`HIDDEN`] mark and is never expanded after that. What
-//! one use, and all uses of a file together, may become is bounded by [`USE_LIMIT`] and the table's fuel, and nesting
-//! by [`DEPTH_LIMIT`].
+//! A macro is not expanded inside its own expansion. The expanded text is rescanned with that macro and the enclosing
+//! ones hidden. A name that is encountered while hidden gets a [`HIDDEN`] mark and is never expanded afterwards.
+//! [`USE_LIMIT`] limits the size of one expansion, the table's fuel limits the total for a file, and [`DEPTH_LIMIT`]
+//! limits nesting.
 
 use std::rc::Rc;
 

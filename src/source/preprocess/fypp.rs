@@ -1,9 +1,8 @@
-//! Two preprocessors of Fortran's own: fypp (`#:if`, `$:call`, `${name}$`) and pFUnit (`@test`).
+//! Support for fypp (`#:if`, `$:call`, `${name}$`) and pFUnit (`@test`) without running them.
 //!
-//! Their files are read as they stand, once: directives are left out, so every branch and every body of a macro is
-//! read, and an inline expression `${…}$` stands for a name, made of its letters, that takes as many bytes. What such
-//! text hides is not known: the statements that it or a directive stands in are marked ([`LogicalStatement::hides`]),
-//! and nothing is specified on them.
+//! Their files are read once, unexpanded. Directives are skipped, so every branch and every macro body is read. An
+//! inline expression `${…}$` is replaced by a name of the same length, formed from its letters. The real text is
+//! unknown, so the affected statements are marked ([`LogicalStatement::hides`]) and get no specifications.
 //!
 //! [`LogicalStatement::hides`]: crate::source::LogicalStatement::hides
 

@@ -1,4 +1,4 @@
-//! Names as the preprocessor has them.
+//! Identifiers as the preprocessor defines them.
 
 use crate::source::classes::first_nonblank;
 use crate::source::prescanned::is_name_byte;

@@ -1,4 +1,4 @@
-//! Included files: the search for them, and the bounds on how they include each other.
+//! The search for included files, and the limits on their nesting.
 
 use std::collections::HashMap;
 use std::path::{Component, Path, PathBuf};

@@ -1,4 +1,4 @@
-//! Which preprocessor a file is for.
+//! Detects which preprocessor a file is written for.
 
 use std::path::Path;
 

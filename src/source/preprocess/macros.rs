@@ -1,4 +1,4 @@
-//! Macro definitions and the table of them.
+//! Macro definitions and the macro table.
 
 use std::collections::HashMap;
 use std::path::Path;

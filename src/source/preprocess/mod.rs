@@ -1,10 +1,10 @@
-//! The preprocessor: conditionals, macros and includes, as `cpp` in its traditional mode has them for Fortran.
+//! The preprocessor: conditionals, macros and includes, as in the traditional mode of `cpp`.
 //!
-//! It works in two places of the prescanner. [`Prescanner::preprocess`] sees each line before the source form does, and
-//! takes the directive lines (`#` in column 1) and the lines of inactive branches. [`Prescanner::feed_expanded`] sees
-//! statement text in which a macro may be used. So a file without directives pays for one comparison on each line.
+//! It hooks into the prescanner at two points. [`Prescanner::preprocess`] sees each line before the source form does,
+//! and consumes directives (`#` in column 1) and the lines of inactive branches. [`Prescanner::feed_expanded`] sees
+//! statement text that may use a macro. A file without directives costs only one comparison per line.
 //!
-//! Names that are not defined count as 0 in conditions, as in C. Nothing is predefined but `__LINE__` and `__FILE__`.
+//! Undefined names are 0 in conditions, as in C. Only `__LINE__` and `__FILE__` are predefined.
 
 mod branches;
 mod c_syntax;

@@ -1,4 +1,4 @@
-//! Macro uses in statement text: finding them, also over continuation lines, and cooking what they become.
+//! Finds macro uses in statement text, including across continuation lines, and cooks their expansions.
 
 use super::expand::{ArgumentScan, ExpansionError, ListEnd, Token, token};
 use crate::source::classes::{first_nonblank, trim_end};

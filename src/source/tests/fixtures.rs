@@ -1,5 +1,5 @@
-//! The files of `tests/fixtures/parse`, each of which probes what tools are known to choke on: their statements as
-//! cooked text. What findings they give is in `tests/it/parse_cases.rs`.
+//! Tests the cooked text of the files in `tests/fixtures/parse`, which contain constructs that often break Fortran
+//! tools. `tests/it/parse_cases.rs` tests their findings.
 
 use std::io;
 use std::path::{Path, PathBuf};

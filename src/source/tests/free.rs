@@ -1,4 +1,4 @@
-//! Layout rules of free form, and those that hold in both forms.
+//! Layout rules of free form, and the rules common to both forms.
 
 use super::FormChoice::{Auto, Free};
 use super::{PrescanOptions, cooked, cooked_with, notes, options, statements};

@@ -1,4 +1,4 @@
-//! What holds for any input.
+//! Properties that hold for every input.
 
 use proptest::prelude::*;
 

@@ -1,4 +1,4 @@
-//! What stands beside the statements: comments, directives, spans.
+//! Tests of comments, directives and spans.
 
 use super::FormChoice::{Fixed, Free};
 use super::{options, prescan};

@@ -7,9 +7,9 @@ use crate::source::Span;
 /// R702 type-spec, R703 declaration-type-spec.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TypeSpec {
-    /// Which type.
+    /// The form of the type.
     pub kind: TypeSpecKind,
-    /// Where it stands.
+    /// Its source span.
     pub span: Span,
 }
 
@@ -50,7 +50,7 @@ pub enum TypeSpecKind {
     Record(Identifier),
     /// F202Y several types or kinds, `type(integer, real)` or `real(kind=sp, dp)`: the text.
     Generic(Name),
-    /// An undefined macro where a type stands: `KPP_REAL :: t`.
+    /// An undefined macro in the position of a type: `KPP_REAL :: t`.
     Macro(Identifier, Option<ArgumentList>),
 }
 
@@ -173,7 +173,7 @@ pub struct ArraySpec {
     pub dimensions: Vec<DimensionSpec>,
     /// Whether it is R825 assumed-rank-spec `..`.
     pub assumed_rank: bool,
-    /// From the opening to the closing bracket.
+    /// From the opening to the closing parenthesis.
     pub span: Span,
 }
 
@@ -200,11 +200,11 @@ pub struct Coshape {
 pub struct Entity {
     /// The name.
     pub name: Identifier,
-    /// The shape behind the name.
+    /// The shape after the name.
     pub shape: Option<ArraySpec>,
-    /// The coshape behind the name.
+    /// The coshape after the name.
     pub coshape: Option<Coshape>,
-    /// `*length` behind the name (for numeric types: bytes).
+    /// `*length` after the name (for numeric types: bytes).
     pub length: Option<Length>,
     /// Initial value.
     pub initial: Option<Initializer>,
@@ -219,7 +219,7 @@ pub enum Initializer {
     Value(Expression),
     /// `=> target`.
     Pointer(Expression),
-    /// `/ values /` behind the entity.
+    /// `/ values /` after the entity.
     Slashes(Vec<Expression>),
 }
 
@@ -320,7 +320,7 @@ pub struct Association {
     pub name: Identifier,
     /// Its coshape (in `change team`).
     pub coshape: Option<Coshape>,
-    /// What it stands for.
+    /// The expression that the name denotes.
     pub selector: Expression,
 }
 

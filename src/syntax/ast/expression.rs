@@ -1,13 +1,13 @@
 //! Expressions, data references and their parts (clauses 7, 9 and 10 of the standard).
 //!
-//! `f(i)` may be an array element, a function reference, a substring or a structure constructor: it is parsed one way,
-//! as a [`Reference`], and resolved after names are known.
+//! `f(i)` may be an array element, a function reference, a substring or a structure constructor. It is always parsed as
+//! a [`Reference`], and classified after name resolution.
 //!
-//! Operators of one precedence level form one flat [`ExpressionKind::Binary`], so the depth of a tree is the depth of
-//! its brackets, not the length of its sums; the parser bounds the former.
+//! Operators of one precedence level form one flat [`ExpressionKind::Binary`]. The depth of a tree therefore depends on
+//! the nesting of parentheses, which the parser limits, and not on the length of a sum.
 //!
-//! Most of a tree are references, so these are small: a plain name needs no memory of its own, and lists that are
-//! mostly empty take one word.
+//! Most nodes are references, so these are compact: a plain name needs no allocation, and a list that is usually empty
+//! takes one word.
 
 use smallvec::{SmallVec, smallvec};
 use thin_vec::ThinVec;
@@ -19,9 +19,9 @@ use crate::source::Span;
 /// R1022 expr.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Expression {
-    /// What it is.
+    /// The form of the expression.
     pub kind: ExpressionKind,
-    /// Where it stands.
+    /// Its source span.
     pub span: Span,
 }
 
@@ -44,7 +44,7 @@ pub enum ExpressionKind {
     Binary(Box<Operations>),
     /// R769 array-constructor, `[…]` or `(/…/)`.
     ArrayConstructor {
-        /// The type in front of `::`.
+        /// The type before `::`.
         type_spec: Option<Box<TypeSpec>>,
         /// Values; an implied do is an [`ExpressionKind::ImpliedDo`].
         values: Vec<Expression>,
@@ -70,7 +70,7 @@ pub enum ExpressionKind {
 pub struct Operations {
     /// The first operand.
     pub first: Expression,
-    /// Each operator with the operand behind it, at least one.
+    /// Each operator with the operand after it, at least one.
     pub rest: SmallVec<[(BinaryOperator, Expression); 1]>,
 }
 
@@ -145,7 +145,7 @@ pub enum BinaryOperator {
 }
 
 impl BinaryOperator {
-    /// Whether it is a numeric operator (R1009): its operands are numbers, and so is what it gives.
+    /// Whether it is a numeric operator (R1009), whose operands and result are numbers.
     pub fn is_numeric(&self) -> bool {
         matches!(
             self,
@@ -179,12 +179,12 @@ pub struct Reference {
 }
 
 impl Reference {
-    /// The reference to a name with nothing behind it.
+    /// Creates a reference that is only a name.
     pub fn of_name(name: Identifier) -> Reference {
         Reference { parts: smallvec![Part { name, lists: ThinVec::new(), image: None }] }
     }
 
-    /// The name, if the reference is one with nothing behind it.
+    /// Returns the name, if the reference is only a name.
     pub fn as_name(&self) -> Option<Identifier> {
         match self.parts.as_slice() {
             [Part { name, lists, image: None }] if lists.is_empty() => Some(*name),
@@ -203,7 +203,7 @@ impl Reference {
 pub struct Part {
     /// The name.
     pub name: Identifier,
-    /// Bracketed lists directly behind the name: subscripts or arguments, then perhaps a substring range.
+    /// Parenthesised lists directly after the name: subscripts or arguments, then perhaps a substring range.
     pub lists: ThinVec<ArgumentList>,
     /// R924 image-selector: the list in square brackets.
     pub image: Option<Box<ArgumentList>>,
@@ -216,12 +216,12 @@ impl Part {
     }
 }
 
-/// A list in brackets: subscripts, arguments, a substring range.
+/// A list in parentheses: subscripts, arguments or a substring range.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ArgumentList {
     /// The items.
     pub items: ThinVec<Argument>,
-    /// From the opening to the closing bracket.
+    /// From the opening to the closing parenthesis.
     pub span: Span,
 }
 
@@ -237,14 +237,14 @@ impl ArgumentList {
 pub struct Argument {
     /// `keyword =`.
     pub keyword: Option<Identifier>,
-    /// What is passed.
+    /// The value that is passed.
     pub value: ArgumentValue,
-    /// Where it stands, keyword included.
+    /// The source span, including the keyword.
     pub span: Span,
 }
 
 impl Argument {
-    /// The expression that it is.
+    /// Returns the argument's expression, if it is one.
     pub fn expression(&self) -> Option<&Expression> {
         match &self.value {
             ArgumentValue::Expression(expression) => Some(expression),
@@ -255,8 +255,7 @@ impl Argument {
         }
     }
 
-    /// Which of these dummy arguments (lower-case names) an argument at a position is for: that of its keyword, else
-    /// that at its position.
+    /// Returns the dummy argument, among these lower-case names, that matches the keyword or else the position.
     pub fn dummy<'n>(
         &self,
         position: usize,
@@ -270,7 +269,7 @@ impl Argument {
     }
 }
 
-/// What may stand in a list of arguments or subscripts.
+/// An item of a list of arguments or subscripts.
 #[derive(Clone, PartialEq, Debug)]
 pub enum ArgumentValue {
     /// An expression; a lone `*` is [`ExpressionKind::Star`].
@@ -281,8 +280,8 @@ pub enum ArgumentValue {
     AlternateReturn(u32),
     /// Nothing between two commas (an extension).
     Omitted,
-    /// F2023 R920 multiple-subscript `@vector` or R922 multiple-subscript-triplet `@lower:upper:stride`: the expression
-    /// or section behind the sign, each element of which is a subscript or a bound.
+    /// F2023 R920 multiple-subscript `@vector` or R922 multiple-subscript-triplet `@lower:upper:stride`. Each element
+    /// of the expression or section after the `@` is a subscript or a bound.
     Multiple(Box<ArgumentValue>),
 }
 
@@ -302,9 +301,9 @@ pub struct Section {
 pub struct ImpliedDo {
     /// The items.
     pub items: Vec<Expression>,
-    /// The variable with an optional type in front.
+    /// The variable.
     pub variable: Identifier,
-    /// `integer ::` in front of the variable.
+    /// `integer ::` before the variable.
     pub type_spec: Option<Box<TypeSpec>>,
     /// First value.
     pub lower: Expression,

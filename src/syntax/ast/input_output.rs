@@ -1,4 +1,4 @@
-//! Input/output statements: the standard's clause 12, and what compilers added to it.
+//! Input/output statements: clause 12 of the standard, and compiler extensions.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -10,16 +10,16 @@ use super::names::Identifier;
 pub struct InputOutput {
     /// Which statement.
     pub operation: IoOperation,
-    /// Whether the control list stands in brackets: `read (5) x` as opposed to `read 5, x`.
+    /// Whether the control list is in parentheses: `read (5) x` as opposed to `read 5, x`.
     pub bracketed: bool,
-    /// The control list: `unit=6`, positional items without a keyword. For PRINT, `read f, …`, `type`, `accept` and the
-    /// bracketless `rewind 10` its one item.
+    /// The control list: `unit=6`, or positional items without a keyword. It has one item for PRINT, `read f, …`,
+    /// `type`, `accept` and `rewind 10`.
     pub control: Vec<IoControl>,
     /// The items read or written. For DEFINE FILE [`DEFINED_FILE_ITEMS`] for each control.
     pub items: Vec<Expression>,
 }
 
-/// The items behind each unit of DEFINE FILE: records, length, `u`, and the variable for the number of the next record.
+/// The items after each unit of DEFINE FILE: records, length, `u`, and the variable for the number of the next record.
 pub const DEFINED_FILE_ITEMS: usize = 4;
 
 /// One item of an I/O control list.
@@ -27,8 +27,8 @@ pub const DEFINED_FILE_ITEMS: usize = 4;
 pub struct IoControl {
     /// The keyword.
     pub keyword: Option<Identifier>,
-    /// The value; `None` for keywords that stand alone (`readonly`, `shared`). A label is an integer literal; DEC
-    /// `unit'record` is two controls, the second with keyword `rec`.
+    /// The value, or `None` for a keyword without one (`readonly`, `shared`). A label is an integer literal. DEC
+    /// `unit'record` is two controls, the second with the keyword `rec`.
     pub value: Option<Expression>,
 }
 
@@ -64,7 +64,7 @@ pub enum IoOperation {
 }
 
 impl IoOperation {
-    /// Whether it gives values to its items.
+    /// Returns whether the statement assigns its items.
     pub fn is_input(self) -> bool {
         match self {
             IoOperation::Read | IoOperation::Accept | IoOperation::Decode | IoOperation::BufferIn => true,

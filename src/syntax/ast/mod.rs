@@ -1,4 +1,4 @@
-//! The abstract syntax: statements, what they declare, expressions, names, and the tree that statements form.
+//! The abstract syntax: statements, declarations, expressions, names, and the tree of a file.
 
 pub mod declaration;
 pub mod expression;

@@ -17,7 +17,7 @@ pub struct NameTable {
 }
 
 impl NameTable {
-    /// A table with room for so many names.
+    /// Creates a table with capacity for this number of names.
     pub fn with_capacity(names: usize) -> Self {
         NameTable { interner: StringInterner::with_capacity(names) }
     }
@@ -38,11 +38,11 @@ impl NameTable {
     }
 }
 
-/// A name at its place.
+/// A name with its source span.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Identifier {
     /// The lower-case name.
     pub name: Name,
-    /// Where it stands.
+    /// Its source span.
     pub span: Span,
 }

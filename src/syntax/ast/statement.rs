@@ -1,7 +1,7 @@
-//! Statements: one enum, one variant per statement form (the standard's rule number at each).
+//! Statements: one enum with a variant for each statement form, annotated with the standard's rule numbers.
 //!
-//! Constructs are not nested here: a header such as `if (…) then` is a statement like any other, and the block builder
-//! says which statements belong together (see [`super::tree`]).
+//! Constructs are not nested here. A header such as `if (…) then` is an ordinary statement, and the block builder
+//! records which statements belong together (see [`super::tree`]).
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -13,7 +13,7 @@ use super::input_output::InputOutput;
 use super::names::{Identifier, Name};
 use crate::source::Span;
 
-/// The statements that are not executed and give nothing a shape, as a pattern.
+/// A pattern for the statements that are not executed and declare no shape.
 macro_rules! shapeless_declarative {
     () => {
         $crate::syntax::StatementKind::Program(_)
@@ -53,9 +53,9 @@ macro_rules! shapeless_declarative {
     };
 }
 
-/// The statements that are not executed, as a pattern. Matches over kinds of statements list every kind, and for most
-/// phases these are one kind; a new one that stands here has been decided for all of them. (A Cray pointer does
-/// something though it is not executed.)
+/// A pattern for the statements that are not executed. Most phases treat them alike in their exhaustive matches, so
+/// adding a kind here decides it for all of those phases. Cray pointers are excluded, because they have an effect
+/// without being executed.
 macro_rules! declarative {
     () => {
         $crate::syntax::ast::statement::shapeless_declarative!()
@@ -68,10 +68,10 @@ macro_rules! declarative {
 
 pub(crate) use {declarative, shapeless_declarative};
 
-/// A statement at its place.
+/// A statement with its source span.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Statement {
-    /// What it is.
+    /// The form of the statement.
     pub kind: StatementKind,
     /// From its label or first character to its last.
     pub span: Span,
@@ -133,7 +133,7 @@ pub enum StatementKind {
         blocks: ThinVec<Identifier>,
         generics: ThinVec<GenericSpec>,
     },
-    /// R851; the extension without brackets too.
+    /// R851; the extension without parentheses too.
     Parameter(Vec<(Identifier, Expression)>),
     /// R837.
     Data(Vec<DataSet>),
@@ -163,9 +163,9 @@ pub enum StatementKind {
     EnumerationType { attributes: Vec<Attribute>, name: Identifier },
     /// F202Y `template name(parameters)` or `requirement name(parameters)`.
     Template { requirement: bool, name: Identifier, parameters: Vec<Identifier> },
-    /// F202Y `require addable(t, plus)`: the text behind the keyword.
+    /// F202Y `require addable(t, plus)`: the text after the keyword.
     Require(Name),
-    /// F202Y `instantiate add_t(real), only: add_real => addit`: the text behind the keyword.
+    /// F202Y `instantiate add_t(real), only: add_real => addit`: the text after the keyword.
     Instantiate(Name),
     /// F202Y `type, deferred :: t`, `deferred procedure(f) :: g`: the text, less the keyword DEFERRED if that begins
     /// it.
@@ -182,7 +182,7 @@ pub enum StatementKind {
     Format(Name),
 
     // Actions (clauses 9 to 12)
-    /// R1032; a statement function (R1544) looks the same and is told apart after names are known.
+    /// R1032. A statement function (R1544) looks the same, and is distinguished after name resolution.
     Assignment { target: Reference, value: Expression },
     /// R1033: bounds, if any, are the last list of the target.
     PointerAssignment { target: Reference, value: Expression },
@@ -263,14 +263,14 @@ pub enum StatementKind {
     /// R1112.
     ChangeTeam { team: Box<Expression>, associations: Vec<Association>, options: Vec<(Identifier, Expression)> },
 
-    // What the standard does not have
+    // Forms outside the standard
     /// An undefined macro used as a statement: `FATAL_ERROR(msg)`.
     MacroStatement(Reference),
-    /// Not understood: one sentence that says why.
+    /// A statement that could not be parsed, with the reason.
     Unparsed(String),
 }
 
-/// What of a statement more than one phase asks for.
+/// The parts of a statement that several phases need.
 enum StatementContent<'t> {
     /// A statement inside it.
     Action(&'t Statement),
@@ -283,7 +283,7 @@ enum StatementContent<'t> {
     Attributed(&'t Attribute, &'t [Entity]),
     Groups(&'t [NamedGroup]),
     CrayPointers(&'t [CrayPointer]),
-    /// Nothing of that.
+    /// None of these.
     Other,
 }
 
@@ -293,12 +293,12 @@ impl StatementKind {
         if let StatementContent::Action(action) = self.content() { Some(action) } else { None }
     }
 
-    /// What is executed if it is executed at all: the statement that it governs on its line, or itself.
+    /// Returns the action of a one-line IF, WHERE or FORALL, or else the statement itself.
     pub fn executed(&self) -> &StatementKind {
         self.action().map_or(self, |action| &action.kind)
     }
 
-    /// R1105: what the associate names of its construct stand for, in order.
+    /// Returns the selectors (R1105) of the construct's associate names, in order.
     pub fn selectors(&self) -> impl Iterator<Item = &Expression> {
         let associations =
             if let StatementContent::Associations(associations) = self.content() { associations } else { &[] };
@@ -307,8 +307,7 @@ impl StatementKind {
         associations.iter().map(|one| &one.selector).chain(selector)
     }
 
-    /// The entities that a declaration gives a shape (R815), each with its own, else with that of a DIMENSION
-    /// attribute.
+    /// Returns the declared entities that have a shape (R815): their own, or else that of a DIMENSION attribute.
     pub fn shapes(&self) -> Vec<(&Entity, &ArraySpec)> {
         let (entities, of_all): (Vec<&Entity>, Option<&ArraySpec>) = match self.content() {
             StatementContent::Declarations(declarations) => {
@@ -408,13 +407,13 @@ pub enum TypeSpecOrName {
 pub struct Subprogram {
     /// Prefixes in order, the type excepted.
     pub prefixes: Vec<Prefix>,
-    /// The type in front of FUNCTION.
+    /// The type before FUNCTION.
     pub result_type: Option<TypeSpec>,
     /// The name.
     pub name: Identifier,
     /// The deferred arguments in braces that make it a template procedure (F202Y).
     pub deferred: Vec<Identifier>,
-    /// `*8` behind a function's name (an extension).
+    /// `*8` after a function's name (an extension).
     pub length: Option<Length>,
     /// Dummy arguments.
     pub dummies: Vec<DummyArgument>,
@@ -439,7 +438,7 @@ pub struct Suffix {
     pub bind: Option<ArgumentList>,
 }
 
-/// What an END statement ends.
+/// The kind of construct or unit that an END statement ends.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "each is named after what it ends")]
 pub enum EndOf {
@@ -515,7 +514,7 @@ pub enum DoControl {
 /// R1125 concurrent-header (of FORALL too), with R1129 locality.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ConcurrentHeader {
-    /// `integer ::` in front.
+    /// The type in `integer ::`.
     pub type_spec: Option<TypeSpec>,
     /// R1126 concurrent-control.
     pub controls: Vec<ConcurrentControl>,
@@ -586,8 +585,8 @@ mod tests {
 
     #[test]
     fn nodes_are_small() {
-        // A large file has a hundred thousand statements and a million expressions: what they take decides what fits
-        // into the cache.
+        // A large file has a hundred thousand statements and a million expressions, so their size affects cache
+        // behaviour.
         assert!(size_of::<Expression>() <= 56, "{}", size_of::<Expression>());
         assert!(size_of::<Statement>() <= 136, "{}", size_of::<Statement>());
     }

@@ -1,8 +1,7 @@
-//! The syntax tree of one file: statements in a row, and the constructs and program units that they form.
+//! The syntax tree of one file: a flat list of statements, and the constructs and program units that they form.
 //!
-//! Nesting is kept beside the statements, as ranges and parents, not as nested nodes: building, walking and dropping a
-//! tree need no recursion whatever the depth of its constructs, and the comment above statement *n* belongs to
-//! statement *n*.
+//! Nesting is stored separately, as ranges and parent links. So building, walking and dropping a tree need no
+//! recursion, and the comment above statement *n* belongs to statement *n*.
 
 use std::borrow::Cow;
 
@@ -28,7 +27,7 @@ define_index_type! {
     pub struct UnitId = u32;
 }
 
-/// The syntax tree of a file. Parsing always gives one.
+/// The syntax tree of a file. Parsing never fails to produce one.
 #[derive(Clone, Debug)]
 pub struct Tree {
     /// All statements in source order, construct headers and ends included.
@@ -47,12 +46,12 @@ pub struct Tree {
     pub names: NameTable,
     /// F006: missing, surplus and mismatched ends, each with one sentence.
     pub unbalanced: Vec<(Span, String)>,
-    /// The prescanned text that the tree was made of: texts, comments, flags of the statements (same indices).
+    /// The prescanned source, with its texts, comments and statement flags. Its statement indices are the same.
     pub source: Prescanned,
 }
 
 impl Tree {
-    /// The statements that are not understood, with the reason, those left out of which a preprocessor makes the text.
+    /// Returns the unparsed statements with their reasons, except those whose text a preprocessor generates.
     pub fn not_understood(&self) -> impl Iterator<Item = (Span, &str)> {
         self.statements.iter_enumerated().filter_map(|(id, statement)| match &statement.kind {
             StatementKind::Unparsed(reason) if !self.hides(id) => Some((statement.span, reason.as_str())),
@@ -60,12 +59,12 @@ impl Tree {
         })
     }
 
-    /// Whether fypp makes some of the text of a statement, so that it is not known what it does.
+    /// Returns whether fypp generates part of a statement, so that its effect is unknown.
     pub fn hides(&self, id: StatementId) -> bool {
         self.source.statements.get(id.index()).is_some_and(|logical| logical.hides)
     }
 
-    /// Whether a statement stands in a WHERE or FORALL construct, which says what elements it assigns to.
+    /// Returns whether a statement is in a WHERE or FORALL construct, which selects the elements that it assigns.
     pub fn is_masked(&self, id: StatementId) -> bool {
         self.construct_of[id]
             .is_some_and(|of| matches!(self.constructs[of].kind, ConstructKind::Where | ConstructKind::Forall))
@@ -77,13 +76,13 @@ impl Tree {
         self.names.text(literal.text).strip_suffix(['\'', '"']).is_some_and(|text| text.ends_with(' '))
     }
 
-    /// A name of a statement as messages and comments give it: [as written](Self::written_name), else in lower case.
+    /// Returns a name for messages and comments: [as written](Self::written_name) if possible, or else in lower case.
     pub fn spelling(&self, statement: StatementId, identifier: Identifier) -> Cow<'_, str> {
         self.written_name(statement, identifier).unwrap_or_else(|| self.names.text(identifier.name).into())
     }
 
-    /// A name of a statement in the letter case of the source, without the blanks or the continuation that may cut it
-    /// in two; `None` where something else stands in its place, as a macro does that gives it.
+    /// Returns a name in the letter case of the source, without blanks or continuations inside it. Returns `None` if
+    /// the source has other text there, such as a macro.
     pub fn written_name(&self, statement: StatementId, Identifier { name, span }: Identifier) -> Option<Cow<'_, str>> {
         if self.is_from_macro(statement) && self.is_inside_word(span) {
             return None;
@@ -96,12 +95,12 @@ impl Tree {
         joined.eq_ignore_ascii_case(name).then_some(Cow::Owned(joined))
     }
 
-    /// Whether a macro gives some of the text of a statement.
+    /// Returns whether a macro produces part of a statement.
     pub fn is_from_macro(&self, statement: StatementId) -> bool {
         self.source.statements.get(statement.index()).is_some_and(|logical| logical.from_macro)
     }
 
-    /// Whether a place is part of a longer word, as that of a name is which a macro gives.
+    /// Returns whether a span is part of a longer word, as it is for a name that a macro produces.
     fn is_inside_word(&self, span: Span) -> bool {
         let in_word =
             |at| self.source.texts.bytes(Span::new(at, at + 1)).first().is_some_and(|&byte| is_name_byte(byte));
@@ -113,7 +112,7 @@ impl Tree {
         self.units.iter().any(|unit| unit.kind == UnitKind::MainProgram)
     }
 
-    /// The units that can be executed: main programs and subprograms, no patterns of code.
+    /// Returns the executable units: main programs and subprograms, but no templates.
     pub fn executable_units(&self) -> Vec<UnitId> {
         let is_executable = |unit: &UnitId| {
             let kind = self.units[*unit].kind;
@@ -122,8 +121,7 @@ impl Tree {
         self.units.indices().filter(is_executable).collect()
     }
 
-    /// Whether a unit is, or lies in, a template, a requirement or a generic subprogram: a pattern of code, of which
-    /// instances are made.
+    /// Returns whether a unit is, or is inside, a template, a requirement or a generic subprogram.
     pub fn is_generic(&self, unit: UnitId) -> bool {
         let is_pattern = |unit: &UnitId| match self.subprogram(*unit) {
             Some(subprogram) => subprogram.prefixes.contains(&Prefix::Generic) || !subprogram.deferred.is_empty(),
@@ -197,7 +195,7 @@ pub struct Construct {
     pub last: StatementId,
     /// The enclosing construct within the same unit.
     pub parent: Option<ConstructId>,
-    /// The unit it stands in.
+    /// The unit that contains it.
     pub unit: UnitId,
 }
 

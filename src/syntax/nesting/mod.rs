@@ -1,15 +1,14 @@
-//! The block builder: statements in a row to constructs and program units.
+//! The block builder, which groups a list of statements into constructs and program units.
 //!
-//! Input: a prescanned file and its parsed statements ([`nest`]). Result: a [`Tree`], always. Command that dumps it:
-//! `camfort-rs debug tree FILE`.
+//! [`nest`] takes a prescanned file and its parsed statements, and always returns a [`Tree`]. `camfort-rs debug tree
+//! FILE` prints it.
 //!
-//! One pass over the statements with two explicit stacks, that of the open units and that of the open constructs; each
-//! unit remembers where its own constructs begin. There is no recursion, and counts of what is open make sure that an
-//! END without its opening is recognised without a search, so the cost is linear whatever the depth.
+//! The builder makes one pass with two explicit stacks, for open units and open constructs. It counts the open items of
+//! each kind, so an unmatched END is recognised without a search. The cost is linear at any depth.
 //!
-//! *Missing*, *surplus* and *mismatched* ends are repaired and noted once each (F006): a missing end at the end of what
-//! encloses it or where a program unit begins, the others at once. A statement that was not understood but plainly
-//! opens or ends something does so, silently: it has its own finding, and its consequences should have none.
+//! Each *missing*, *surplus* or *mismatched* END is repaired and reported once (F006). A missing END is detected at the
+//! end of the enclosing item or at the start of a program unit. An unparsed statement that clearly opens or ends
+//! something still does so. It already has a finding, so it causes no further ones.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -41,8 +40,8 @@ pub fn parse(source: Prescanned) -> Tree {
     parse_as_far_as(ParsedStatements::All, source)
 }
 
-/// The same for what a file declares: executable statements are not parsed but become CONTINUE, so constructs are no
-/// part of the tree, but for BLOCK and those of the specification part.
+/// Like [`parse()`], but only for declarations. Executable statements become CONTINUE, so the tree has no constructs
+/// except BLOCK and those of the specification part.
 pub fn parse_declarations(source: Prescanned) -> Tree {
     parse_as_far_as(ParsedStatements::Declarations, source)
 }
@@ -79,7 +78,7 @@ pub fn nest(source: Prescanned, statements: IndexVec<StatementId, Statement>, na
     }
     builder.close_all(builder.tree.statements.next_idx());
     if builder.tree.source.is_fypp {
-        // Of each construct that differs from branch to branch there are several headers, or ends.
+        // A construct that differs between preprocessor branches has several headers or ends.
         builder.tree.unbalanced.clear();
     }
     builder.tree.unbalanced.sort_by_key(|(span, _)| *span);
@@ -89,15 +88,15 @@ pub fn nest(source: Prescanned, statements: IndexVec<StatementId, Statement>, na
 /// Number of kinds in [`EndOf`], of which `Team` is the last.
 const END_KINDS: usize = EndOf::Team as usize + 1;
 
-/// The tree under construction and what is open in it.
+/// The tree under construction, with its open units and constructs.
 pub(super) struct Builder {
     pub(super) tree: Tree,
     /// Open units, outermost first.
     pub(in crate::syntax::nesting) units: Vec<OpenUnit>,
     /// Open constructs of all open units, outermost first.
     pub(super) open: Vec<ConstructId>,
-    /// How many statements that were not understood may have opened what this kind of END ends: so many surplus ends
-    /// are no findings. Indexed by [`EndOf`].
+    /// For each kind of END, the number of unparsed statements that may have opened it. That many surplus ends are not
+    /// reported. It is indexed by [`EndOf`].
     forgiven: [u32; END_KINDS],
     /// The names of namelist groups so far.
     namelists: FxHashSet<Name>,
@@ -130,8 +129,8 @@ impl Builder {
         self.end_labelled_loops(id);
     }
 
-    /// Remembers the groups of a NAMELIST statement. `type group` then is DEC's TYPE, which writes one, and defines no
-    /// type.
+    /// Records the groups of a NAMELIST statement. A later `type group` is then DEC's output statement, and not a type
+    /// definition.
     fn note_namelists(&mut self, id: StatementId) {
         let statement = &mut self.tree.statements[id];
         if let StatementKind::Namelist(groups) = &statement.kind {
@@ -165,8 +164,7 @@ impl Builder {
         self.belong(id);
     }
 
-    /// What was taken for a declaration by a macro that stands for a type (`helper x`) is none behind executable
-    /// statements.
+    /// Rejects a declaration with a macro type (`helper x`) that follows executable statements.
     fn take_back_declaration(&mut self, id: StatementId) {
         let StatementKind::TypeDeclaration(declaration) = &self.tree.statements[id].kind else { return };
         let TypeSpecKind::Macro(name, _) = &declaration.type_spec.kind else { return };
@@ -223,7 +221,7 @@ impl Builder {
         }
     }
 
-    /// Closes the innermost construct in front of statement `before`, with a note: its end is missing.
+    /// Closes the innermost construct before statement `before`, and reports its missing end.
     pub(super) fn close_unended(&mut self, before: StatementId) {
         let Some(&id) = self.open.last() else { return };
         let opening = self.opening(id);
@@ -236,7 +234,7 @@ impl Builder {
         self.close_construct(None, before_it(before));
     }
 
-    /// F006 at a statement, unless the statement was not understood and has a finding of its own.
+    /// F006 at a statement, unless the statement could not be parsed and has a finding of its own.
     pub(super) fn note_at(&mut self, id: StatementId, text: String) {
         let statement = &self.tree.statements[id];
         if !matches!(statement.kind, StatementKind::Unparsed(_)) {
@@ -244,7 +242,7 @@ impl Builder {
         }
     }
 
-    /// A surplus end or header, unless something that was not understood explains it.
+    /// Reports a surplus end or header, unless an unparsed statement explains it.
     pub(super) fn note_surplus(&mut self, id: StatementId, of: EndOf, text: String) {
         match &mut self.forgiven[of as usize] {
             0 => self.note_at(id, text),
@@ -252,7 +250,7 @@ impl Builder {
         }
     }
 
-    /// END IF and its like.
+    /// Handles END IF and similar statements.
     fn end_of_construct(&mut self, id: StatementId, of: EndOf, kinds: &[ConstructKind]) {
         self.leave_interface_body(id, of);
         let Some(construct) = self.unwind_to(id, kinds) else {
@@ -264,20 +262,20 @@ impl Builder {
         self.close_construct(Some(id), id);
     }
 
-    /// ELSE, CASE and their like: a further header of the innermost construct of its kind.
+    /// Handles ELSE, CASE and similar statements, which add a header to the innermost construct of their kind.
     fn add_header(&mut self, id: StatementId, kind: ConstructKind, keywords: &str) {
         self.ensure_unit(id);
         match self.unwind_to(id, &[kind]) {
             Some(construct) => self.tree.constructs[construct].headers.push(id),
-            // One statement that was not understood explains any number of ELSEs and CASEs.
+            // One unparsed statement explains any number of ELSE and CASE statements.
             None if self.forgiven[end_of(kind) as usize] > 0 => {}
             None => self.note_at(id, format!("{keywords} without its opening statement")),
         }
         self.belong(id);
     }
 
-    /// Closes constructs of the innermost unit until one that `id` can end or continue is innermost, and gives that
-    /// one; does nothing when none is open.
+    /// Closes constructs until the innermost one can be ended or continued by `id`, and returns it. Does nothing if no
+    /// such construct is open.
     fn unwind_to(&mut self, id: StatementId, kinds: &[ConstructKind]) -> Option<ConstructId> {
         let unit = self.units.last()?;
         let statement = &self.tree.statements[id];
@@ -291,7 +289,8 @@ impl Builder {
             kinds.contains(&self.kind(construct)) && (label.is_none() || label == statement.label)
         };
         let innermost = own.iter().rposition(|&construct| fits(construct))?;
-        // An END with another name than the innermost construct's reaches out to a namesake, if there is one.
+        // An END whose name differs from the innermost construct's ends an outer construct with that name, if there is
+        // one.
         let name = end_name(statement).filter(|name| unit.has_name(*name));
         let namesake = |&construct: &ConstructId| fits(construct) && construct_name(&self.tree, construct) == name;
         let wanted = match name {
@@ -326,7 +325,7 @@ impl Builder {
         }
     }
 
-    /// Notes an END whose name is not that of the construct.
+    /// Reports an END whose name differs from that of the construct.
     fn compare_names(&mut self, id: StatementId, construct: ConstructId, of: EndOf) {
         let Some(name) = end_name(&self.tree.statements[id]) else { return };
         if of == EndOf::Interface || construct_name(&self.tree, construct) == Some(name) {
@@ -345,12 +344,12 @@ impl Builder {
     }
 }
 
-/// The statement before another one, the first one for want of one.
+/// Returns the previous statement, or the first statement if there is none.
 pub(super) fn before_it(id: StatementId) -> StatementId {
     StatementId::from_raw(id.raw().saturating_sub(1))
 }
 
-/// Whether a statement belongs to the execution part of a unit for sure.
+/// Returns whether a statement certainly belongs to the execution part of a unit.
 fn is_executable(kind: &StatementKind) -> bool {
     use StatementKind::*;
     matches!(
@@ -375,7 +374,7 @@ fn is_executable(kind: &StatementKind) -> bool {
     )
 }
 
-/// The name behind an END statement.
+/// The name after an END statement.
 pub(super) fn end_name(statement: &Statement) -> Option<Name> {
     if let StatementKind::End { name, .. } = &statement.kind { name.map(|name| name.name) } else { None }
 }

@@ -1,7 +1,7 @@
-//! What each statement means for the nesting: it opens, continues or ends something, or none of that.
+//! The role of each statement in the nesting: whether it opens, continues or ends a construct or unit.
 //!
-//! Entry point: [`block_role`]. A statement that was not understood is judged by its first words, so that the nesting
-//! around it stays right.
+//! Entry point: [`block_role`]. An unparsed statement is classified by its first words, so that the nesting around it
+//! stays correct.
 
 use crate::syntax::ast::statement::{EndOf, StatementKind};
 use crate::syntax::ast::tree::{ConstructKind, StatementId, Tree, UnitKind};
@@ -11,11 +11,11 @@ use crate::syntax::parse::lexical::{Input, ParseContext, ParsedStatements, keywo
 /// The role of a statement in the block structure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum BlockRole {
-    /// None; outside all units it begins a main program.
+    /// No role. Outside all units, it begins a main program.
     Plain,
-    /// None, and it begins no main program: not understood, or a macro that may stand anywhere.
+    /// No role, and it begins no main program: an unparsed statement, or a macro that may appear anywhere.
     Stray,
-    /// Not understood; perhaps it opens what this END ends.
+    /// An unparsed statement that may open the item that this END ends.
     Suspect(EndOf),
     /// Opens a construct.
     Opens(ConstructKind),
@@ -29,7 +29,7 @@ pub enum BlockRole {
     Procedure(UnitKind),
     /// `module procedure name` or `procedure names`: names in an interface block, or else a separate module procedure.
     ProcedureNames {
-        /// Whether MODULE stands in front.
+        /// Whether MODULE precedes it.
         module: bool,
     },
     /// PROGRAM, MODULE, SUBMODULE, BLOCK DATA.
@@ -159,7 +159,7 @@ pub fn construct_kinds(of: EndOf) -> &'static [ConstructKind] {
     }
 }
 
-/// The END that a construct wants.
+/// Returns the kind of END that a construct needs.
 pub fn end_of(kind: ConstructKind) -> EndOf {
     match kind {
         ConstructKind::Associate => EndOf::Associate,
@@ -180,7 +180,7 @@ pub fn end_of(kind: ConstructKind) -> EndOf {
     }
 }
 
-/// The role of a statement that was not understood.
+/// Guesses the role of an unparsed statement.
 fn guess(tree: &Tree, id: StatementId) -> BlockRole {
     let Some(logical) = tree.source.statements.get(id.index()) else { return BlockRole::Stray };
     let cx = ParseContext::new(&tree.source, ParsedStatements::All);
@@ -218,7 +218,7 @@ fn guess(tree: &Tree, id: StatementId) -> BlockRole {
     }
 }
 
-/// Whether a word that begins a header stands in the text behind prefixes and types, in free form.
+/// Returns whether a word that begins a header follows the prefixes and types in the text, in free form.
 fn has_word(text: Input<'_>, word: &[u8]) -> bool {
     memchr::memmem::find(text, word).is_some_and(|at| {
         let prefix = &text[..at];
@@ -226,7 +226,8 @@ fn has_word(text: Input<'_>, word: &[u8]) -> bool {
     })
 }
 
-/// A DO statement that was not understood, less its keyword. A labelled loop ends at a label that is not known then.
+/// Guesses the role of an unparsed DO statement from the text after its keyword. The terminal label of a labelled loop
+/// is then unknown.
 fn guess_loop(rest: Input<'_>) -> BlockRole {
     let rest = rest.strip_prefix(b" ").unwrap_or(rest);
     let labelled = rest.first().is_some_and(u8::is_ascii_digit);
@@ -237,7 +238,7 @@ fn guess_loop(rest: Input<'_>) -> BlockRole {
     }
 }
 
-/// The text behind `name:`, if it begins so.
+/// Skips a leading `name:`.
 fn behind_construct_name(text: Input<'_>) -> Input<'_> {
     let length = word_length(text);
     match &text[length..] {

@@ -1,4 +1,4 @@
-//! The block builder: Fortran in, outline of units, constructs and notes out.
+//! Tests of the block builder, which compare an outline of units, constructs and notes.
 
 use std::fmt::Write;
 

@@ -1,4 +1,4 @@
-//! How F006 names what is unbalanced: keywords in UPPER CASE, names in 'quotes'.
+//! The wording of F006: keywords in UPPER CASE, names in 'quotes'.
 
 use crate::syntax::ast::names::Name;
 use crate::syntax::ast::statement::{EndOf, StatementKind};

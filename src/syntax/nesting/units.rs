@@ -1,4 +1,4 @@
-//! The block builder's part about program units: where they open and end, and what CONTAINS contains.
+//! The part of the block builder that opens and closes program units and handles CONTAINS.
 
 use rustc_hash::FxHashMap;
 
@@ -16,7 +16,7 @@ pub(super) struct OpenUnit {
     pub(super) id: UnitId,
     /// How many open constructs lie outside it.
     pub(super) base: usize,
-    /// Whether an executable statement of it has come.
+    /// Whether it has had an executable statement.
     pub(super) executes: bool,
     /// Its open constructs by kind, labelled loops excepted.
     constructs: [u32; CONSTRUCT_KINDS],
@@ -84,8 +84,9 @@ impl Builder {
         self.belong(id);
     }
 
-    /// SUBROUTINE, FUNCTION, or a separate module procedure: an interface body directly in an interface block, a
-    /// subprogram behind CONTAINS, or else a unit of its own, which ends what is open.
+    /// Opens a SUBROUTINE, a FUNCTION or a separate module procedure. It is an interface body directly inside an
+    /// interface block, and a subprogram after CONTAINS. Otherwise it is a top-level unit, and ends everything that is
+    /// open.
     pub(super) fn open_procedure(&mut self, id: StatementId, kind: UnitKind) {
         let kind = loop {
             match self.innermost() {
@@ -165,7 +166,7 @@ impl Builder {
         self.belong(id);
     }
 
-    /// END INTERFACE ends the body in front of it too, when that lacks its own END.
+    /// END INTERFACE ends the body before it too, when that lacks its own END.
     pub(super) fn leave_interface_body(&mut self, id: StatementId, of: EndOf) {
         while of == EndOf::Interface
             && self.units.last().is_some_and(|unit| {
@@ -176,7 +177,7 @@ impl Builder {
         }
     }
 
-    /// END, END SUBROUTINE and their like.
+    /// Handles END, END SUBROUTINE and similar statements.
     pub(super) fn end_of_unit(&mut self, id: StatementId, of: Option<EndOf>) {
         let wanted = match of {
             None => self.units.len().checked_sub(1),
@@ -212,8 +213,8 @@ impl Builder {
         }
     }
 
-    /// Index in the open units of the one that this END ends: by kind and name, or by kind, or, for a procedure that
-    /// ends as one of the other kind, the innermost.
+    /// Returns the index of the open unit that this END ends. It is matched by kind and name, or else by kind. A
+    /// procedure with the wrong kind of END matches the innermost one.
     fn unit_that_ends(&self, id: StatementId, of: EndOf) -> Option<usize> {
         let name = end_name(&self.tree.statements[id]);
         let fits = |unit: &OpenUnit| self.unit_end(unit.id) == of;
@@ -232,7 +233,7 @@ impl Builder {
             .or_else(|| same_sort(innermost).then_some(self.units.len() - 1))
     }
 
-    /// Notes an END whose kind or name is not that of the innermost unit.
+    /// Reports an END whose kind or name differs from that of the innermost unit.
     fn compare_unit(&mut self, id: StatementId, of: Option<EndOf>) {
         let (Some(of), Some(unit)) = (of, self.units.last()) else { return };
         let (unit, name) = (unit.id, end_name(&self.tree.statements[id]));
@@ -244,7 +245,7 @@ impl Builder {
         }
     }
 
-    /// The END that a unit wants.
+    /// Returns the kind of END that a unit needs.
     fn unit_end(&self, unit: UnitId) -> EndOf {
         let unit = &self.tree.units[unit];
         let opening = unit.opening.map(|id| &self.tree.statements[id].kind);
@@ -268,10 +269,10 @@ impl Builder {
         }
     }
 
-    /// Closes the innermost unit and its constructs in front of statement `before`, with notes: their ends are missing.
+    /// Closes the innermost unit and its constructs before statement `before`, and reports their missing ends.
     ///
-    /// A main program without PROGRAM gets none: statements without END and header are a fragment, which other files
-    /// include.
+    /// A main program without PROGRAM is not reported, because statements without a header and an END are a fragment
+    /// that other files include.
     fn close_unit_unended(&mut self, before: StatementId) {
         while self.innermost().is_some() {
             self.close_unended(before);
@@ -284,7 +285,7 @@ impl Builder {
         self.close_unit(before_it(before));
     }
 
-    /// Closes everything in front of statement `before`.
+    /// Closes everything before statement `before`.
     pub(super) fn close_all(&mut self, before: StatementId) {
         while !self.units.is_empty() {
             self.close_unit_unended(before);

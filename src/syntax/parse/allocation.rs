@@ -8,13 +8,13 @@ use crate::syntax::ast::expression::{Expression, Reference};
 use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::StatementKind;
 
-/// An allocation or one of the options behind the allocations.
+/// An allocation or one of the options after the allocations.
 enum AllocationItem {
     Object(Reference),
     Option(Identifier, Expression),
 }
 
-/// R927 allocate-stmt, behind the keyword. Bounds are the last list of an object.
+/// R927 allocate-stmt, after the keyword. Bounds are the last list of an object.
 pub fn allocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     parenthesised(cx, input, |inner| {
         let (rest, type_spec) = optional_type_spec(cx, inner)?;
@@ -23,7 +23,7 @@ pub fn allocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, State
     })
 }
 
-/// R941 deallocate-stmt, behind the keyword.
+/// R941 deallocate-stmt, after the keyword.
 pub fn deallocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     parenthesised(cx, input, |inner| {
         let (rest, (objects, options)) = items(cx, inner)?;
@@ -31,7 +31,7 @@ pub fn deallocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Sta
     })
 }
 
-/// R939 nullify-stmt, behind the keyword.
+/// R939 nullify-stmt, after the keyword.
 pub fn nullify<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     parenthesised(cx, input, |inner| {
         let (rest, objects) = comma_list(inner, |item| reference(cx, item))?;

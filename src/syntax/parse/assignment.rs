@@ -22,7 +22,7 @@ pub fn assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Sta
     Ok((rest, StatementKind::Assignment { target, value }))
 }
 
-/// The assignment that a one-line WHERE or FORALL governs (a WHERE may stand in a FORALL).
+/// The assignment that a one-line WHERE or FORALL governs. A FORALL may also govern a WHERE.
 fn governed_assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Box<Statement>> {
     let (rest, kind) = if is_assignment(input) {
         assignment(cx, input)?
@@ -35,7 +35,7 @@ fn governed_assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
     Ok((rest, Box::new(Statement { kind, span, label: None, construct_name: None })))
 }
 
-/// R1041 where-stmt, R1043 where-construct-stmt, behind the keyword.
+/// R1041 where-stmt, R1043 where-construct-stmt, after the keyword.
 pub fn where_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, mask) = parenthesised(cx, input, |inner| expression(cx, inner))?;
     if rest.is_empty() {
@@ -45,7 +45,7 @@ pub fn where_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
     Ok((rest, StatementKind::Where { mask, action }))
 }
 
-/// R1047 masked-elsewhere-stmt, R1048 elsewhere-stmt, behind the keyword.
+/// R1047 masked-elsewhere-stmt, R1048 elsewhere-stmt, after the keyword.
 pub fn elsewhere<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, mask) = match input.first() {
         Some(b'(') => {
@@ -67,7 +67,7 @@ pub fn optional_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
     Ok((rest, Some(name)))
 }
 
-/// R1055 forall-stmt, R1051 forall-construct-stmt, behind the keyword.
+/// R1055 forall-stmt, R1051 forall-construct-stmt, after the keyword.
 pub fn forall<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, header) = concurrent_header(cx, input)?;
     let header = Box::new(header);
@@ -98,7 +98,7 @@ pub fn concurrent_header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<
     })
 }
 
-/// R702 type-spec with the `::` behind it, if there is one.
+/// R702 type-spec with the `::` after it, if there is one.
 pub fn optional_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<TypeSpec>> {
     if !super::classify::type_spec_ahead(input) {
         return Ok((input, None));
@@ -108,7 +108,7 @@ pub fn optional_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed
     Ok((rest, Some(type_spec)))
 }
 
-/// R702 type-spec, where a derived type stands without `type(…)`.
+/// R702 type-spec, in which a derived type is written without `type(…)`.
 pub fn bare_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     if type_spec_ahead(cx, input) {
         return type_spec(cx, input);
@@ -128,7 +128,7 @@ fn concurrent_control<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
     Ok((rest, ConcurrentControl { variable, lower, upper, step }))
 }
 
-/// An expression behind a separator, if the separator is there.
+/// An expression after a separator, if the separator is there.
 pub fn optional_expression<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,

@@ -1,7 +1,7 @@
-//! What begins with a bracket: parentheses, complex constants, implied DO, conditional expressions, array constructors
-//! (clauses 7.4.3.3, 7.8, 10.1.2 and 12.6.3).
+//! Expressions that begin with a parenthesis or a bracket: parenthesised expressions, complex constants, implied DO,
+//! conditional expressions and array constructors (clauses 7.4.3.3, 7.8, 10.1.2 and 12.6.3).
 //!
-//! An implied DO is accepted wherever a parenthesis is; where it has no meaning, a later phase may say so.
+//! An implied DO is accepted wherever a parenthesis is. A later phase may reject it.
 
 use super::assignment::{optional_expression, optional_type_spec};
 use super::classify::type_spec_ahead;
@@ -9,7 +9,7 @@ use super::expression::expression;
 use super::lexical::{Input, ParseContext, Parsed, comma_list, fail, identifier, parenthesised, symbol, word_length};
 use crate::syntax::ast::expression::{Expression, ExpressionKind, ImpliedDo};
 
-/// An expression that begins with `(` and is no array constructor.
+/// An expression that begins with `(` and is not an array constructor.
 pub fn bracketed<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, kind) = parenthesised(cx, input, |inner| inside(cx, inner))?;
     Ok((rest, Expression { kind, span: cx.span(input, rest) }))
@@ -24,7 +24,7 @@ fn inside<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ExpressionK
     }
 }
 
-/// R718 complex-literal-constant, or R774, R1218, R840: an implied DO. `input` begins with the comma behind the first
+/// R718 complex-literal-constant, or R774, R1218, R840: an implied DO. `input` begins with the comma after the first
 /// item.
 fn several<'i>(cx: &ParseContext<'_>, input: Input<'i>, first: Expression) -> Parsed<'i, ExpressionKind> {
     let mut items = vec![first];
@@ -70,7 +70,7 @@ fn implied_do_control<'i>(
     Ok((rest, ExpressionKind::ImpliedDo(Box::new(implied))))
 }
 
-/// F2023 R1002 conditional-expr. `input` begins with the `?` behind the first condition.
+/// F2023 R1002 conditional-expr. `input` begins with the `?` after the first condition.
 fn conditional<'i>(cx: &ParseContext<'_>, input: Input<'i>, first: Expression) -> Parsed<'i, ExpressionKind> {
     let (mut rest, mut test) = (input, first);
     let mut branches = Vec::new();

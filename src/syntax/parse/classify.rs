@@ -1,16 +1,16 @@
-//! Assignment or keyword statement? (Sale's method.)
+//! Distinguishes assignments from keyword statements, by Sale's method.
 //!
-//! Fortran reserves no word, so `if(1,2)=0` and `do10i=1.5` are assignments. A statement is an assignment when a
-//! designator and `=` or `=>` begin it, and no comma outside brackets follows (that would be a DO or PARAMETER
-//! statement). Everything else begins with a keyword. Entry point: [`is_assignment`]. All scans are linear and skip
-//! character constants, Hollerith constants included.
+//! Fortran has no reserved words, so `if(1,2)=0` and `do10i=1.5` are assignments. A statement is an assignment if it
+//! begins with a designator and `=` or `=>`, and no comma follows outside parentheses. (A comma indicates a DO or
+//! PARAMETER statement.) Entry point: [`is_assignment`]. All scans are linear, and skip character and Hollerith
+//! constants.
 
 use super::literal::quoted_length;
 use crate::source::is_name_byte;
 
 /// Whether a statement is an assignment or a pointer assignment (or a statement function, which looks the same).
 pub fn is_assignment(text: &[u8]) -> bool {
-    // Most statements that are none need no closer look.
+    // Most other statements have no `=` at all.
     if memchr::memchr(b'=', text).is_none() {
         return false;
     }
@@ -21,14 +21,14 @@ pub fn is_assignment(text: &[u8]) -> bool {
     !has_top_level_comma(&text[equals + 1..])
 }
 
-/// Whether an executable statement is a CALL, READ, WRITE, PRINT, OPEN or CLOSE (or is not understood), alone or in a
-/// one-line IF. Others that transfer data are not recognised.
+/// Returns whether an executable statement, or the action of a one-line IF, is a CALL, READ, WRITE, PRINT, OPEN or
+/// CLOSE, or is not recognised. Other data transfers are not detected.
 pub fn calls_or_transfers(text: &[u8]) -> bool {
     const BEGINNINGS: [&[u8]; 6] = [b"call", b"read", b"write(", b"print", b"open(", b"close("];
     if is_assignment(text) {
         return false;
     }
-    // No IF is the action of another one (C1143).
+    // An IF cannot be the action of another IF (C1143).
     let action = text.starts_with(b"if(").then(|| behind_brackets(text, 2)).flatten();
     let action = action.map_or(text, |end| &text[end..]);
     BEGINNINGS.iter().any(|beginning| action.starts_with(beginning)) && !is_assignment(action)
@@ -53,10 +53,10 @@ fn designator_end(text: &[u8]) -> Option<usize> {
     }
 }
 
-/// Offset behind the bracket that closes the one at `at`.
+/// Offset after the parenthesis that closes the one at `at`.
 pub fn behind_brackets(text: &[u8], at: usize) -> Option<usize> {
     let mut depth = 0usize;
-    // What lies before this is dealt with.
+    // Everything before this offset has been scanned.
     let mut from = at;
     loop {
         let at = from + text.get(from..)?.iter().position(|&byte| SIGNS[usize::from(byte)])?;
@@ -74,8 +74,7 @@ pub fn behind_brackets(text: &[u8], at: usize) -> Option<usize> {
     }
 }
 
-/// The bytes that change the depth of brackets, or with which a character or Hollerith constant begins:
-/// [`next_position`] is asked.
+/// The bytes that change the nesting depth or begin a character or Hollerith constant. They need [`next_position`].
 const SIGNS: [bool; 256] = {
     let mut signs = [false; 256];
     let bytes = b"()[]'\"0123456789";
@@ -87,12 +86,12 @@ const SIGNS: [bool; 256] = {
     signs
 };
 
-/// Whether a comma stands outside all brackets.
+/// Returns whether there is a comma outside all parentheses.
 fn has_top_level_comma(text: &[u8]) -> bool {
     first_at_top_level(text, |rest| rest[0] == b',').is_some()
 }
 
-/// Whether a type-spec and `::` come next, in a list that ends at the first comma or closing bracket.
+/// Whether a type-spec and `::` come next, in a list that ends at the first comma or closing parenthesis.
 pub fn type_spec_ahead(text: &[u8]) -> bool {
     if !text.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || byte == b'_') {
         return false;
@@ -101,7 +100,7 @@ pub fn type_spec_ahead(text: &[u8]) -> bool {
     first_at_top_level(text, stop).is_some_and(|at| text[at..].starts_with(b"::"))
 }
 
-/// Offset of the first place outside all brackets that satisfies a condition on the rest there (never empty).
+/// Returns the first offset outside all parentheses at which the non-empty remaining text satisfies a condition.
 fn first_at_top_level(text: &[u8], holds: impl Fn(&[u8]) -> bool) -> Option<usize> {
     let mut at = 0;
     let mut depth = 0usize;
@@ -119,7 +118,7 @@ fn first_at_top_level(text: &[u8], holds: impl Fn(&[u8]) -> bool) -> Option<usiz
     None
 }
 
-/// The position behind the byte, or behind the whole character or Hollerith constant, that begins at `at`.
+/// Returns the offset after the byte, or after the whole character or Hollerith constant, that begins at `at`.
 fn next_position(text: &[u8], at: usize) -> usize {
     match text[at] {
         quote @ (b'\'' | b'"') => at + quoted_length(&text[at..], quote).unwrap_or(1),
@@ -128,7 +127,7 @@ fn next_position(text: &[u8], at: usize) -> usize {
     }
 }
 
-/// Behind a Hollerith constant that begins at `at`; else behind the digits there.
+/// Returns the offset after the Hollerith constant that begins at `at`, or else after the digits there.
 fn behind_number(text: &[u8], at: usize) -> usize {
     let digits = text[at..].iter().position(|byte| !byte.is_ascii_digit()).unwrap_or(text.len() - at);
     let behind = at + digits;

@@ -1,7 +1,7 @@
-//! Execution control (clause 11.2 and 11.3 of the standard, and Fortran 77's): IF, GO TO, STOP, CYCLE, CALL and their
-//! like.
+//! Execution control (clauses 11.2 and 11.3 of the standard, and Fortran 77): IF, GO TO, STOP, CYCLE, CALL and similar
+//! statements.
 //!
-//! Each function parses what stands behind the keyword that the table of [`super::statement`] found.
+//! Each function parses the text after the keyword that the table in [`super::statement`] matched.
 
 use super::assignment::{optional_expression, optional_name};
 use super::expression::expression;
@@ -18,7 +18,7 @@ use crate::syntax::ast::statement::StatementKind;
 pub fn if_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, condition) = parenthesised(cx, input, |inner| expression(cx, inner))?;
     if let Some(behind) = rest.strip_prefix(b"then") {
-        // A label behind THEN is an old slip that compilers forgive.
+        // A label after THEN is an old mistake that compilers accept.
         let behind = digits(super::lexical::blank(behind)).map_or(behind, |(rest, _)| rest);
         if behind.is_empty() {
             return Ok((behind, StatementKind::IfThen(condition)));

@@ -1,8 +1,8 @@
-//! Specification statements: everything but actions and construct headers (clauses 7, 8, 14 and 15).
+//! Specification statements: everything except actions and construct headers (clauses 7, 8, 14 and 15).
 //!
-//! Entry point: [`specification_statement`]. A table maps the leading keyword to the one parser that is run; nothing is
-//! tried in turn. Where a keyword also begins statements of other kinds (`type is (…)`, `endfile`), a look at the text
-//! behind it decides before any parser runs.
+//! Entry point: [`specification_statement`]. A table maps the leading keyword to one parser, so there is no
+//! backtracking between statement forms. If a keyword also begins other statements (`type is (…)`, `endfile`), a
+//! lookahead decides before any parser runs.
 
 use thin_vec::ThinVec;
 
@@ -23,10 +23,10 @@ use crate::syntax::ast::statement::{StatementKind, TypeDeclaration};
 /// Parses a statement from its leading keyword on.
 type DeclarationParser = for<'a, 'c, 'i> fn(&'a ParseContext<'c>, Input<'i>) -> Parsed<'i, StatementKind>;
 
-/// One leading keyword: its words, whether the text behind it fits, and the parser of the whole statement.
+/// One leading keyword: its words, whether the text after it fits, and the parser of the whole statement.
 type DeclarationKeyword = (&'static str, Lookahead, DeclarationParser);
 
-/// The leading keywords; of two that begin alike the longer stands first.
+/// The leading keywords. If one is a prefix of another, the longer comes first.
 const LEADS: &[DeclarationKeyword] = &[
     ("abstract interface", end, unit::interface),
     ("allocatable", any, |cx, input| attribute_statement(cx, input, "allocatable", Attribute::Allocatable)),
@@ -99,10 +99,10 @@ const LEADS: &[DeclarationKeyword] = &[
     ("volatile", any, |cx, input| attribute_statement(cx, input, "volatile", Attribute::Volatile)),
 ];
 
-/// Parses a specification statement, program unit header or END statement; `None` when the leading keyword belongs to
-/// none.
+/// Parses a specification statement, a program unit header or an END statement. Returns `None` for any other leading
+/// keyword.
 ///
-/// `input` is the whole statement without label and construct name, and known to be no assignment.
+/// `input` is the whole statement without its label and construct name. It must not be an assignment.
 pub fn specification_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     if let Some(parsed) = template_statement(cx, input) {
         return Some(parsed.and_then(|(rest, kind)| end_of_statement(rest).map(|(rest, ())| (rest, kind))));
@@ -114,14 +114,15 @@ pub fn specification_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> O
         .find(|(words, fits, _)| keyword(cx, words, input).is_ok_and(|(rest, ())| fits(rest)));
     let parsed = match lead {
         Some((_, _, parser)) => parser(cx, input),
-        // END may be written together with what it ends, so it is a word of its own in neither form.
+        // END may be joined to the next keyword, so it is not a separate word in either form.
         None if end::end_ahead(cx, input).is_some() => end::end_statement(cx, input),
         None => macro_led(cx, input, is_leading_keyword)?,
     };
     Some(parsed.and_then(|(rest, kind)| end_of_statement(rest).map(|(rest, ())| (rest, kind))))
 }
 
-/// What a macro begins that the user has named as a type, or whose name begins with a keyword, in fixed form.
+/// Parses a declaration that begins with a macro that the user has configured as a type or, in fixed form, whose name
+/// begins with a keyword.
 pub fn declaration_by_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     declaration_of_named_type(cx, input).or_else(|| macro_led_by_keyword(cx, input, is_leading_keyword))
 }
@@ -139,13 +140,13 @@ fn type_declaration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, S
         return unit::header(cx, input);
     }
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
-    // `character*8, name`: a comma behind the type is allowed without attributes (R722).
+    // `character*8, name`: a comma after the type is allowed without attributes (R722).
     let (rest, _) = optional(",", rest);
     let (rest, entities) = comma_list(rest, |item| entity(cx, item))?;
     Ok((rest, StatementKind::TypeDeclaration(Box::new(TypeDeclaration { type_spec, attributes, entities }))))
 }
 
-/// DEC RECORD: records of one structure, or of several, each in front of its records.
+/// DEC RECORD: records of one structure, or of several, each before its records.
 fn record<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let mut declarations = Vec::new();
     let mut rest = input;
@@ -164,7 +165,7 @@ fn record<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKi
     }
 }
 
-/// Entities as far as no slash follows a comma.
+/// Parses entities up to a comma that is followed by a slash.
 fn records<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Entity>> {
     let (mut rest, first) = plain_entity(cx, input)?;
     let mut entities = vec![first];
@@ -223,7 +224,7 @@ fn pointer_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
     entities_and_blocks(cx, rest, Attribute::Pointer)
 }
 
-/// What follows the keyword of an attribute statement. SAVE may stand alone.
+/// Parses the text after the keyword of an attribute statement. SAVE may have none.
 fn entities_and_blocks<'i>(cx: &ParseContext<'_>, input: Input<'i>, attribute: Attribute) -> Parsed<'i, StatementKind> {
     let (mut rest, colons) = optional("::", input);
     let (mut entities, mut blocks) = (Vec::new(), ThinVec::new());

@@ -1,4 +1,4 @@
-//! Specification statements: cooked text in, the name of the form and its bracketed text out.
+//! Tests of specification statements, which compare the name of the form and its parenthesised text.
 
 use super::declaration::specification_statement;
 use crate::source::{PrescanOptions, SourceForm, prescan};

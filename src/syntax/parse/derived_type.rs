@@ -1,7 +1,7 @@
-//! Definitions of types and what stands in them (clauses 7.5 and 7.6, DEC structures): type definitions, type-bound and
-//! declared procedures, generics, enumerations, STRUCTURE, UNION and MAP.
+//! Type definitions and their contents (clauses 7.5 and 7.6, DEC structures): derived types, type-bound and declared
+//! procedures, generics, enumerations, STRUCTURE, UNION and MAP.
 //!
-//! Every parser begins at its keyword and leaves what it does not want.
+//! Each parser starts at its keyword and returns the unconsumed text.
 
 use super::entity::{attributes_and_colons, entity, generic_spec, plain_entity};
 use super::expression::expression;
@@ -30,11 +30,11 @@ pub fn sequence<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, State
     Ok((rest, StatementKind::Sequence))
 }
 
-/// What PROCEDURE begins: R749 type-bound-procedure-stmt, R1512 procedure-declaration-stmt, R741
-/// proc-component-def-stmt.
+/// Parses a statement that begins with PROCEDURE: R749 type-bound-procedure-stmt, R1512 procedure-declaration-stmt or
+/// R741 proc-component-def-stmt.
 ///
 /// An interface makes it a declaration, unless DEFERRED makes it a binding. `procedure [::] names` in an interface
-/// block (R1506) reads as a binding here; the block builder, which knows where it stands, turns it into a
+/// block (R1506) is parsed as a binding here. The block builder knows the context, and turns it into a
 /// [`StatementKind::ModuleProcedure`].
 pub fn procedure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "procedure", input)?;

@@ -8,7 +8,7 @@ use super::lexical::{
 use super::reference::reference;
 use crate::syntax::ast::statement::{DoControl, Locality, StatementKind};
 
-/// R1122 nonlabel-do-stmt, R1121 label-do-stmt, behind the keyword.
+/// R1122 nonlabel-do-stmt, R1121 label-do-stmt, after the keyword.
 pub fn do_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, label) = match input.first() {
         Some(b'0'..=b'9') => {

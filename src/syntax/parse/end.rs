@@ -1,7 +1,6 @@
 //! END statements in every spelling: `end`, `enddo`, `end do outer`, `endprogram`, `end interface operator(+)`, ….
 //!
-//! Entry point: [`end_statement`]. [`end_ahead`] says what a text ends without parsing it, for statements that were not
-//! understood.
+//! Entry point: [`end_statement`]. For unparsed statements, [`end_ahead`] finds the kind of END without parsing it.
 
 use super::entity::generic_spec;
 use super::lexical::{Input, ParseContext, Parsed, blank, fail, identifier, keyword};
@@ -10,7 +9,7 @@ use crate::syntax::ast::declaration::GenericSpec;
 use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{EndOf, StatementKind};
 
-/// What may follow END; of two that begin alike the longer stands first.
+/// The keywords that may follow END. If one is a prefix of another, the longer comes first.
 const ENDS: &[(&str, EndOf)] = &[
     ("associate", EndOf::Associate),
     ("block data", EndOf::BlockData),
@@ -44,7 +43,7 @@ const ENDS: &[(&str, EndOf)] = &[
 pub fn end_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let Some((rest, of)) = end_ahead(cx, input) else { return fail(input, "END") };
     let Some(of) = of else { return Ok((rest, StatementKind::End { of: None, options: None, name: None })) };
-    // R1114 end-change-team-stmt has a list in front of its name.
+    // R1114 end-change-team-stmt has a list before its name.
     let (rest, options) = match of {
         EndOf::Team if rest.first() == Some(&b'(') => {
             argument_list(cx, rest).map(|(rest, options)| (rest, Some(options)))?
@@ -59,7 +58,8 @@ pub fn end_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
     Ok((rest, StatementKind::End { of: Some(of), options, name }))
 }
 
-/// What an END statement ends, judged by its keywords: `None` when it is none, `Some((_, None))` when it is END alone.
+/// Recognises an END statement by its keywords. Returns `None` for any other statement, and `Some((_, None))` for a
+/// bare END.
 pub fn end_ahead<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i>, Option<EndOf>)> {
     let rest = blank(input.strip_prefix(b"end")?);
     if rest.is_empty() {

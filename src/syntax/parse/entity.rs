@@ -36,7 +36,7 @@ fn skip_initializer_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option
 }
 
 /// An entity without an initial value: R803 up to its char-length, R874 common-block-object. DEC and others also have
-/// the length in front of the shape (`name*8(3)`).
+/// the length before the shape (`name*8(3)`).
 pub fn plain_entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
     let (rest, name) = entity_name(cx, input)?;
     let (rest, leading) = length_behind(cx, rest)?;
@@ -110,7 +110,7 @@ fn optional_shape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Opt
     Ok((rest, Some(shape)))
 }
 
-/// R815 array-spec with its brackets.
+/// R815 array-spec with its parentheses.
 pub fn array_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArraySpec> {
     let (rest, assumed_rank) = match input.strip_prefix(b"(..)") {
         Some(rest) => (blank(rest), true),
@@ -131,7 +131,7 @@ fn optional_coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, O
     Ok((rest, Some(coshape)))
 }
 
-/// R809 coarray-spec with its brackets.
+/// R809 coarray-spec with its parentheses.
 pub fn coarray_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Coshape> {
     let (rest, ()) = symbol("[", input)?;
     let (rest, dimensions) = cx.nested(rest, |inner| comma_list(inner, |item| dimension_spec(cx, item)))?;
@@ -236,7 +236,7 @@ fn simple_attribute(word: &[u8]) -> Option<Attribute> {
     })
 }
 
-/// R826 intent-spec with its brackets.
+/// R826 intent-spec with its parentheses.
 pub fn intent_spec(input: Input<'_>) -> Parsed<'_, Intent> {
     let forms: [(&[u8], Intent); 4] =
         [(b"(in)", Intent::In), (b"(out)", Intent::Out), (b"(inout)", Intent::InOut), (b"(in out)", Intent::InOut)];
@@ -246,9 +246,8 @@ pub fn intent_spec(input: Input<'_>) -> Parsed<'_, Intent> {
     }
 }
 
-/// `, attribute …` as long as commas follow, then `::`. Without a `::` in the text there are no attributes. In a
-/// preprocessed file a name without a comma in front is an undefined macro, which may stand for the comma, too: `real
-/// ALLOCATABLE_ :: a(:)`.
+/// Parses `, attribute` repeatedly, and then `::`. A statement without `::` has no attributes. In a preprocessed file,
+/// a name without a preceding comma is an undefined macro that may supply the comma: `real ALLOCATABLE_ :: a(:)`.
 pub fn attributes_and_colons<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Attribute>> {
     let mut attributes = Vec::new();
     let mut rest = input;
@@ -266,7 +265,7 @@ pub fn attributes_and_colons<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Par
     Ok((rest, attributes))
 }
 
-/// Whether `::` stands in the text outside brackets and character constants.
+/// Returns whether the text has `::` outside parentheses and character constants.
 pub fn has_double_colon(input: Input<'_>) -> bool {
     let mut depth = 0usize;
     let mut at = 0;

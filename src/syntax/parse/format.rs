@@ -1,10 +1,10 @@
-//! FORMAT (clause 13 of the standard): kept as text, only its brackets are checked.
+//! FORMAT (clause 13 of the standard). It is stored as text, and only its parentheses are checked.
 
 use super::lexical::{Input, ParseContext, Parsed, fail, symbol};
 use super::literal::quoted_length;
 use crate::syntax::ast::statement::StatementKind;
 
-/// R1301 format-stmt, behind the keyword.
+/// R1301 format-stmt, after the keyword.
 pub fn format<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (inner, ()) = symbol("(", input)?;
     let Some(length) = closing_bracket(inner) else {
@@ -14,8 +14,8 @@ pub fn format<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stateme
     Ok((&inner[length + 1..], StatementKind::Format(text)))
 }
 
-/// Offset of the bracket that closes the format whose text begins here. Quoted texts and Hollerith edit descriptors (a
-/// count that is too large for the rest is none) may hold brackets.
+/// Returns the offset of the parenthesis that closes a format. Quoted strings and Hollerith edit descriptors may
+/// contain parentheses. A count that exceeds the remaining text does not start a Hollerith descriptor.
 fn closing_bracket(text: Input<'_>) -> Option<usize> {
     let mut depth = 0usize;
     let mut at = 0;

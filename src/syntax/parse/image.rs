@@ -17,7 +17,7 @@ macro_rules! image_control {
 }
 
 image_control! {
-    /// R1164 sync-all-stmt, behind the keywords.
+    /// R1164 sync-all-stmt, after the keywords.
     sync_all = "sync all", ListPresence::Optional;
     /// R1166 sync-images-stmt.
     sync_images = "sync images", ListPresence::Required;
@@ -68,7 +68,7 @@ fn image_control<'i>(
     Ok((rest, StatementKind::ImageControl { keywords, arguments: Some(arguments) }))
 }
 
-/// R1181 unlock-stmt, or DEC's UNLOCK of a unit: without brackets, with a number, or with `unit=`.
+/// R1181 unlock-stmt, or DEC's UNLOCK of a unit: without parentheses, with a number, or with `unit=`.
 pub fn unlock<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if input.first() != Some(&b'(') || input.starts_with(b"(unit=") {
         return unlock_file(cx, input);

@@ -1,7 +1,7 @@
-//! Input and output statements (clause 12 of the standard, and DEC's).
+//! Input and output statements (clause 12 of the standard, and DEC extensions).
 //!
-//! A control list keeps its items as written; which positional item is the unit and which the format depends on the
-//! statement, see [`IoControl`].
+//! A control list stores its items as written. The positions of the unit and the format depend on the statement: see
+//! [`IoControl`].
 
 use super::classify::behind_brackets;
 use super::expression::expression;
@@ -13,7 +13,7 @@ use crate::syntax::ast::input_output::{DEFINED_FILE_ITEMS, InputOutput, IoContro
 use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::StatementKind;
 
-/// Makes the parsers of I/O statements: each is a function, an operation and the form behind its keyword.
+/// Makes the parsers of I/O statements: each is a function, an operation and the form after its keyword.
 macro_rules! input_output {
     ($($(#[$doc:meta])* $name:ident = $operation:ident, $form:ident;)*) => {
         $($(#[$doc])*
@@ -24,7 +24,7 @@ macro_rules! input_output {
 }
 
 input_output! {
-    /// R1210 read-stmt, behind the keyword.
+    /// R1210 read-stmt, after the keyword.
     read = Read, list_or_format;
     /// R1211 write-stmt.
     write = Write, list_with_items;
@@ -60,7 +60,7 @@ input_output! {
     delete = Delete, list_only;
     /// DEC FIND.
     find = Find, list_only;
-    /// Cray BUFFER IN: the first and last variable are in brackets of their own.
+    /// Cray BUFFER IN: the first and last variable are in parentheses of their own.
     buffer_in = BufferIn, list_with_range;
     /// Cray BUFFER OUT.
     buffer_out = BufferOut, list_with_range;
@@ -68,12 +68,12 @@ input_output! {
     unlock_file = UnlockFile, list_or_unit;
 }
 
-/// With the control list in brackets.
+/// With the control list in parentheses.
 fn statement(operation: IoOperation, control: Vec<IoControl>, items: Vec<Expression>) -> StatementKind {
     StatementKind::InputOutput(Box::new(InputOutput { operation, bracketed: true, control, items }))
 }
 
-/// With one control item and no brackets around it.
+/// With one control item and no parentheses around it.
 fn bare_statement(operation: IoOperation, value: Expression, items: Vec<Expression>) -> StatementKind {
     let control = vec![IoControl { keyword: None, value: Some(value) }];
     StatementKind::InputOutput(Box::new(InputOutput { operation, bracketed: false, control, items }))
@@ -91,7 +91,7 @@ fn list_only<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation
     Ok((rest, statement(operation, control, Vec::new())))
 }
 
-/// `(control list) items`; many compilers allow a comma in front of the items.
+/// `(control list) items`; many compilers allow a comma before the items.
 fn list_with_items<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     let (rest, control) = control_list(cx, input, operation)?;
     let rest = match rest {
@@ -123,7 +123,7 @@ fn list_or_format<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOper
 fn format_with_items<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     let (rest, format) = star_or_expression(cx, input)?;
     let (rest, items) = match rest {
-        // A comma without items is a slip that compilers forgive.
+        // A comma without items is a mistake that compilers accept.
         [b','] => (&rest[1..], Vec::new()),
         [b',', behind @ ..] => items(cx, behind)?,
         _ => (rest, Vec::new()),
@@ -131,7 +131,7 @@ fn format_with_items<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoO
     Ok((rest, bare_statement(operation, format, items)))
 }
 
-/// `(control list)`, a unit without brackets, or for FLUSH nothing.
+/// `(control list)`, a unit without parentheses, or for FLUSH nothing.
 fn list_or_unit<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     match input.first() {
         None if operation == IoOperation::Flush => Ok((input, statement(operation, Vec::new(), Vec::new()))),
@@ -155,7 +155,7 @@ fn star_or_expression<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
     }
 }
 
-/// R1213 io-control-spec and its like in brackets.
+/// R1213 io-control-spec and its like in parentheses.
 fn control_list<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, Vec<IoControl>> {
     parenthesised(cx, input, |inner| {
         let mut controls = Vec::new();
@@ -198,7 +198,7 @@ fn control<'i>(
     Ok((next, ()))
 }
 
-/// The value behind `keyword=`; a label may have a `*` in front (an extension).
+/// The value after `keyword=`; a label may have a `*` in front (an extension).
 fn keyword_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     match input {
         [b'*', b'0'..=b'9', ..] => number(cx, &input[1..]),
@@ -212,8 +212,8 @@ fn is_lone_name(input: Input<'_>) -> bool {
     input.first().is_some_and(u8::is_ascii_alphabetic) && matches!(input.get(length), Some(b',' | b')'))
 }
 
-/// DEC `define file unit(records, length, u, variable), …`: the units are the control list, the brackets' contents the
-/// items.
+/// DEC `define file unit(records, length, u, variable), …`. The units form the control list, and the parenthesised
+/// values form the items.
 pub fn define_file<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let mut control = Vec::new();
     let mut items = Vec::new();

@@ -1,7 +1,7 @@
-//! What every statement parser is made of: context, keywords, names, labels, lists.
+//! The building blocks of the statement parsers: context, keywords, names, labels and lists.
 //!
-//! Parsers are nom functions over the rest of one statement's cooked text. All rests are suffixes of that text, so the
-//! number of remaining bytes says where a parser stands, and a [`ParseContext`] turns that into a source span.
+//! Parsers are nom functions over the remaining cooked text of one statement. That text is always a suffix of the
+//! statement, so its length gives the parser's position, and a [`ParseContext`] converts this to a source span.
 
 use std::cell::{Cell, OnceCell, RefCell};
 
@@ -14,18 +14,18 @@ use crate::syntax::ast::names::{Identifier, Name, NameTable};
 /// The rest of a statement's cooked text.
 pub type Input<'a> = &'a [u8];
 
-/// What a statement parser gives back.
+/// The result of a statement parser.
 pub type Parsed<'a, T> = IResult<Input<'a>, T, ParserError>;
 
-/// Brackets (and other recursive forms) may nest this deep; deeper statements are not understood.
+/// The maximum nesting depth of parentheses and other recursive forms. A deeper statement is not parsed.
 pub const NESTING_LIMIT: u32 = 200;
 
-/// Why a parser stopped: the furthest point reached and what was expected there.
+/// A parse error: the furthest position reached, and the text that was expected there.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ParserError {
     /// Bytes of the statement that remained.
     pub remaining: usize,
-    /// What would have been right, as in "Expected {expected}".
+    /// The expected text, as in "Expected {expected}".
     pub expected: &'static str,
 }
 
@@ -38,7 +38,7 @@ impl<'a> ParseError<Input<'a>> for ParserError {
         other
     }
 
-    /// Of two alternatives that failed, the one that came further explains more.
+    /// Returns the error of the alternative that got further, because it explains more.
     fn or(self, other: Self) -> Self {
         if other.remaining < self.remaining { other } else { self }
     }
@@ -54,27 +54,27 @@ pub fn fail<'i, T>(input: Input<'i>, expected: &'static str) -> Parsed<'i, T> {
 pub enum ParsedStatements {
     /// All.
     All,
-    /// Those that are not executable.
+    /// Only the statements that are not executable.
     Declarations,
 }
 
-/// What the parsers of one file share.
+/// The state that the parsers of one file share.
 pub struct ParseContext<'a> {
     /// The file.
     pub source: &'a Prescanned,
     /// Where names are interned.
     pub names: RefCell<NameTable>,
-    /// Names by a cheap hash of their text, each the last one with that hash: most names are read again soon.
+    /// A cache of recent names, indexed by a cheap hash of their text. Most names recur soon.
     recent: Vec<Cell<Option<Name>>>,
-    /// The same for short names, which are compared as numbers.
+    /// A similar cache for short names, which are compared as numbers.
     recent_short: Vec<Cell<ShortName>>,
     /// Which statements are parsed.
     parsed_statements: ParsedStatements,
     /// Cooked offset of the end of the statement at hand.
     statement_end: Cell<u32>,
-    /// How deep brackets nest at this point.
+    /// The current nesting depth.
     depth: Cell<u32>,
-    /// Whether the file declares DEC records, once someone asked.
+    /// Whether the file declares DEC records. It is computed on first use.
     declares_records: OnceCell<bool>,
 }
 
@@ -94,8 +94,8 @@ impl<'a> ParseContext<'a> {
         }
     }
 
-    /// Whether executable statements are left out: each becomes a CONTINUE. BLOCK, which may hold declarations, and its
-    /// end stay.
+    /// Returns whether executable statements are replaced by CONTINUE. BLOCK and its end are still parsed, because it
+    /// may contain declarations.
     pub fn leaves_out_actions(&self) -> bool {
         self.parsed_statements == ParsedStatements::Declarations
     }
@@ -117,8 +117,8 @@ impl<'a> ParseContext<'a> {
         *self.declares_records.get_or_init(find)
     }
 
-    /// Whether the file goes through the preprocessor. Names that stand alone as statements are then macros that are
-    /// defined outside of the file.
+    /// Returns whether the file is preprocessed. A statement that is only a name is then a macro defined outside the
+    /// file.
     pub fn preprocessed(&self) -> bool {
         self.source.is_preprocessed
     }
@@ -128,8 +128,7 @@ impl<'a> ParseContext<'a> {
         self.statement_end.get() - input.len() as u32
     }
 
-    /// Source span from the beginning of `from` to the beginning of `to` (`to` is a suffix of `from`). A blank that was
-    /// eaten at the end does not count.
+    /// Returns the source span from the start of `from` to the start of its suffix `to`, excluding a trailing blank.
     pub fn span(&self, from: Input<'_>, to: Input<'_>) -> Span {
         let length = from.len() - to.len();
         let blank = length > 1 && from[length - 1] == b' ';
@@ -158,7 +157,7 @@ impl<'a> ParseContext<'a> {
         name
     }
 
-    /// Interns a short text that is given as a number, too.
+    /// Interns a short text, which is also passed as a number.
     fn intern_short(&self, text: u64, bytes: &[u8]) -> Name {
         let slot = text.wrapping_mul(SPREAD) >> (u64::BITS - RECENT_NAMES.ilog2());
         let recent = &self.recent_short[slot as usize];
@@ -208,10 +207,10 @@ impl<'a> ParseContext<'a> {
     }
 }
 
-/// Texts of so many bytes fit into a number.
+/// The maximum number of bytes in a text that fits into a number.
 const SHORT: usize = size_of::<u64>();
 
-/// The number of a text of which a further byte was read.
+/// Appends a byte to a text that is stored as a number.
 fn append(number: u64, byte: u8) -> u64 {
     number << 8 | u64::from(byte)
 }
@@ -226,10 +225,10 @@ struct ShortName {
 
 /// Size of the tables of recent names, a power of two.
 const RECENT_NAMES: usize = 512;
-/// Spreads texts that are numbers over such a table: 2 to the 64th over the golden ratio, made odd.
+/// The multiplier for hashing such numbers: 2 to the 64th divided by the golden ratio, made odd.
 const SPREAD: u64 = 0x9e37_79b9_7f4a_7c15;
 
-/// A hash that tells most names of one file apart.
+/// A hash that distinguishes most names of one file.
 fn cheap_hash(bytes: &[u8]) -> usize {
     bytes.iter().fold(0, |hash: usize, &byte| hash.wrapping_mul(31).wrapping_add(usize::from(byte)))
 }
@@ -239,8 +238,8 @@ pub fn blank(input: Input<'_>) -> Input<'_> {
     input.strip_prefix(b" ").unwrap_or(input)
 }
 
-/// Eats a keyword of one or more words, `keyword(cx, "end if", input)`: a blank in `words` is an optional blank in the
-/// text. In free form the last word must end there (no name byte may follow); a blank behind it is eaten too.
+/// Consumes a keyword of one or more words, `keyword(cx, "end if", input)`: a blank in `words` is an optional blank in
+/// the text. In free form the last word must end there (no name byte may follow); a blank after it is consumed too.
 pub fn keyword<'i>(cx: &ParseContext<'_>, words: &'static str, input: Input<'i>) -> Parsed<'i, ()> {
     let mut rest = input;
     for &byte in words.as_bytes() {
@@ -258,7 +257,7 @@ pub fn keyword<'i>(cx: &ParseContext<'_>, words: &'static str, input: Input<'i>)
     Ok((blank(rest), ()))
 }
 
-/// Eats exactly these bytes, no blank around them.
+/// Consumes exactly these bytes, no blank around them.
 pub fn symbol<'i>(text: &'static str, input: Input<'i>) -> Parsed<'i, ()> {
     match input.strip_prefix(text.as_bytes()) {
         Some(rest) => Ok((rest, ())),
@@ -266,7 +265,7 @@ pub fn symbol<'i>(text: &'static str, input: Input<'i>) -> Parsed<'i, ()> {
     }
 }
 
-/// Eats `text` if it is there and says whether it was.
+/// Consumes `text` if it is present, and returns whether it was.
 pub fn optional<'i>(text: &'static str, input: Input<'i>) -> (Input<'i>, bool) {
     match input.strip_prefix(text.as_bytes()) {
         Some(rest) => (rest, true),
@@ -279,7 +278,7 @@ pub fn word_length(input: &[u8]) -> usize {
     input.iter().position(|&byte| !is_name_byte(byte)).unwrap_or(input.len())
 }
 
-/// R603 name, as long as it goes; a blank behind it is eaten.
+/// R603 name, as long as it goes; a blank after it is consumed.
 pub fn identifier<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Identifier> {
     let starts = input.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || matches!(byte, b'_' | b'$'));
     if !starts {
@@ -296,7 +295,7 @@ pub fn identifier<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Ide
     Ok((blank(rest), Identifier { name, span: cx.span(input, rest) }))
 }
 
-/// Digits as a number (saturating); a blank behind them is eaten.
+/// Digits as a number (saturating); a blank after them is consumed.
 pub fn digits(input: Input<'_>) -> Parsed<'_, u64> {
     let length = input.iter().position(|byte| !byte.is_ascii_digit()).unwrap_or(input.len());
     if length == 0 {
@@ -330,7 +329,7 @@ pub fn comma_list<'i, T>(input: Input<'i>, mut item: impl FnMut(Input<'i>) -> Pa
     Ok((rest, items))
 }
 
-/// `( item )`, one nesting level deeper; a blank behind it is eaten.
+/// `( item )`, one nesting level deeper; a blank after it is consumed.
 pub fn parenthesised<'i, T>(
     cx: &ParseContext<'_>,
     input: Input<'i>,

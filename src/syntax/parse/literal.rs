@@ -1,7 +1,7 @@
-//! Literal constants (clause 7.4 of the standard, and the older forms).
+//! Literal constants (clause 7.4 of the standard, and older forms).
 //!
-//! Entry points: [`number`], [`character`], [`logical`], [`named_constant_prefix`], chosen by the first byte. A literal
-//! keeps its exact text, interned; only the value of an integer and of a logical constant is read here.
+//! Entry points: [`number`], [`character`], [`logical`] and [`named_constant_prefix`], chosen by the first byte. A
+//! literal stores its exact text, interned. Only integer and logical constants are evaluated here.
 
 use super::expression::dotted_name;
 use super::lexical::{Input, ParseContext, Parsed, blank, fail, word_length};
@@ -54,7 +54,7 @@ pub fn number<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Express
     literal(cx, input, rest, LiteralKind::Integer(value))
 }
 
-/// The decimal point and the digits behind it, unless the point begins an operator: in `1.eq.i` the number is 1, in
+/// The decimal point and the digits after it, unless the point begins an operator: in `1.eq.i` the number is 1, in
 /// `1.e5` and `1..eq.x` the point belongs to the number. Returns what follows.
 fn fraction(input: Input<'_>) -> Input<'_> {
     let [b'.', behind @ ..] = input else { return input };
@@ -92,7 +92,7 @@ fn hollerith<'i>(cx: &ParseContext<'_>, input: Input<'i>, digits: usize, text: I
     }
 }
 
-/// R724 char-literal-constant without a kind in front; also the suffixed forms `'0101'b` and `'text'c`.
+/// R724 char-literal-constant without a kind prefix. It also accepts the suffixed forms `'0101'b` and `'text'c`.
 pub fn character<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     match input.first() {
         Some(&quote @ (b'\'' | b'"')) => character_behind(cx, input, input, quote),
@@ -100,7 +100,7 @@ pub fn character<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expr
     }
 }
 
-/// A character constant whose opening quote stands at the beginning of `quoted`; the literal begins at `input`.
+/// Parses a character constant that begins at `input` and whose opening quote starts `quoted`.
 fn character_behind<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -135,8 +135,8 @@ pub fn quoted_length(quoted: Input<'_>, quote: u8) -> Option<usize> {
     }
 }
 
-/// R764 boz-literal-constant (`z'ff'`), and a character constant with a name as kind (`c_'x'`): letters directly in
-/// front of a quote. `None` when `input` begins with no such thing.
+/// R764 boz-literal-constant (`z'ff'`), and a character constant with a name as kind (`c_'x'`): letters directly before
+/// a quote. `None` when `input` begins with no such thing.
 pub fn named_constant_prefix<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, Expression>> {
     let length = input.iter().position(|&byte| !is_name_byte(byte))?;
     let quoted = &input[length..];

@@ -1,11 +1,11 @@
-//! What must stand behind a leading keyword for it to be one.
+//! Conditions on the text after a leading keyword.
 //!
-//! Fortran reserves no word, and several statements begin with the same one, so the tables of leading keywords name for
-//! each keyword one of these conditions on the text behind it.
+//! Fortran has no reserved words, and several statements begin with the same word. So each entry in the keyword tables
+//! names one of these conditions.
 
 use super::lexical::{Input, word_length};
 
-/// A condition on the text behind a keyword.
+/// A condition on the text after a keyword.
 pub type Lookahead = fn(Input<'_>) -> bool;
 
 /// Anything.
@@ -38,8 +38,8 @@ pub fn not_double(rest: Input<'_>) -> bool {
     !(rest.starts_with(b"ubleprecision") || rest.starts_with(b"ublecomplex"))
 }
 
-/// What DEC's TYPE statement has behind its keyword, as opposed to a type declaration or definition: a format and
-/// perhaps a comma (`*`, a label, a character constant), or a name, a comma and what is written.
+/// The text after DEC's TYPE output statement, as opposed to a type declaration or definition. It is a format (`*`, a
+/// label or a character constant) with an optional comma, or a name followed by a comma and items.
 pub fn output_list(rest: Input<'_>) -> bool {
     let length = word_length(rest);
     match rest.first() {

@@ -1,11 +1,11 @@
-//! Statements that begin with a macro which is defined outside of the file, by the build system or in a file that is
-//! not there: declarations of its type (`KPP_REAL X, Y(N)`, `MYREAL*8 q`, `PetscScalar :: x`) and subprograms
-//! (`DEVICE subroutine s`, `MYREAL FUNCTION f(x)`), and interfaces (`MY_ABSTRACT interface`).
+//! Statements that begin with an undefined macro, which the build system or a missing file would define. They are
+//! declarations (`KPP_REAL X, Y(N)`, `MYREAL*8 q`, `PetscScalar :: x`), subprograms (`DEVICE subroutine s`, `MYREAL
+//! FUNCTION f(x)`) and interfaces (`MY_ABSTRACT interface`).
 //!
-//! Fortran has no other statement in which a name follows a name that is no keyword, so nothing else is misread as one
-//! of these, but a slip may be: `cal foo(x)`. What is almost a keyword is therefore none. In lower case such a word is
-//! taken for a type only if it has an underscore or the preprocessor runs. The block builder takes such a declaration
-//! back where none can stand.
+//! In valid Fortran a name never follows a name that is not a keyword, so only a typing error such as `cal foo(x)` can
+//! be misread. A word that is almost a keyword is therefore not taken for a macro. A lower-case word is taken for a
+//! type only if it has an underscore or the file is preprocessed. The block builder rejects such a declaration where no
+//! declaration is allowed.
 
 use super::entity::{attributes_and_colons, entity, has_double_colon};
 use super::lexical::{Input, ParseContext, Parsed, blank, comma_list, digits, end_of_statement, keyword, word_length};
@@ -16,8 +16,8 @@ use crate::syntax::ast::declaration::{Length, TypeSpec, TypeSpecKind};
 use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{StatementKind, TypeDeclaration};
 
-/// What an undefined macro may begin; `None` if the statement begins with none, or with what `is_keyword` says is a
-/// keyword.
+/// Parses a statement that begins with an undefined macro. Returns `None` if it begins with no macro, or with a word
+/// that `is_keyword` accepts.
 pub fn macro_led<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -64,8 +64,8 @@ pub fn declaration_of_named_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) ->
     }
 }
 
-/// [`macro_led`] for a statement of fixed form that begins with a keyword only because blanks mean nothing: `REAL_T X`
-/// declares no `_TX`.
+/// [`macro_led`] for a fixed-form statement that begins with a keyword only because blanks are insignificant: `REAL_T
+/// X` does not declare `_TX`.
 pub fn macro_led_by_keyword<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -80,23 +80,23 @@ pub fn macro_led_by_keyword<'i>(
     macro_led(cx, input, is_keyword).filter(|parsed| is_marked && parsed.is_ok())
 }
 
-/// What follows `*8`, if the text begins so.
+/// Skips a leading length such as `*8`.
 fn behind_length(input: Input<'_>) -> Input<'_> {
     input.strip_prefix(b"*").and_then(|length| digits(length).ok()).map_or(input, |(rest, _)| rest)
 }
 
-/// Whether a word that is no keyword, in front of what `behind` is, may stand for a type.
+/// Returns whether a word that is not a keyword may be a type, given the text that follows it.
 fn may_be_type(cx: &ParseContext<'_>, word: Identifier, behind: Input<'_>) -> bool {
     let written = cx.source.texts.bytes(word.span);
     let entities = behind_length(behind);
     let names_follow = entities.first().is_some_and(u8::is_ascii_alphabetic);
-    // `integer4` is no slip: a digit is typed on purpose.
+    // `integer4` is not a typing error, because a digit is typed on purpose.
     let is_deliberate = written.iter().any(u8::is_ascii_digit) || cx.preprocessed() && is_prefixed_type(written);
     let is_slip = || !is_deliberate && is_almost_keyword(written);
     if !names_follow || written.len() < 2 || is_slip() {
         return false;
     }
-    // One name with brackets behind a plain word is more likely a slip in a CALL.
+    // A plain word followed by one name with parentheses is more likely a misspelt CALL.
     let is_call = || entities.get(word_length(entities)) == Some(&b'(') && !entities.contains(&b',');
     let names = cx.names.borrow();
     let marked = names.text(word.name).bytes().any(|byte| byte.is_ascii_digit() || byte == b'_');
@@ -108,7 +108,7 @@ fn is_prefixed_type(written: &[u8]) -> bool {
     matches!(written.get(1..), Some(b"REAL" | b"INTEGER" | b"COMPLEX" | b"LOGICAL"))
 }
 
-/// `PetscChar(80) name = ''`: only a macro has a list of arguments in front of a name.
+/// Parses a declaration such as `PetscChar(80) name = ''`. Only a macro can have an argument list before a name.
 fn declaration_with_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     let (rest, type_spec) = macro_type_spec(cx, input).ok()?;
     let TypeSpecKind::Macro(word, Some(_)) = &type_spec.kind else { return None };
@@ -154,7 +154,7 @@ fn declaration_with_colons<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parse
     Ok((rest, StatementKind::TypeDeclaration(Box::new(TypeDeclaration { type_spec, attributes, entities }))))
 }
 
-/// The keywords that a name follows in a statement, which a slip may turn into another word.
+/// The keywords that are followed by a name, and whose misspellings could be mistaken for macros.
 const KEYWORDS_BEFORE_NAMES: [&str; 44] = [
     "allocatable",
     "associate",
@@ -202,7 +202,7 @@ const KEYWORDS_BEFORE_NAMES: [&str; 44] = [
     "write",
 ];
 
-/// Whether one letter more, less or other, or two that change places, make a word a keyword.
+/// Returns whether one insertion, deletion, substitution or transposition turns a word into a keyword.
 fn is_almost_keyword(written: &[u8]) -> bool {
     let word = String::from_utf8_lossy(written).to_ascii_lowercase();
     word.len() > 2 && KEYWORDS_BEFORE_NAMES.iter().any(|keyword| strsim::osa_distance(&word, keyword) <= 1)

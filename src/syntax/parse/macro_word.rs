@@ -1,10 +1,10 @@
-//! The word of an undefined macro at the beginning of a statement or among the prefixes of a subprogram.
+//! Recognises the name of an undefined macro at the start of a statement or among the prefixes of a subprogram.
 
 use super::lexical::{Input, ParseContext, blank, identifier, word_length};
 use crate::syntax::ast::names::Identifier;
 
-/// The name at the beginning of a statement and what follows it, if that is another name or a length. In fixed form,
-/// where blanks mean nothing, the name ends at the first one.
+/// Returns the name at the start of a statement and the remaining text, if another name or a length follows. In fixed
+/// form, the name ends at the first blank in the source.
 pub fn macro_word<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Identifier, Input<'i>)> {
     let length = word_length(input);
     let end = match input.get(length) {

@@ -1,7 +1,7 @@
-//! Designators, function references and their bracketed lists (clauses 9 and 15.5).
+//! Designators, function references and their parenthesised lists (clauses 9 and 15.5).
 //!
-//! Entry points: [`reference()`], [`argument_list`], [`section`]. What a name with brackets is (element, call,
-//! substring, constructor) is not decided here.
+//! Entry points: [`reference()`], [`argument_list`], [`section`]. Name resolution later decides whether a name with a
+//! list is an element, a call, a substring or a constructor.
 
 use smallvec::{SmallVec, smallvec};
 use thin_vec::{ThinVec, thin_vec};
@@ -35,7 +35,7 @@ pub fn reference<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Refe
 fn part<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Part> {
     let (mut rest, mut name) = identifier(cx, input)?;
     if let Some(behind) = behind_instantiation(cx, rest) {
-        // Each instance is a procedure of its own, of which nothing is known: the braces belong to its name.
+        // Each instance is a separate, unknown procedure, so the braces are part of its name.
         name = Identifier { name: cx.intern_between(input, behind), span: cx.span(input, behind) };
         rest = behind;
     }
@@ -58,7 +58,7 @@ fn part<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Part> {
     Ok((blank(rest), Part { name, lists, image }))
 }
 
-/// The text behind `{real, operator(+)}`, with which a template procedure is instantiated where it is used (F202Y).
+/// The text after `{real, operator(+)}`, with which a template procedure is instantiated where it is used (F202Y).
 fn behind_instantiation<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Input<'i>> {
     let inside = input.strip_prefix(b"{").filter(|_| !cx.fixed_form())?;
     let length = inside.iter().position(|&byte| !is_name_byte(byte) && !b" (),.:=<>+-*/".contains(&byte))?;
@@ -133,7 +133,7 @@ fn arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ThinVec<
 
 /// R1523 actual-arg-spec, R919 section-subscript.
 pub fn argument<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Argument> {
-    // Most are a name alone, for which the levels of operators need not be gone through.
+    // Most arguments are a single name, which needs no operator parsing.
     if input.first().is_some_and(u8::is_ascii_alphabetic) && matches!(input.get(word_length(input)), Some(b',' | b')'))
     {
         let (rest, name) = identifier(cx, input)?;
@@ -151,7 +151,7 @@ pub fn argument<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Argum
     Ok((rest, Argument { keyword, value, span: cx.span(input, rest) }))
 }
 
-/// Length of the name in front of a `=` that makes it a keyword, if there is one.
+/// Length of the name before a `=` that makes it a keyword, if there is one.
 pub(super) fn keyword_length(input: Input<'_>) -> Option<usize> {
     let length = input.iter().position(|&byte| !is_name_byte(byte))?;
     let starts = input.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || matches!(byte, b'_' | b'$'));
@@ -217,7 +217,7 @@ fn section_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>, lower: Option<Box
     Ok((rest, Section { lower, upper, stride }))
 }
 
-/// An expression that may be missing in front of a colon, a comma or a closing bracket.
+/// An expression that may be missing before a colon, a comma or a closing parenthesis.
 fn bound<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Box<Expression>>> {
     if matches!(input.first(), Some(b':' | b',' | b')' | b']')) {
         return Ok((input, None));

@@ -8,7 +8,7 @@ use super::lexical::{
 
 use crate::syntax::ast::statement::{CaseRange, RankCase, Selector, StatementKind, TypeGuard};
 
-/// R1141 select-case-stmt, behind the keywords.
+/// R1141 select-case-stmt, after the keywords.
 pub fn select_case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, selector) = parenthesised(cx, input, |inner| expression(cx, inner))?;
     Ok((rest, StatementKind::SelectCase(selector)))

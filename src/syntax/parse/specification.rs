@@ -1,7 +1,7 @@
-//! Specification statements about names that are declared in other statements (clauses 8.5 to 8.10 and 14.2):
-//! PARAMETER, DATA, COMMON, EQUIVALENCE, NAMELIST, IMPLICIT, USE, IMPORT, Cray pointers.
+//! Specification statements that refer to names declared elsewhere (clauses 8.5 to 8.10 and 14.2): PARAMETER, DATA,
+//! COMMON, EQUIVALENCE, NAMELIST, IMPLICIT, USE, IMPORT and Cray pointers.
 //!
-//! Every parser begins at its keyword and leaves what it does not want.
+//! Each parser starts at its keyword and returns the unconsumed text.
 
 use super::entity::{generic_spec, plain_entity, slashed_values};
 use super::expression::{expression, operand};
@@ -17,7 +17,7 @@ use crate::syntax::ast::expression::Expression;
 use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{ImplicitRule, StatementKind};
 
-/// R851 parameter-stmt; DEC's form has no brackets.
+/// R851 parameter-stmt; DEC's form has no parentheses.
 pub fn parameter<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "parameter", input)?;
     let list = |inner| comma_list(inner, |item| named_constant(cx, item));
@@ -50,7 +50,7 @@ pub fn data<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statement
     }
 }
 
-/// R838 data-stmt-set: objects are single operands, because the slash behind them is no division.
+/// R838 data-stmt-set. Its objects are single operands, because the slash after them is not a division.
 fn data_set<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DataSet> {
     let (rest, objects) = comma_list(input, |item| operand(cx, item))?;
     let (rest, values) = slashed_values(cx, rest)?;
@@ -209,7 +209,7 @@ pub fn import<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stateme
     Ok((rest, StatementKind::Import { mode: Some(mode), names }))
 }
 
-/// Cray `pointer (p, x), (q, y(10))`, from the first bracket on.
+/// Cray `pointer (p, x), (q, y(10))`, from the first parenthesis on.
 pub fn cray_pointers<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, pointers) = comma_list(input, |item| parenthesised(cx, item, |inner| cray_pointer(cx, inner)))?;
     Ok((rest, StatementKind::CrayPointer(pointers)))

@@ -1,7 +1,8 @@
-//! Templates and generic subprograms of the next revision of the standard (J3/24-107 and after): TEMPLATE, REQUIREMENT,
-//! REQUIRE, INSTANTIATE, DEFERRED, GENERIC SUBROUTINE. They are nested, and not looked into.
+//! Templates and generic subprograms from the next revision of the standard (J3/24-107 and later): TEMPLATE,
+//! REQUIREMENT, REQUIRE, INSTANTIATE, DEFERRED and GENERIC SUBROUTINE. Their nesting is recognised, but they are not
+//! analysed.
 //!
-//! All are statements of free form only: in fixed form too many names begin with these words.
+//! They are accepted only in free form, because in fixed form too many names begin with these words.
 
 use super::derived_type;
 use super::lexical::{
@@ -44,7 +45,7 @@ fn begins_name(rest: Input<'_>) -> bool {
     rest.first().is_some_and(u8::is_ascii_alphabetic)
 }
 
-/// `template name(parameters)`, `requirement name(parameters)`, behind its keyword.
+/// `template name(parameters)`, `requirement name(parameters)`, after its keyword.
 fn template<'i>(cx: &ParseContext<'_>, input: Input<'i>, requirement: bool) -> Parsed<'i, StatementKind> {
     let (rest, name) = identifier(cx, input)?;
     let (rest, parameters) = match rest {
@@ -56,7 +57,7 @@ fn template<'i>(cx: &ParseContext<'_>, input: Input<'i>, requirement: bool) -> P
     Ok((rest, StatementKind::Template { requirement, name, parameters }))
 }
 
-/// A statement of which the text behind its keyword is kept as it is.
+/// A statement of which the text after its keyword is kept as it is.
 fn kept<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,

@@ -1,7 +1,7 @@
 //! Types (clause 7 of the standard): `integer(8)`, `real*8`, `character(len=*)`, `type(t)`, `record /r/`, …
 //!
-//! Entry point: [`type_spec`]; result: one [`TypeSpec`]. [`implicit_type_spec`] serves IMPLICIT, where a bracket behind
-//! the type may be the list of letters, and [`macro_type_spec`] an undefined macro that stands for a type.
+//! Entry point: [`type_spec`]; result: one [`TypeSpec`]. [`implicit_type_spec`] is for IMPLICIT, where a parenthesis
+//! after the type may start the list of letters. [`macro_type_spec`] is for an undefined macro that is used as a type.
 
 use super::classify::behind_brackets;
 use super::expression::expression;
@@ -36,8 +36,8 @@ pub fn type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Type
     Ok((rest, TypeSpec { kind, span: cx.span(input, rest) }))
 }
 
-/// R864 implicit-spec: its type, where `(a-h)` is no kind: a bracket belongs to the type only when another one follows
-/// it.
+/// The type of R864 implicit-spec. Parentheses belong to the type only if another pair follows, so `(a-h)` is not a
+/// kind.
 pub fn implicit_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     match intrinsic_keyword(cx, input) {
         Some((rest, base)) if rest.first() == Some(&b'(') && !bracket_behind_bracket(rest) => {
@@ -51,8 +51,8 @@ pub fn implicit_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed
     }
 }
 
-/// A macro, perhaps with a length, in front of the bracket with the letters: `implicit MYREAL (a-h)`, `implicit
-/// MYREAL*8 (a-h)`.
+/// A macro, perhaps with a length, before the parenthesis with the letters: `implicit MYREAL (a-h)`, `implicit MYREAL*8
+/// (a-h)`.
 fn implicit_macro_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i>, TypeSpec)> {
     let (rest, name) = identifier(cx, input).ok()?;
     let rest = match rest.strip_prefix(b"*") {
@@ -63,13 +63,13 @@ fn implicit_macro_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(I
     (rest.first() == Some(&b'(')).then(|| (rest, TypeSpec { kind, span: cx.span(input, rest) }))
 }
 
-/// An undefined macro where a type stands, perhaps with arguments.
+/// An undefined macro in the position of a type, with optional arguments.
 pub fn macro_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     let (rest, (name, arguments)) = name_with_arguments(cx, input)?;
     Ok((rest, TypeSpec { kind: TypeSpecKind::Macro(name, arguments), span: cx.span(input, rest) }))
 }
 
-/// A name, perhaps with a list in brackets: R754 derived-type-spec, a macro.
+/// A name, perhaps with a list in parentheses: R754 derived-type-spec, a macro.
 pub fn name_with_arguments<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -82,7 +82,7 @@ pub fn name_with_arguments<'i>(
     Ok((rest, (name, Some(arguments))))
 }
 
-/// Whether the text is a type that begins with a keyword and a selector, closing bracket or end behind it: what
+/// Returns whether the text is a type keyword followed by a selector, a closing parenthesis or the end. This
 /// distinguishes `procedure(real)` from `procedure(realise)`.
 pub fn type_spec_ahead(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let begins = |words| keyword(cx, words, input).is_ok_and(|(rest, ())| rest.first() == Some(&b'('));
@@ -99,7 +99,7 @@ fn intrinsic_keyword<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Inp
         .find_map(|(words, base)| keyword(cx, words, input).ok().map(|(rest, ())| (rest, *base)))
 }
 
-/// Whether the bracket that opens here closes in front of another opening bracket.
+/// Returns whether the parenthesised group that starts here is followed by another one.
 fn bracket_behind_bracket(input: Input<'_>) -> bool {
     let mut depth = 0usize;
     for (at, byte) in input.iter().enumerate() {
@@ -113,7 +113,7 @@ fn bracket_behind_bracket(input: Input<'_>) -> bool {
     false
 }
 
-/// R704 intrinsic-type-spec behind its keyword.
+/// R704 intrinsic-type-spec after its keyword.
 fn intrinsic_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>, base: IntrinsicType) -> Parsed<'i, TypeSpecKind> {
     if base == IntrinsicType::Character {
         let (rest, (length, kind)) = char_selector(cx, input)?;
@@ -133,7 +133,7 @@ fn intrinsic_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>, base: Intrinsic
     Ok((rest, TypeSpecKind::Intrinsic { base, kind, length: None }))
 }
 
-/// The `8` of `real*8`, perhaps in brackets.
+/// The `8` of `real*8`, perhaps in parentheses.
 fn byte_count<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, i64> {
     let (rest, bytes) = match input.first() {
         Some(b'(') => parenthesised(cx, input, digits)?,
@@ -142,7 +142,7 @@ fn byte_count<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, i64> {
     Ok((rest, i64::try_from(bytes).unwrap_or(i64::MAX)))
 }
 
-/// R706 kind-selector without its brackets.
+/// R706 kind-selector without its parentheses.
 fn kind_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, KindSelector> {
     let rest = input.strip_prefix(b"kind=").unwrap_or(input);
     let (rest, kind) = expression(cx, rest)?;
@@ -161,7 +161,7 @@ fn char_selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Opt
     }
 }
 
-/// The items between the brackets of R721: `len=`, `kind=`, or by position the length, then the kind.
+/// The items between the parentheses of R721: `len=`, `kind=`, or by position the length, then the kind.
 fn char_selector_items<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -241,7 +241,7 @@ fn derived<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKi
     }
 }
 
-/// DEC's `/structure/`, behind RECORD.
+/// DEC's `/structure/`, after RECORD.
 pub fn record_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     let (rest, ()) = symbol("/", input)?;
     let (rest, name) = identifier(cx, rest)?;
@@ -249,7 +249,7 @@ pub fn record_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Ty
     Ok((rest, TypeSpec { kind: TypeSpecKind::Record(name), span: cx.span(input, rest) }))
 }
 
-/// What stands between the brackets of `type(…)`.
+/// Parses the contents of `type(…)`.
 fn inside_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKind> {
     if let Some(rest) = input.strip_prefix(b"*") {
         return Ok((rest, TypeSpecKind::TypeStar));
@@ -262,7 +262,7 @@ fn inside_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSp
     Ok((rest, TypeSpecKind::Derived(name, parameters)))
 }
 
-/// What stands between the brackets of `class(…)`.
+/// Parses the contents of `class(…)`.
 fn inside_class<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKind> {
     if let Some(rest) = input.strip_prefix(b"*") {
         return Ok((rest, TypeSpecKind::ClassStar));

@@ -1,8 +1,8 @@
-//! Headers of program units and of what they contain (clauses 14 and 15): PROGRAM, MODULE, SUBMODULE, BLOCK DATA,
-//! SUBROUTINE, FUNCTION, ENTRY, INTERFACE, CONTAINS.
+//! The headers of program units and their parts (clauses 14 and 15): PROGRAM, MODULE, SUBMODULE, BLOCK DATA,
+//! SUBROUTINE, FUNCTION, ENTRY, INTERFACE and CONTAINS.
 //!
-//! Every parser begins at its keyword and leaves what it does not want. [`header_behind_prefix`] distinguishes a
-//! FUNCTION statement from a declaration of variables whose names begin with a keyword.
+//! Each parser starts at its keyword and returns the unconsumed text. [`header_behind_prefix`] distinguishes a FUNCTION
+//! statement from a declaration of variables whose names begin with a keyword.
 
 use super::entity::generic_spec;
 use super::lexical::{
@@ -29,7 +29,7 @@ const PREFIXES: &[(&str, Prefix)] = &[
     ("simple", Prefix::Simple),
 ];
 
-/// R1402 program-stmt; the list of files behind the name is CDC's and means nothing here.
+/// R1402 program-stmt. CDC's list of files after the name is ignored.
 pub fn program<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "program", input)?;
     let (rest, name) = identifier(cx, rest)?;
@@ -40,7 +40,8 @@ pub fn program<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statem
     Ok((rest, StatementKind::Program(name)))
 }
 
-/// What MODULE begins: R1405 module-stmt, R1506 and R1539 MODULE PROCEDURE, or a subprogram with that prefix.
+/// Parses a statement that begins with MODULE: R1405 module-stmt, R1506 or R1539 MODULE PROCEDURE, or a subprogram with
+/// that prefix.
 pub fn module<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "module", input)?;
     if let Ok((behind, ())) = keyword(cx, "procedure", rest) {
@@ -131,7 +132,7 @@ pub fn header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stateme
     Ok((rest, kind))
 }
 
-/// `{t, plus}` behind the name of a template procedure (F202Y), if that comes next.
+/// `{t, plus}` after the name of a template procedure (F202Y), if that comes next.
 fn deferred_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Identifier>> {
     let Some(inside) = input.strip_prefix(b"{") else { return Ok((input, Vec::new())) };
     let (rest, names) = comma_list(inside, |item| identifier(cx, item))?;
@@ -150,7 +151,7 @@ fn prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Pref
             prefixes.push(prefix);
             rest = behind;
         } else if let Ok((behind, spec)) = type_spec(cx, rest) {
-            // A second type is no macro.
+            // A second type is not a macro.
             if result_type.replace(spec).is_some() {
                 return fail(rest, "FUNCTION or SUBROUTINE");
             }
@@ -173,12 +174,12 @@ fn prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Pref
 /// Whether prefixes, perhaps a type, and FUNCTION or SUBROUTINE with a name follow: a header, less its first prefix.
 pub fn header_behind_prefix(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let rest = behind_prefixes(cx, input);
-    // The name of a module is a name and nothing else; looking for a type in it would be in vain.
+    // A module's name is a plain name, so there is no need to look for a type in it.
     let name_only = rest.iter().all(|&byte| is_name_byte(byte));
     subprogram_ahead(cx, rest) || !name_only && type_spec(cx, rest).is_ok_and(|(rest, _)| header_behind_type(cx, rest))
 }
 
-/// Whether a FUNCTION statement goes on here, behind its type.
+/// Whether a FUNCTION statement goes on here, after its type.
 pub fn header_behind_type(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     subprogram_ahead(cx, behind_prefixes(cx, input))
 }
@@ -192,10 +193,10 @@ fn behind_prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Input<'i> {
     rest
 }
 
-/// Whether FUNCTION or SUBROUTINE comes next, with its name.
+/// Returns whether FUNCTION or SUBROUTINE comes next, with its name.
 ///
-/// In free form a keyword with a blank and a name behind it can be nothing else. In fixed form, `function` begins the
-/// name of a variable unless a list of dummy arguments follows (`realfunctionf(x)`).
+/// In free form, the keyword followed by a blank and a name is unambiguous. In fixed form, `function` begins a
+/// variable's name unless a list of dummy arguments follows (`realfunctionf(x)`).
 fn subprogram_ahead(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let behind = match (keyword(cx, "function", input), keyword(cx, "subroutine", input)) {
         (Ok((behind, ())), _) | (_, Ok((behind, ()))) => behind,
@@ -223,7 +224,7 @@ fn dummies_ahead(input: Input<'_>) -> bool {
     items.all(is_dummy) && (suffix.is_empty() || suffix.starts_with(b"result(") || suffix.starts_with(b"bind("))
 }
 
-/// The dummy arguments of R1530, R1535, R1541 with their brackets, if there are any.
+/// The dummy arguments of R1530, R1535, R1541 with their parentheses, if there are any.
 fn dummy_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<DummyArgument>> {
     match input {
         [b'(', b')', ..] => Ok((blank(&input[2..]), Vec::new())),

@@ -26,13 +26,13 @@ impl Writer<'_> {
         }
     }
 
-    /// A keyword and a value in brackets.
+    /// A keyword and a value in parentheses.
     pub(super) fn condition(&mut self, keyword: &str, condition: &Expression) {
         self.put(keyword);
         self.bracketed([condition], Self::expression);
     }
 
-    /// A macro's name is written in capitals, by which it is known as one.
+    /// Prints a macro's name in capitals, so that it parses as a macro again.
     pub(super) fn macro_statement(&mut self, call: &Reference) {
         let start = self.out.len();
         self.reference(call);

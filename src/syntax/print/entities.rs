@@ -5,7 +5,7 @@ use crate::syntax::ast::declaration::*;
 use crate::syntax::ast::expression::Expression;
 
 impl Writer<'_> {
-    /// What stands in front of the names of a declaration: its keyword or type, the attributes, and `::`.
+    /// Prints the part of a declaration before its names: the keyword or type, the attributes, and `::`.
     pub(super) fn head(&mut self, keyword: &str, attributes: &[Attribute]) {
         self.put(keyword);
         self.attributes(attributes);
@@ -148,7 +148,7 @@ impl Writer<'_> {
         }
     }
 
-    /// `*` and R723 char-length: a number, or anything in brackets.
+    /// `*` and R723 char-length: a number, or anything in parentheses.
     pub(super) fn char_length(&mut self, length: &Length) {
         self.put("*");
         match length {

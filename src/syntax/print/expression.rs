@@ -83,7 +83,7 @@ impl Writer<'_> {
         self.name(literal.text);
     }
 
-    /// R1001 `( expr )`; the brackets of the source are distinguished from those of an operation.
+    /// R1001 `( expr )`. The parentheses of the source are distinguished from those of an operation.
     fn parenthesised(&mut self, inner: &Expression) {
         let (open, close) = match self.style {
             Style::Fortran => ("(", ")"),
@@ -142,7 +142,7 @@ impl Writer<'_> {
         self.put(text);
     }
 
-    /// R774 ac-implied-do and its like.
+    /// R774 ac-implied-do and the other implied DO forms.
     fn implied_do(&mut self, implied: &ImpliedDo) {
         self.put("(");
         self.expressions(&implied.items);

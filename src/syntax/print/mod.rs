@@ -1,16 +1,14 @@
-//! A tree back to Fortran: free-form text that, parsed again, gives an equal tree.
+//! Prints a tree as free-form Fortran that parses back to an equal tree.
 //!
-//! Entry point: [`unparse`]; command: `camfort-rs debug unparse FILE`. Each statement stands on a line of its own,
-//! however long, with its label, construct name and nesting. Comments, directives and the layout of the source are not
-//! in a tree and so not in the text; included files and expanded macros are part of it. A form that has an older or a
-//! shorter spelling is written in the one of the standard.
+//! Entry point: [`unparse`]; command: `camfort-rs debug unparse FILE`. Each statement is printed on one line, with its
+//! label, construct name and indentation. Comments, directives and layout are lost, while included files and macros
+//! appear expanded. Old and abbreviated spellings are replaced by the standard ones.
 //!
-//! The text shows what the parser understood: what it dropped is missing there, and the round-trip test finds it.
-//! Brackets of an expression are nodes of the tree, so none have to be added. How a tree is nested, and which operands
-//! an operator has, is shown by [`tree_text`] (command: `camfort-rs debug tree FILE`), which writes the same text in
-//! another [style](Style).
+//! Anything that the parser drops is missing from this text, so the round-trip test detects it. Parentheses are nodes
+//! of the tree, so none are added. [`tree_text`] (`camfort-rs debug tree FILE`) uses another [style](Style) to show the
+//! nesting and the operands of each operator.
 //!
-//! `statement` lists the statements; what they are made of is in files by the clauses of the standard: `expression` (7,
+//! `statement` dispatches on the statement form. The other files follow the clauses of the standard: `expression` (7,
 //! 9, 10), `types` and `entities` (7, 8), `specification` (8, 14), `units` (14, 15), `control` (9 to 11), `io` (12,
 //! 13).
 
@@ -42,10 +40,10 @@ const MAX_DEPTH: usize = 40;
 /// How expressions are written.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Style {
-    /// As Fortran has them.
+    /// Ordinary Fortran.
     Fortran,
-    /// To show how they were understood: in brackets each operation with its operands, in `<…>` what the source has in
-    /// brackets, and what kind a literal constant is of, where its text does not show it.
+    /// A form that shows the structure. Each operation is in parentheses, the source's parentheses become `<…>`, and a
+    /// literal shows its kind if its text does not.
     Bracketed,
 }
 
@@ -75,8 +73,7 @@ pub fn statement_text(kind: &StatementKind, names: &NameTable, style: Style) -> 
     writer.text()
 }
 
-/// For each statement the number of constructs and units that it stands in; headers and ends stand outside of what they
-/// open and close.
+/// Returns the nesting depth of each statement. Headers and ends are outside the items that they open and close.
 fn depths(tree: &Tree) -> Vec<usize> {
     let count = tree.statements.len();
     let mut changes = index_vec![0_isize; count + 1];
@@ -105,7 +102,7 @@ fn depths(tree: &Tree) -> Vec<usize> {
     changes.iter().zip(&outdented).map(depth_at).collect()
 }
 
-/// Where the text grows, and what the names in it are.
+/// The output buffer, with the name table.
 struct Writer<'a> {
     names: &'a NameTable,
     style: Style,
@@ -127,7 +124,7 @@ impl<'a> Writer<'a> {
         if self.latin1 && !text.is_ascii() {
             let bytes = text.chars().map(|character| u8::try_from(character).ok()).collect::<Option<Vec<u8>>>();
             match bytes {
-                // Only what is no UTF-8 was read as Latin-1.
+                // Only text that is not UTF-8 was read as Latin-1.
                 Some(bytes) if std::str::from_utf8(&bytes).is_err() => return self.out.extend(bytes),
                 _ => {}
             }
@@ -162,7 +159,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// The items with `, ` between them, in brackets.
+    /// The items with `, ` between them, in parentheses.
     fn bracketed<'t, T: 't>(&mut self, items: impl IntoIterator<Item = &'t T>, write: impl FnMut(&mut Self, &'t T)) {
         self.put("(");
         self.separated(items, write);

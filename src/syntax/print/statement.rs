@@ -4,7 +4,7 @@ use super::Writer;
 use crate::syntax::ast::statement::StatementKind;
 
 impl Writer<'_> {
-    /// A statement without its label; one that was not understood is a comment with the reason.
+    /// Prints a statement without its label. An unparsed statement becomes a comment with the reason.
     pub(super) fn statement(&mut self, kind: &StatementKind) {
         use StatementKind as Kind;
         match kind {

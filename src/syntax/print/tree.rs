@@ -1,8 +1,8 @@
-//! The syntax tree as text, for `camfort-rs parse FILE`.
+//! Prints the syntax tree for `camfort-rs parse FILE`.
 //!
-//! A line for each statement: its place, by its indentation what it belongs to, the name of its form as in
-//! [`StatementKind`], and its text, fully bracketed. Of a statement that was not understood its cooked text is given,
-//! and the reason. OpenMP and OpenACC directives have a line each, too.
+//! Each statement has one line, indented by its nesting, with its position, its [`StatementKind`] and its fully
+//! parenthesised text. An unparsed statement shows its cooked text and the reason. Each OpenMP and OpenACC directive
+//! also has a line.
 
 use std::fmt::{self, Write};
 
@@ -47,7 +47,7 @@ pub fn tree_text(tree: &Tree) -> String {
     text
 }
 
-/// The name of the variant: the first word of its debug text, of which no more is made.
+/// Returns the name of the variant, by formatting only the first word of its debug text.
 pub fn form_name(kind: &StatementKind) -> String {
     struct FirstWord(String);
     impl Write for FirstWord {
@@ -58,7 +58,7 @@ pub fn form_name(kind: &StatementKind) -> String {
         }
     }
     let mut word = FirstWord(String::new());
-    // The error is how the rest of the text is refused.
+    // The writer returns an error to stop the formatting early.
     let _ = write!(word, "{kind:?}");
     word.0
 }

@@ -39,13 +39,13 @@ impl Writer<'_> {
         }
     }
 
-    /// A statement whose text behind its keyword is kept as it is.
+    /// A statement whose text after its keyword is kept as it is.
     pub(super) fn keyword_and_text(&mut self, keyword: &'static str, text: Name) {
         self.put(keyword);
         self.name(text);
     }
 
-    /// R702 type-spec, where a derived type stands without `type(…)`.
+    /// R702 type-spec, in which a derived type is written without `type(…)`.
     pub(super) fn bare_type_spec(&mut self, spec: &TypeSpec) {
         match &spec.kind {
             TypeSpecKind::Derived(name, list) => {

@@ -1,4 +1,4 @@
-//! Headers and ends of program units and of what they contain (clauses 14 and 15).
+//! The headers and END statements of program units and their parts (clauses 14 and 15).
 
 use super::Writer;
 use crate::syntax::ast::declaration::{DummyArgument, GenericSpec, Prefix};

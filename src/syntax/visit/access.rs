@@ -1,4 +1,4 @@
-//! What a statement does to a name or an expression where it stands.
+//! The ways in which a statement can access a name or an expression.
 
 /// The mode in which a name, a designator or an expression is accessed.
 ///
@@ -28,20 +28,20 @@ pub enum Access {
     DoVariable,
     /// R1126 index-name, R776 ac-do-variable, R840 data-i-do-variable: an entity of its construct or its list (19.4).
     Index,
-    /// A variable that a specifier of the statement defines, perhaps only in case of an error: STAT=, ERRMSG=, IOSTAT=,
-    /// IOMSG=, SIZE=, ID=, NEWUNIT=, ACQUIRED_LOCK=, what INQUIRE is asked for, the buffer of ENCODE, the associated
-    /// variable of DEFINE FILE.
+    /// A variable that a specifier defines, perhaps only on an error: STAT=, ERRMSG=, IOSTAT=, IOMSG=, SIZE=, ID=,
+    /// NEWUNIT=, ACQUIRED_LOCK=, the results of INQUIRE, the buffer of ENCODE, and the associated variable of DEFINE
+    /// FILE.
     Specifier,
     /// R1201 io-unit of WRITE: an internal-file-variable is defined, a unit number is read.
     OutputUnit,
     /// R1171 event-variable, R1180 lock-variable, R1176 team-variable, F2023 notify-variable: read and defined.
     Synchronized,
-    /// R1524 actual-arg of a CALL or of an undefined macro, or a specifier of unknown meaning: read, defined or both,
-    /// as the procedure has it.
+    /// R1524 actual-arg of a CALL or of an undefined macro, or a specifier of unknown meaning. It may be read, defined
+    /// or both.
     Argument,
     /// R1521 procedure-designator of a CALL, or the name of an undefined macro.
     Called,
-    /// R1105 selector: what is done to the associate name is done to it.
+    /// R1105 selector: every access to the associate name is an access to it.
     Selector,
     /// R839 data-stmt-object: it has its value when execution begins.
     Initialized,
@@ -51,15 +51,15 @@ pub enum Access {
     Listed,
     /// R1104 associate-name: an entity of its construct (19.4).
     Bound,
-    /// R803 entity-decl and whatever else a declaration, a heading or USE makes known.
+    /// R803 entity-decl, or any other name that a declaration, a heading or a USE introduces.
     Declared,
-    /// The name of something that is no data object: a type, a module, an interface, a construct, a procedure bound to
-    /// a type.
+    /// The name of something other than a data object: a type, a module, an interface, a construct or a type-bound
+    /// procedure.
     Named,
 }
 
 impl Access {
-    /// Whether only a variable can stand here: neither a function reference nor a value.
+    /// Returns whether this access requires a variable, as opposed to a function reference or a value.
     pub fn is_of_variable(self) -> bool {
         match self {
             Access::Assigned
@@ -87,8 +87,8 @@ impl Access {
         }
     }
 
-    /// Whether a data object is meant, or a procedure that is called: the name means something in its scope, declared
-    /// or not.
+    /// Returns whether this access is to a data object or a called procedure, whose name has a meaning even if it is
+    /// undeclared.
     pub fn is_of_object(self) -> bool {
         match self {
             Access::Bound | Access::Declared | Access::Named => false,

@@ -1,5 +1,5 @@
-//! What input/output statements, image control statements and the headers of loops and constructs access (clauses 9, 11
-//! and 12).
+//! The accesses of input/output statements, image control statements, and the headers of loops and constructs (clauses
+//! 9, 11 and 12).
 
 use super::access::Access;
 use super::declaration::{walk_dimensions, walk_names};
@@ -15,7 +15,7 @@ pub(super) fn walk_objects<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, referen
     references.iter().for_each(|reference| visitor.reference(reference, access));
 }
 
-/// R928 alloc-opt and its like: STAT= and ERRMSG= define, SOURCE= and MOLD= are read.
+/// Visits R928 alloc-opt and similar options. STAT= and ERRMSG= are defined, and SOURCE= and MOLD= are read.
 pub(super) fn walk_options<'t, V: StatementVisitor<'t> + ?Sized>(
     visitor: &mut V,
     options: &'t [(Identifier, Expression)],
@@ -26,7 +26,7 @@ pub(super) fn walk_options<'t, V: StatementVisitor<'t> + ?Sized>(
     }
 }
 
-/// A list of options in brackets: R1165 sync-stat-list of CRITICAL and END TEAM.
+/// Visits a parenthesised option list: R1165 sync-stat-list of CRITICAL and END TEAM.
 pub(super) fn walk_option_list<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, list: &'t ArgumentList) {
     for item in &list.items {
         match (&item.value, item.keyword) {
@@ -94,7 +94,7 @@ pub(super) fn walk_input_output<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &
     }
 }
 
-/// What is done to the items of a statement.
+/// Returns the access mode of a statement's items.
 fn item_access(operation: IoOperation) -> Access {
     match operation {
         IoOperation::Read | IoOperation::Accept | IoOperation::Decode | IoOperation::BufferIn => Access::Input,
@@ -119,7 +119,7 @@ fn item_access(operation: IoOperation) -> Access {
     }
 }
 
-/// What is done to a control without a keyword.
+/// Returns the access mode of a control without a keyword.
 fn positional_access(operation: IoOperation, position: usize) -> Access {
     match (operation, position) {
         (IoOperation::Write | IoOperation::Rewrite, 0) => Access::OutputUnit,
@@ -129,13 +129,13 @@ fn positional_access(operation: IoOperation, position: usize) -> Access {
     }
 }
 
-/// What is done to the value of a specifier: R1205, R1209, R1213, R1223, R1227, R1229, R1231 and extensions.
+/// Returns the access mode of a specifier's value: R1205, R1209, R1213, R1223, R1227, R1229, R1231 and extensions.
 fn specifier_access(operation: IoOperation, keyword: &str) -> Access {
     match (operation, keyword) {
         (_, "iostat" | "iomsg" | "size" | "newunit" | "associatevariable") => Access::Specifier,
         (IoOperation::Read | IoOperation::Write, "id") => Access::Specifier,
         (IoOperation::Write | IoOperation::Rewrite, "unit") => Access::OutputUnit,
-        // The label, and what INQUIRE is given; all else is what it is asked for.
+        // These are the label and the inputs of INQUIRE. All other specifiers are its results.
         (IoOperation::Inquire, "unit" | "file" | "id" | "err") => Access::Read,
         (IoOperation::Inquire, _) => Access::Specifier,
         (

@@ -1,5 +1,4 @@
-//! What the statements of the specification part access, and types, attributes and declared entities (clauses 7, 8, 14
-//! and 15).
+//! The accesses of specification statements, types, attributes and declared entities (clauses 7, 8, 14 and 15).
 
 use super::access::Access;
 use super::expression::{walk_length, walk_list, walk_type_spec};

@@ -1,12 +1,12 @@
-//! What expressions and types access: the expressions, designators and names inside them (clauses 7, 9 and 10).
+//! Visits the expressions, designators and names inside expressions and types (clauses 7, 9 and 10).
 
 use super::access::Access;
 use super::visitor::Visitor;
 use crate::syntax::ast::declaration::{KindSelector, Length, TypeSpec, TypeSpecKind};
 use crate::syntax::ast::expression::*;
 
-/// Visits what stands directly in an expression that is accessed so. What a data object stands for is handed on: the
-/// items of an implied DO are accessed as the list around it is.
+/// Visits the direct children of an expression with this access mode. The items of an implied DO inherit the access
+/// mode of the enclosing list.
 pub fn walk_expression<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, expression: &'t Expression, access: Access) {
     match &expression.kind {
         ExpressionKind::Literal(_) | ExpressionKind::Star | ExpressionKind::Nil => {}
@@ -55,8 +55,8 @@ fn walk_implied_do<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, implied: &'t Im
     bounds.for_each(|bound| visitor.expression(bound, Access::Read));
 }
 
-/// Visits the subscripts and arguments of a reference that is accessed so: the last list of what is called holds
-/// arguments, all else is read.
+/// Visits the subscripts and arguments of a reference with this access mode. The last list of a called procedure holds
+/// arguments, and everything else is read.
 pub fn walk_reference<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, reference: &'t Reference, access: Access) {
     let last = reference.parts.len().saturating_sub(1);
     for (at, part) in reference.parts.iter().enumerate() {
@@ -66,12 +66,12 @@ pub fn walk_reference<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, reference: &
     }
 }
 
-/// Visits the items of a list that are accessed so; the bounds of sections are read.
+/// Visits the items of a list with this access mode. The bounds of sections are read.
 pub fn walk_list<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, list: &'t ArgumentList, access: Access) {
     list.items.iter().for_each(|item| walk_argument(visitor, item, access));
 }
 
-/// Visits what stands in an item of a list that is accessed so.
+/// Visits the contents of a list item with this access mode.
 pub fn walk_argument<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, argument: &'t Argument, access: Access) {
     walk_argument_value(visitor, &argument.value, access);
 }

@@ -1,13 +1,11 @@
-//! One walk over statements, declarations and expressions, which says of every name and every expression in which way
-//! it is accessed.
+//! The one traversal of statements, declarations and expressions. It reports how each name and expression is accessed.
 //!
-//! - *access mode* ([`Access`]): what a statement does to a name or an expression where it stands: read, defined,
-//!   called, bound, declared;
-//! - *visitor* ([`Visitor`]): what is called with them, in the order of the text. It is called with whole designators
-//!   and expressions, and calls [`walk_reference`] or [`walk_expression`] to go into one.
+//! - *access mode* ([`Access`]): whether a name or expression is read, defined, called, bound or declared;
+//! - *visitor* ([`Visitor`]): receives whole designators and expressions in source order, and calls [`walk_reference`]
+//!   or [`walk_expression`] to descend into them.
 //!
-//! Entry point: [`walk_statement`]. All that later phases know of what a statement does to names comes from here, so
-//! each kind of statement and expression is listed: a new one does not compile before it is said what it accesses.
+//! Entry point: [`walk_statement`]. Later phases learn the accesses of a statement only from here. The matches are
+//! exhaustive, so a new kind of statement or expression does not compile until its accesses are defined.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -166,7 +164,7 @@ pub fn walk_statement<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, kin
         Kind::Template { requirement: _, name, parameters } => {
             walk_names(visitor, [name].into_iter().chain(parameters), Access::Declared);
         }
-        // What their texts name is not looked into.
+        // The contents of these statements are not analysed.
         Kind::Require(_) | Kind::Instantiate(_) | Kind::Deferred(_) => {}
         Kind::Sequence | Kind::Union | Kind::Map => {}
         Kind::TypeBoundProcedure { interface, attributes, bindings } => {
@@ -241,7 +239,7 @@ impl<'t> StatementVisitor<'t> for ReferenceWalker<'_, 't> {
         walk_statement(self, &action.kind);
     }
 
-    /// Of its text no references are known.
+    /// An unparsed statement has no known references.
     fn not_understood(&mut self) {}
 }
 
@@ -277,7 +275,7 @@ impl<'t> StatementVisitor<'t> for Expressions<'_, 't> {
         walk_statement(self, &action.kind);
     }
 
-    /// Of its text no expressions are known.
+    /// An unparsed statement has no known expressions.
     fn not_understood(&mut self) {}
 }
 
@@ -291,7 +289,7 @@ pub fn walk_indices<'t>(reference: &'t Reference, visit: &mut dyn FnMut(&'t Expr
     walk_reference(&mut Subexpressions(visit), reference, Access::Read);
 }
 
-/// Visits every expression, whatever is done to it.
+/// Visits every expression, whatever its access mode.
 struct Subexpressions<'v, 't>(&'v mut dyn FnMut(&'t Expression));
 
 impl<'t> Visitor<'t> for Subexpressions<'_, 't> {

@@ -56,7 +56,7 @@ impl<'t> FileAccesses<'t> {
         self.units[id].get_or_init(|| self.unit_with_values(id, &[]).0)
     }
 
-    /// Analyses a unit anew, and also evaluates integer expressions that are not part of its statements, such as those
+    /// Reanalyses a unit, and also evaluates integer expressions that are not part of its statements, such as those
     /// of directives. Each is evaluated before the statement that comes with it; they must be in source order.
     pub fn unit_with_values(
         &self,

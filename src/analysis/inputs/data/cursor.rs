@@ -1,7 +1,7 @@
-//! A file read from front to back: a window of bytes, and the line and column of the first of them.
+//! A sequential reader of a file: a window of bytes, with the line and column of its first byte.
 //!
-//! Memory does not grow with the file: what was read is dropped when the window is filled again. Only what is looked
-//! ahead at is kept, and one record at a time where a format wants one.
+//! Memory does not grow with the file, because consumed bytes are dropped when the window is refilled. Only the
+//! lookahead is retained, or one record for formatted input.
 
 use std::io::Read;
 

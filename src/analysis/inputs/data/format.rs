@@ -1,4 +1,4 @@
-//! Format specifications (Fortran 2023, 13.2): from their text to a tree of edit descriptors.
+//! Parses format specifications (Fortran 2023, 13.2) into a tree of edit descriptors.
 
 /// A format specification.
 #[derive(Clone, PartialEq, Debug)]

@@ -1,5 +1,5 @@
-//! Formatted input (Fortran 2023, 13.3 to 13.8), as the runtime of gfortran reads it: fields of records by edit
-//! descriptors.
+//! Formatted input (Fortran 2023, 13.3 to 13.8): reads the fields of records by edit descriptors, as gfortran's runtime
+//! does.
 
 use super::cursor::{Cursor, DataPosition};
 use super::format::{DataEdit, EditDescriptor, FormatItem, FormatSpecification};

@@ -1,8 +1,8 @@
-//! List-directed input (Fortran 2023, 13.10.3), as the runtime of gfortran reads it.
+//! List-directed input (Fortran 2023, 13.10.3), as gfortran's runtime reads it.
 //!
-//! The standard says what a value looks like; what becomes of anything else (where a bad value ends, which record the
-//! next READ begins with, what counts as the end of the file) is the runtime's, and is followed here state by state:
-//! tests read the same random records with both.
+//! The standard defines only valid values. The runtime decides where an invalid value ends, at which record the next
+//! READ begins, and what counts as the end of the file. This module reproduces that behaviour, and tests compare the
+//! two on random records.
 
 use super::cursor::{Cursor, DataPosition};
 use super::scanned::{Fault, FaultKind, Field, Loss, Scanned, quoted};

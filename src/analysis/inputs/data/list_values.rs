@@ -1,4 +1,4 @@
-//! The values of list-directed input: what each type is written like, and where a value ends.
+//! Scans the values of list-directed input: the syntax of each type, and the end of a value.
 
 use super::cursor::Cursor;
 use super::list::{ListReader, PartResult, ReadEnd, Unread, fitted, is_separator};

@@ -1,8 +1,7 @@
-//! Data files: what a READ finds in them, with its place, as the runtime of gfortran reads it.
+//! Reads data files as gfortran's runtime does, and records the position of each value.
 //!
-//! Entry points: [`Cursor`], a file that is read from front to back; [`ListReader`] and [`FormattedReader`], which
-//! read items from it, and [`read_group`], which reads a namelist group. Result: [`Scanned`]. Nothing is known of
-//! programs here.
+//! Entry points: [`Cursor`] reads a file sequentially, [`ListReader`] and [`FormattedReader`] read items from it, and
+//! [`read_group`] reads a namelist group. Result: [`Scanned`]. This module knows nothing about programs.
 
 mod cursor;
 mod format;

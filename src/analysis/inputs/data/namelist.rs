@@ -1,5 +1,5 @@
-//! Namelist input (Fortran 2023, 13.11.3), as the runtime of gfortran reads it: groups are searched, names may have
-//! components and subscripts, values may be repeated, left out, or stop before the end of an array.
+//! Namelist input (Fortran 2023, 13.11.3), as gfortran's runtime reads it. Names may have components and subscripts.
+//! Values may be repeated or omitted, and may end before the array does.
 
 use super::cursor::{Cursor, DataPosition};
 use super::list::{ListReader, is_separator};

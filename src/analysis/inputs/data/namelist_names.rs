@@ -1,5 +1,5 @@
-//! The names of a namelist: variables, components, subscripts, and the elements that they mean, in the order in which
-//! the runtime of gfortran gives values to them.
+//! Resolves a name in a namelist, with its components and subscripts, to elements in the order in which gfortran's
+//! runtime assigns them.
 
 use super::cursor::{Cursor, DataPosition};
 use super::list::is_separator;

@@ -1,4 +1,4 @@
-//! Numbers from the characters of a data file, converted as the C library does it for the Fortran runtime.
+//! Converts the characters of a data file to numbers, as the C library does for the Fortran runtime.
 
 use crate::analysis::inputs::value::{DataType, Value};
 

@@ -1,4 +1,4 @@
-//! What a reader says of one item.
+//! The result of reading one item.
 
 use super::cursor::DataPosition;
 use crate::analysis::inputs::value::{DataType, Value};

@@ -1,10 +1,10 @@
-//! Specifications in branches of the preprocessor that are not compiled.
+//! Finds specifications in inactive preprocessor branches.
 
 use crate::analysis::stencil::spec::{is_meant, recognise};
 use crate::source::{SourceForm, Span, line_end};
 use crate::syntax::Tree;
 
-/// The places of the comments in inactive branches that would be specifications: nobody checks them.
+/// Returns the spans of the specification comments in inactive branches, which are not checked.
 pub fn inactive(tree: &Tree) -> Vec<Span> {
     let texts = &tree.source.texts;
     let mut found = Vec::new();
@@ -22,7 +22,7 @@ pub fn inactive(tree: &Tree) -> Vec<Span> {
     found
 }
 
-/// Where in a line the text of a specification begins, if the line is a comment that is one.
+/// Returns the offset of the specification text in a line, if the line is a specification comment.
 fn specification(form: SourceForm, line: &[u8]) -> Option<usize> {
     let blanks = line.iter().take_while(|byte| matches!(byte, b' ' | b'\t')).count();
     let sign = match (form, line.first()?) {

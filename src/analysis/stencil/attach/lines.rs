@@ -1,4 +1,4 @@
-//! The lines of a specification comment, and others in their place.
+//! The lines of a specification comment, and edits that replace them.
 
 use std::ops::Range;
 use std::path::PathBuf;
@@ -11,22 +11,22 @@ use crate::syntax::Tree;
 /// The lines of one comment.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CommentLines {
-    /// The file that they stand in.
+    /// The file that contains them.
     pub path: PathBuf,
-    /// Whether that is the named file; else it is included.
+    /// Whether that is the input file itself, and not an included one.
     pub is_in_root: bool,
-    /// The first one, from 1.
+    /// The number of the first line, from 1.
     first: u32,
-    /// How many there are.
+    /// The number of lines.
     count: u32,
-    /// What stands before the text: blanks, sign and marker.
+    /// The prefix of the text: blanks, comment sign and marker.
     sign: Vec<u8>,
-    /// The comment on the last line, from its `!` on.
+    /// The trailing comment on the last line, from its `!` on.
     note: Vec<u8>,
 }
 
 impl CommentLines {
-    /// The lines of a comment; `None` if something else comes before it on its line that is no part of the file.
+    /// Returns the lines of a comment, or `None` if text that is not part of the file precedes it on its line.
     pub fn from_text(tree: &Tree, text: &SpecificationText) -> Option<Self> {
         let texts = &tree.source.texts;
         let span = whole_span(text);
@@ -45,7 +45,7 @@ impl CommentLines {
         })
     }
 
-    /// Whether the same stands around the text of both, and that is nothing but sign and marker.
+    /// Returns whether both comments have the same prefix and no trailing comment.
     pub fn is_like(&self, other: &CommentLines) -> bool {
         self.sign == other.sign && self.note.is_empty() && other.note.is_empty()
     }
@@ -55,8 +55,8 @@ impl CommentLines {
         self.first + self.count..later.first
     }
 
-    /// The change that puts one line for each text there, with the sign and marker of the first line; the first of them
-    /// keeps the comment on the last.
+    /// Returns the change that replaces the comment with one line per text, using the prefix of its first line. The
+    /// first new line keeps the trailing comment.
     pub fn instead(&self, texts: &[String]) -> LineChange {
         let line = |text: &String| [self.sign.as_slice(), text.as_bytes()].concat();
         let mut lines: Vec<Vec<u8>> = texts.iter().map(line).collect();

@@ -1,9 +1,9 @@
-//! The specifications that a file holds: which statement each belongs to, and what its region variables stand for
-//! (docs/semantics.md, section 1).
+//! Attaches the specifications of a file to their statements, and resolves their region variables (docs/semantics.md,
+//! section 1).
 //!
-//! A *group* is a row of specification comments above one statement; a specification is *attached* to that statement.
-//! Entry point: [`specifications`]; result: [`Specifications`], with findings for the comments that are malformed or
-//! belong to nothing. Whether an attached one holds is decided by [`crate::analysis::stencil::check`].
+//! A *group* is a sequence of specification comments above one statement. Each of them is *attached* to that statement.
+//! Entry point: [`specifications`]; result: [`Specifications`], with findings for malformed and unattached comments.
+//! [`crate::analysis::stencil::check`] decides whether an attached specification holds.
 
 mod inactive;
 mod lines;
@@ -32,32 +32,32 @@ use regions::RegionDeclarations;
 /// A specification with the statement that follows it.
 #[derive(Clone, Debug)]
 pub struct Attached {
-    /// What it says.
+    /// The parsed specification.
     pub specification: Specification,
-    /// Its text with the way back to the source.
+    /// Its text, with the map back to the source.
     pub text: SpecificationText,
-    /// The statement it stands above.
+    /// The statement below it.
     pub statement: StatementId,
-    /// For a construct: its last statement.
+    /// The last statement of the construct, if it is above a construct.
     pub last: Option<StatementId>,
-    /// The unit it stands in.
+    /// The unit that contains it.
     pub unit: Option<UnitId>,
-    /// How many specification comments stand before it in the file.
+    /// The number of specification comments before it in the file.
     pub order: usize,
-    /// The older words in it.
+    /// The obsolete keywords in it.
     pub old_spellings: Vec<OldSpelling>,
 }
 
 /// Everything that the comments of a file specify.
 #[derive(Clone, Debug, Default)]
 pub struct Specifications {
-    /// The specifications that stand above a statement they can belong to.
+    /// The specifications that are attached to a suitable statement.
     pub attached: Vec<Attached>,
     /// Region variables.
     pub regions: RegionDeclarations,
-    /// Comments that are no specification although they begin like one, or that belong to nothing.
+    /// The findings about malformed and unattached comments.
     pub findings: Vec<Finding>,
-    /// How many stencil and access specifications are among those.
+    /// The number of stencil and access specifications among those comments.
     pub lost: usize,
 }
 
@@ -82,7 +82,7 @@ pub fn specifications(tree: &Tree, resolved: &Resolved, modules: ModuleRegions<'
     found
 }
 
-/// Reads one specification comment in front of the statement `next`.
+/// Parses one specification comment above the statement `next`.
 fn read(
     tree: &Tree,
     resolved: &Resolved,
@@ -101,7 +101,7 @@ fn read(
     let ParsedSpecification { line, old_spellings } = match parse(&text.text) {
         Ok(parsed) => parsed,
         Err(error) => {
-            // At the end of the text nothing stands: an empty span behind the last character.
+            // An error at the end of the text gets an empty span after the last character.
             let span = span_of(&text, error.offset, error.length);
             found.findings.push(finding(tree, &rules::MALFORMED_SPECIFICATION, span, error.to_string()));
             return;
@@ -128,8 +128,8 @@ fn read(
     }
 }
 
-/// What a specification in front of a statement can be attached to: an assignment (`None`), or a DO, FORALL or WHERE
-/// construct, given by its last statement; else what is wrong.
+/// Checks that a specification can be attached to a statement. Returns `None` for an assignment, or the last statement
+/// of a DO, FORALL or WHERE construct. The error is the message.
 fn target(tree: &Tree, next: StatementId) -> Result<Option<StatementId>, &'static str> {
     let Some(statement) = tree.statements.get(next) else { return Err("No statement follows this specification") };
     if crate::flow::assignment_of(&statement.kind).is_some() {

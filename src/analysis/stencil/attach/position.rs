@@ -1,4 +1,4 @@
-//! Where the comments of specifications stand, and findings at them.
+//! The source locations of specification comments, and findings at those locations.
 
 use crate::analysis::stencil::rules;
 use crate::analysis::stencil::spec::{CommentText, DenoteError, SpecificationText};
@@ -40,14 +40,14 @@ pub fn statement_below(comments: &[CommentText<'_>], text: &SpecificationText) -
         .map_or(StatementId::default(), |comment| StatementId::from_raw(comment.statements_before))
 }
 
-/// The unit in which a comment in front of a statement stands.
+/// Returns the unit that contains a comment above a statement.
 pub fn unit_at(tree: &Tree, next: StatementId) -> Option<UnitId> {
     let unit = tree.unit_of.get(next).copied().flatten()?;
     let of = &tree.units[unit];
     if of.opening == Some(next) { of.parent } else { Some(unit) }
 }
 
-/// The finding for a region without a meaning.
+/// Returns the finding for a region that cannot be interpreted.
 pub fn denote_finding(tree: &Tree, text: &SpecificationText, error: &DenoteError) -> Finding {
     let (rule, at) = match error {
         DenoteError::UnknownVariable(name) => {

@@ -16,30 +16,30 @@ use crate::source::Span;
 use crate::syntax::{Tree, UnitId, UnitKind};
 use crate::workspace::{PerFile, Project};
 
-/// A region variable as it is declared.
+/// The declaration of a region variable.
 #[derive(Clone, Debug)]
 pub struct DeclaredRegion {
     /// The declaration.
     pub declaration: RegionDeclaration,
-    /// Its text with the way back to the source.
+    /// Its text, with the map back to the source.
     pub text: SpecificationText,
-    /// The unit it stands in.
+    /// The unit that contains it.
     pub unit: Option<UnitId>,
-    /// How many specification comments stand before it in the file.
+    /// The number of specification comments before it in the file.
     pub order: usize,
-    /// The older words in it.
+    /// The obsolete keywords in it.
     pub old_spellings: Vec<OldSpelling>,
 }
 
 impl DeclaredRegion {
-    /// Where its name stands.
+    /// Returns the span of its name.
     pub fn name_span(&self) -> Span {
         let name = &self.declaration.name;
         span_of(&self.text, name.offset, name.text.len())
     }
 }
 
-/// The region variables of a file with what they stand for.
+/// The region variables of a file, with their meanings.
 #[derive(Clone, Debug, Default)]
 pub struct RegionDeclarations {
     declared: Vec<(DeclaredRegion, Denotation)>,
@@ -47,14 +47,14 @@ pub struct RegionDeclarations {
 }
 
 impl RegionDeclarations {
-    /// Adds a declaration, the first of its name in its unit.
+    /// Adds a declaration, which must be the first with its name in its unit.
     pub(super) fn push(&mut self, region: DeclaredRegion, meaning: Denotation) {
         let at = self.declared.len();
         self.by_scope.entry(region.unit).or_default().insert(region.declaration.name.key(), at);
         self.declared.push((region, meaning));
     }
 
-    /// All of them, in source order, with their meaning for the highest rank.
+    /// Returns all declarations in source order, with their meaning for the highest rank.
     pub fn all(&self) -> &[(DeclaredRegion, Denotation)] {
         &self.declared
     }
@@ -67,7 +67,7 @@ impl RegionDeclarations {
 /// Where a region variable is declared.
 #[derive(Clone, Copy, Debug)]
 pub enum RegionSource<'t> {
-    /// In this file, or in what it includes.
+    /// In this file or an included one.
     Here(&'t DeclaredRegion),
     /// In the specification part of a module, by its name.
     Module(&'t str),
@@ -84,7 +84,7 @@ pub fn mentioned<'r>(region: &'r Region, found: &mut dyn FnMut(&'r SpelledName))
     }
 }
 
-/// What region variables stand for at some place.
+/// Resolves region variables at any position in a file.
 pub struct RegionScopes<'t> {
     /// The tree.
     pub tree: &'t Tree,
@@ -97,12 +97,12 @@ pub struct RegionScopes<'t> {
 }
 
 impl<'t> RegionScopes<'t> {
-    /// The meaning of a region at a place: in a unit, behind so many specification comments; `usual` as in
+    /// Returns the meaning of a region in a unit, after a given number of specification comments. `usual` is as in
     /// [`Meanings`].
     ///
     /// # Errors
     ///
-    /// When a variable is not in scope, or a dimension exceeds the rank.
+    /// If a variable is not in scope, or a dimension exceeds the rank.
     pub fn denote(
         &self,
         region: &Region,
@@ -123,11 +123,11 @@ impl<'t> RegionScopes<'t> {
         if let SymbolKind::Parameter(value) = self.resolved.symbol(symbol).kind { value } else { None }
     }
 
-    /// The meaning of a declaration, for the highest rank.
+    /// Returns the meaning of a declaration, for the highest rank.
     ///
     /// # Errors
     ///
-    /// A finding: it was declared before, or in terms of itself, or what it says has no meaning.
+    /// A finding, if the declaration is a duplicate, is recursive, or cannot be interpreted.
     pub fn meaning_of(&self, declared: &DeclaredRegion) -> Result<Denotation, Box<Finding>> {
         let DeclaredRegion { declaration, text, unit, order, .. } = declared;
         let name = declaration.name.key();
@@ -144,8 +144,8 @@ impl<'t> RegionScopes<'t> {
             .map_err(|error| Box::new(denote_finding(self.tree, text, &error)))
     }
 
-    /// The region variables of this file that nothing mentions and no module exports. `regions` are the region
-    /// expressions of the specifications, each with its place.
+    /// Returns the region variables of this file that are neither used nor exported. `regions` has the region
+    /// expressions of the specifications, each with its position.
     pub fn unused<'r>(
         &self,
         regions: impl Iterator<Item = (&'r Region, Option<UnitId>, usize)>,
@@ -166,7 +166,7 @@ impl<'t> RegionScopes<'t> {
         unused.map(|(_, (region, _))| region).collect()
     }
 
-    /// The declaration in the unit or its hosts, from the inside, that stands before a place.
+    /// Finds the innermost declaration in a unit or its hosts that precedes a position.
     fn own_declaration(&self, name: &str, unit: Option<UnitId>, order: usize) -> Option<usize> {
         let parent = |unit: &UnitId| self.tree.units[*unit].parent;
         std::iter::successors(unit, parent)
@@ -174,8 +174,8 @@ impl<'t> RegionScopes<'t> {
             .find(|&at| self.regions.declared[at].0.order < order)
     }
 
-    /// The region variables that a region mentions at a place, by their names in lower case, each with its declaration
-    /// (of those that modules export, perhaps several).
+    /// Returns the lower-case names of the region variables that a region mentions, each with its declaration. Used
+    /// modules may supply several declarations.
     pub fn sources<'r>(
         &self,
         region: &'r Region,
@@ -198,13 +198,13 @@ impl<'t> RegionScopes<'t> {
         found
     }
 
-    /// The modules that a unit and its hosts use, from the inside.
+    /// Returns the modules that a unit and its hosts use, innermost first.
     fn modules_used(&self, unit: UnitId) -> impl Iterator<Item = &'t str> {
         let scope = self.resolved.scope_of(self.tree.units[unit].first);
         self.resolved.used_modules(scope).into_iter().map(|(module, _)| module)
     }
 
-    /// Own and host units from the inside, then the modules they use.
+    /// Resolves a name in the unit and its hosts, innermost first, and then in the modules that they use.
     fn meaning(&self, name: &str, unit: Option<UnitId>, order: usize) -> Option<Denotation> {
         if let Some(at) = self.own_declaration(name, unit, order) {
             return Some(self.regions.declared[at].1.clone());
@@ -218,17 +218,19 @@ impl<'t> RegionScopes<'t> {
     }
 }
 
-/// What modules export, looked up once for each name of each module.
+/// A cache of the region variables that modules export.
 struct Exports<'t> {
     /// The names of the file that uses the modules.
     resolved: &'t Resolved,
     modules: ModuleRegions<'t>,
-    /// The meaning of a name that a module itself declares; `None` while it is looked for, and when it has none.
+    /// The meaning of each name that a module declares. It is `None` during its own lookup, and if the declaration is
+    /// invalid.
     known: BTreeMap<(String, String), Option<Denotation>>,
 }
 
 impl<'t> Exports<'t> {
-    /// What some modules, or those that they use, export under a name. If two export different regions, it is unknown.
+    /// Returns the region that some modules export under a name, directly or indirectly. It is unknown if two export
+    /// different regions.
     fn of_modules<'m>(&mut self, modules: impl Iterator<Item = &'m str>, name: &str, depth: usize) -> Option<Denotation>
     where
         't: 'm,
@@ -240,7 +242,7 @@ impl<'t> Exports<'t> {
         meanings.iter().all(|other| other.union == first.union).then(|| first.clone())
     }
 
-    /// The modules from which some have a name.
+    /// Returns the modules that declare a name for some used modules.
     fn declaring<'m>(&self, modules: impl Iterator<Item = &'m str>, name: &str) -> BTreeSet<&'m str>
     where
         't: 'm,
@@ -251,7 +253,7 @@ impl<'t> Exports<'t> {
         declaring
     }
 
-    /// The modules from which one has a name: itself, else those that it uses.
+    /// Finds the modules that declare a name for one module: the module itself, or else the modules that it uses.
     fn find_declaring<'m>(
         &self,
         module: &'m str,
@@ -273,13 +275,13 @@ impl<'t> Exports<'t> {
         }
     }
 
-    /// What a module's own declaration of a name means.
+    /// Returns the meaning of a module's own declaration of a name.
     fn of_declaration(&mut self, module: &str, name: &str, depth: usize) -> Option<Denotation> {
         let key = (module.to_owned(), name.to_owned());
         if let Some(known) = self.known.get(&key) {
             return known.clone();
         }
-        // In a ring of declarations none has a meaning.
+        // Cyclic declarations have no meaning.
         self.known.insert(key.clone(), None);
         let meaning = if !limits::reached!(VARIABLES_DEEP, depth >= VARIABLES_DEEP) {
             self.denoted(module, name, depth)
@@ -308,8 +310,7 @@ impl<'t> Exports<'t> {
     }
 }
 
-/// How many region variables of modules are followed, each named in the declaration of the one before: it bounds the
-/// depth of the calls.
+/// The maximum length of a chain of module region variables that refer to each other. It bounds the recursion.
 const VARIABLES_DEEP: usize = 100;
 
 /// A region variable that a module declares.
@@ -318,16 +319,16 @@ struct ModuleRegion {
     module: String,
     /// Its name, in lower case.
     name: String,
-    /// The declaration, behind the marker.
+    /// The text of the declaration, after the marker.
     text: Vec<u8>,
 }
 
-/// The region variables of modules, by the files of these.
+/// The region variables of modules, cached by file.
 #[derive(Debug, Default)]
 pub struct RegionsByFile(PerFile<Vec<ModuleRegion>>);
 
-/// The region variables that the modules of a project declare: a file is looked at when one of its modules may have a
-/// name that is meant.
+/// The region variables of a project's modules. A file is read only when one of its modules may declare a name that is
+/// needed.
 #[derive(Clone, Copy)]
 pub struct ModuleRegions<'p> {
     project: &'p Project,
@@ -335,7 +336,7 @@ pub struct ModuleRegions<'p> {
 }
 
 impl<'p> ModuleRegions<'p> {
-    /// Those of a project; what is found out is kept.
+    /// Creates the lookup for a project, with its cache.
     pub fn new(project: &'p Project, known: &'p RegionsByFile) -> Self {
         ModuleRegions { project, known }
     }

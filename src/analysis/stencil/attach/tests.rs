@@ -1,4 +1,4 @@
-//! Which statement a specification belongs to, what keeps it from one, and where region variables are seen.
+//! Tests the attachment of specifications to statements, and the scopes of region variables.
 
 use std::path::Path;
 
@@ -6,7 +6,7 @@ use super::*;
 use crate::analysis::stencil::spec::Region;
 use crate::workspace::{Project, SourceOptions};
 
-/// Looks at the specifications of a text, with their scopes.
+/// Calls `look` with the specifications of a text and their scopes.
 fn with_scopes<T>(file: &str, text: &str, look: impl FnOnce(&Specifications, &RegionScopes<'_>) -> T) -> T {
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new(file), text.to_owned());
@@ -47,7 +47,7 @@ fn attached(text: &str) -> (Vec<String>, Vec<(&'static str, String)>) {
 
 const SAID: &str = "!= stencil readOnce, pointed(dim=1) :: a\n";
 
-/// A specification in front of some lines of a subroutine.
+/// Attaches a specification that precedes some lines of a subroutine.
 fn before(lines: &str) -> (Vec<String>, Vec<(&'static str, String)>) {
     attached(&format!("subroutine s(a, b, n)\n integer :: n, i\n real :: a(n), b(n)\n{SAID}{lines}end subroutine\n"))
 }
@@ -56,11 +56,11 @@ fn before(lines: &str) -> (Vec<String>, Vec<(&'static str, String)>) {
 fn a_specification_belongs_to_the_assignment_that_follows() {
     let expected = (vec!["b(i) = a(i)".to_owned()], vec![]);
     assert_eq!(before(" b(i) = a(i)\n"), expected);
-    // Blank lines, remarks and other specifications may stand between.
+    // Blank lines, remarks and other specifications may come between.
     assert_eq!(before("\n ! a remark\n\n b(i) = a(i)\n"), expected);
     let (statements, findings) = before("!= access pointed(dim=1) :: b\n b(i) = a(i)\n");
     assert_eq!((statements, findings), (vec!["b(i) = a(i)".to_owned(); 2], vec![]));
-    // What an IF governs on its line, too.
+    // The action of a one-line IF counts too.
     assert_eq!(before(" if (i > 1) b(i) = a(i)\n").0, ["if (i > 1) b(i) = a(i)"]);
     let fixed = "      SUBROUTINE S(A, B, I)\n      REAL A(9), B(9)\nC= stencil pointed(dim=1) :: A\n      B(I) = A(I)\n      END\n";
     assert_eq!(attached_in("s.f", fixed).0, ["B(I) = A(I)"]);
@@ -70,7 +70,7 @@ fn a_specification_belongs_to_the_assignment_that_follows() {
 fn a_specification_above_a_construct_speaks_of_all_of_it() {
     assert_eq!(before(" do i = 1, n\n  b(i) = a(i)\n end do\n"), (vec!["do i = 1, n … end do".to_owned()], vec![]));
     assert_eq!(before(" where (a > 0)\n  b = a\n end where\n").0, ["where (a > 0) … end where"]);
-    // An IF construct is no array computation, and what stands in the middle of a construct does not head it.
+    // An IF construct is not an array computation, and a statement inside a construct does not head it.
     for lines in [" if (n > 1) then\n b(1) = a(1)\n end if\n", " end do\n", " call t\n", " end do\n b(1) = a(1)\n"] {
         let (statements, findings) = before(lines);
         assert_eq!((statements.len(), findings[0].0), (0, "S006"), "{lines}");
@@ -82,7 +82,7 @@ fn what_belongs_to_nothing_is_found() {
     let said = "stencil readOnce, pointed(dim=1) :: a".to_owned();
     assert_eq!(before(""), (vec![], vec![("S006", said.clone())]));
     assert_eq!(before(" b(i) ?= a(i)\n"), (vec![], vec![("S006", said.clone())]));
-    // Behind the last statement, and behind a statement on its line.
+    // After the last statement, and after a statement on the same line.
     assert_eq!(attached(&format!("program p\nend program\n{SAID}")), (vec![], vec![("S006", said.clone())]));
     let behind = attached(&format!("program p\n real :: a(1), b(1)\n b(1) = a(1) {SAID} b(1) = a(1)\nend program\n"));
     assert_eq!(behind, (vec![], vec![("S006", said)]));
@@ -94,7 +94,7 @@ fn a_malformed_specification_is_found_at_its_fault_and_counted() {
     with_scopes("s.f90", text, |found, scopes| {
         let findings: Vec<_> = found.findings.iter().map(|finding| finding_text(scopes, finding)).collect();
         assert_eq!(findings, [("S001", "0".to_owned()), ("S001", String::new())]);
-        // Of these one is no declaration.
+        // One of these is not a declaration.
         assert_eq!((found.lost, found.attached.len()), (1, 0));
     });
 }
@@ -131,7 +131,7 @@ end module
         };
         assert!(is_known("q", in_s, in_s.order) && is_known("r", in_s, in_s.order));
         assert!(is_known("r", in_t, in_t.order) && !is_known("q", in_t, in_t.order));
-        // In front of its declaration it is unknown.
+        // It is unknown before its declaration.
         let (q, _) = &found.regions.all()[2];
         assert!(!is_known("q", in_s, q.order));
         let regions: Vec<(&Region, _, _)> =

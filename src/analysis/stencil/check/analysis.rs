@@ -1,4 +1,4 @@
-//! The analysis `check`: every specification of a file against its code.
+//! The analysis `check`: verifies every specification of a file against its code.
 
 use rustc_hash::FxHashMap;
 
@@ -11,19 +11,19 @@ use crate::diagnostics::{Finding, Location, Rule};
 use crate::solve::Solver;
 use crate::workspace::{FileView, SummaryLookup, analyse_branches};
 
-/// What `check` can be asked.
+/// The options of `check`.
 #[derive(Clone, Debug, Default)]
 pub struct CheckOptions {
-    /// Those of every analysis of stencils.
+    /// The options that all stencil analyses share.
     pub stencils: StencilOptions,
     /// Which computations must have a specification.
     pub require: Require,
 }
 
-/// What `check` says of a file.
+/// The result of `check` for one file.
 #[derive(Clone, Debug)]
 pub struct CheckOutcome {
-    /// What is wrong, in order of place.
+    /// The findings, sorted by location.
     pub findings: Vec<Finding>,
     /// Number of stencil and access specifications among the comments.
     pub specifications: usize,
@@ -60,7 +60,7 @@ pub struct Check {
 
 impl Analysis for Check {
     const NAME: &'static str = "check";
-    /// They stand with those of `infer`.
+    /// The rules of `check` are listed with those of `infer`.
     const RULES: &'static [&'static Rule] = &[];
     type Options = CheckOptions;
     type Summary = FileFunctions;
@@ -86,7 +86,7 @@ impl Analysis for Check {
 }
 
 impl Check {
-    /// Checks a file; of some claims alone, if they are given.
+    /// Checks a file, or only the selected claims in it.
     pub fn check(
         &self,
         view: &FileView<'_>,
@@ -112,7 +112,7 @@ impl Check {
         CheckOutcome { findings, specifications, holding, verdicts }
     }
 
-    /// What is to be said of a file's specifications by another analysis.
+    /// Lets another analysis access the specifications of a file.
     pub fn with_subject<R>(
         &self,
         view: &FileView<'_>,

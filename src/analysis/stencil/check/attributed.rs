@@ -1,4 +1,4 @@
-//! Findings with what they belong to: a statement, an array, and what they would have done with comments.
+//! Findings together with their statement, their array and their proposed comment edits.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,16 +6,16 @@ use crate::analysis::stencil::spec::Region;
 use crate::diagnostics::Finding;
 use crate::syntax::StatementId;
 
-/// What is to be done with one comment.
+/// The edits to one comment.
 #[derive(Clone, Debug, Default)]
 pub struct CommentEdit {
-    /// The variables that it shall not speak of any more, by their offsets.
+    /// The offsets of the variables to remove from it.
     pub dropped: BTreeSet<usize>,
-    /// The specifications that shall stand there too.
+    /// The specifications to add next to it.
     pub added: Vec<String>,
-    /// A shorter region for what is left.
+    /// A shorter region for the remaining variables.
     pub region: Option<Region>,
-    /// The older words, by their offsets, that shall be today's.
+    /// The offsets of the obsolete keywords to replace.
     pub old_words: BTreeSet<usize>,
 }
 
@@ -25,10 +25,10 @@ impl CommentEdit {
         self.dropped.is_empty() && self.added.is_empty() && self.region.is_none() && self.old_words.is_empty()
     }
 
-    /// Adds what another finding would have done.
+    /// Merges the edits of another finding.
     pub fn join(&mut self, other: &CommentEdit) {
         self.dropped.extend(&other.dropped);
-        // Several findings on one array would have the same stand there.
+        // Several findings on one array may add the same specification.
         let new = other.added.iter().filter(|text| !self.added.contains(text)).cloned().collect::<Vec<_>>();
         self.added.extend(new);
         self.old_words.extend(&other.old_words);
@@ -41,20 +41,20 @@ impl CommentEdit {
 /// The edits, by the number of the attached specification.
 pub type CommentEdits = BTreeMap<usize, CommentEdit>;
 
-/// A finding with what it belongs to.
+/// A finding with its statement, array and edits.
 pub struct AttributedFinding {
     /// The finding.
     pub finding: Finding,
     /// The statement that the specifications in question are attached to.
     pub anchor: Option<StatementId>,
-    /// The array that is spoken of, by name, and the statement of its computation.
+    /// The statement of the computation, and the name of the array concerned.
     pub array: Option<(StatementId, String)>,
-    /// These specifications, and what the finding would have done with each.
+    /// The proposed edit for each specification concerned.
     pub edits: CommentEdits,
 }
 
 impl AttributedFinding {
-    /// A finding that belongs to what is specified above a statement, in these comments.
+    /// Attributes a finding to some comments above a statement.
     pub fn at_statement(finding: Finding, anchor: StatementId, comments: impl IntoIterator<Item = usize>) -> Self {
         let edits = comments.into_iter().map(|number| (number, CommentEdit::default())).collect();
         AttributedFinding { finding, anchor: Some(anchor), array: None, edits }

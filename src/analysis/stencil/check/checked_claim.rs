@@ -1,4 +1,4 @@
-//! What the comments of a file say of arrays, claim by claim, for those who ask what becomes of it.
+//! The claims of a file with their verdicts, for use by other analyses.
 
 use super::claim::{self, Claim};
 use super::conformance;
@@ -8,12 +8,12 @@ use crate::analysis::stencil::attach::Attached;
 use crate::analysis::stencil::computations::{ArrayAccess, Computation, Undescribed};
 use crate::solve::Solver;
 
-/// What one specification says of one array, with whether that holds.
+/// A claim of one specification about one array, with its verdict.
 #[derive(Clone, Copy, Debug)]
 pub struct CheckedClaim<'s> {
     /// The computation, and how it reads the array; `None` if there is no such array.
     pub read: Option<(&'s Computation, Result<&'s ArrayAccess, &'s Undescribed>)>,
-    /// Whether the claim holds, looked at by itself.
+    /// Whether the claim holds on its own.
     pub holds: bool,
 }
 

@@ -1,4 +1,4 @@
-//! Claims: what a specification says of an array.
+//! Claims: the part of a specification that describes one array.
 
 use super::input::CheckInput;
 use crate::analysis::stencil::attach::{Attached, denote_finding};
@@ -7,10 +7,10 @@ use crate::analysis::stencil::spec::{Approximation, Denotation, DenoteError, Spe
 use crate::diagnostics::Finding;
 use crate::values::ArrayKey;
 
-/// What a specification says of one array.
+/// The part of a specification that describes one array.
 #[derive(Clone, Copy, Debug)]
 pub struct Claim<'s> {
-    /// Which of the attached specifications of the file it is.
+    /// The index of the specification among the attached ones of the file.
     pub number: usize,
     /// The specification.
     pub attached: &'s Attached,
@@ -18,7 +18,7 @@ pub struct Claim<'s> {
     pub variable: &'s SpelledName,
     /// The computation.
     pub computation: &'s Computation,
-    /// The array that the name means there.
+    /// The array that the name refers to.
     pub array: ComputationArray<'s>,
 }
 
@@ -27,13 +27,13 @@ pub struct Claim<'s> {
 pub struct DenotedClaim<'s> {
     /// The claim.
     pub claim: Claim<'s>,
-    /// What its region denotes.
+    /// The set that its region denotes.
     pub meaning: Denotation,
 }
 
 impl<'s> Claim<'s> {
-    /// How the array is read, as far as the claim asks: an upper bound may leave a dimension open in which an index is
-    /// not known.
+    /// Returns the reads of the array as this claim sees them. An upper bound may leave a dimension with an unknown
+    /// index unconstrained.
     pub fn access(&self) -> Result<&'s ArrayAccess, &'s Undescribed> {
         let is_upper = self.attached.specification.approximation == Approximation::AtMost;
         self.array.described.or_else(|undescribed| undescribed.at_most().filter(|_| is_upper).ok_or(undescribed))
@@ -48,7 +48,7 @@ pub struct ComputationArray<'s> {
 }
 
 impl<'s> ComputationArray<'s> {
-    /// What arrays of a computation are told apart by.
+    /// Returns the key that identifies the array within its computation.
     pub fn key(&self) -> &'s ArrayKey {
         match self.described {
             Ok(access) => &access.array,
@@ -75,11 +75,11 @@ pub fn arrays(computation: &Computation) -> impl Iterator<Item = ComputationArra
     computation.arrays.iter().map(|array| ComputationArray { described: array.as_ref() })
 }
 
-/// Gives a claim its meaning for its array.
+/// Interprets a claim for its array.
 ///
 /// # Errors
 ///
-/// The finding (S002 or S005), if it has none.
+/// The finding S002 or S005, if it cannot be interpreted.
 pub fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<DenotedClaim<'s>, Box<Finding>> {
     let (rank, usual) = match claim.access() {
         Ok(access) => (access.usual.len(), access.usual.as_slice()),
@@ -91,11 +91,12 @@ pub fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<DenotedClai
     }
 }
 
-/// The meaning of a specification for an array of this rank, whose dimensions usually follow these of the left side.
+/// Interprets a specification for an array of this rank, given the dimension of the left side that each dimension
+/// follows by default.
 ///
 /// # Errors
 ///
-/// Why it has none.
+/// If a region variable or a dimension is invalid.
 pub fn meaning(
     input: CheckInput<'_>,
     attached: &Attached,

@@ -1,4 +1,4 @@
-//! Claims of one group on one array that say the same, or that can't both hold.
+//! Finds duplicate and contradictory claims on one array within a group.
 
 use super::claim::DenotedClaim;
 use super::input::CheckInput;
@@ -8,8 +8,8 @@ use crate::analysis::stencil::spec::Approximation;
 use crate::diagnostics::{Finding, Location, Mark};
 use crate::solve::{Answer, Comparison, Solver, compare};
 
-/// The finding on a claim that repeats (S007) or contradicts (S008) one of those that stand before it, and which one.
-/// What the solver can't decide is left to the verdict on each.
+/// Returns the finding for a claim that repeats (S007) or contradicts (S008) an earlier one, and identifies that claim.
+/// If the solver cannot decide, each claim is left to its own verdict.
 pub fn clash(
     input: CheckInput<'_>,
     earlier: &[DenotedClaim<'_>],

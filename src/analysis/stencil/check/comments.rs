@@ -1,5 +1,5 @@
-//! What is to be said of comments by themselves: older words, expressions longer than need be, region variables that
-//! nobody uses, specifications that nobody checks; and of computations without any.
+//! Findings about the comments themselves: old keywords, overlong expressions, unused region variables, and
+//! specifications that are unchecked or missing.
 
 use super::attributed::{AttributedFinding, CommentEdit};
 use super::claim::DenotedClaim;
@@ -14,7 +14,7 @@ use crate::diagnostics::{Finding, Note};
 use crate::source::Span;
 use crate::syntax::Tree;
 
-/// S004 and S017, and what was found when the comments were read.
+/// Returns S004, S017 and the findings from parsing the comments.
 pub fn findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
     let tree = input.scopes.tree;
     let mut found: Vec<AttributedFinding> =
@@ -46,7 +46,7 @@ pub fn findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
     found
 }
 
-/// S009, and how many of the findings are on stencil and access specifications.
+/// Returns the S009 findings, and the number of them on stencil and access specifications.
 pub fn in_inactive_branches(tree: &Tree, request: CheckRequest<'_>) -> (Vec<AttributedFinding>, usize) {
     let message = "The specification is not checked, because no configuration compiles its branch";
     let texts = &tree.source.texts;
@@ -79,7 +79,7 @@ pub fn overlong(input: CheckInput<'_>, claim: &DenotedClaim<'_>) -> Option<(Find
     Some((finding(input.scopes.tree, &rules::OVERLONG_SPECIFICATION, span, message), region))
 }
 
-/// S020: computations that lack a specification that is required; `others` are the findings so far.
+/// Returns S020 for computations that lack a required specification. `others` has the findings so far.
 pub fn missing(
     input: CheckInput<'_>,
     covered: &Covered,

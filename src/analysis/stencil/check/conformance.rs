@@ -1,4 +1,4 @@
-//! The verdict on the claims of one group on one array.
+//! Decides whether the code satisfies the claims of one group on one array.
 
 use super::claim::DenotedClaim;
 use super::sets::ComparedSets;
@@ -7,7 +7,7 @@ use crate::analysis::stencil::spec::{Approximation, ComputationKind, Specificati
 use crate::region::{Interval, Unf};
 use crate::solve::{Answer, Solver};
 
-/// How the code reads an array, as far as claims speak of it.
+/// The properties of an array's reads that claims describe.
 #[derive(Clone, Copy, Debug)]
 pub struct ArrayReads<'r> {
     /// Stencil or access.
@@ -30,20 +30,19 @@ impl<'r> From<&'r RelativeReads> for ArrayReads<'r> {
     }
 }
 
-/// What is wrong with a claim.
+/// The way in which the code violates a claim.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Violation {
     /// S013.
     Kind,
     /// S024.
     Direction {
-        /// The first dimension, from 0, in which the code follows other loop variables than are specified.
+        /// The first dimension, from 0, in which the code follows different loop variables than specified.
         dimension: usize,
     },
     /// S012.
     Repeated,
-    /// S010: what the code reads and the claim does not allow, what the claim asks for and the code does not read; one
-    /// or both.
+    /// S010, with a witness in one or both directions.
     Region {
         /// Read and not allowed.
         not_allowed: Option<Vec<i64>>,
@@ -52,7 +51,7 @@ pub enum Violation {
     },
     /// S016, with the solver's reason.
     Undecided(String),
-    /// S025: as S010, and with all fixed indices taken for equal there is no difference.
+    /// S025: like S010, but the sets differ only in their fixed indices.
     FixedIndex {
         /// Read and not allowed.
         not_allowed: Option<Vec<i64>>,
@@ -64,7 +63,7 @@ pub enum Violation {
 }
 
 impl Violation {
-    /// Whether a change of what is read could clear it.
+    /// Returns whether a change of the reads could remove the violation.
     pub fn is_of_reads(&self) -> bool {
         match self {
             Violation::Direction { .. }
@@ -75,7 +74,7 @@ impl Violation {
         }
     }
 
-    /// Of several things that are wrong with one array, that of the lowest rank is reported.
+    /// Returns the priority of the violation. Only the lowest one is reported for an array.
     fn rank(&self) -> u8 {
         match self {
             Violation::Kind => 0,
@@ -89,7 +88,7 @@ impl Violation {
     }
 }
 
-/// What is wrong, and with which of the claims; `None` if all hold.
+/// Returns the violation to report and the claim that it concerns, or `None` if all claims hold.
 pub fn first_violation(
     reading: ArrayReads<'_>,
     claims: &[DenotedClaim<'_>],
@@ -105,12 +104,12 @@ pub fn first_violation(
     worst
 }
 
-/// What is wrong with one claim; `None` if it holds.
+/// Returns the violation of one claim, or `None` if it holds.
 pub fn violation_of(reading: ArrayReads<'_>, claim: &DenotedClaim<'_>, solver: &mut dyn Solver) -> Option<Violation> {
     violation(reading, &claim.claim.attached.specification, &claim.meaning.union, solver)
 }
 
-/// What is wrong with a specification whose region denotes this; `None` if it holds.
+/// Returns the violation of a specification with the given meaning, or `None` if it holds.
 pub fn violation(
     reading: ArrayReads<'_>,
     said: &Specification,
@@ -141,7 +140,7 @@ pub fn violation(
     }
 }
 
-/// Where the sets differ in a direction that is not approximated.
+/// Finds a difference between the sets that the approximation does not allow.
 fn difference(sets: &ComparedSets, approximation: Approximation, solver: &mut dyn Solver) -> Option<Violation> {
     let ComparedSets { code, specified, .. } = sets;
     let mut not_allowed = None;
@@ -157,7 +156,7 @@ fn difference(sets: &ComparedSets, approximation: Approximation, solver: &mut dy
         match solver.difference(specified, code) {
             Answer::Empty => {}
             Answer::Witness(offset) => not_read = Some(sets.reported_witness(offset)),
-            // That they differ is certain already.
+            // The sets are already known to differ.
             Answer::Unknown(_) if not_allowed.is_some() => {}
             Answer::Unknown(reason) => return Some(Violation::Undecided(reason)),
         }

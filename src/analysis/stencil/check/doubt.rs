@@ -1,4 +1,4 @@
-//! What a claim rests on that is not known: then it is not checked (S018), and nothing that follows is called wrong.
+//! Finds unknown names that a claim depends on. Such a claim is reported as not checked (S018), and never as wrong.
 
 use super::claim::{Claim, arrays};
 use super::input::CheckInput;
@@ -10,13 +10,14 @@ use crate::source::Span;
 use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
 use crate::syntax::{Expression, Identifier, NameTable, Reference, Statement, StatementId};
 
-/// A sentence on what an array that can be described rests on; `of_kind`: what is said is the kind of the computation.
+/// Describes the unknown name on which a describable array depends, if any. `of_kind` is whether the violation concerns
+/// the kind of the computation.
 pub fn of_described(input: CheckInput<'_>, claim: &Claim<'_>, access: &ArrayAccess, of_kind: bool) -> Option<String> {
     let in_reads = access.reads.iter().find_map(|read| {
         let is_in_read = |span: Span| read.span.encloses(span);
         doubt(input, claim.computation, read.statement, is_in_read)
     });
-    // What has subscripts on the left is an array whatever it is.
+    // A left side with subscripts is an array whatever its declaration.
     let is_bare = |target: &&Reference| target.parts.iter().all(|part| part.lists.is_empty());
     let on_left = || {
         let target = left_side(input, claim.computation).filter(is_bare)?;
@@ -25,10 +26,10 @@ pub fn of_described(input: CheckInput<'_>, claim: &Claim<'_>, access: &ArrayAcce
     in_reads.or_else(|| of_kind.then(on_left).flatten()).map(sentence)
 }
 
-/// A sentence on what an array that can't be described rests on.
+/// Describes the unknown name on which an undescribable array depends, if any.
 pub fn of_undescribed(input: CheckInput<'_>, computation: &Computation, undescribed: &Undescribed) -> Option<String> {
     let blamed = undescribed.span;
-    // A procedure that the array is handed to stands around it.
+    // The reference to a procedure encloses the array that is passed to it.
     let is_blamed = |span: Span| blamed.encloses(span) || span.encloses(blamed);
     let statements = &input.scopes.tree.statements;
     let mut holding = statements.iter_enumerated().filter(|(_, statement)| statement.span.encloses(blamed));
@@ -38,7 +39,7 @@ pub fn of_undescribed(input: CheckInput<'_>, computation: &Computation, undescri
     at_place().or_else(|| may_be_of_bounds.then(on_left).flatten()).map(sentence)
 }
 
-/// A sentence on what a computation rests on that does not read a variable of a specification above a statement.
+/// Describes the unknown name that may explain why a computation does not read a specified variable, if any.
 pub fn of_not_read(
     input: CheckInput<'_>,
     statement: StatementId,
@@ -81,14 +82,14 @@ fn left_side<'s>(input: CheckInput<'s>, computation: &Computation) -> Option<&'s
     assignment_of(&input.scopes.tree.statements[computation.statement].kind).map(|(target, ..)| target)
 }
 
-/// The first of the references in a statement at such places of which it is not known what they mean.
+/// Finds the first reference with an unknown meaning among the selected spans of a statement.
 fn doubt(
     input: CheckInput<'_>,
     computation: &Computation,
     statement: StatementId,
     is_meant: impl Fn(Span) -> bool,
 ) -> Option<Doubt> {
-    // What a loop counts is an integer, whoever declares it.
+    // A loop variable is an integer whatever its declaration.
     let is_counted = |reference: &Reference| {
         let symbol = reference.as_name().and_then(|name| input.scopes.resolved.symbol_at(statement, name.name));
         computation.loops.iter().any(|&(counted, _)| Some(counted) == symbol)
@@ -102,7 +103,7 @@ fn doubt_of(input: CheckInput<'_>, statement: StatementId, reference: &Reference
     input.scopes.resolved.doubt(input.scopes.tree, statement, reference)
 }
 
-/// The references in a statement with their places.
+/// Returns the references in a statement with their spans.
 fn references<'s>(input: CheckInput<'s>, statement: StatementId) -> Vec<(&'s Reference, Span)> {
     let tree = input.scopes.tree;
     let mut collector = DoubtCollector { names: &tree.names, found: Vec::new() };

@@ -1,4 +1,4 @@
-//! The findings of a verdict: what is wrong, where, what the code does now, and a way out.
+//! Turns a verdict into a finding: the fault, its location, the actual reads and a suggested repair.
 
 use serde::Serialize;
 
@@ -19,7 +19,7 @@ use crate::diagnostics::{DataRecord, Finding, Location, Mark, Note, Rule};
 use crate::region::{Component, DecodedIndex, Direction, IntegerSet, Unf};
 use crate::source::Span;
 
-/// References that are marked in one finding.
+/// The maximum number of references that one finding marks.
 const MAX_MARKED: usize = 4;
 
 /// An offset in which code and specification differ.
@@ -35,7 +35,7 @@ pub struct WitnessRecord {
     reference: String,
 }
 
-/// The finding for what is wrong with one of the claims on an array.
+/// Builds the finding for the violation of one claim on an array.
 pub fn violation_finding(
     input: CheckInput<'_>,
     claims: &[DenotedClaim<'_>],
@@ -171,7 +171,7 @@ fn explain_region(
     }
 }
 
-/// The ending of "offset" before a set.
+/// Returns the plural ending for "offset" before a set.
 fn plural(union: &Unf<IntegerSet>) -> &'static str {
     let is_one = |component: &Component<IntegerSet>| match component {
         Component::Within(set) => matches!(set.ranges(), [(first, last)] if first == last),
@@ -181,7 +181,7 @@ fn plural(union: &Unf<IntegerSet>) -> &'static str {
     if is_single { "" } else { "s" }
 }
 
-/// S024: marks the reads that follow what is not specified in a dimension, or else all.
+/// S024: marks the reads that follow an unspecified variable in a dimension, or else all reads.
 fn explain_direction(
     input: CheckInput<'_>,
     finding: &mut Finding,
@@ -212,7 +212,7 @@ fn explain_direction(
     mark_specification(input, finding, &claim.claim, &says);
 }
 
-/// Which variable an index in a dimension follows.
+/// Describes the variable that an index follows in a dimension.
 fn direction_text(
     input: CheckInput<'_>,
     left: &LeftSide,
@@ -239,7 +239,7 @@ fn direction_text(
     }
 }
 
-/// The subscript of a read in a dimension; the whole reference where that is not written.
+/// Returns the span of a read's subscript in a dimension, or of the whole reference if the subscript is implicit.
 fn subscript_span(access: &ArrayAccess, read: &RelativeRead, dimension: usize) -> Span {
     let written = access.classified.iter().find(|one| one.span == read.span && one.is_plain);
     written.and_then(|one| one.subscripts.get(dimension)).map_or(read.span, |subscript| subscript.span)
@@ -278,7 +278,7 @@ fn mark_repeated(input: CheckInput<'_>, finding: &mut Finding, access: &ArrayAcc
     }
 }
 
-/// S018: what a claim rests on is not known, as a sentence says.
+/// Builds S018 for a claim. `doubt` describes the unknown name that it depends on.
 pub fn not_checked(input: CheckInput<'_>, claim: &Claim<'_>, doubt: &str) -> Finding {
     let message = format!("The specification of '{}' is not checked: {doubt}", claim.variable.text);
     let mut finding = at_computation(input, claim.computation, &rules::NOT_CHECKED, message);

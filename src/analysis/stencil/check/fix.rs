@@ -1,10 +1,9 @@
-//! Fixes: the comment lines that would be right.
+//! Computes fixes: the corrected comment lines.
 //!
-//! A comment may speak of several arrays, some rightly, and a group may give two bounds for one array in two comments.
-//! So every finding edits what it would have done with each comment ([`CommentEdit`]). The edits of those findings that
-//! are reported, and of no others, are put together comment by comment, and each of these findings carries the change
-//! of its whole comments, or of its whole group where that is [put together anew](super::rewrite): applied together,
-//! they don't get in each other's way.
+//! One comment may describe several arrays, and only some of its claims may be wrong. One array may have two bounds in
+//! two comments. So each finding proposes an edit per comment ([`CommentEdit`]), and the edits of the reported findings
+//! are merged comment by comment. Each finding then carries the merged change of its comments, or of its whole group if
+//! the group is [rebuilt](super::rewrite). This lets any subset of the fixes be applied together.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +18,7 @@ use crate::diagnostics::edit::LineChange;
 use crate::diagnostics::{Fix, Rule};
 use crate::syntax::Tree;
 
-/// The edits by which comments shall not make these claims any more.
+/// Returns the edits that remove these claims from their comments.
 pub fn dropping<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> CommentEdits {
     let mut edits = CommentEdits::new();
     for claim in claims {
@@ -28,15 +27,14 @@ pub fn dropping<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> CommentEdits
     edits
 }
 
-/// Gives every finding that a change of comment lines would remove that change.
+/// Attaches a fix to every finding that a change of comment lines would remove.
 pub fn attach_fixes(input: CheckInput<'_>, found: &mut [AttributedFinding]) {
     let whole = rewritten(input, &joined(found, |_| true));
     let safe = rewritten(input, &joined(found, |rule| rule.is_fix_safe));
     let attached = &input.specifications.attached;
     for AttributedFinding { finding, anchor, edits, .. } in found {
         let mut anchors = anchor.iter().copied().chain(edits.keys().map(|&number| attached[number].statement));
-        // What stands above a macro or an included line belongs to code that is written in another place: it is
-        // reported, not edited.
+        // A comment above a macro or an included line describes code that is written elsewhere, so it is not edited.
         if anchors.any(|statement| is_included_or_expanded(input.scopes.tree, statement)) {
             finding.fix = None;
             continue;
@@ -61,7 +59,7 @@ pub fn attach_fixes(input: CheckInput<'_>, found: &mut [AttributedFinding]) {
     }
 }
 
-/// What the findings of some rules have done with each comment.
+/// Merges the edits of the selected rules' findings, comment by comment.
 fn joined(found: &[AttributedFinding], is_wanted: impl Fn(&Rule) -> bool) -> CommentEdits {
     let mut joined = CommentEdits::new();
     let wanted = found.iter().filter(|found| is_wanted(found.finding.rule));
@@ -83,7 +81,8 @@ pub fn declaration_fix(tree: &Tree, declared: &DeclaredRegion) -> Option<Fix> {
     Some(safe_fix(rules::OLD_SPELLING.fix?, change))
 }
 
-/// S020: the specifications that are missing, directly above the statement, where they can't be sorted in.
+/// S020: inserts the missing specifications directly above the statement. It is used when they cannot be sorted into a
+/// group.
 pub fn insertion(input: CheckInput<'_>, computation: &InferredComputation, texts: &[String]) -> Option<Fix> {
     let place = insertion_point(input.scopes.tree, computation, '=');
     let lines = texts.iter().map(|text| [place.start.as_slice(), text.as_bytes()].concat()).collect();

@@ -1,4 +1,4 @@
-//! What a check starts from and what comes of it.
+//! The input and the result of a check.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -13,70 +13,70 @@ use crate::syntax::StatementId;
 /// Which computations must have a specification.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Require {
-    /// None.
+    /// No computation.
     #[default]
     Nothing,
-    /// Those for whose arrays more can be said than `pointed`.
+    /// Computations whose specification would say more than `pointed`.
     Nontrivial,
-    /// All for whose arrays something can be said.
+    /// All computations that can have a specification.
     All,
 }
 
-/// Which claims are meant: those on an array, by its name in lower case, of the computation at a place.
+/// A predicate that selects claims by the location of their computation and the lower-case name of their array.
 pub type ClaimFilter<'o> = dyn Fn(&Location, &str) -> bool + 'o;
 
-/// What is asked of a file, and what of it is not reported.
+/// The options for checking one file.
 #[derive(Clone, Copy)]
 pub struct CheckRequest<'d> {
     /// Which computations must have a specification.
     pub require: Require,
-    /// The rules that there are.
+    /// All known rules.
     pub registry: Registry,
-    /// The levels of the rules. What is off is not reported, and not fixed.
+    /// The levels of the rules. A rule that is off is neither reported nor fixed.
     pub levels: &'d Levels,
-    /// Whether a file is checked by itself too: what is not compiled of it is no matter of a file that includes it.
+    /// Whether a file is also checked on its own. Its inactive branches are then not reported for the files that
+    /// include it.
     pub is_checked_itself: &'d dyn Fn(&Path) -> bool,
     /// If given, the only claims to report on.
     pub only: Option<&'d ClaimFilter<'d>>,
 }
 
-/// What a file holds: its tree and names, what its comments specify, and its computations, among which is every
-/// statement that a specification stands above.
+/// The input of a check: a file's tree, names, specifications and computations. The computations include every
+/// statement that has a specification.
 #[derive(Clone, Copy)]
 pub struct CheckInput<'s> {
     /// The tree, the names and the region variables.
     pub scopes: &'s RegionScopes<'s>,
-    /// What the comments say.
+    /// The specifications in the comments.
     pub specifications: &'s Specifications,
-    /// What the code reads.
+    /// The array computations.
     pub computations: &'s [Computation],
-    /// What inference says of it.
+    /// The inferred specifications.
     pub inference: &'s Inference,
     /// Whether to do as CamFort does.
     pub paper: bool,
 }
 
 impl CheckInput<'_> {
-    /// Where the source of a statement is.
+    /// Returns the span of a statement.
     pub fn statement_span(&self, statement: StatementId) -> Span {
         self.scopes.tree.statements[statement].span
     }
 
-    /// Where a statement stands.
+    /// Returns the location of a statement.
     pub fn place_of(&self, statement: StatementId) -> Location {
         Location::from_span(&self.scopes.tree.source.texts, self.statement_span(statement))
     }
 }
 
-/// What came of checking a file.
+/// The result of checking a file.
 #[derive(Clone, Debug, Default)]
 pub struct Checked {
-    /// What is wrong, by place.
+    /// The findings, sorted by location.
     pub findings: Vec<Finding>,
-    /// The arrays that a specification speaks of, rightly or not.
+    /// The arrays that have a specification, whether or not it holds.
     pub covered: Covered,
-    /// The rules by which something in the named file is an error that no comment allows, whatever the configuration
-    /// makes of them.
+    /// The rules with an unsuppressed error in the input file, ignoring the configured levels.
     pub broken: BTreeSet<&'static Rule>,
     /// Number of stencil and access specifications among the comments, malformed ones included.
     pub specifications: usize,

@@ -1,4 +1,4 @@
-//! Which array of which computation a name in a specification means.
+//! Resolves a name in a specification to an array of a computation.
 
 use super::claim::{Claim, ComputationArray, arrays};
 use super::finding::not_read;
@@ -12,11 +12,11 @@ use crate::flow::canonical;
 use crate::names::SymbolId;
 use crate::syntax::StatementId;
 
-/// Finds the array that a name in a specification means.
+/// Finds the array that a name in a specification refers to.
 ///
 /// # Errors
 ///
-/// The finding (S014 or S006), if there is none.
+/// The finding S014 or S006, if there is none.
 pub fn locate<'s>(
     input: CheckInput<'s>,
     number: usize,
@@ -55,7 +55,7 @@ pub fn computation_of(input: CheckInput<'_>, statement: StatementId) -> Option<&
     computations.get(at)
 }
 
-/// The array in the one computation that reads it in the construct below a specification.
+/// Finds the array in the construct below a specification. Exactly one computation there must read it.
 fn above_construct<'s>(
     input: CheckInput<'s>,
     attached: &Attached,
@@ -95,8 +95,8 @@ fn unattached(input: CheckInput<'_>, attached: &Attached, variable: &SpelledName
     Box::new(finding(input.scopes.tree, &rules::UNATTACHED_SPECIFICATION, span, message))
 }
 
-/// The arrays that a name above a statement can mean: that with this path (of two, the one that the statement sees),
-/// else those with such a part in their paths.
+/// Returns the arrays that a name above a statement can refer to. An array with exactly this path is preferred, and
+/// among two such the visible one. Otherwise the name may match part of a path.
 fn find<'s>(
     input: CheckInput<'s>,
     computation: &'s Computation,
@@ -124,7 +124,8 @@ fn find<'s>(
     }
 }
 
-/// What a name is declared as where a specification stands. It means that then, and never a component of the same name.
+/// Resolves a name at the position of a specification. A declared name takes precedence over a component with the same
+/// name.
 fn declared_at(input: CheckInput<'_>, above: StatementId, name: &str) -> Option<SymbolId> {
     let resolved = input.scopes.resolved;
     let symbol = resolved.symbol_at(above, input.scopes.tree.names.get(name)?)?;

@@ -1,11 +1,12 @@
-//! Checking: every specification of a file against the code below it (docs/semantics.md, section 3).
+//! Checks every specification of a file against the code below it (docs/semantics.md, section 3).
 //!
-//! - a *claim* is what one specification says of one array; all claims of one group on one array are judged together;
-//! - code and claim are two unions of index schemes; the solver says whether they are the same set, or on the side of
-//!   each other that the claim allows, and if not, gives a *witness*;
-//! - a *repair* is a change of one reference after which the code conforms.
+//! - A *claim* is the part of a specification that describes one array. All claims of a group on one array are checked
+//!   together.
+//! - The code and the claim are both unions of index schemes. The solver decides whether they are equal, or are
+//!   included in each other as the claim requires. If not, it returns a *witness*.
+//! - A *repair* is a change of one reference that makes the code conform.
 //!
-//! Entry point: [`check`]; result: [`Checked`]. A specification that can't be verified gives a finding, never silence.
+//! Entry point: [`check`]; result: [`Checked`]. A specification that cannot be verified always produces a finding.
 
 mod analysis;
 mod attributed;
@@ -51,7 +52,8 @@ use claim::{Claim, DenotedClaim};
 use conformance::{ArrayReads, Violation};
 use repair::{Confirmed, Conventions, JudgedGroup, JudgedStatement, Repairs};
 
-/// Checks the specifications of a file. The findings of the front end take part in what comments allow.
+/// Checks the specifications of a file. The findings of the front end are included, so that `allow` comments apply to
+/// them.
 pub fn check(
     input: CheckInput<'_>,
     solver: &mut dyn Solver,
@@ -106,7 +108,7 @@ pub fn check(
     }
 }
 
-/// Adds what would clear all findings of a statement to them.
+/// Adds repair hints that would remove all findings of a statement.
 fn add_hints<'s, 'j>(
     input: CheckInput<'_>,
     judged: impl Iterator<Item = &'j JudgedStatement<'s>> + Clone,
@@ -130,7 +132,7 @@ fn add_hints<'s, 'j>(
     }
 }
 
-/// What no comment allows, and the comments that allow nothing.
+/// Removes the suppressed findings, and reports the unused `allow` comments.
 fn silence(
     input: CheckInput<'_>,
     mut found: Vec<AttributedFinding>,
@@ -141,7 +143,7 @@ fn silence(
         let anchor = found.anchor.map(|statement| input.place_of(statement));
         !allowances.silence(&found.finding, anchor.as_ref())
     });
-    // What is missing may be asked for in another run.
+    // Another run may require the missing specification.
     let is_asked = |rule: &Rule| rule.options.is_empty() || request.require == Require::All;
     let unused = allowances.unused(|rule| rule.is_reported_by("check") && is_asked(rule));
     found.extend(unused.map(AttributedFinding::unattached));
@@ -149,7 +151,7 @@ fn silence(
     found
 }
 
-/// The rules that the named file breaks by an error.
+/// Returns the rules that have an error in the input file.
 fn broken(input: CheckInput<'_>, found: &[AttributedFinding]) -> BTreeSet<&'static Rule> {
     let here = &input.scopes.tree.source.texts.root().path;
     let findings = found.iter().map(|found| &found.finding);
@@ -157,7 +159,8 @@ fn broken(input: CheckInput<'_>, found: &[AttributedFinding]) -> BTreeSet<&'stat
     errors.map(|finding| finding.rule).collect()
 }
 
-/// The findings that are reported, by place. Fixes come last: they change no more than what is reported.
+/// Returns the findings to report, sorted by location. Fixes are attached last, so that they cover only reported
+/// findings.
 fn reported(input: CheckInput<'_>, mut found: Vec<AttributedFinding>, request: CheckRequest<'_>) -> Vec<Finding> {
     found.retain(|AttributedFinding { finding, .. }| {
         request.levels.level(finding.rule, &finding.location.path) != Level::Off
@@ -178,7 +181,7 @@ struct Checking<'s, 'c> {
     input: CheckInput<'s>,
     solver: &'c mut dyn Solver,
     found: Vec<AttributedFinding>,
-    /// What was judged so far, by the statement of the computation.
+    /// The checked claims so far, by the statement of their computation.
     judged: BTreeMap<StatementId, JudgedStatement<'s>>,
     /// The specifications for which a shorter one has been reported.
     shortened: BTreeSet<usize>,
@@ -186,18 +189,18 @@ struct Checking<'s, 'c> {
 
 /// The claims of one group on one array.
 struct ClaimGroup<'s> {
-    /// Those that clash with none before them.
+    /// The claims that do not clash with an earlier one.
     standing: Vec<DenotedClaim<'s>>,
-    /// Those that clash with one.
+    /// The claims that clash with an earlier one.
     clashing: Vec<DenotedClaim<'s>>,
-    /// Those that have no meaning for the array, each with the finding.
+    /// The claims that cannot be interpreted for the array, each with its finding.
     meaningless: Vec<(Claim<'s>, Finding)>,
-    /// Whether nothing is wrong with them but that something is said twice.
+    /// Whether the only faults are duplicates.
     all_stand: bool,
 }
 
 impl<'s> ClaimGroup<'s> {
-    /// The claims that name a dimension which the array has not.
+    /// Returns the claims that name a dimension beyond the array's rank.
     fn beyond_the_rank(&self) -> impl Iterator<Item = Claim<'s>> + Clone + '_ {
         let is_beyond = |(_, finding): &&(Claim<'s>, Finding)| finding.rule == &rules::INVALID_DIMENSION;
         self.meaningless.iter().filter(is_beyond).map(|(claim, _)| *claim)
@@ -205,7 +208,7 @@ impl<'s> ClaimGroup<'s> {
 }
 
 impl<'s> Checking<'s, '_> {
-    /// Notes that a specified array is not read (which the next finding is going to say).
+    /// Records that a specified array is not read. The next finding will report it.
     fn note_missing(&mut self, attached: &'s Attached, variable: &'s SpelledName, finding: &Finding) {
         let computation = locate::computation_of(self.input, attached.statement);
         if let (Some(computation), true) = (computation, finding.rule == &rules::ARRAY_NOT_READ) {
@@ -215,7 +218,7 @@ impl<'s> Checking<'s, '_> {
         }
     }
 
-    /// Notes what became of a group of claims; `has_finding`: whether the last finding is on it.
+    /// Records the result for a group of claims. `has_finding` is whether the last finding belongs to it.
     fn note_judged(&mut self, claims: &[Claim<'s>], has_finding: bool) {
         let Some(first) = claims.first() else { return };
         let array = first.computation.arrays.iter().position(|array| match array {
@@ -241,7 +244,7 @@ impl<'s> Checking<'s, '_> {
         self.found.push(AttributedFinding { finding, anchor: Some(claim.attached.statement), array, edits });
     }
 
-    /// Judges all claims of one group on one array: whether they hold.
+    /// Checks all claims of one group on one array, and returns whether they hold.
     fn check_claims(&mut self, claims: Vec<Claim<'s>>) -> bool {
         let Some(first) = claims.first().copied() else { return true };
         let access = match claims.iter().map(Claim::access).find(Result::is_err).unwrap_or(first.access()) {
@@ -280,8 +283,8 @@ impl<'s> Checking<'s, '_> {
         }
     }
 
-    /// Reports the claims of a group without a meaning. Those that name a dimension which the array has not give way to
-    /// what is inferred, or to the others, if those say all.
+    /// Reports the claims that cannot be interpreted. A claim with an invalid dimension is replaced by the inferred
+    /// one, or removed if the other claims are sufficient.
     fn report_meaningless(&mut self, group: &mut ClaimGroup<'s>, access: &ArrayAccess, others_hold: bool) {
         let is_exact =
             |denoted: &DenotedClaim<'_>| denoted.claim.attached.specification.approximation == Approximation::Exact;
@@ -301,7 +304,7 @@ impl<'s> Checking<'s, '_> {
         }
     }
 
-    /// Gives the claims of a group their meaning, and reports those that clash with one before them.
+    /// Interprets the claims of a group, and reports each one that clashes with an earlier one.
     fn group(&mut self, claims: Vec<Claim<'s>>, reading: ArrayReads<'_>) -> ClaimGroup<'s> {
         let mut group =
             ClaimGroup { standing: Vec::new(), clashing: Vec::new(), meaningless: Vec::new(), all_stand: true };
@@ -332,7 +335,7 @@ impl<'s> Checking<'s, '_> {
         group
     }
 
-    /// Of two claims that can't both hold the one that the code contradicts, the later one if it contradicts both.
+    /// Returns the one of two contradictory claims that the code violates, or the later one if it violates both.
     fn contradicted<'d>(
         &mut self,
         earlier: &'d DenotedClaim<'s>,
@@ -346,7 +349,8 @@ impl<'s> Checking<'s, '_> {
         }
     }
 
-    /// What is inferred in the place of the claims of a group; if one of those that clash holds, it stays instead.
+    /// Returns the edits that replace the claims of a group with the inferred ones. If a clashing claim holds, it is
+    /// retained instead.
     fn replacement(&mut self, group: &ClaimGroup<'s>, reading: ArrayReads<'_>, inferred: &[String]) -> CommentEdits {
         if inferred.is_empty() {
             return CommentEdits::new();
@@ -362,8 +366,7 @@ impl<'s> Checking<'s, '_> {
         edits
     }
 
-    /// The language in which what is inferred is put beside the claims of a group: with fixed indices, if these have
-    /// some.
+    /// Returns the language for the inferred replacement of a group. It has fixed indices if the group's claims do.
     fn language(&self, group: &ClaimGroup<'_>) -> Language {
         let have_fixed = group.standing.iter().any(|denoted| {
             let components = denoted.meaning.union.schemes().iter().flat_map(|scheme| &scheme.components);
@@ -395,7 +398,7 @@ impl<'s> Checking<'s, '_> {
         self.report(finding, &first.claim, edits);
     }
 
-    /// Whether one of the bounds that can be said of the code lies nearer to it than a claim.
+    /// Returns whether an inferred bound is tighter than a claim.
     fn is_loose(&mut self, denoted: &DenotedClaim<'s>, regions: &[(Approximation, Unf<Interval>)]) -> bool {
         let approximation = denoted.claim.attached.specification.approximation;
         let claimed = denoted.meaning.union.to_index();

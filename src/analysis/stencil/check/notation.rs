@@ -1,4 +1,4 @@
-//! Sets and offsets in words, and references in terms of the source.
+//! Formats sets, offsets and array references for messages.
 
 use super::input::CheckInput;
 use crate::analysis::stencil::computations::{
@@ -8,7 +8,7 @@ use crate::region::{Component, DecodedIndex, Direction, IndexScheme, IntegerSet,
 use crate::source::Span;
 use crate::syntax::Tree;
 
-/// Boxes of a set that are written out.
+/// The maximum number of boxes of a set that are printed.
 const MAX_BOXES: usize = 4;
 
 /// The words that introduce an index that is not an offset.
@@ -89,7 +89,7 @@ fn range_text(first: i64, last: i64) -> String {
     }
 }
 
-/// One index, by its place on the line.
+/// Formats one encoded index.
 pub fn index(code: i64) -> String {
     match DecodedIndex::decode(code) {
         DecodedIndex::Offset(direction, offset) => format!("{offset}{}", along(direction)),
@@ -125,8 +125,8 @@ fn tuple(components: impl Iterator<Item = String>) -> String {
     }
 }
 
-/// Part of a statement without blanks and continuations, as it is quoted in a sentence; `None` where the source can't
-/// be followed from line to line (a macro).
+/// Returns part of a statement without blanks and continuations, for quoting in a message. Returns `None` if its lines
+/// cannot be traced, as in a macro.
 pub fn compact(tree: &Tree, span: Span) -> Option<String> {
     let bytes = tree.source.texts.bytes(span);
     let is_one_line = memchr::memchr2(b'\n', b'\r', bytes).is_none();
@@ -136,9 +136,9 @@ pub fn compact(tree: &Tree, span: Span) -> Option<String> {
     Some(source.chars().filter(|character| !character.is_whitespace() && !character.is_control()).collect())
 }
 
-/// The reference that reads an array at a vector of indices, after the pattern of a read: `a(i+1,j)`. Dimensions that
-/// are absolute in every read keep the pattern's subscript. `None` for sections, whose bounds say where they begin, and
-/// for reads in functions.
+/// Builds the reference that reads an array at a vector of indices, modelled on an existing read: `a(i+1,j)`. A
+/// dimension that is absolute in every read keeps the model's subscript. Returns `None` for sections and for reads
+/// inside functions.
 pub fn reference_at(input: CheckInput<'_>, left: &LeftSide, access: &ArrayAccess, at: &[i64]) -> Option<String> {
     let reads = &access.classified;
     let has_section = |read: &ClassifiedRead| {
@@ -183,7 +183,7 @@ pub fn reference_at(input: CheckInput<'_>, left: &LeftSide, access: &ArrayAccess
     reference_with(input.scopes.tree, pattern.span, &pattern.subscripts, &subscripts)
 }
 
-/// An index over an axis: `i+1`, spelt as the variable is in the source of another index.
+/// Formats an index over an axis, such as `i+1`, with the variable spelt as in another index.
 pub fn over_axis(input: CheckInput<'_>, axis: Axis, spelt_in: Option<Span>, constant: i64) -> String {
     let variable = match axis {
         Axis::Section(_) => return ":".to_owned(),
@@ -201,8 +201,8 @@ pub fn over_axis(input: CheckInput<'_>, axis: Axis, spelt_in: Option<Span>, cons
     }
 }
 
-/// A reference with other subscripts, blanks left out; `None` where the source can't be followed (a macro, an included
-/// file).
+/// Returns a reference with different subscripts and without blanks, or `None` if it comes from a macro or an included
+/// file.
 pub fn reference_with(
     tree: &Tree,
     reference: Span,

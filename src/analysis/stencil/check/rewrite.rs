@@ -1,7 +1,7 @@
-//! The comments of a group after their edits: as inference writes them, if they were so before.
+//! Rebuilds the comments of a group after edits, in the form that `infer` writes, if they had that form before.
 //!
-//! Arrays of which the same is said share a line, and the lines are sorted by their first variable. What a person has
-//! put in other words stays where and as it is.
+//! Arrays with the same specification share a line, and lines are sorted by their first variable. Comments that the
+//! user wrote in another form are left unchanged.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,12 +12,12 @@ use crate::analysis::stencil::spec::{OldSpelling, Specification, SpecificationTe
 use crate::diagnostics::edit::LineChange;
 use crate::syntax::{StatementId, Tree};
 
-/// What becomes of the comments of a group: the change of each of them that changes, by its number.
+/// The changes to the comments of a group.
 #[derive(Default)]
 pub struct RewrittenGroup {
-    /// The changes.
+    /// The change to each affected comment, by its index.
     pub changes: BTreeMap<usize, LineChange>,
-    /// Whether they belong together, as what stood in one comment may stand in another one then.
+    /// Whether the changes must be applied together, because text may move between comments.
     pub is_joined: bool,
 }
 
@@ -46,9 +46,9 @@ pub fn rewritten(input: CheckInput<'_>, edits: &CommentEdits) -> RewrittenGroups
     rewritten.collect()
 }
 
-/// The number of the last comment above a statement, if what is added to it can be sorted into the group without harm:
-/// the comments are as inference writes them, nothing stands between them, and none is among those `in_question`, whose
-/// edits would be carried out with it.
+/// Returns the index of the last comment above a statement, if new specifications can safely be sorted into its group.
+/// The comments must be adjacent and in the form that `infer` writes. None may be `in_question`, because its edits
+/// would be applied too.
 pub fn last_of_inferred_group(
     input: CheckInput<'_>,
     statement: StatementId,
@@ -72,9 +72,9 @@ struct GroupComment<'s> {
     /// Its lines after the edit.
     texts: Vec<String>,
     is_edited: bool,
-    /// Whether the edit changes which arrays it speaks of.
+    /// Whether the edit changes the arrays that it describes.
     is_of_other_arrays: bool,
-    /// Whether nothing is left of its words.
+    /// Whether its text is replaced completely.
     is_replaced: bool,
 }
 
@@ -93,7 +93,7 @@ impl<'s> GroupComment<'s> {
         }
     }
 
-    /// Whether it is in the words of inference after the edit, and in one line.
+    /// Returns whether the edited comment is one line in the form that `infer` writes.
     fn is_as_inferred(&self) -> bool {
         let Attached { specification, text, .. } = self.attached;
         let is_in_its_words = text.text.trim_ascii_end() == specification.to_string().as_bytes();
@@ -105,8 +105,8 @@ impl<'s> GroupComment<'s> {
     }
 }
 
-/// The other lines between the comments of a group; `None` unless these all stand in the named file, in the words of
-/// inference, behind the same sign and without a note.
+/// Returns the other lines between the comments of a group. Returns `None` unless all comments are in the input file,
+/// are in the form that `infer` writes, and have the same prefix and no trailing comment.
 fn lines_between_inferred<'t>(tree: &'t Tree, comments: &[GroupComment<'_>]) -> Option<Vec<&'t [u8]>> {
     let lines = |comment: &GroupComment<'_>| {
         CommentLines::from_text(tree, &comment.attached.text).filter(|it| it.is_in_root && comment.is_as_inferred())
@@ -117,7 +117,7 @@ fn lines_between_inferred<'t>(tree: &'t Tree, comments: &[GroupComment<'_>]) -> 
     all.iter().all(|lines| lines.is_like(&all[0])).then(|| between.collect())
 }
 
-/// The comments of a group put together anew; `None` if each is better changed by itself.
+/// Rebuilds the comments of a group, or returns `None` if each should be edited separately.
 fn joined(tree: &Tree, comments: &[GroupComment<'_>]) -> Option<BTreeMap<usize, LineChange>> {
     // Nothing may move into a branch of the preprocessor, or out of one.
     let is_directive = |line: &&[u8]| line.trim_ascii_start().starts_with(b"#");
@@ -137,7 +137,7 @@ fn joined(tree: &Tree, comments: &[GroupComment<'_>]) -> Option<BTreeMap<usize, 
     Some(changes)
 }
 
-/// Specifications with one line for all arrays of which the same is said, by their first variables.
+/// Merges the arrays with equal specifications into one line each, sorted by their first variable.
 fn put_together<'t>(texts: impl Iterator<Item = &'t str>) -> Vec<String> {
     let mut by_region: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for text in texts {
@@ -150,7 +150,7 @@ fn put_together<'t>(texts: impl Iterator<Item = &'t str>) -> Vec<String> {
         names.dedup_by(|left, right| left.eq_ignore_ascii_case(right));
         lines.push((names.first().map_or_else(String::new, |name| name.to_ascii_lowercase()), region, names));
     }
-    // Of one variable the lower bound stands first: `atLeast` comes before `atMost`.
+    // For one variable, the lower bound comes first, because `atLeast` sorts before `atMost`.
     lines.sort();
     lines.into_iter().map(|(_, region, names)| format!("{region} :: {}", names.join(", "))).collect()
 }
@@ -177,7 +177,7 @@ fn texts(attached: &Attached, edit: &CommentEdit) -> Vec<String> {
     texts
 }
 
-/// The text up to an offset, with today's words for older ones.
+/// Returns the text up to an offset, with obsolete keywords replaced.
 pub fn todays_words<'w>(text: &SpecificationText, words: impl Iterator<Item = &'w OldSpelling>, end: usize) -> String {
     let mut result = Vec::new();
     let mut from = 0;

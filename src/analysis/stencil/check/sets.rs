@@ -1,4 +1,4 @@
-//! Code and specification as sets that can be compared with each other.
+//! Converts code and specification to sets that can be compared.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,22 +11,22 @@ use crate::region::{
 use crate::solve::{Answer, Native, Solver};
 use crate::source::Span;
 
-/// What the code reads of an array, and what is specified of it.
+/// The set that the code reads from an array, and the specified set.
 #[derive(Clone, Debug)]
 pub struct ComparedSets {
-    /// Read.
+    /// The set that is read.
     pub code: Unf<IntegerSet>,
-    /// Specified.
+    /// The set that is specified.
     pub specified: Unf<IntegerSet>,
-    /// The reads that make up the code, one by one.
+    /// The individual reads that make up `code`.
     pub spoken: Vec<Offsets>,
-    /// The dimensions in which all fixed indices are taken for equal.
+    /// The dimensions in which all fixed indices are treated as equal.
     alike: Vec<bool>,
 }
 
 impl ComparedSets {
-    /// The sets of some reads and of a region. A dimension in which every read is fixed counts only if the region has
-    /// fixed indices there; where it has any fixed index, all are taken for equal.
+    /// Builds the sets for some reads and a region. A dimension in which every read is fixed is compared only if the
+    /// region has fixed indices there. If the region allows any fixed index, all are treated as equal.
     pub fn new(reads: &[RelativeRead], meaning: &Unf<Interval>) -> Self {
         let specified = meaning.to_index();
         let components = |dimension: usize| specified.schemes().iter().map(move |scheme| &scheme.components[dimension]);
@@ -37,7 +37,7 @@ impl ComparedSets {
         ComparedSets { code, specified, spoken, alike: Vec::new() }.made_alike(alike)
     }
 
-    /// The same with all fixed indices taken for equal.
+    /// Returns the sets with all fixed indices treated as equal.
     pub fn with_fixed_alike(&self) -> Self {
         self.clone().made_alike(vec![true; self.specified.rank()])
     }
@@ -54,7 +54,7 @@ impl ComparedSets {
         }
     }
 
-    /// The reads that are not inside what is specified, by their numbers.
+    /// Returns the indices of the reads that are outside the specified set.
     pub fn outside(&self) -> Vec<usize> {
         let mut native = Native::default();
         let is_outside = |at: &usize| {
@@ -64,7 +64,7 @@ impl ComparedSets {
         (0..self.spoken.len()).filter(is_outside).collect()
     }
 
-    /// A vector as it is reported: where all fixed indices are taken for equal, one of them is some.
+    /// Prepares a witness for reporting. Where all fixed indices are treated as equal, it uses the unknown fixed index.
     pub fn reported_witness(&self, mut vector: Vec<i64>) -> Vec<i64> {
         for (place, alike) in vector.iter_mut().zip(&self.alike) {
             if *alike && (ANY_FIXED.0..=ANY_FIXED.1).contains(place) {
@@ -80,8 +80,8 @@ impl ComparedSets {
         schemes.flat_map(|scheme| &scheme.components).any(has_fixed)
     }
 
-    /// The first dimension, from 0, in which the code follows other loop variables than are specified, if it follows
-    /// some and some are specified.
+    /// Returns the first dimension, from 0, in which the code and the specification both follow loop variables, but
+    /// different ones.
     pub fn other_direction(&self, approximation: Approximation) -> Option<usize> {
         let differ = |dimension: &usize| {
             let (code, specified) = (directions(&self.code, *dimension), directions(&self.specified, *dimension));
@@ -127,7 +127,7 @@ fn holds_any_fixed(component: &Component<IntegerSet>) -> bool {
     matches!(component, Component::Within(set) if any_fixed().is_subset(set))
 }
 
-/// A union with every fixed index in some dimensions made any.
+/// Widens every fixed index in some dimensions to all fixed indices.
 fn with_fixed_alike(union: &Unf<IntegerSet>, dimensions: &[bool]) -> Unf<IntegerSet> {
     let alike = |(dimension, component): (usize, &Component<IntegerSet>)| match component {
         Component::Within(set) if dimensions[dimension] && has_fixed(component) => {
@@ -139,7 +139,7 @@ fn with_fixed_alike(union: &Unf<IntegerSet>, dimensions: &[bool]) -> Unf<Integer
     Unf::new(union.rank(), union.schemes().iter().map(scheme))
 }
 
-/// The groups of references with the same subscripts, by place; those that stand alone are left out.
+/// Returns the groups of two or more references with the same subscripts, in source order.
 pub fn repeated(classified: &[ClassifiedRead]) -> Vec<BTreeSet<Span>> {
     let mut by_subscripts: BTreeMap<&[Coordinate], BTreeSet<Span>> = BTreeMap::new();
     for read in classified {

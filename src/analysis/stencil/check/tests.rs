@@ -1,4 +1,4 @@
-//! What can't be had by a fixture: a solver that gives up, and one that is wrong.
+//! Tests cases that a fixture cannot produce: a solver that gives up, and a solver that is wrong.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -12,7 +12,7 @@ use crate::region::{IntegerSet, Unf};
 use crate::solve::Answer;
 use crate::workspace::{Project, SourceOptions};
 
-/// A solver that always says the same.
+/// A solver that always gives the same answer.
 struct Stubborn(Answer);
 
 impl Solver for Stubborn {
@@ -21,7 +21,7 @@ impl Solver for Stubborn {
     }
 }
 
-/// Checks a loop in which `b(i) = a(i) + a(i-1)` stands below some specifications.
+/// Checks a loop that has some specifications above `b(i) = a(i) + a(i-1)`.
 fn checked(comments: &str, answer: Answer) -> Checked {
     let text = format!(
         "subroutine s(a, b, n)\ninteger :: n, i\nreal :: a(n), b(n)\ndo i = 2, n\n{comments}b(i) = a(i) + a(i-1)\nend do\nend\n"

@@ -1,7 +1,7 @@
-//! What the dimensions of an expression stand for, and what intrinsic functions make of it.
+//! The alignment of an expression's dimensions, and its transformation by intrinsic functions.
 //!
-//! The *alignment* of a dimension says which axis of the left side it is aligned with, or that a function runs over all
-//! of it.
+//! The *alignment* of a dimension is the axis of the left side that it corresponds to, or the fact that a function
+//! reduces over all of it.
 
 use super::Reason;
 use super::reader::Reader;
@@ -11,35 +11,35 @@ use crate::syntax::{ArgumentList, BinaryOperator, Expression, ExpressionKind, Un
 /// The alignment of a dimension of an expression.
 #[derive(Clone, Debug)]
 pub(super) enum Alignment {
-    /// It is aligned with an axis of the left side, shifted by so much.
+    /// The dimension is aligned with an axis of the left side, with this shift.
     Aligned { axis: usize, shift: Result<i64, Reason> },
-    /// All of it is read for each element.
+    /// The whole dimension is read for each element of the result.
     Reduced,
-    /// Nothing can be said.
+    /// The alignment is unknown.
     Unclear(Reason),
 }
 
 /// The alignments of the dimensions of an expression.
 #[derive(Clone, Debug)]
 pub(super) enum Alignments {
-    /// One for each; an expression of another rank does not conform, scalars excepted.
+    /// One alignment per dimension. An array expression of another rank does not conform.
     Each(Vec<Alignment>),
-    /// The same for all, however many there are.
+    /// The same alignment for any number of dimensions.
     All(Alignment),
 }
 
 impl Alignments {
-    /// Those of a scalar.
+    /// Returns the alignments of a scalar.
     pub fn scalar() -> Self {
         Alignments::Each(Vec::new())
     }
 
-    /// Those of an expression that is aligned with the left side as it stands.
+    /// Returns the alignments of an expression that is aligned with the left side without a shift.
     pub fn aligned(rank: usize) -> Self {
         Alignments::Each((0..rank).map(|axis| Alignment::Aligned { axis, shift: Ok(0) }).collect())
     }
 
-    /// Those of an array of which it is not known which element goes where.
+    /// Returns the alignments of an array whose elements move in an unknown way.
     pub fn unclear() -> Self {
         Alignments::All(Alignment::Unclear(Reason::NonNeighbourIndex))
     }
@@ -58,11 +58,11 @@ impl Alignments {
 }
 
 impl Reader<'_, '_> {
-    /// The arguments of an intrinsic function.
+    /// Collects the reads of an intrinsic function's arguments.
     pub(super) fn intrinsic(&mut self, function: &Intrinsic, list: &ArgumentList, alignments: &Alignments) {
         let context = self.context();
         let argument = |keyword: &str| function.argument(keyword, list, &context.tree.names);
-        // In the place of DIM the mask may stand as well.
+        // The argument in the position of DIM may be the mask instead.
         let dimension = || argument("dim").filter(|dim| !self.is_logical(dim)).map(|dim| context.constant(dim));
         let of_array = match function.shape {
             ResultShape::Elemental | ResultShape::Scalar | ResultShape::Bounds => {
@@ -102,7 +102,8 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// The factors of a matrix product: a row of the first and a column of the second are read for each element.
+    /// Collects the reads of a matrix product, which reads a row of the first factor and a column of the second for
+    /// each element.
     fn factors(&mut self, factors: [Option<&Expression>; 2], alignments: &Alignments) {
         let context = self.context();
         let ranks = factors.map(|factor| context.resolved.rank(context.tree, context.statement, factor?));
@@ -127,7 +128,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Whether an expression is a mask: it compares, or is known to be logical.
+    /// Returns whether an expression is a mask: a comparison, or of logical type.
     fn is_logical(&self, expression: &Expression) -> bool {
         match &expression.kind {
             ExpressionKind::Parenthesised(inner) => self.is_logical(inner),
@@ -152,7 +153,7 @@ impl Reader<'_, '_> {
     }
 }
 
-/// The alignments of the operands of an operator; what a defined one does with arrays is not known.
+/// Returns the alignments of an operator's operands. They are unknown for a defined operator.
 pub(super) fn through_operator(alignments: &Alignments, is_defined: bool) -> Alignments {
     match alignments {
         _ if !is_defined || alignments.are_scalar() => alignments.clone(),
@@ -165,7 +166,7 @@ fn shifted(alignments: &Alignments, dimension: Option<i64>, by: Option<i64>) -> 
     let along = dimension.and_then(|dimension| usize::try_from(dimension.checked_sub(1)?).ok());
     let (Some(along), Alignments::Each(each)) = (along, alignments) else {
         return match alignments {
-            // All of it is read anyhow.
+            // The whole array is read anyway.
             Alignments::All(Alignment::Reduced) => alignments.clone(),
             Alignments::Each(_) | Alignments::All(_) => Alignments::unclear(),
         };

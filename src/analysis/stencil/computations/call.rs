@@ -1,5 +1,5 @@
-//! Reads through references to functions: by their summaries ([`super::function`]), and by the expressions of statement
-//! functions.
+//! Finds the reads made through function references, using function summaries ([`super::function`]) and the expressions
+//! of statement functions.
 
 use super::Reason;
 use super::alignment::Alignments;
@@ -17,12 +17,12 @@ use crate::source::Span;
 use crate::syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, Reference, StatementId, StatementKind};
 use crate::values::{ArrayKey, Bindings, Evaluator, ExpressionContext, Index, OpaqueDependencies, combined, computed};
 
-/// Statement functions that refer to others, nested deeper than this, are not followed.
+/// The maximum nesting depth of statement functions that are inlined.
 const DEPTH: usize = 16;
 
 impl Reader<'_, '_> {
-    /// What a reference to a function reads of arrays outside its own arguments' expressions, if that is known; these
-    /// are searched too.
+    /// Collects the reads of a function reference and of its arguments. Returns `false` if the function's reads are
+    /// unknown.
     #[expect(clippy::wildcard_enum_match_arm, reason = "of any other kind of symbol no reads are known")]
     pub(super) fn call(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
         // An elemental function is referenced once for each element.
@@ -48,7 +48,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// The reads of a reference to a type-bound procedure. One of which it is not known what it reads reads the object.
+    /// Collects the reads of a reference to a type-bound procedure. An unknown procedure is assumed to read its object.
     fn bound_call(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
         let context = self.evaluator.context;
         let Some(bound) = context.resolved.binding_of(context.tree, context.statement, reference) else { return false };
@@ -115,7 +115,7 @@ impl Reader<'_, '_> {
         true
     }
 
-    /// Reads that a function does are reads of the reference to it.
+    /// Attributes the reads inside a function to the reference that calls it.
     fn take(&mut self, found: Vec<ArrayReference>, span: Span) {
         let before = self.found.len();
         self.found.extend(found);
@@ -129,7 +129,7 @@ impl Reader<'_, '_> {
         for (position, item) in list.items.iter().enumerate() {
             let dummies = summary.dummies.iter().map(|dummy| dummy.name.as_str());
             let at = item.dummy(position, dummies, &context.tree.names);
-            // Of an array, or a structure with arrays, the summary says what is read.
+            // For an array, or a structure with arrays, the summary lists the reads.
             let is_array = at.is_some_and(|at| {
                 let is_array = summary.dummies.get(at).is_some_and(|dummy| !dummy.lower_bounds.is_empty());
                 is_array || summary.reads_dummy(at)
@@ -147,7 +147,7 @@ impl Reader<'_, '_> {
         for read in &summary.reads {
             let values = |subscript: &FunctionSubscript| {
                 kind_of(subscript, &scalars).unwrap_or_else(|form| {
-                    // The same place each time that the function is referenced.
+                    // Every reference to the function reads the same elements.
                     let inside = OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() };
                     SubscriptKind::Index(vec![Index::opaque(format!("{name}[{form}]"), inside)])
                 })
@@ -157,8 +157,8 @@ impl Reader<'_, '_> {
         self.take(found, span);
     }
 
-    /// Whether all that a function reads can be expressed here: names mean the same, and no scalar of another unit that
-    /// it uses is changed here.
+    /// Returns whether a function's reads can be expressed in this unit. Its names must mean the same here, and this
+    /// unit must not change a non-local scalar that it uses.
     pub(super) fn is_closed(&self, summary: &FunctionReads) -> bool {
         let context = self.evaluator.context;
         let symbol_of = |name: &String| context.resolved.symbol_at(context.statement, context.tree.names.get(name)?);
@@ -170,7 +170,7 @@ impl Reader<'_, '_> {
             && !summary.scalars.iter().filter_map(symbol_of).any(|symbol| self.values().changes_in_unit(symbol))
     }
 
-    /// The symbol under which a variable that a function of this file sees is seen here, under the same name.
+    /// Returns this unit's symbol for a variable that a function of this file sees under the same name.
     fn seen_as(&self, symbol: SymbolId) -> Option<SymbolId> {
         let context = self.evaluator.context;
         let of = context.resolved.symbol(symbol);
@@ -186,7 +186,7 @@ impl Reader<'_, '_> {
         (origin.module == text(module) && origin.name == text(of.name)).then_some(here)
     }
 
-    /// What an actual argument itself reads: of an array that is handed over only the subscripts.
+    /// Collects the reads of an actual argument. For an array that is passed, only its subscripts are read.
     fn actual(&mut self, item: &Argument, is_array: bool) {
         let scalar = Alignments::scalar();
         let Some(expression) = item.expression() else { return };
@@ -207,7 +207,7 @@ impl Reader<'_, '_> {
         classes.iter().all(|class| matches!(class, PartClass::Array { .. } | PartClass::Scalar))
     }
 
-    /// One read of a function as one of what stands for its dummy argument.
+    /// Translates one read of a dummy argument into a read of the actual argument.
     fn read_of(
         &self,
         summary: &FunctionReads,
@@ -219,7 +219,7 @@ impl Reader<'_, '_> {
         let context = self.evaluator.context;
         let mut components = Vec::new();
         for component in &read.components {
-            // A component that is never named in this file is none of the arrays that are described.
+            // A component that this file never names cannot be one of the described arrays.
             components.push(context.tree.names.get(component)?);
         }
         let plain = |at: usize| Subscript::new(values(&read.subscripts[at]), span);
@@ -257,11 +257,11 @@ impl Reader<'_, '_> {
         let of_dummy = self.of_actual(reference, dummy, &read.subscripts, span, values);
         let behind_dummy = (dummy.lower_bounds.len()..read.subscripts.len()).map(plain);
         let subscripts: Vec<Subscript> = of_dummy.into_iter().chain(behind_dummy).collect();
-        // A component of a structure that is no element of an array is a scalar.
+        // A component of a structure that is not an array element is a scalar.
         (!subscripts.is_empty()).then(|| array(key, text, subscripts))
     }
 
-    /// The subscripts of an actual argument where a function reads a dummy argument with these subscripts.
+    /// Translates the subscripts of a dummy argument into those of the actual argument.
     fn of_actual(
         &self,
         reference: &Reference,
@@ -275,7 +275,7 @@ impl Reader<'_, '_> {
         let dimensions = self.dimensions(reference, &classes);
         let rank = dimensions.iter().filter(|dimension| dimension.is_section()).count();
         let bounds = &dummy.lower_bounds;
-        // Of another rank or layout, or from some element on: which element is which is not followed.
+        // With another rank or layout, or with sequence association, the correspondence of elements is not modelled.
         let fits = rank == bounds.len() && self.is_laid_out(reference, dummy);
         let mut sections = bounds.iter().zip(read.iter().map(Some).chain(std::iter::repeat(None)));
         let kinds = dimensions.into_iter().filter_map(|dimension| {
@@ -296,7 +296,7 @@ impl Reader<'_, '_> {
         kinds.map(|kind| Subscript::new(kind, span)).collect()
     }
 
-    /// Whether the elements of an actual argument lie as the dummy argument declares them.
+    /// Returns whether an actual argument has the layout that the dummy argument declares.
     fn is_laid_out(&self, reference: &Reference, dummy: &FunctionDummy) -> bool {
         let Some(wanted) = &dummy.leading_extents else { return true };
         let context = self.evaluator.context;
@@ -307,7 +307,8 @@ impl Reader<'_, '_> {
     }
 }
 
-/// A subscript of a function's read where these scalars are handed over; its form if it does not depend on them.
+/// Instantiates a subscript of a function's read with the scalar arguments. Returns its form if it does not depend on
+/// them.
 fn kind_of<'s>(subscript: &'s FunctionSubscript, scalars: &[Option<Vec<Index>>]) -> Result<SubscriptKind, &'s str> {
     match subscript {
         FunctionSubscript::Fixed(form) => Err(form),
@@ -323,7 +324,7 @@ fn kind_of<'s>(subscript: &'s FunctionSubscript, scalars: &[Option<Vec<Index>>])
     }
 }
 
-/// The values of an index of a function where these scalars are handed over.
+/// Returns the values of a function's index for these scalar arguments.
 fn bound(index: &FunctionIndex, scalars: &[Option<Vec<Index>>]) -> Option<Vec<Index>> {
     let mut sum = vec![Index::constant(index.form.constant_term())];
     for (&dummy, factor) in index.form.terms() {
@@ -333,11 +334,11 @@ fn bound(index: &FunctionIndex, scalars: &[Option<Vec<Index>>]) -> Option<Vec<In
     Some(computed(sum, index.at_border))
 }
 
-/// A subscript of a dummy argument with this lower bound as one of the actual argument, of which the section begins
-/// there.
+/// Shifts a subscript of a dummy argument with this lower bound to the actual argument, whose section begins at
+/// `start`.
 fn moved(kind: SubscriptKind, lower: Option<i64>, start: &Start, is_deferred: bool) -> SubscriptKind {
     let shift = match (lower, start.lower.as_deref()) {
-        // Bounds that are not known are taken to be the usual one where the dimension is whole.
+        // An unknown lower bound of a whole dimension is assumed to be 1.
         (Some(1), _) if start.is_whole && start.is_open => return kind,
         // A pointer or allocatable keeps its bounds.
         (None, _) if start.is_whole && is_deferred => return kind,

@@ -1,7 +1,7 @@
-//! What a CALL reads for the scalars that it gives values to.
+//! Finds the reads on which the scalar results of a CALL depend.
 //!
-//! Of a procedure that has a summary ([`super::function::SubroutineReads`]) that is what its body reads for the
-//! argument. Any other may read each of its arguments, and what that means for the arrays among them is not known.
+//! If the callee has a summary ([`super::function::SubroutineReads`]), it lists the reads for each result. Any other
+//! callee may read unknown elements of each of its arguments.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -21,18 +21,18 @@ use crate::syntax::visit::{walk_references, walk_subexpressions};
 use crate::syntax::{Argument, ArgumentList, Expression, ExpressionKind, Intent, Reference, StatementKind};
 use crate::values::{ExpressionContext, ValueContext};
 
-/// What a call reads for one variable.
+/// The reads of a call that flow into one variable.
 #[derive(Default)]
 pub(super) struct CallReads {
     /// The reads.
     pub reads: Vec<ArrayReference>,
-    /// The scalars that flow to what it gives.
+    /// The scalars that flow into the variable.
     pub taken: BTreeSet<VariableId>,
 }
 
-/// The variables among their arguments to which the functions of the statement at a position give values: INTENT says
-/// so, or nothing else gives one to the variable. Any function that is not pure may change any argument, but hardly one
-/// does: to assume it would cost one specification in a hundred.
+/// Returns the arguments that the functions of a statement define. An argument counts if its INTENT says so, or if
+/// nothing else defines the variable. Any impure function may change any argument, but few do, and assuming so would
+/// lose about one specification in a hundred.
 pub(super) fn defined_by_functions(unit: &UnitContext<'_>, position: FlowPosition) -> Vec<SymbolId> {
     let ValueContext { tree, resolved, flow, .. } = unit.values;
     let statement = flow.statements[position];
@@ -67,7 +67,8 @@ fn function_references<'t>(unit: &UnitContext<'t>, position: FlowPosition) -> Ve
     found
 }
 
-/// All that the procedures may read to which the statement at a position refers: this CALL, or else its functions.
+/// Returns everything that the callees of a statement may read. They are the subroutine of a CALL, or else the
+/// statement's functions.
 pub(super) fn handed_reads(
     unit: &UnitContext<'_>,
     position: FlowPosition,
@@ -94,26 +95,27 @@ pub(super) struct SubroutineCall<'a, 't> {
     name: &'t str,
     /// The summary of the procedure, if it has one.
     summary: Option<Arc<SubroutineReads>>,
-    /// Its interface, if it has none.
+    /// The interface of the procedure, if it has no summary.
     interface: Option<Arc<ProcedureInterface>>,
-    /// The arguments, the object of a type-bound procedure among them.
+    /// The arguments, including the passed object of a type-bound procedure.
     list: Cow<'t, ArgumentList>,
     span: Span,
 }
 
 impl<'a, 't> SubroutineCall<'a, 't> {
-    /// Whether the statement at a position is one.
+    /// Returns whether the statement at a position is a CALL.
     pub(super) fn stands_at(unit: &UnitContext<'t>, position: FlowPosition) -> bool {
         Self::statement_at(unit, position).is_some()
     }
 
-    /// The call at a position, if the statement there is one, as far as it concerns a variable that it may define.
+    /// Returns the CALL at a position, if there is one, with the information needed for one variable that it may
+    /// define.
     pub(super) fn at_position(unit: &'a UnitContext<'t>, position: FlowPosition, variable: VariableId) -> Option<Self> {
         let (procedure, span) = Self::statement_at(unit, position)?;
         Some(SubroutineCall::new(unit, position, procedure, span, variable))
     }
 
-    /// What the statement at a position calls, and its span, if it is a call.
+    /// Returns the callee and the span of the CALL at a position, if there is one.
     fn statement_at(unit: &UnitContext<'t>, position: FlowPosition) -> Option<(&'t Reference, Span)> {
         let statement = &unit.values.tree.statements[unit.values.flow.statements[position]];
         let kind = statement.kind.executed();
@@ -140,7 +142,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
             if let Some(SymbolKind::Subroutine { interface }) = symbol.map(|symbol| &resolved.symbol(symbol).kind) {
                 call.interface.clone_from(interface);
             }
-            // For a summary another file may have to be read; of a structure it says no more than the interface.
+            // A summary may require reading another file, and for a structure it adds nothing to the interface.
             if call.interface.is_none() || call.is_scalar_argument(variable) {
                 call.summary = symbol.and_then(|symbol| functions.subroutine(symbol)).filter(|_| unit.may_inline());
             }
@@ -152,14 +154,14 @@ impl<'a, 't> SubroutineCall<'a, 't> {
                 None => call.list.to_mut().items.insert(0, object_argument(&bound.object, span)),
             }
         } else if let Some((_, object)) = procedure.parts.split_last() {
-            // A component that is a procedure, of a type that is perhaps not known.
+            // This is a procedure component, whose type may be unknown.
             let object = Reference { parts: object.iter().cloned().collect() };
             call.list.to_mut().items.insert(0, object_argument(&object, span));
         }
         call
     }
 
-    /// Whether a variable is an argument by itself, and no structure.
+    /// Returns whether a variable is a whole argument and is not a structure.
     fn is_scalar_argument(&self, variable: VariableId) -> bool {
         let ExpressionContext { tree, resolved, statement, .. } = self.unit.values.expression_context(self.position);
         self.list.items.iter().filter_map(Argument::expression).any(|argument| {
@@ -169,7 +171,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         })
     }
 
-    /// What is read for a variable that it may define; `None` if that is not known.
+    /// Returns the reads that flow into a variable that the call may define, or `None` if they are unknown.
     pub(super) fn known(&self, variable: VariableId) -> Option<CallReads> {
         let summary = self.summary.as_deref()?;
         let mut known = CallReads::default();
@@ -189,11 +191,11 @@ impl<'a, 't> SubroutineCall<'a, 't> {
                 OutputArgument::Unknown => return None,
             }
         }
-        // It may be a part of a structure that is an argument, or the reverse.
+        // The variable may be a part of an argument, or contain one.
         is_argument.then_some(known)
     }
 
-    /// The dummy argument that one at a position is for.
+    /// Returns the dummy argument for the actual argument at a position.
     fn dummy(&self, summary: &SubroutineReads, position: usize, item: &Argument) -> Option<usize> {
         let names = summary.dummies.iter().map(|dummy| dummy.name.as_str());
         item.dummy(position, names, &self.unit.values.tree.names)
@@ -208,8 +210,8 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         values.flow.effects.variables.get(symbol, components)
     }
 
-    /// What the procedure reads for one result. Of an element or section that is handed to a dummy array it is not
-    /// known what is read.
+    /// Returns the procedure's reads for one result. They are unknown if an element or section is passed to a dummy
+    /// array.
     fn reads(&self, summary: &FunctionReads) -> Option<Vec<ArrayReference>> {
         let mut reader = Reader::new(self.unit, self.position);
         if !reader.is_closed(summary) {
@@ -245,7 +247,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         found
     }
 
-    /// Notes all that the call may read of its arguments.
+    /// Records everything that the call may read from its arguments.
     fn read_arguments(&self, reader: &mut Reader<'_, '_>) {
         for (position, item) in self.list.items.iter().enumerate() {
             if self.intent(position, item) != Some(Intent::Out) {
@@ -254,7 +256,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         }
     }
 
-    /// The intent of the dummy argument that one at a position is for, if that is known.
+    /// Returns the intent of the dummy argument for the actual argument at a position, if it is known.
     fn intent(&self, position: usize, item: &Argument) -> Option<Intent> {
         let names = &self.unit.values.tree.names;
         if let Some(summary) = &self.summary {

@@ -1,4 +1,4 @@
-//! What is said of a computation.
+//! The description of an array computation.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -11,25 +11,25 @@ use crate::source::Span;
 use crate::syntax::{StatementId, UnitId};
 use crate::values::ArrayKey;
 
-/// The subscript scheme of one read: per dimension its place on the line (see [`crate::region::DecodedIndex`]), or
-/// `None` where it is as good as any.
+/// The subscript scheme of one read. Each dimension has an encoded index (see [`crate::region::DecodedIndex`]), or
+/// `None` if it is unconstrained.
 pub type Offsets = Vec<Option<i64>>;
 
-/// The names of constants that stand for whole subscripts, as spelt, by the dimension, from 0, and the place.
+/// The spellings of named constants that form whole subscripts, keyed by dimension (from 0) and encoded index.
 pub type ConstantNames = BTreeMap<(usize, i64), Box<str>>;
 
-/// One read of an array as the root sees it.
+/// One read of an array, relative to the root.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct RelativeRead {
     /// The offsets.
     pub offsets: Offsets,
     /// The reference.
     pub span: Span,
-    /// The statement it stands in: the root or one that flows to it.
+    /// The statement that contains it: the root, or a statement that flows to the root.
     pub statement: StatementId,
 }
 
-/// What a root reads of one array.
+/// The reads of one array by a root.
 #[derive(Clone, Debug)]
 pub struct ArrayAccess {
     /// The array.
@@ -42,45 +42,46 @@ pub struct ArrayAccess {
     pub reads: Vec<RelativeRead>,
     /// Whether no two of them have the same subscripts.
     pub read_once: bool,
-    /// For each dimension the one of the left side, from 1, that is followed there where nothing else is said.
+    /// For each dimension, the dimension of the left side (from 1) that it follows by default.
     pub usual: Vec<Option<usize>>,
-    /// Whether in one dimension an index is not known, so that no more can be said than what is read at most.
+    /// Whether the index of one dimension is unknown, so that only an upper bound can be inferred.
     pub is_partial: bool,
     /// The names of its fixed indices.
     pub constant_names: ConstantNames,
-    /// The subscript of which values are left out that it has at a border only, if there is one.
+    /// The subscript whose boundary values are ignored, if there is one.
     pub border: Option<Span>,
-    /// The reads before they were related to the left side; none if no statement was asked for.
+    /// The reads before relativisation. It is empty unless some statement was requested.
     pub classified: Vec<ClassifiedRead>,
 }
 
-/// An array that can't be described, with the reason and the place to blame.
+/// An array whose reads cannot be described, with the reason and its location.
 #[derive(Clone, Debug)]
 pub struct Undescribed {
     /// The array.
     pub array: ArrayKey,
     /// Its name as spelt in the first read.
     pub spelling: String,
-    /// Why.
+    /// The reason why the reads cannot be described.
     pub reason: Reason,
     /// The subscript or reference to blame.
     pub span: Span,
-    /// The reads, if the reason is not in their subscripts and a statement was asked for; else none.
+    /// The classified reads, if some statement was requested and the reason is not in the subscripts. Otherwise it is
+    /// empty.
     pub classified: Vec<ClassifiedRead>,
-    /// The reads with any index for the subscripts to blame, if these are of one dimension, nothing can be said of the
-    /// others, and a statement was asked for; else none.
+    /// The classified reads with the offending subscripts unconstrained. It is empty unless those subscripts are in one
+    /// dimension, the others give no bound, and some statement was requested.
     pub partly_classified: Box<[ClassifiedRead]>,
-    /// What can be said if the reason is in one dimension only, which is left open.
+    /// The description with one dimension left unconstrained, if the reason lies only in that dimension.
     pub partial: Option<Box<ArrayAccess>>,
 }
 
 impl Undescribed {
-    /// What can be said of the array if nothing but an upper bound is wanted.
+    /// Returns the description that is valid as an upper bound.
     pub fn at_most(&self) -> Option<&ArrayAccess> {
         self.partial.as_deref()
     }
 
-    /// The reads with any index for the subscripts to blame, if these are of one dimension; else none.
+    /// Returns the reads with the offending subscripts unconstrained, if these are in one dimension.
     pub fn open_reads(&self) -> &[ClassifiedRead] {
         self.at_most().map_or(&self.partly_classified, |access| &access.classified)
     }
@@ -91,14 +92,14 @@ impl Undescribed {
 pub struct Computation {
     /// The root.
     pub statement: StatementId,
-    /// The unit it stands in.
+    /// The unit that contains it.
     pub unit: UnitId,
-    /// Its left side, which says the kind.
+    /// Its left side, which determines the kind.
     pub left: LeftSide,
-    /// Whether it is a root; else it was asked for.
+    /// Whether it is a root, as opposed to an assignment that was only requested.
     pub is_root: bool,
-    /// The induction variables around it, inner ones first, each with the statements of its loop; none if no statement
-    /// was asked for.
+    /// The enclosing induction variables, innermost first, each with the statements of its loop. It is empty unless
+    /// some statement was requested.
     pub loops: Vec<(SymbolId, RangeInclusive<StatementId>)>,
     /// The arrays, in the order of their first reads.
     pub arrays: Vec<Result<ArrayAccess, Undescribed>>,

@@ -1,8 +1,8 @@
 //! Array constructors (R770): their elements are aligned with the left side by position, and an implied DO is a loop.
 //!
-//! In `b = [a(1), (a(i), i = 2, n)]` the element that *i* stands for has the position *i - 1*, counted from 0, so *i*
-//! is the index on the left. The variable of an implied DO is bound to such a sum over the axis of the left side; what
-//! subscripts make of it says how far the elements lie from those on the left.
+//! In `b = [a(1), (a(i), i = 2, n)]`, the element for *i* has the zero-based position *i - 1*, so *i* is the index on
+//! the left. The variable of an implied DO is bound to such a sum over the axis of the left side. Substituting it into
+//! the subscripts gives the offsets of the reads.
 
 use super::Reason;
 use super::alignment::{Alignment, Alignments};
@@ -16,7 +16,7 @@ use crate::names::SymbolId;
 use crate::syntax::{Argument, Expression, ExpressionKind, ImpliedDo, Section};
 use crate::values::{Bindings, Evaluator, Index, OpaqueDependencies};
 
-/// The axis that a constructor is aligned with, shifted by so much.
+/// The axis that a constructor is aligned with, and its shift.
 #[derive(Clone, Copy)]
 struct Along {
     axis: usize,
@@ -27,7 +27,7 @@ impl Reader<'_, '_> {
     /// The reads of the values of an array constructor.
     pub(super) fn constructor(&mut self, values: &[Expression], alignments: &Alignments) {
         let Alignment::Aligned { axis, shift: Ok(shift) } = alignments.dimension(0, 1) else {
-            // Which element goes where is not followed.
+            // The positions of the elements are not modelled.
             let inside = match alignments {
                 Alignments::All(Alignment::Reduced) => Alignments::All(Alignment::Reduced),
                 Alignments::Each(_) | Alignments::All(_) => Alignments::unclear(),
@@ -40,7 +40,8 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// The reads of a value whose first element has this position, if it is known; gives the position behind it.
+    /// Collects the reads of a value whose first element is at `position`, if that is known. Returns the position after
+    /// the value.
     fn constructor_value(&mut self, value: &Expression, along: Along, position: Option<Index>) -> Option<Index> {
         let context = self.context();
         if let ExpressionKind::ImpliedDo(implied) = &value.kind {
@@ -79,7 +80,7 @@ impl Reader<'_, '_> {
             }
             _ => None,
         };
-        // What is not known moves with the left side all the same.
+        // An unknown index still varies with the left side.
         let unknown =
             || axis_index(along.axis, symbol).plus(&Index::opaque("[?]".to_owned(), OpaqueDependencies::default()), 1);
         let Some(counted) = counted.or_else(unknown) else { return };
@@ -99,7 +100,8 @@ impl Reader<'_, '_> {
         self.found.extend(found);
     }
 
-    /// What the variable of an implied DO is by the index on the left, where the first element has this position.
+    /// Expresses the variable of an implied DO in terms of the index on the left, given the position of its first
+    /// element.
     fn counted_along(&self, implied: &ImpliedDo, along: Along, position: &Index, symbol: SymbolId) -> Option<Index> {
         let left = self.axes.get(along.axis)?;
         let step = self.step_along(implied, left)?;
@@ -125,7 +127,7 @@ impl Reader<'_, '_> {
         (step == stride).then_some(step)
     }
 
-    /// Whether an expression is known to be no array.
+    /// Returns whether an expression is known to be a scalar.
     fn is_scalar(&self, expression: &Expression) -> bool {
         let context = self.context();
         match &expression.kind {
@@ -167,7 +169,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// How many elements an implied DO with one scalar item in each turn gives.
+    /// Returns the number of elements of an implied DO that has one scalar item per iteration.
     fn length_of_implied(&self, implied: &ImpliedDo) -> Option<Index> {
         let has_unit_step = implied.step.as_ref().is_none_or(|step| is_one(&self.evaluator.evaluate(step)));
         if !has_unit_step || implied.items.iter().any(|item| matches!(item.kind, ExpressionKind::ImpliedDo(_))) {
@@ -178,7 +180,7 @@ impl Reader<'_, '_> {
         Index::constant(0).plus(&turns, items)
     }
 
-    /// How many elements a section has.
+    /// Returns the number of elements of a section.
     fn length_of_section(&self, value: &Expression) -> Option<Index> {
         let context = self.context();
         let ExpressionKind::Reference(reference) = &value.kind else { return None };
@@ -200,7 +202,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// How many indices lie between two.
+    /// Returns the number of indices from `lower` to `upper`.
     fn length(&self, lower: &Expression, upper: &Expression) -> Option<Index> {
         let (lower, upper) = (single(&self.evaluator.evaluate(lower))?, single(&self.evaluator.evaluate(upper))?);
         upper.plus(&lower, -1)?.plus(&Index::constant(1), 1)
@@ -234,7 +236,7 @@ impl Reader<'_, '_> {
     }
 }
 
-/// The index on the left along an axis, for which the variable of an implied DO stands.
+/// Returns the index on the left along an axis, represented by the variable of an implied DO.
 fn axis_index(axis: usize, symbol: SymbolId) -> Index {
     Index::opaque(
         format!("[{axis}]"),

@@ -1,11 +1,11 @@
-//! What flows to a computation root.
+//! The reads that flow to a computation root.
 
 use std::rc::Rc;
 
 use super::subscript::ArrayReference;
 use crate::flow::{FlowPosition, LoopId, VariableId};
 
-/// A distance that is shared by what lies at it.
+/// An iteration distance, shared by all reads at that distance.
 pub type SharedDistance = Rc<[(LoopId, Option<i64>)]>;
 
 /// A read that flows to a root.
@@ -13,11 +13,11 @@ pub type SharedDistance = Rc<[(LoopId, Option<i64>)]>;
 pub struct Contribution {
     /// The read.
     pub read: Rc<ArrayReference>,
-    /// Position of the statement it stands in.
+    /// The position of the statement that contains the read.
     pub position: FlowPosition,
-    /// How much earlier it happens than the root.
+    /// The number of iterations by which the read precedes the root.
     pub distance: SharedDistance,
-    /// Whether the read, or a value that it flows to on the way, is handed to a procedure that may do anything with it.
+    /// Whether the read, or a value derived from it, is passed to a procedure with unknown behaviour.
     pub is_handed_over: bool,
 }
 
@@ -26,27 +26,26 @@ pub struct Contribution {
 pub struct Root {
     /// Position of the assignment.
     pub position: FlowPosition,
-    /// Whether it is a root; else it was asked for.
+    /// Whether it is a root, as opposed to an assignment that was only requested.
     pub is_root: bool,
     /// The left side, if it is an array; in paper mode one for each part with a list.
     pub written: Vec<Rc<ArrayReference>>,
     /// The reads in source order.
     pub contributions: Vec<Contribution>,
-    /// Positions of statements that were not understood and may define a scalar on the way.
+    /// The positions of unparsed statements that may define a scalar that flows to the root.
     pub unparsed: Vec<FlowPosition>,
-    /// Whether some statement flows to it from more iterations than are told apart, or the budget of its unit is
-    /// used up, so that reads are missing.
+    /// Whether reads are missing, because a statement flows in from too many iterations or the unit's budget ran out.
     pub is_incomplete: bool,
     /// Number of assignments that flow to it.
     pub flowing: usize,
-    /// Whether a call flows to it of which it is not known what it reads.
+    /// Whether a call with unknown reads flows to the root.
     pub has_unknown_call: bool,
-    /// Where a procedure is summarised: the variables with which it is entered that may flow to it.
+    /// When a procedure is summarised, the variables whose values on entry may flow to the root.
     pub entered: Vec<VariableId>,
 }
 
 impl Root {
-    /// The root at a position, to which nothing flows yet.
+    /// Creates the root at a position, with no contributions yet.
     pub fn new(position: FlowPosition) -> Self {
         Root {
             position,

@@ -1,11 +1,11 @@
-//! From subscripts as written to coordinates: what each is relative to, and what is absolute.
+//! Classifies subscripts as coordinates: relative to an axis, or absolute.
 //!
-//! This is where the flow of the unit is asked: which variables are induction variables, what changes in a loop, how
-//! much earlier a value was computed. The result, [`ClassifiedRead`], needs none of that any more: what follows from it
-//! ([`super::relative`]) is arithmetic, and can be done again for reads that are not in the program but might be.
+//! This step queries the unit's flow for the induction variables, the variables that change in a loop, and the
+//! iteration in which a value was computed. The result, [`ClassifiedRead`], no longer depends on the flow. The
+//! remaining steps ([`super::relative`]) are pure arithmetic, so they can be repeated for hypothetical reads.
 //!
-//! A reference whose subscripts have several values gives several reads. An index that is fixed, or off by some amount
-//! that is not known, on one way and moves with a loop on another is that of a border: the border's value is left out.
+//! A reference whose subscripts have several values yields several reads. An index may move with a loop on one path,
+//! and be fixed or have an unknown offset on another. The second value is then treated as a boundary case and ignored.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,7 +26,7 @@ use crate::values::{
     ArrayKey, ExpressionContext, Index, IndexAtom, IndexSelection, IndexSum, ValueContext, are_paired,
 };
 
-/// What a dimension of a read or of a left side runs over.
+/// The variable or section along which a dimension of a read or of a left side varies.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Axis {
     /// An induction variable.
@@ -46,7 +46,7 @@ pub enum Coordinate {
 }
 
 impl Coordinate {
-    /// What it runs over; `None` if it is absolute.
+    /// Returns the axis, or `None` for an absolute index.
     pub fn axis(&self) -> Option<Axis> {
         match self {
             Coordinate::Relative(axis, _) => Some(*axis),
@@ -60,7 +60,7 @@ impl Coordinate {
 pub struct AbsoluteIndex {
     /// Its normal form.
     pub form: IndexSum,
-    /// Its place on the line; `None` if it stands for several indices, as a section does.
+    /// The encoded index, or `None` if it covers several indices, as a section does.
     pub place: Option<i64>,
 }
 
@@ -85,14 +85,14 @@ pub struct LeftSide {
     pub array: Option<ArrayKey>,
     /// The reference as written; `None` if it is a scalar.
     pub written: Option<WrittenReference>,
-    /// Whether it has no subscripts and its declaration is in none of the files: it may be an array as well.
+    /// Whether it has no subscripts and no known declaration, so that it may be an array.
     pub is_doubtful: bool,
-    /// Why nothing can be said of any array.
+    /// The reason why no array of the computation can be described, with its location.
     pub problem: Option<(Reason, Span)>,
 }
 
 impl LeftSide {
-    /// What offsets along an axis are relative to.
+    /// Returns the left side's own offset along an axis.
     pub fn origin(&self, axis: Axis) -> i64 {
         self.axes.get(&axis).copied().unwrap_or(0)
     }
@@ -107,15 +107,15 @@ pub struct ClassifiedRead {
     pub subscripts: Vec<WrittenSubscript>,
     /// The reference.
     pub span: Span,
-    /// Tells the reads of one reference to a function apart; 0 for what is read where it is written.
+    /// The number of the read within one function reference, or 0 for a direct read.
     pub ordinal: u32,
-    /// The statement it stands in: the root or one that flows to it.
+    /// The statement that contains it: the root, or a statement that flows to the root.
     pub statement: StatementId,
-    /// Whether the coordinates are just what is written: an index with its variable and constant, in each dimension.
+    /// Whether every coordinate is written directly as a variable and a constant.
     pub is_plain: bool,
     /// Whether it is a factor of a matrix product.
     pub is_factor: bool,
-    /// The subscript whose values at the border are left out, if there is one.
+    /// The subscript whose boundary values are ignored, if there is one.
     pub border: Option<Span>,
 }
 
@@ -131,20 +131,20 @@ pub struct WrittenReference {
 /// A subscript as written.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct WrittenSubscript {
-    /// Where it stands.
+    /// The span of the subscript.
     pub span: Span,
     /// Its constant part; 0 for a section.
     pub constant: i64,
-    /// The name of the constant that is all of it, as spelt, if one is.
+    /// The spelling of the named constant, if the subscript is one.
     pub constant_name: Option<Box<str>>,
-    /// What it is.
+    /// The written form.
     pub form: WrittenForm,
 }
 
-/// What a subscript is as it is written.
+/// The written form of a subscript.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WrittenForm {
-    /// An index whose value is what is written: `i+1`.
+    /// An index that is written directly: `i+1`.
     Direct,
     /// An index that another statement computes, or that an array holds: `ip`, `next(i)`.
     Computed,
@@ -169,16 +169,17 @@ impl WrittenSubscript {
     }
 }
 
-/// More reads than this for one reference are given up.
+/// The maximum number of reads for one reference.
 const READS: usize = 4096;
 
-/// One value of a subscript: its coordinate, `None` if it is that of a border, and where it was set.
+/// One value of a subscript: its coordinate, or `None` for a boundary value, and the block that set it.
 type Possible = (Option<Coordinate>, Option<BlockId>);
 
-/// Values of the subscripts of a reference that occur together: mostly there is one such list, of a few.
+/// The combinations of subscript values that occur together. There is usually one short combination.
 type Combinations = SmallVec<[SmallVec<[Possible; 3]>; 1]>;
 
-/// Classifies the reads of one array that flow to a root; an error at the first subscript that is neither.
+/// Classifies the reads of one array that flow to a root. Fails at the first subscript that is neither a neighbourhood
+/// index nor absolute.
 pub(super) fn classify(
     values: &ValueContext<'_>,
     root: FlowPosition,
@@ -191,7 +192,7 @@ pub(super) fn classify(
     Ok(found)
 }
 
-/// The same where one dimension alone has subscripts that are neither: these stand for any index.
+/// Like [`classify`], but leaves invalid subscripts unconstrained if they are all in one dimension.
 pub(super) fn classify_partly(
     values: &ValueContext<'_>,
     root: FlowPosition,
@@ -205,7 +206,7 @@ pub(super) fn classify_partly(
     (open.len() == 1).then_some(found)
 }
 
-/// Classifies the reads of one reference, and puts them behind those that were found.
+/// Classifies the reads of one reference, and appends them to the list.
 pub(super) fn classify_one(
     values: &ValueContext<'_>,
     root: FlowPosition,
@@ -215,7 +216,7 @@ pub(super) fn classify_one(
     classify_leaving_open(values, root, contribution, found, None)
 }
 
-/// The same, where subscripts that are neither may stand for any index; notes in which dimensions.
+/// Like [`classify_one`], but may leave invalid subscripts unconstrained, and records their dimensions.
 fn classify_leaving_open(
     values: &ValueContext<'_>,
     root: FlowPosition,
@@ -246,7 +247,7 @@ fn classify_leaving_open(
     let subscripts: Vec<WrittenSubscript> = read.subscripts.iter().map(WrittenSubscript::new).collect();
     let mut known: SmallVec<[Vec<Coordinate>; 1]> = SmallVec::new();
     for way in ways {
-        // A way that leads along the border is left out whole.
+        // Drop every combination that includes a boundary value.
         let Some(coordinates) = way.into_iter().map(|(coordinate, _)| coordinate).collect::<Option<Vec<_>>>() else {
             continue;
         };
@@ -270,7 +271,7 @@ fn classify_leaving_open(
     Ok(())
 }
 
-/// Any index, by what is written.
+/// Returns an unconstrained index, identified by its text.
 fn any_index(subscript: &Subscript) -> AbsoluteIndex {
     let form = match &subscript.kind {
         SubscriptKind::Index(values) => values.first().map(|value| value.form.clone()),
@@ -283,8 +284,8 @@ fn any_index(subscript: &Subscript) -> AbsoluteIndex {
     AbsoluteIndex { form: form.unwrap_or_else(by_place), place: None }
 }
 
-/// Adds one more dimension to those before it, in all ways. Values that were set together stay together; where several
-/// dimensions have several values otherwise, it is not known which occur together: `None`.
+/// Extends the combinations by one dimension. Values that were set together stay together. Returns `None` if several
+/// dimensions have several values and their pairing is unknown.
 fn together(ways: &mut Combinations, before: &[Subscripted], possible: &Subscripted) -> Option<()> {
     if let [(coordinate, origin)] = possible.all.as_slice() {
         // The one value occurs with all of the others.
@@ -297,7 +298,7 @@ fn together(ways: &mut Combinations, before: &[Subscripted], possible: &Subscrip
         is_paired.push(match are_paired(&origins(other), &origins(possible)) {
             _ if other.are_all_read || possible.are_all_read => false,
             Some(is_paired) => is_paired,
-            // One of them has one value away from the border: that occurs with each of the other.
+            // One of them has a single interior value, which occurs with each value of the other.
             None if other.kept() <= 1 || possible.kept() <= 1 => false,
             None => return None,
         });
@@ -341,7 +342,7 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
     }
     for subscript in references.iter().flat_map(|reference| &reference.subscripts) {
         let all: Result<Vec<Coordinate>, Reason> = match &subscript.kind {
-            // The sections of the left side are what those of the right side are aligned with.
+            // The sections of the left side define the axes.
             SubscriptKind::Aligned { axis, .. } => Ok(vec![Coordinate::Relative(Axis::Section(*axis), 0)]),
             SubscriptKind::Index(_)
             | SubscriptKind::Window(_)
@@ -371,7 +372,7 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
     left
 }
 
-/// Where the reference to an array on the left side stands: from its name to the bracket behind its last subscript.
+/// Returns the span of the array reference on the left side, from its name to the parenthesis after its last subscript.
 fn written_span(tree: &Tree, statement: Span, reference: &ArrayReference, target: &Reference) -> Span {
     let start = target.parts.first().map_or(statement.start, |part| part.name.span.start);
     let last = reference.subscripts.last().map_or(start, |subscript| subscript.span.end);
@@ -393,24 +394,24 @@ fn moves_with_loop(values: &ValueContext<'_>, position: FlowPosition, subscript:
     }
 }
 
-/// What a subscript can be.
+/// The possible values of a subscript.
 pub(super) struct Subscripted {
     all: SmallVec<[Possible; 1]>,
-    /// Whether it is none or other of them, or all of them.
+    /// Whether all the values are read, as opposed to just one of them.
     are_all_read: bool,
-    /// Whether it is what is written.
+    /// Whether the value is written directly.
     is_plain: bool,
-    /// Whether it has another value at the border.
+    /// Whether it has a different value at the boundary.
     leaves_out: bool,
 }
 
 impl Subscripted {
-    /// How many values it has away from the border.
+    /// Returns the number of interior values.
     fn kept(&self) -> usize {
         self.all.iter().filter(|(coordinate, _)| coordinate.is_some()).count()
     }
 
-    /// The first value that it has away from the border.
+    /// Returns the first interior value.
     pub(super) fn first(&self) -> Option<&Coordinate> {
         self.all.iter().find_map(|(coordinate, _)| coordinate.as_ref())
     }
@@ -522,8 +523,8 @@ fn coordinate(
     Ok(Coordinate::Relative(Axis::Variable(variable.symbol), offset))
 }
 
-/// An index without an induction variable of the loops around both: absolute if nothing in it changes in these loops.
-/// What an inner loop around the read alone counts is absolute for the root.
+/// Classifies an index that has no induction variable of the common loops. It is absolute if it is invariant in them.
+/// The counter of an inner loop around only the read is absolute for the root.
 fn absolute(
     values: &ValueContext<'_>,
     read: FlowPosition,
@@ -550,8 +551,7 @@ fn absolute(
     coordinate
 }
 
-/// The place of a fixed index on the line: by its value, by the name of a constant whose value is not known, or as that
-/// of some index.
+/// Encodes a fixed index by its value, by the name of a constant with an unknown value, or as the unknown fixed index.
 fn fixed_place(form: &IndexSum, constant_name: Option<&str>) -> i64 {
     let known = match (form.as_constant(), constant_name) {
         (Some(value), _) => DecodedIndex::Fixed(value),

@@ -1,17 +1,17 @@
-//! The dimensions of a reference to an array.
+//! The dimensions of an array reference.
 
 use crate::source::Span;
 use crate::syntax::{ArgumentValue, Expression, Section};
 use crate::values::Index;
 
-/// Where a section begins.
+/// The start of a section.
 #[derive(Clone, Debug)]
 pub(super) struct Start {
-    /// The first index; `None` if it is not known at all. The lower bound of a dimension may be a name for it.
+    /// The first index, or `None` if it is unknown. It may be a symbol for the lower bound of the dimension.
     pub lower: Option<Vec<Index>>,
     /// Whether no lower bound is written.
     pub is_whole: bool,
-    /// Whether nothing says what the lower bound of the dimension is, so that it may be the usual one.
+    /// Whether the lower bound of the dimension is unknown, so that it may be 1.
     pub is_open: bool,
     /// The stride, if it is not 1.
     pub stride: Option<Vec<Index>>,
@@ -25,16 +25,16 @@ pub(super) struct ReferenceDimension<'e> {
     pub span: Span,
 }
 
-/// What stands for a dimension.
+/// The kinds of subscripts in a dimension.
 #[derive(Debug)]
 pub(super) enum DimensionKind<'e> {
-    /// A section, as it is written if it is: of a whole array it is not.
+    /// A section, with its syntax. A dimension of a whole array has none.
     Section(Start, Option<&'e Section>),
     /// A vector subscript (R923): an array of indices.
     Vector(&'e Expression),
     /// One index.
     Index(&'e Expression),
-    /// Something else, perhaps a section of what may be no array.
+    /// Anything else, such as a section of a name that may not be an array.
     Unknown(&'e ArgumentValue),
 }
 

@@ -1,4 +1,4 @@
-//! The computations of a file as text, for `camfort-rs debug computations FILE`.
+//! Prints the computations of a file for `camfort-rs debug computations FILE`.
 
 use std::fmt::Write;
 

@@ -1,8 +1,8 @@
-//! The form of every index of a computation, specifiable or not (paper, section 2.1): what a study of code counts.
+//! Classifies the form of every index of a computation, for the survey (paper, section 2.1).
 //!
-//! [`super::relate`] asks whether reads can be described and stops at the first index that can't; here each index gets
-//! a form. The two agree: the reads of an array are neighbourhood and absolute indices throughout exactly if they can
-//! be classified.
+//! [`super::relate`] stops at the first index that cannot be described, whereas this module gives every index a form.
+//! The two agree: the reads of an array can be classified exactly if all their indices are neighbourhood or absolute
+//! indices.
 
 use super::Computation;
 use super::Reason;
@@ -22,7 +22,7 @@ pub enum IndexForm {
     Neighbour(Axis, i64),
     /// `f * i + c` with a constant factor other than 0 and 1: the axis, the factor and the offset.
     Affine(Axis, i64, i64),
-    /// No induction variable, and nothing in it changes in the loops: by its normal form.
+    /// An index that is invariant in the loops, with its normal form.
     Absolute(IndexSum),
     /// Anything else.
     Other(Reason),
@@ -31,20 +31,20 @@ pub enum IndexForm {
 /// A read with the forms of its indices.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FormedRead {
-    /// One for each dimension. Of an index that has several values beside one that is neither neighbourhood nor
-    /// absolute index, the first.
+    /// One form per dimension. If some index is neither a neighbourhood index nor absolute, each index with several
+    /// values uses its first.
     pub indices: Vec<IndexForm>,
     /// The reference.
     pub span: Span,
-    /// Tells the reads of one reference to a function apart; 0 for what is read where it is written.
+    /// The number of the read within one function reference, or 0 for a direct read.
     pub ordinal: u32,
 }
 
 /// A computation with the forms of all its indices.
 #[derive(Clone, Debug)]
 pub struct FormedComputation {
-    /// What can be described. It is a root, or an assignment in a loop or to a whole array that reads arrays at
-    /// absolute indices only.
+    /// The description of the computation. It is a root, or an assignment in a loop or to a whole array that reads only
+    /// at absolute indices.
     pub computation: Computation,
     /// The indices of the left side; none for a scalar.
     pub left: Option<Vec<IndexForm>>,
@@ -87,7 +87,7 @@ fn formed_reads(values: &ValueContext<'_>, root: FlowPosition, contribution: &Co
     let mut indices: Vec<IndexForm> = read.subscripts.iter().map(|subscript| form(values, &path, subscript)).collect();
     let is_special = |form: &IndexForm| matches!(form, IndexForm::Affine(..) | IndexForm::Other(_));
     if !indices.iter().any(is_special) {
-        // Each index is fine, but it is not known which of their values occur together.
+        // Each index is valid, but the pairing of their values is unknown.
         let at = read.subscripts.iter().position(|subscript| subscript.span == blamed).unwrap_or(0);
         if let Some(index) = indices.get_mut(at) {
             *index = IndexForm::Other(reason);
@@ -101,7 +101,7 @@ fn left_forms(unit: &UnitContext<'_>, root: &Root) -> Option<Vec<IndexForm>> {
     let Root { position, written: ref references, .. } = *root;
     let path = FlowPath { root: position, read: position, distance: Distance::new() };
     let form_of = |subscript: &Subscript| match &subscript.kind {
-        // The sections of the left side are what those of the right side are aligned with.
+        // The sections of the left side define the axes.
         SubscriptKind::Aligned { axis, .. } => IndexForm::Neighbour(Axis::Section(*axis), 0),
         SubscriptKind::Index(_) | SubscriptKind::Window(_) | SubscriptKind::Other(_) | SubscriptKind::Unaligned(_) => {
             form(&unit.values, &path, subscript)
@@ -111,14 +111,14 @@ fn left_forms(unit: &UnitContext<'_>, root: &Root) -> Option<Vec<IndexForm>> {
     (!references.is_empty()).then(|| forms.collect())
 }
 
-/// How a read comes to its root.
+/// The path from a read to its root.
 struct FlowPath {
     root: FlowPosition,
     read: FlowPosition,
     distance: Distance,
 }
 
-/// The form of one subscript; of several values, that of the first.
+/// Returns the form of one subscript, using its first value if it has several.
 fn form(values: &ValueContext<'_>, path: &FlowPath, subscript: &Subscript) -> IndexForm {
     let reason = match coordinates(values, path.root, path.read, &path.distance, subscript) {
         Ok(possible) => match possible.first() {

@@ -1,11 +1,12 @@
-//! What procedures read of the arrays that they are given, so that a stencil is found that sits in a helper procedure.
+//! Summaries of the array reads of procedures, so that stencils in helper procedures are found.
 //!
-//! A function without side effects is summarised as a computation of its own whose root is its result: each read of an
-//! array is expressed relative to the dummy arguments ([`FunctionReads`]). A reference to the function then reads the
-//! actual arguments at these places. In the same way a subroutine is summarised for each scalar that it gives a value
-//! to ([`SubroutineReads`]). Summaries are made of summaries; procedures that call themselves or each other in a ring
-//! have none, nor have those whose result depends on arrays of their own. Procedures of other files come from a
-//! [`Library`].
+//! A function without side effects is summarised as a computation whose root is its result. Each read is expressed
+//! relative to the dummy arguments ([`FunctionReads`]). A reference to the function then reads the corresponding
+//! elements of the actual arguments. A subroutine is summarised in the same way, once for each scalar that it assigns
+//! ([`SubroutineReads`]).
+//!
+//! Summaries are built from the summaries of callees. Recursive procedures have no summary, nor do procedures whose
+//! result depends on their own arrays. Summaries from other files come from a [`Library`].
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -21,22 +22,22 @@ use crate::symbolic::Affine;
 use crate::syntax::{Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Intent, Reference, UnitId};
 use crate::values::LowerBounds;
 
-/// What a procedure reads for one result, apart from its scalar arguments.
+/// The array reads of a procedure for one result.
 #[derive(Clone, Debug, Default)]
 pub struct FunctionReads {
     /// Its dummy arguments in order.
     pub dummies: Vec<FunctionDummy>,
     /// The reads in source order.
     pub reads: Vec<FunctionRead>,
-    /// The scalar variables of hosts and modules that its result depends on, lower case. What flows to these is not
-    /// known here.
+    /// The lower-case names of the host and module scalars that the result depends on. Their own dependencies are
+    /// unknown here.
     pub scalars: Vec<String>,
     /// The scalar dummy arguments on whose values the result depends, by their positions.
     pub depends_on: BTreeSet<usize>,
 }
 
 impl FunctionReads {
-    /// Whether an array that stands for a dummy argument is read, or one in a structure that does.
+    /// Returns whether the procedure reads a dummy array, or an array component of a dummy structure.
     pub fn reads_dummy(&self, dummy: usize) -> bool {
         self.reads.iter().any(|read| matches!(read.base, FunctionArray::Dummy(of) if of == dummy))
     }
@@ -47,23 +48,23 @@ impl FunctionReads {
     }
 }
 
-/// What a subroutine reads for the scalars that it gives values to.
+/// The reads of a subroutine for each scalar that it assigns.
 #[derive(Clone, Debug)]
 pub struct SubroutineReads {
     /// Its dummy arguments in order.
     pub dummies: Vec<FunctionDummy>,
-    /// For each of them what it gets.
+    /// The output for each dummy argument.
     pub given: Vec<OutputArgument>,
 }
 
-/// What a subroutine gives to a dummy argument.
+/// The value that a subroutine returns in a dummy argument.
 #[derive(Clone, Debug)]
 pub enum OutputArgument {
-    /// Nothing: it is a scalar that keeps its value.
+    /// The argument is a scalar that is not changed.
     Nothing,
-    /// A scalar value for which this is read.
+    /// A scalar value that depends on these reads.
     Value(FunctionReads),
-    /// It is not known what.
+    /// An unknown value.
     Unknown,
 }
 
@@ -74,8 +75,8 @@ pub struct FunctionDummy {
     pub name: String,
     /// The lower bounds of its dimensions, as far as they are known; none for a scalar.
     pub lower_bounds: Vec<Option<i64>>,
-    /// If it is declared with extents: those of all dimensions but the last, as far as they are known. Only an actual
-    /// argument with the same ones has its elements at the same places (clause 15.5.2.12).
+    /// The known extents of all dimensions but the last, if it is declared with extents. Subscripts correspond only for
+    /// an actual argument with the same leading extents (clause 15.5.2.12).
     pub leading_extents: Option<Vec<Option<i64>>>,
     /// Whether its lower bounds are those of the actual argument: it is a pointer or allocatable.
     pub is_deferred: bool,
@@ -86,9 +87,9 @@ pub struct FunctionDummy {
 /// One read of an array by a function.
 #[derive(Clone, Debug)]
 pub struct FunctionRead {
-    /// What the array belongs to.
+    /// The variable that contains the array.
     pub base: FunctionArray,
-    /// The components behind it, lower case.
+    /// The lower-case names of the components that lead to the array.
     pub components: Vec<String>,
     /// The subscripts of all parts in order.
     pub subscripts: Vec<FunctionSubscript>,
@@ -99,11 +100,11 @@ pub struct FunctionRead {
 pub enum FunctionArray {
     /// A dummy argument, by its position.
     Dummy(usize),
-    /// A variable of a host or module that the function and the reference to it see under one name, in one file.
+    /// A host or module variable that the function and its caller in the same file see under the same name.
     Variable(SymbolId),
 }
 
-/// A subscript of such a read.
+/// A subscript of a function's read.
 #[derive(Clone, Debug)]
 pub enum FunctionSubscript {
     /// One of these values, or all of them.
@@ -115,7 +116,7 @@ pub enum FunctionSubscript {
     },
     /// An index that does not depend on the arguments, or all indices: by its normal form.
     Fixed(String),
-    /// Nothing can be said.
+    /// The subscript cannot be described.
     Unclear(Reason),
 }
 
@@ -124,7 +125,7 @@ pub enum FunctionSubscript {
 pub struct FunctionIndex {
     /// A sum of dummy arguments by their positions.
     pub form: Affine<usize>,
-    /// Whether it is the value away from a border.
+    /// Whether it is the interior value of a periodic or clamped index.
     pub at_border: bool,
 }
 
@@ -140,9 +141,9 @@ pub struct FileFunctions {
     pub subroutines: FxHashMap<ProcedureName, Arc<SubroutineReads>>,
 }
 
-/// Where the procedures of other files come from.
+/// The source of summaries for the procedures of other files.
 pub trait Library {
-    /// The procedures of a file; `None` if they can't be had.
+    /// Returns the summaries of a file's procedures, or `None` if they are unavailable.
     fn functions_of(&self, file: &Path) -> Option<Arc<FileFunctions>>;
 }
 
@@ -155,34 +156,34 @@ impl Library for NoLibrary {
     }
 }
 
-/// What the procedures read that can be referenced in a file.
+/// The read summaries of the procedures that a file can reference.
 pub struct Functions<'t> {
     /// The procedures of the file.
     pub procedures: &'t FileProcedures<'t>,
     /// The procedures of other files.
     pub(super) library: &'t dyn Library,
-    /// The lower bounds of arrays that no constant gives.
+    /// The lower bounds that are not constants.
     pub bounds: LowerBounds<'t>,
-    /// What is known of the functions of this file.
+    /// The summaries of this file's functions.
     pub(super) summaries: Summaries<UnitId, Option<Arc<FunctionReads>>>,
-    /// What is known of its subroutines.
+    /// The summaries of this file's subroutines.
     pub(super) of_subroutines: Summaries<UnitId, Option<Arc<SubroutineReads>>>,
 }
 
 impl<'t> Functions<'t> {
-    /// Those of a file, which may refer to those of the library.
+    /// Creates the summaries of a file, which may depend on those of the library.
     pub fn new(procedures: &'t FileProcedures<'t>, library: &'t dyn Library) -> Self {
         let bounds = LowerBounds::new(procedures.tree, procedures.resolved);
         let (summaries, of_subroutines) = (Summaries::default(), Summaries::default());
         Functions { procedures, library, bounds, summaries, of_subroutines }
     }
 
-    /// What the function that a symbol stands for reads.
+    /// Returns the reads of the function that a symbol denotes.
     pub fn reads_of(&self, symbol: SymbolId) -> Option<Arc<FunctionReads>> {
         self.reads_at(self.procedures.location(symbol)?)
     }
 
-    /// What the function at a place reads.
+    /// Returns the reads of the function at a location.
     pub fn reads_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<FunctionReads>> {
         match location {
             ProcedureLocation::Here(unit) => self.summary(unit),
@@ -192,12 +193,12 @@ impl<'t> Functions<'t> {
         }
     }
 
-    /// What the subroutine that a symbol stands for reads for what it gives.
+    /// Returns the reads of the subroutine that a symbol denotes.
     pub fn subroutine(&self, symbol: SymbolId) -> Option<Arc<SubroutineReads>> {
         self.subroutine_at(self.procedures.location(symbol)?)
     }
 
-    /// What the subroutine at a place reads for what it gives.
+    /// Returns the reads of the subroutine at a location.
     pub fn subroutine_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<SubroutineReads>> {
         match location {
             ProcedureLocation::Here(unit) => self.subroutine_summary(unit),
@@ -208,8 +209,7 @@ impl<'t> Functions<'t> {
     }
 }
 
-/// The arguments of a type-bound procedure with these dummy arguments, the object among them; `None` if it has no
-/// place.
+/// Inserts the passed object into the arguments of a type-bound call. Returns `None` if it has no valid position.
 pub(super) fn with_object(
     bound: &BoundProcedure<'_>,
     list: &ArgumentList,

@@ -1,7 +1,7 @@
-//! Arrays that are handed to procedures of which it is not known what they read.
+//! Arrays that are passed to procedures whose reads are unknown.
 //!
-//! An element stands for all elements behind it where the dummy argument is an array (sequence association, clause
-//! 15.5.2.12): `vlmax(a(i), 3)` reads `a` at *i*, *i + 1* and *i + 2*, or anything.
+//! If the dummy argument is an array, passing an element gives access to all following elements (sequence association,
+//! clause 15.5.2.12). So `vlmax(a(i), 3)` may read `a` at *i*, *i + 1*, *i + 2*, or anywhere else.
 
 use super::Reason;
 use super::alignment::Alignments;
@@ -12,13 +12,13 @@ use crate::source::Span;
 use crate::syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, Reference, UnitId};
 use crate::values::ArrayKey;
 
-/// What is known of a dummy argument.
+/// The rank of a dummy argument, if it is known.
 enum Taken {
-    /// It is a scalar: of what is handed over it gets one element.
+    /// A scalar, which receives one element.
     Scalar,
-    /// It is an array.
+    /// An array.
     Array,
-    /// Nothing.
+    /// The rank is unknown.
     Unknown,
 }
 
@@ -36,7 +36,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// The arrays that the procedure of a reference reads though they are no arguments, if it is one of the file.
+    /// Records the non-local arrays that a callee in this file reads.
     pub(super) fn note_nonlocal_reads(&mut self, reference: &Reference) {
         let context = self.context();
         if let Some(list) = reference.parts.last().and_then(|last| last.lists.first()).filter(|_| !context.paper) {
@@ -44,7 +44,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// The arrays that procedures of the file read though they are no arguments, as reads at a place.
+    /// Records the non-local arrays that some procedures of this file read, as reads at `span`.
     pub(super) fn nonlocal_arrays(&mut self, procedures: Vec<UnitId>, span: Span) {
         let context = self.context();
         let arrays = self.unit.functions.procedures.nonlocal_arrays(context.statement, procedures);
@@ -64,15 +64,15 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Of what was found from a place on in an argument: the array that the argument is, is handed over.
+    /// Marks the array that forms an argument as handed over, among the reads from index `from` on.
     pub(super) fn hand_over(&mut self, from: usize, argument: &Expression) {
         let Some(handed) = self.array_handed(argument) else { return };
         let of_argument = self.found[from..].iter_mut().filter(|read| read.span == handed.span);
         of_argument.for_each(|read| read.is_handed_over = true);
     }
 
-    /// Whether what stands in the brackets behind a name may be a subscript, so that the name may be an array's: it is
-    /// an integer, as far as is known.
+    /// Returns whether an expression in the parentheses after a name may be an integer, so that the name may be an
+    /// array.
     pub(super) fn may_be_index(&self, argument: &Expression) -> bool {
         let context = self.context();
         let ExpressionKind::Reference(reference) = &argument.kind else { return true };
@@ -80,7 +80,7 @@ impl Reader<'_, '_> {
         type_.is_none_or(|type_| type_.is_integer() || type_.base == BaseType::Unknown)
     }
 
-    /// Whether a function may read any element of an array that it is given as the argument at this position.
+    /// Returns whether a function may read any element of the array that is passed at this position.
     fn may_read_any(&self, function: Option<SymbolId>, position: usize, item: &Argument) -> bool {
         let context = self.context();
         let Some(handed) = item.expression().and_then(|expression| self.array_handed(expression)) else { return false };
@@ -89,7 +89,7 @@ impl Reader<'_, '_> {
         match self.taken(function, position, item) {
             Taken::Unknown => true,
             Taken::Scalar => false,
-            // What a pure function reads of a section is some of it, and the sections of an alignment say which.
+            // A pure function reads only part of the section, and the alignment says which part.
             Taken::Array => {
                 let is_element = context.resolved.rank(context.tree, context.statement, handed) == Some(0);
                 is_element || !procedures.is_pure(function)
@@ -97,7 +97,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// What is known of the dummy argument that an argument of a function is for.
+    /// Returns the rank of the dummy argument for an actual argument of a function.
     #[expect(clippy::wildcard_enum_match_arm, reason = "without an interface only a body in the file says more")]
     fn taken(&self, function: SymbolId, position: usize, item: &Argument) -> Taken {
         let context = self.context();
@@ -107,8 +107,8 @@ impl Reader<'_, '_> {
                 let dummy = interface.dummy_for(item, position, &context.tree.names);
                 dummy.map_or(Taken::Unknown, |dummy| taken(dummy.shape.is_some()))
             }
-            // Of the procedures behind a generic name, the one is chosen whose dummy argument has the rank of the
-            // actual one (clause 15.5.5.2).
+            // Generic resolution selects a procedure whose dummy argument has the rank of the actual one (clause
+            // 15.5.5.2).
             SymbolKind::Generic { .. } => Taken::Scalar,
             _ => match self.unit.functions.procedures.dummies_of(function) {
                 Some(dummies) => {
@@ -122,7 +122,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// The array, element or section that an argument is, and no value computed from it.
+    /// Returns the array, element or section that an argument denotes, unless it is a computed value.
     fn array_handed<'e>(&self, expression: &'e Expression) -> Option<&'e Expression> {
         let context = self.context();
         match &expression.kind {

@@ -1,14 +1,14 @@
-//! Array computations: what each root reads of each array, relative to its left side.
+//! Array computations: the elements of each array that an assignment reads, relative to its left side.
 //!
-//! - *root*: an assignment in a loop to which array reads with an induction variable flow;
-//! - *induction variable*, *neighbourhood index* (`i + c`), *absolute index* (no induction variable, and unchanged in
-//!   the loops);
+//! - *root*: an assignment in a loop that receives array reads with an induction variable;
+//! - *neighbourhood index*: `i + c` for an induction variable `i`;
+//! - *absolute index*: an index that has no induction variable and is invariant in the loops;
 //! - *relativisation*: if the left side has `i + c`, every read index over `i` is shifted by `-c`;
-//! - *consistency*: in each dimension all reads use variables of the left side, one and the same that it has not, or
-//!   are absolute;
+//! - *consistency*: in each dimension, the reads use variables of the left side, use a single other variable, or are
+//!   absolute;
 //! - *multiplicity*: whether two reads that flow to the root have the same subscripts.
 //!
-//! Entry point: [`computations`]; result: a list of [`Computation`]. Reads are [`Offsets`]: the paper's subscript
+//! Entry point: [`computations`]; result: a list of [`Computation`]. Reads are [`Offsets`], the paper's subscript
 //! schemes.
 
 #![deny(clippy::wildcard_enum_match_arm)]
@@ -65,8 +65,8 @@ use crate::procedures::FileProcedures;
 use crate::syntax::{StatementId, StatementKind, Tree};
 use crate::values::{ExpressionContext, ScalarMemo, ValueContext};
 
-/// All computations of a file in source order: the roots, and the assignments that are `wanted` whether they are roots
-/// or not (a specification stands above them). What functions of other files read is in the `library`.
+/// Returns all computations of a file in source order: the roots, and the `wanted` assignments, which have a
+/// specification. `library` supplies the summaries of functions in other files.
 pub fn computations(
     tree: &Tree,
     resolved: &Resolved,
@@ -114,8 +114,8 @@ fn computations_of_units(
     found
 }
 
-/// The computations of a file as a study counts them, in source order: the roots, and the assignments in loops or to
-/// whole arrays to which arrays flow at absolute indices only.
+/// Returns the computations of a file for the survey, in source order. Besides the roots, these are the assignments in
+/// loops or to whole arrays that read only at absolute indices.
 pub fn formed_computations(
     tree: &Tree,
     resolved: &Resolved,
@@ -144,7 +144,7 @@ fn each_unit(
     let functions = Functions::new(&procedures, library);
     let changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
     for (unit, statements) in procedures.all_statements().iter_enumerated() {
-        // What a template or a generic subprogram computes depends on its instance.
+        // The computations of a template or generic subprogram depend on its instance.
         if tree.is_generic(unit) || !is_needed(statements) {
             continue;
         }
@@ -173,8 +173,7 @@ fn may_be_in_root(tree: &Tree, resolved: &Resolved, paper: bool, id: StatementId
         || !paper && assignment_of(kind).is_some_and(|(target, _, _)| is_array_valued(context, target))
 }
 
-/// Describes a root. Where no specification is to be checked against the reads, they are not needed as they are
-/// written.
+/// Describes a root. The reads are retained as written only if a specification will be checked against them.
 fn described(unit: &UnitContext<'_>, root: &Root, keep_classified: bool) -> Computation {
     let mut computation = relative::relativise(unit, root, &relative::by_array(root));
     if keep_classified {

@@ -1,5 +1,5 @@
-//! The reader of an assignment's right or left side; what it does with each form of expression stands in the files that
-//! extend it.
+//! The visitor that collects the reads on one side of an assignment. Other files add its methods for each kind of
+//! expression.
 
 use super::dimension::Start;
 use super::subscript::ArrayReference;
@@ -9,19 +9,19 @@ use crate::values::{Evaluator, ExpressionContext, ValueContext};
 
 /// Collects the array reads of one assignment.
 pub struct Reader<'a, 't> {
-    /// The unit that the assignment stands in.
+    /// The unit that contains the assignment.
     pub(super) unit: &'a UnitContext<'t>,
     /// Finds the values of its subscripts.
     pub(super) evaluator: Evaluator<'a, 't>,
     /// The sections of the left side.
     pub(super) axes: Vec<Start>,
     pub(super) found: Vec<ArrayReference>,
-    /// How many statement functions the expression stands in.
+    /// The nesting depth in statement functions.
     pub(super) depth: usize,
 }
 
 impl<'a, 't> Reader<'a, 't> {
-    /// For the expressions of the statement at a position, which are aligned with nothing so far.
+    /// Creates a reader for the statement at a position, with no axes yet.
     pub(super) fn new(unit: &'a UnitContext<'t>, position: FlowPosition) -> Self {
         Reader {
             unit,

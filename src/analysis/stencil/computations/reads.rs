@@ -1,10 +1,9 @@
-//! The array reads of an expression.
+//! Finds the array reads of an expression.
 //!
-//! - *section*: a subscript with bounds, or a dimension of a whole array; it runs over positions;
-//! - *axis* of an array-valued assignment: a dimension of its left side that is a section. The sections of the right
-//!   side are *aligned* with these axes one after the other, as Fortran's conformance rule does (clause 10.2.1.2);
-//! - *alignment* of a dimension of an expression: which axis it is aligned with, or whether a function such as SUM runs
-//!   over all of it.
+//! - *section*: a subscript with bounds, or a dimension of a whole array;
+//! - *axis* of an array assignment: a dimension of its left side that is a section. The sections of the right side are
+//!   *aligned* with these axes in order, following Fortran's conformance rule (clause 10.2.1.2);
+//! - *alignment* of a dimension of an expression: its axis, or the fact that a function such as SUM reduces over it.
 //!
 //! Entry points: [`references`] for an assignment, [`Reader`] for any expression.
 
@@ -25,8 +24,9 @@ use crate::syntax::{
 };
 use crate::values::{ArrayKey, Evaluator, ExpressionContext, Index, OpaqueDependencies};
 
-/// The references to arrays in an assignment. First what it writes: one array, or none if its left side is a scalar; in
-/// paper mode one for each part with a list. Then what it reads, in its right side and in the subscripts of both sides.
+/// Returns the array references of an assignment. The first list has the array that it writes, if any; in paper mode,
+/// it has one entry per part with a list. The second has the reads in the right side and in the subscripts of both
+/// sides.
 pub fn references(
     unit: &UnitContext<'_>,
     position: FlowPosition,
@@ -48,7 +48,7 @@ pub fn references(
     (written, reader.found)
 }
 
-/// Tells apart the reads that one macro use became, all of which have its place, by their order in the expanded text.
+/// Numbers the reads that come from one macro use, which all have the same span, by their order in the expansion.
 fn number_expanded(found: &mut [ArrayReference]) {
     let mut places: FxHashMap<(Span, StatementId), u32> = FxHashMap::default();
     for read in &*found {
@@ -108,7 +108,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// The items of an implied do: its variable is one of its own (clause 19.4).
+    /// Collects the reads of an implied DO, whose variable is local to it (clause 19.4).
     pub(super) fn implied(&mut self, implied: &ImpliedDo, alignments: &Alignments) {
         let context = self.context();
         let mut bindings = self.evaluator.bindings.cloned().unwrap_or_default();
@@ -205,7 +205,7 @@ impl Reader<'_, '_> {
         matches!(kind, Some(SymbolKind::Function { interface: Some(interface) }) if interface.is_elemental)
     }
 
-    /// An associate name that stands for an expression: what that reads.
+    /// Collects the reads of the expression that an associate name denotes.
     fn selector(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
         let context = self.context();
         let [Part { name, lists, .. }] = reference.parts.as_slice() else { return false };
@@ -218,8 +218,8 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Reads what a name stands for that is associated in a statement, as reads of the reference to it; `false` if that
-    /// can't be followed.
+    /// Collects the reads of an associated expression as reads of the name that refers to it. Returns `false` if it
+    /// cannot be inlined.
     fn inline(&mut self, statement: StatementId, span: Span, read: impl FnOnce(&mut Self)) -> bool {
         let values = self.values();
         let Some(position) = values.flow.position(statement) else { return false };
@@ -235,7 +235,8 @@ impl Reader<'_, '_> {
         true
     }
 
-    /// Notes the array that a reference is, and what its subscripts read; `false` if it is a scalar or a function.
+    /// Records the array that a reference denotes, and the reads of its subscripts. Returns `false` for a scalar or a
+    /// function.
     fn array(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
         let context = self.context();
         let Some(first) = reference.parts.first() else { return false };
@@ -289,7 +290,7 @@ impl Reader<'_, '_> {
         true
     }
 
-    /// Notes the array of which an associate name stands for an element, or for a part of one.
+    /// Records the array whose element, or part of an element, an associate name denotes.
     fn element(&mut self, reference: &Reference, symbol: SymbolId, span: Span, alignments: &Alignments) -> bool {
         let context = self.context();
         let Some((statement, selector)) = associated_element(context.tree, context.resolved, symbol) else {
@@ -314,8 +315,8 @@ impl Reader<'_, '_> {
         true
     }
 
-    /// What was found from a place on stands at one position and counts at another one: indices that mean something
-    /// else there are as good as any fixed ones, if no loop is around both.
+    /// Moves the reads from index `from` on to another position. An index whose meaning differs there becomes an
+    /// unknown fixed index, if no loop encloses both positions.
     fn settle(&mut self, from: usize, used: FlowPosition, position: FlowPosition) {
         let values = self.values();
         let no_loop = values.common_loop(used, position).is_none();
@@ -333,7 +334,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Makes what was found from a place on reads of a reference that stands for them.
+    /// Attributes the reads from index `from` on to the reference at `span`.
     pub(super) fn rename(&mut self, from: usize, span: Span) {
         let statement = self.context().statement;
         for (read, ordinal) in self.found[from..].iter_mut().zip(1..) {
@@ -397,7 +398,7 @@ impl Reader<'_, '_> {
     }
 }
 
-/// The subscripts that a part contributes where results are to be those of CamFort.
+/// Returns the subscripts of a part as CamFort interprets them.
 fn subscripts_on_paper(evaluator: &Evaluator<'_, '_>, part: &Part, class: &PartClass) -> Vec<Subscript> {
     let rank = match class {
         PartClass::Array { rank } => *rank,

@@ -1,9 +1,9 @@
-//! Why an array in a computation can't be described.
+//! The reasons why the reads of an array cannot be described.
 
 /// Why an array gets no specification (docs/semantics.md, section 5).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Reason {
-    /// Every index of some read is absolute, so that the whole set is unconstrained: there is nothing to say.
+    /// Some read has only absolute indices, so the whole set is unconstrained.
     AbsoluteOnly,
     /// An index such as `2*i`, `i*j`, `i + j`, `n - i`.
     NonNeighbourIndex,
@@ -19,25 +19,24 @@ pub enum Reason {
     LeftSideNotNeighbour,
     /// An index without an induction variable, such as a scalar, that the loop changes.
     LoopVaryingIndex,
-    /// It can't be said whether the name is an array or a function.
+    /// It is unknown whether the name is an array or a function.
     UndeclaredArray,
-    /// A statement that was not understood may define a scalar on the way.
+    /// An unparsed statement may define a scalar that flows to the computation.
     UnparsedStatementInFlow,
-    /// The array is handed to a procedure of which it is not known which elements it reads.
+    /// The array is passed to a procedure whose reads are unknown.
     ProcedureInFlow,
     /// An array section with a stride.
     StridedSection,
-    /// The statement shares its line with others: no comment can stand above it alone.
+    /// The statement shares its line with others, so no comment can apply to it alone.
     SeveralStatementsOnLine,
     /// The statement begins in a macro expansion.
     InsideMacro,
-    /// The statement stands in an included file that is not annotated: it is none of those given, or files that include
-    /// it read differently there.
+    /// The statement is in an included file that cannot be annotated: the file is not an input, or its includers read
+    /// it differently.
     InsideInclude,
     /// The configurations of the preprocessor that compile the statement give it different specifications.
     ConfigurationsDiffer,
-    /// More flows to the computation than is followed: a statement from too many iterations, or the unit's budget is
-    /// used up.
+    /// The search was cut short, because a statement flows in from too many iterations or the unit's budget ran out.
     SearchLimit,
 }
 
@@ -86,7 +85,7 @@ impl Reason {
         }
     }
 
-    /// One sentence for a person.
+    /// Returns a human-readable explanation.
     pub fn explanation(self) -> &'static str {
         match self {
             Reason::AbsoluteOnly => "a read has only absolute indices, so it has no stencil shape",

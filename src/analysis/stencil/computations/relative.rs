@@ -18,7 +18,7 @@ use crate::source::Span;
 use crate::syntax::Tree;
 use crate::values::{ArrayKey, ValueContext};
 
-/// What is read of each array, in the order of the first reads.
+/// Groups the reads by array, in the order of their first reads.
 pub fn by_array(root: &Root) -> Vec<(ArrayKey, Vec<&Contribution>)> {
     let mut found: Vec<(ArrayKey, Vec<&Contribution>)> = Vec::new();
     let mut places: FxHashMap<&ArrayKey, usize> = FxHashMap::default();
@@ -33,7 +33,7 @@ pub fn by_array(root: &Root) -> Vec<(ArrayKey, Vec<&Contribution>)> {
     found
 }
 
-/// Describes what a root reads of each array.
+/// Describes the reads of a root, array by array.
 pub fn relativise(unit: &UnitContext<'_>, root: &Root, by_array: &[(ArrayKey, Vec<&Contribution>)]) -> Computation {
     let left = left_side(unit, root);
     let arrays = by_array.iter().map(|(array, contributions)| match mention(unit, root, array.symbol) {
@@ -46,7 +46,7 @@ pub fn relativise(unit: &UnitContext<'_>, root: &Root, by_array: &[(ArrayKey, Ve
     Computation { statement, unit: unit.values.flow.unit, left, is_root: root.is_root, loops: Vec::new(), arrays }
 }
 
-/// For each statement of a unit that was not understood, by its position, the symbols of the names in its text.
+/// Maps the position of each unparsed statement to the symbols of the names in its text.
 pub fn names_in_unparsed(tree: &Tree, resolved: &Resolved, flow: &UnitFlow) -> BTreeMap<FlowPosition, Vec<SymbolId>> {
     let mut found = BTreeMap::new();
     let unparsed = flow.effects.definitions.iter().filter(|definition| definition.kind == DefinitionKind::Unparsed);
@@ -60,7 +60,7 @@ pub fn names_in_unparsed(tree: &Tree, resolved: &Resolved, flow: &UnitFlow) -> B
     found
 }
 
-/// The first statement that was not understood, may define a scalar on the way and mentions this symbol.
+/// Returns the first unparsed statement that mentions this symbol and may define a scalar that flows to the root.
 fn mention(unit: &UnitContext<'_>, root: &Root, symbol: SymbolId) -> Option<Span> {
     let mentions =
         |position: &FlowPosition| unit.names_in_unparsed.get(position).is_some_and(|all| all.contains(&symbol));
@@ -112,7 +112,7 @@ fn describe(
     }
 }
 
-/// What is read of an array by its classified reads.
+/// Describes an array from its classified reads.
 fn related(
     left: &LeftSide,
     contributions: &[&Contribution],
@@ -146,15 +146,15 @@ pub struct RelativeReads {
     pub reads: Vec<RelativeRead>,
     /// Whether no two of them have the same subscripts.
     pub read_once: bool,
-    /// For each dimension the one of the left side, from 1, that is followed there where nothing else is said.
+    /// For each dimension, the dimension of the left side (from 1) that it follows by default.
     pub usual: Vec<Option<usize>>,
 }
 
-/// Relates the classified reads of one array, at least one, to the left side of their root.
+/// Relates the classified reads of one array, of which there must be at least one, to the left side of their root.
 ///
 /// # Errors
 ///
-/// Why they can't be described, and the place to blame.
+/// The reason why they cannot be described, and its location.
 pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Result<RelativeReads, (Reason, Span)> {
     let first = classified.first().map_or(Span::new(0, 0), |read| read.span);
     let is_absolute = |read: &ClassifiedRead| read.coordinates.iter().all(|one| matches!(one, Coordinate::Absolute(_)));
@@ -183,22 +183,21 @@ pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Re
     Ok(RelativeReads { kind: left.kind, reads, read_once: !is_repeated(classified), usual: frame.usual })
 }
 
-/// What the reads of one array are expressed in: the left side, and which of its dimensions is followed where.
+/// The frame of reference for one array's reads: the left side, and the dimension of it that each dimension follows.
 struct ReferenceFrame<'l> {
     left: &'l LeftSide,
-    /// For each dimension the one of the left side, from 1, that is followed there where nothing else is said.
+    /// For each dimension, the dimension of the left side (from 1) that it follows by default.
     usual: Vec<Option<usize>>,
     paper: bool,
 }
 
 impl<'l> ReferenceFrame<'l> {
-    /// The frame for these reads: their dimensions over variables of the left side's relative dimensions follow these
-    /// in order.
+    /// Builds the frame for these reads. By default, their relative dimensions follow those of the left side in order.
     ///
     /// # Errors
     ///
-    /// The first read that does not agree with those before it: in the number of dimensions, or as both are read along
-    /// a variable there that the left side has not, and not along the same.
+    /// The first read that disagrees with an earlier one: in its rank, or by using a different variable that is not on
+    /// the left side.
     fn new(left: &'l LeftSide, classified: &[ClassifiedRead]) -> Result<Self, Span> {
         let free = axes_of(classified, |axis| !left.axes.contains_key(&axis))?;
         let rank = free.len();
@@ -219,12 +218,12 @@ impl<'l> ReferenceFrame<'l> {
         Ok(ReferenceFrame { left, usual, paper: false })
     }
 
-    /// The frame where results are to be those of CamFort: in each dimension all reads use the same variable, and those
-    /// read are a subset or a superset of those on the left.
+    /// Builds the frame as CamFort does. In each dimension all reads must use the same variable, and the variables must
+    /// be a subset or superset of those on the left.
     ///
     /// # Errors
     ///
-    /// The read to blame.
+    /// The offending read.
     fn on_paper(left: &'l LeftSide, classified: &[ClassifiedRead]) -> Result<Self, Span> {
         let axes = axes_of(classified, |_| true)?;
         let usual = vec![None; axes.len()];
@@ -236,8 +235,7 @@ impl<'l> ReferenceFrame<'l> {
         }
     }
 
-    /// The place of a coordinate on the line: `Some(None)` where it is as good as any, `None` where there is no number
-    /// for it.
+    /// Encodes a coordinate. Returns `Some(None)` if it is unconstrained, and `None` if it cannot be encoded.
     fn place(&self, dimension: usize, coordinate: &Coordinate) -> Option<Option<i64>> {
         match coordinate {
             Coordinate::Absolute(_) if self.paper => Some(None),
@@ -249,7 +247,7 @@ impl<'l> ReferenceFrame<'l> {
         }
     }
 
-    /// Which loop variable an axis is in a dimension.
+    /// Returns the direction of an axis in a dimension.
     fn direction(&self, dimension: usize, axis: Axis) -> Direction {
         if self.paper || self.left.kind == ComputationKind::Access {
             return Direction::Usual;
@@ -263,15 +261,15 @@ impl<'l> ReferenceFrame<'l> {
     }
 }
 
-/// What a factor of a matrix product is expected to follow: what it follows.
+/// Returns the default directions for a factor of a matrix product, which are its actual directions.
 fn of_factor(left: &LeftSide, classified: &[ClassifiedRead], rank: usize) -> Vec<Option<usize>> {
     let axis_in = |dimension: usize| classified.iter().find_map(|read| read.coordinates[dimension].axis());
     let followed = |axis: Axis| left.subscripts.iter().position(|one| *one == Some(axis)).map(|at| at + 1);
     (0..rank).map(|dimension| axis_in(dimension).and_then(followed)).collect()
 }
 
-/// The axis that is used in each dimension of those that `count`, if the reads agree on it (and on the number of
-/// dimensions); else the first read that does not agree with those before it.
+/// Returns the axis of each dimension, considering only the axes that `counts` accepts. Fails with the first read that
+/// disagrees on an axis or on the rank.
 fn axes_of(classified: &[ClassifiedRead], counts: impl Fn(Axis) -> bool) -> Result<Vec<Option<Axis>>, Span> {
     let rank = classified.first().map_or(0, |read| read.coordinates.len());
     let mut axes: Vec<Option<Axis>> = vec![None; rank];
@@ -291,8 +289,8 @@ fn axes_of(classified: &[ClassifiedRead], counts: impl Fn(Axis) -> bool) -> Resu
     Ok(axes)
 }
 
-/// The reads as specifications speak of them: of a dimension in which every read is fixed nothing is said, unless
-/// `keeps` has it, from 0.
+/// Returns the reads as specifications see them. A dimension in which every read is fixed becomes unconstrained, unless
+/// `keeps` accepts its zero-based number.
 pub fn spoken(reads: &[RelativeRead], keeps: impl Fn(usize) -> bool) -> Vec<Offsets> {
     let is_fixed = |code: i64| (ANY_FIXED.0..=ANY_FIXED.1).contains(&code);
     let rank = reads.first().map_or(0, |read| read.offsets.len());
@@ -309,8 +307,7 @@ pub fn spoken(reads: &[RelativeRead], keeps: impl Fn(usize) -> bool) -> Vec<Offs
     reads.iter().map(spoken).collect()
 }
 
-/// What the paper says of a read: from whichever variable an offset counts it is one, and a fixed index is as good as
-/// any.
+/// Converts a read to the paper's model, which ignores directions and treats fixed indices as unconstrained.
 pub fn on_paper(offsets: &Offsets) -> Offsets {
     let plain = |code: &Option<i64>| match DecodedIndex::decode((*code)?) {
         DecodedIndex::Offset(_, offset) => Some(offset),
@@ -319,8 +316,8 @@ pub fn on_paper(offsets: &Offsets) -> Offsets {
     offsets.iter().map(plain).collect()
 }
 
-/// The names of the constants that stand for whole subscripts, by the dimension, from 0, and the place: of several the
-/// one that is read first.
+/// Returns the names of the constants that form whole subscripts, keyed by dimension (from 0) and encoded index. The
+/// first read wins.
 fn constant_names(classified: &[ClassifiedRead]) -> ConstantNames {
     let mut names = ConstantNames::new();
     for read in classified {
@@ -335,7 +332,7 @@ fn constant_names(classified: &[ClassifiedRead]) -> ConstantNames {
     names
 }
 
-/// Whether two reads, written in two places, have the same subscripts after normalisation.
+/// Returns whether two separate references have the same subscripts after normalisation.
 fn is_repeated(classified: &[ClassifiedRead]) -> bool {
     let mut written: BTreeMap<&[Coordinate], (Span, u32)> = BTreeMap::new();
     let place = |read: &ClassifiedRead| (read.span, read.ordinal);

@@ -17,15 +17,15 @@ use crate::values::{Index, ValueContext};
 /// Which assignments are described with the roots.
 #[derive(Clone, Copy, Debug)]
 pub enum Further<'a> {
-    /// Those at these positions, whether arrays flow to them or not.
+    /// The assignments at these positions, whether or not arrays flow to them.
     Wanted(&'a BTreeSet<FlowPosition>),
-    /// Those to which array reads flow without an induction variable in their indices (paper, section 2.1).
+    /// The assignments whose array reads have no induction variable (paper, section 2.1).
     FixedReads,
 }
 
 impl UnitContext<'_> {
-    /// What is made of all roots of the unit and of the further assignments, in source order. A root with all that
-    /// flows to it can be large, so none is kept.
+    /// Applies `describe` to all roots and further assignments of the unit, in source order. Roots are not retained,
+    /// because they can be large.
     pub fn roots<T>(&self, further: Further<'_>, mut describe: impl FnMut(&Root) -> T) -> Vec<T> {
         let flow = self.values.flow;
         let may_be_root = |&position: &FlowPosition| {
@@ -69,7 +69,7 @@ impl UnitContext<'_> {
             .consumers_first(&scalars)
             .into_iter()
             .for_each(|position| try_as_root(&mut search, &mut part_of_a_root, position));
-        // In a ring of flow a statement may come before the root that it is part of.
+        // With cyclic flow, a statement may be visited before the root that it is part of.
         others.retain(|&position, _| !part_of_a_root.contains(position.index()));
         if let Further::Wanted(wanted) = further {
             let wanted = wanted.iter().filter(|position| !found.contains_key(position));
@@ -82,8 +82,8 @@ impl UnitContext<'_> {
         found.into_values().collect()
     }
 
-    /// Whether an assignment gives a literal constant to what its subscripts select by scalars to which nothing flows,
-    /// as in `a(1:n, j) = 0`. Many do, and then there is nothing to search.
+    /// Returns whether an assignment stores a literal and nothing flows into its subscripts, as in `a(1:n, j) = 0`.
+    /// Such assignments are common and need no search.
     fn reads_nothing(&self, position: FlowPosition, target: &Reference, value: &Expression) -> bool {
         let ExpressionKind::Literal(_) = value.kind else { return false };
         let ValueContext { resolved, flow, .. } = self.values;

@@ -1,4 +1,4 @@
-//! Array sections: where they begin, and how far their elements lie from those of the left side.
+//! Array sections: their first element, and their offset from the left side.
 
 use smallvec::SmallVec;
 
@@ -16,7 +16,7 @@ use crate::values::{
     Bindings, Bounded, BoundedKey, Evaluator, ExpressionContext, Index, IndexAtom, LowerBound, OpaqueDependencies,
 };
 
-/// Widest section that is taken apart into its elements.
+/// The maximum width of a section that is expanded into its elements.
 const WINDOW: i64 = 64;
 
 impl Reader<'_, '_> {
@@ -70,7 +70,7 @@ impl Reader<'_, '_> {
         found
     }
 
-    /// Where the sections of a reference begin, in order; none if it is no array.
+    /// Returns the start of each section in a reference, in order. The list is empty if the reference is not an array.
     pub(super) fn sections(&self, reference: &Reference) -> Vec<Start> {
         let context = self.context();
         let classes = context.resolved.classify(context.tree, context.statement, reference);
@@ -90,7 +90,7 @@ impl Reader<'_, '_> {
             |step: &Vec<Index>| matches!(step.as_slice(), [one] if one.form.as_constant().is_some_and(|step| step > 0));
         match (written, &stride) {
             (Some(lower), _) => Start { lower: Some(lower), is_whole: false, is_open: false, stride },
-            // Up to some index only, it is not aligned with whole dimensions.
+            // A section with only an upper bound is not aligned with whole dimensions.
             (None, None) if section.upper.is_some() => Start { is_whole: whole.is_whole && !whole.is_open, ..whole },
             (None, None) => whole,
             (None, Some(step)) if is_forward(step) => Start { stride, ..whole },
@@ -99,7 +99,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// The start of a whole dimension of the part of a reference at a place.
+    /// Returns the start of a whole dimension in the part of a reference at index `at`.
     fn whole(&self, reference: &Reference, at: usize, shape: Option<&Shape>, dimension: usize) -> Start {
         let bounds = self.evaluator.values.bounds;
         let start = |lower, is_whole, is_open| Start { lower: Some(vec![lower]), is_whole, is_open, stride: None };
@@ -118,7 +118,7 @@ impl Reader<'_, '_> {
             && key.components.is_empty()
             && let Some((statement, declared)) = bounds.declared(key.symbol, dimension)
         {
-            // A name for it serves where its value when the unit is entered can't be determined.
+            // Use a symbol for the bound if its value on entry to the unit is unknown.
             return match self.at_entry(statement, declared) {
                 Some(declared) => start(declared, true, false),
                 None => start(lower.index(), false, false),
@@ -130,8 +130,8 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// The value of a bound that a declaration computes, when the unit with the declaration is entered: of variables
-    /// that change later, or in another unit, it has a value of that time.
+    /// Returns the value of a declared bound on entry to the declaring unit. Its variables keep their values from that
+    /// time, even if they change later or belong to another unit.
     fn at_entry(&self, statement: StatementId, bound: &Expression) -> Option<Index> {
         let context = ExpressionContext { statement, ..self.context() };
         let values = self.evaluator.values;
@@ -159,7 +159,7 @@ impl Reader<'_, '_> {
         one.form.atoms().all(is_known).then(|| one.clone())
     }
 
-    /// A section in a alignment.
+    /// Classifies a section with a given alignment.
     pub(super) fn section(
         &self,
         written: Option<&Section>,
@@ -185,7 +185,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// How far the elements of a section, moved by so many positions, lie from those of one on the left.
+    /// Returns the offset of a section, shifted by `shift` positions, from a section on the left.
     fn offset(&self, left: &Start, read: &Start, shift: i64) -> Result<i64, Reason> {
         let single = |values: &Vec<Index>| match values.as_slice() {
             [one] => Ok(one.clone()),
@@ -202,7 +202,7 @@ impl Reader<'_, '_> {
             _ => 1,
         };
         let moved = shift.checked_mul(step).ok_or(Reason::NonNeighbourIndex)?;
-        // Bounds that are not known are taken to be the same where both dimensions are whole, or the usual one.
+        // Unknown lower bounds are assumed to be equal if both dimensions are whole, and otherwise to be 1.
         let is_usual = |start: &Start| start.is_whole && (start.is_open || start.lower.as_deref().is_some_and(is_one));
         let are_usual = is_usual(left) && is_usual(read);
         let (Some(from), Some(to)) = (&left.lower, &read.lower) else {
@@ -227,8 +227,8 @@ impl Reader<'_, '_> {
         })
     }
 
-    /// A section of which all elements are read: as these elements, if they are few and known; else it is as good as
-    /// any fixed index.
+    /// Classifies a section whose elements are all read. A short known section is expanded, and any other becomes an
+    /// unknown fixed index.
     fn run_over(&self, written: Option<&Section>, start: &Start, span: Span) -> SubscriptKind {
         let context = self.context();
         let lower = start.lower.as_deref().filter(|_| !start.is_whole);

@@ -1,4 +1,4 @@
-//! References to arrays by their subscripts.
+//! Collects the reads of subscripted array references.
 
 use std::borrow::Cow;
 
@@ -7,19 +7,19 @@ use crate::source::Span;
 use crate::syntax::{Name, Part, StatementId};
 use crate::values::{ArrayKey, ExpressionContext, Index};
 
-/// One subscript with its place.
+/// One subscript with its span.
 #[derive(Clone, Debug)]
 pub struct Subscript {
-    /// What it is.
+    /// The form of the subscript.
     pub kind: SubscriptKind,
-    /// Where it stands.
+    /// The span of the subscript.
     pub span: Span,
-    /// The name of the constant that is all of it, as spelt, if one is.
+    /// The spelling of the named constant, if the subscript is one.
     pub constant_name: Option<Box<str>>,
 }
 
 impl Subscript {
-    /// One that is no named constant.
+    /// Creates a subscript that is not a named constant.
     pub fn new(kind: SubscriptKind, span: Span) -> Self {
         Subscript { kind, span, constant_name: None }
     }
@@ -30,19 +30,18 @@ impl Subscript {
 pub enum SubscriptKind {
     /// One index, with the values that it may have.
     Index(Vec<Index>),
-    /// Several indices, all of which are read: a section of some few elements that a function such as SUM runs over.
+    /// Several indices that are all read: a short section that a function such as SUM reduces.
     Window(Vec<Index>),
     /// A section that is aligned with an axis of the left side, or is one.
     Aligned {
         /// Which axis.
         axis: u32,
-        /// How far each element lies from the one on the left, or why that can't be said.
+        /// The offset from the left side, or the reason why it is unknown.
         offset: Result<i64, Reason>,
     },
-    /// Something of which nothing can be said.
+    /// A subscript that cannot be described.
     Other(Reason),
-    /// The same of a section in an array-valued assignment, or of what a function reads: it moves in a way that is not
-    /// known.
+    /// A section in an array assignment, or a function's read, that varies in an unknown way.
     Unaligned(Reason),
 }
 
@@ -55,17 +54,17 @@ pub struct ArrayReference {
     pub spelling: String,
     /// The whole reference.
     pub span: Span,
-    /// Tells the reads of one reference to a function apart; 0 for what is read where it is written.
+    /// The number of the read within one function reference, or 0 for a direct read.
     pub ordinal: u32,
-    /// The statement it stands in.
+    /// The statement that contains it.
     pub statement: StatementId,
     /// The subscripts of all parts in order.
     pub subscripts: Vec<Subscript>,
-    /// Whether it is known to be an array; else it may as well be a function.
+    /// Whether it is known to be an array, and cannot be a function.
     pub declared: bool,
-    /// Whether it is handed to a procedure that may read any element of it.
+    /// Whether it is passed to a procedure that may read any of its elements.
     pub is_handed_over: bool,
-    /// Whether it is a factor of a matrix product, whose dimensions are those of the result by their places.
+    /// Whether it is a factor of a matrix product, whose dimensions correspond to those of the result by position.
     pub is_factor: bool,
 }
 

@@ -1,4 +1,4 @@
-//! Summaries of what the procedures of a file read ([`super::function`]).
+//! Computes the read summaries of a file's procedures ([`super::function`]).
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -23,16 +23,16 @@ use crate::procedures::{
 use crate::syntax::{DummyArgument, Intent, Name, StatementKind, Tree, UnitId};
 use crate::values::{Index, IndexAtom, ScalarMemo, ValueContext};
 
-/// A procedure that reads more than this is not summarised.
+/// The maximum number of reads in a summary.
 const READS: usize = 256;
 
 impl<'t> Functions<'t> {
-    /// What a function of the file reads.
+    /// Returns the reads of a function of this file.
     pub(super) fn summary(&self, unit: UnitId) -> Option<Arc<FunctionReads>> {
         self.summaries.get(unit, &None, |unit| self.references(unit), |unit, _| self.summarise(unit).map(Arc::new))
     }
 
-    /// The functions of the file that the summary of one may depend on.
+    /// Returns the functions of this file on which a function's summary may depend.
     fn references(&self, unit: UnitId) -> Dependencies<UnitId, Option<Arc<FunctionReads>>> {
         match self.procedures.function(unit) {
             Some(function) if self.procedures.may_be_without_side_effects(function, unit) => {
@@ -42,7 +42,7 @@ impl<'t> Functions<'t> {
         }
     }
 
-    /// What a subroutine of the file reads for the scalars that it gives values to.
+    /// Returns the reads of a subroutine of this file, for each scalar that it assigns.
     pub(super) fn subroutine_summary(&self, unit: UnitId) -> Option<Arc<SubroutineReads>> {
         let references = |unit: UnitId| match self.procedures.subprogram(unit) {
             Some(_) if self.procedures.function(unit).is_none() && !self.has_entry(unit) => {
@@ -71,7 +71,7 @@ impl<'t> Functions<'t> {
 
     /// The effects of a procedure that is summarised.
     fn effects_of(&self, unit: UnitId) -> Effects {
-        // What has a summary has no side effects.
+        // A function with a summary has no side effects.
         self.effects_knowing(unit, &|symbol| self.procedures.is_pure(symbol) || self.reads_of(symbol).is_some())
     }
 
@@ -85,7 +85,8 @@ impl<'t> Functions<'t> {
         self.procedures.with_nonlocal_effects(unit, self.procedures.effects_knowing(unit, &known))
     }
 
-    /// What a subroutine of this file does to its arguments, if its declarations do not say that of all scalars.
+    /// Returns the effects of a subroutine of this file on its arguments, unless its declarations specify them for all
+    /// scalars.
     fn argument_effects(&self, symbol: SymbolId) -> Option<ArgumentEffects> {
         let ProcedureLocation::Here(unit) = self.procedures.location(symbol)? else { return None };
         let is_open = |&(_, symbol): &(Name, Option<SymbolId>)| {
@@ -109,7 +110,7 @@ impl<'t> Functions<'t> {
         Some(described.collect())
     }
 
-    /// Looks into a procedure that has these effects.
+    /// Calls `look` with the context of a procedure that has these effects.
     fn inside<T>(&self, unit: UnitId, effects: Effects, look: impl FnOnce(&UnitContext<'_>) -> T) -> T {
         let FileProcedures { tree, resolved, .. } = *self.procedures;
         let flow = unit_flow(tree, resolved, unit, self.procedures.statements(unit).to_vec(), effects);
@@ -145,7 +146,7 @@ impl<'t> Functions<'t> {
         Some(SubroutineReads { dummies: self.described_dummies(&dummies), given })
     }
 
-    /// What a subroutine gives to a dummy argument, if its declaration says that.
+    /// Returns the output of a subroutine for a dummy argument, if the declaration determines it.
     fn given_as_declared(&self, symbol: Option<SymbolId>) -> Option<OutputArgument> {
         let Some(symbol) = symbol else { return Some(OutputArgument::Unknown) };
         let of = self.procedures.resolved.symbol(symbol);
@@ -156,7 +157,7 @@ impl<'t> Functions<'t> {
         (of.intent == Some(Intent::In)).then_some(OutputArgument::Nothing)
     }
 
-    /// What a subroutine with these effects gives to each of its dummy arguments, of some of which it is known.
+    /// Returns the output of a subroutine for each dummy argument. Some outputs are already known.
     fn given(
         &self,
         unit: UnitId,
@@ -164,7 +165,7 @@ impl<'t> Functions<'t> {
         dummies: &[(Name, Option<SymbolId>)],
         known: Vec<Option<OutputArgument>>,
     ) -> Vec<OutputArgument> {
-        // What an internal procedure gives to the variables of its host is not followed.
+        // An internal procedure's assignments to host variables are not modelled.
         let calls_internal = !effects.calls.is_empty() && self.procedures.has_internal(unit);
         self.inside(unit, effects, |context| {
             let flow = context.values.flow;
@@ -210,11 +211,11 @@ impl<'t> Functions<'t> {
             let roots = returns(context).map(|position| search.contributions(position).0);
             self.reads_for(unit, context, &dummies, roots)
         });
-        // Its arguments are read where it is referenced, whatever it does with them.
+        // A function's arguments are read at the reference, whatever it does with them.
         summary.map(|reads| FunctionReads { depends_on: (0..dummies.len()).collect(), ..reads })
     }
 
-    /// What a procedure with these dummy arguments reads for one result, which has a root at each return.
+    /// Returns the reads of a procedure for one result, which has a root at each return.
     fn reads_for(
         &self,
         unit: UnitId,
@@ -235,7 +236,7 @@ impl<'t> Functions<'t> {
             contributions.extend(root.contributions);
             entered.extend(root.entered);
         }
-        // What is read on the way to several returns counts once.
+        // A read that flows to several returns counts once.
         let mut met = FxHashSet::default();
         contributions.retain(|one| met.insert((one.position, one.read.span, one.read.ordinal, one.read.array.clone())));
         if limits::exceeds!(contributions.len(), READS) || contributions.iter().any(|one| self.is_own_array(unit, one))
@@ -275,13 +276,13 @@ impl<'t> Functions<'t> {
         of_dummy.collect()
     }
 
-    /// Whether a read is of an array of the function's own: what that holds is not followed.
+    /// Returns whether a read is from one of the function's own arrays, whose contents are not modelled.
     fn is_own_array(&self, unit: UnitId, contribution: &Contribution) -> bool {
         let of = self.procedures.resolved.symbol(contribution.read.array.symbol);
         self.procedures.is_local(unit, of) && !of.is_dummy
     }
 
-    /// The scalars of hosts and modules among those with which the procedure is entered.
+    /// Returns the host and module scalars among the variables whose values on entry are used.
     fn foreign_scalars(&self, unit: UnitId, variables: &Variables, entered: &BTreeSet<VariableId>) -> Vec<String> {
         let used = entered.iter().map(|&variable| self.procedures.resolved.symbol(variables.symbol(variable)));
         let foreign = used.filter(|of| !self.procedures.is_local(unit, of));
@@ -309,12 +310,12 @@ impl<'t> Functions<'t> {
     }
 }
 
-/// What every function of a tree reads that has no side effects, and every subroutine: for other files.
+/// Returns the summaries that other files can use: those of all subroutines, and of all functions without side effects.
 pub fn file_functions(tree: &Tree, resolved: &Resolved, library: &dyn Library) -> FileFunctions {
     let procedures = FileProcedures::new(tree, resolved);
     let functions = Functions::new(&procedures, library);
     let text = |name: Name| tree.names.text(name).to_owned();
-    // What another file means by the name of a variable is another matter.
+    // The name of a non-local variable may mean something else in another file.
     let is_closed =
         |summary: &FunctionReads| summary.reads.iter().all(|read| matches!(read.base, FunctionArray::Dummy(_)));
     let mut found = FileFunctions::default();
@@ -403,7 +404,7 @@ fn index(
     if value.variables().any(|symbol| !is_counted(symbol) && values.changes_in_unit(symbol)) {
         return Err(Reason::LoopVaryingIndex);
     }
-    // What a variable of the host or a module is at the reference is not known here.
+    // The value of a host or module variable at the reference is unknown here.
     if value.variables().any(|symbol| !is_counted(symbol) && !values.is_fixed_dummy(symbol)) {
         return Err(Reason::SymbolicOffset);
     }

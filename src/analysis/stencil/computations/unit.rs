@@ -1,4 +1,4 @@
-//! A program unit whose computations are sought.
+//! The context in which the computations of a program unit are found.
 
 use std::cell::{Cell, OnceCell};
 use std::collections::BTreeMap;
@@ -13,25 +13,25 @@ use crate::syntax::StatementKind;
 use crate::syntax::visit::walk_references;
 use crate::values::ValueContext;
 
-/// References to functions and associate names that are replaced in one unit; beyond, they stay what they are.
+/// The maximum number of function references and associate names that are inlined in one unit.
 const INLINED: usize = 1 << 14;
 
-/// What the search for roots works on.
+/// The context of the search for roots in one unit.
 pub struct UnitContext<'t> {
     /// The unit with the values of its scalars.
     pub values: ValueContext<'t>,
-    /// For each statement that was not understood, by its position, the symbols of the names in its text.
+    /// The symbols of the names in each unparsed statement, by its position.
     pub names_in_unparsed: &'t BTreeMap<FlowPosition, Vec<SymbolId>>,
     /// The functions that can be referenced.
     pub functions: &'t Functions<'t>,
-    /// Number of references that were replaced by what they stand for.
+    /// The number of references that were inlined.
     inlined: Cell<usize>,
-    /// The variables that get values otherwise than as arguments of functions, once they are asked for.
+    /// The variables that are defined other than as function arguments. It is computed on first use.
     with_source: OnceCell<FxHashSet<SymbolId>>,
 }
 
 impl<'t> UnitContext<'t> {
-    /// A unit of which nothing was asked yet.
+    /// Creates the context, with empty caches.
     pub fn new(
         values: ValueContext<'t>,
         names_in_unparsed: &'t BTreeMap<FlowPosition, Vec<SymbolId>>,
@@ -40,7 +40,7 @@ impl<'t> UnitContext<'t> {
         UnitContext { values, names_in_unparsed, functions, inlined: Cell::new(0), with_source: OnceCell::new() }
     }
 
-    /// Whether a variable is undefined unless a function that it is handed to defines it.
+    /// Returns whether a variable is undefined unless a function defines it through an argument.
     pub fn has_no_source(&self, symbol: SymbolId) -> bool {
         let ValueContext { resolved, flow, .. } = self.values;
         let of = resolved.symbol(symbol);
@@ -66,7 +66,7 @@ impl<'t> UnitContext<'t> {
         found
     }
 
-    /// Whether one more reference to a function or associate name may be replaced by what it stands for; counts it.
+    /// Counts one more inlined function reference or associate name, and returns whether the limit allows it.
     pub fn may_inline(&self) -> bool {
         let inlined = self.inlined.get() + 1;
         self.inlined.set(inlined);

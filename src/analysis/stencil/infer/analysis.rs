@@ -1,4 +1,4 @@
-//! The analysis `infer`: what can be said of every computation of a file, and what is to be inserted of it.
+//! The analysis `infer`: finds the specifications of a file's computations, and selects the ones to insert.
 
 use std::path::Path;
 
@@ -15,16 +15,16 @@ use crate::source::SourceNote;
 use crate::syntax::Tree;
 use crate::workspace::{FileView, PerFile, SummaryLookup, analyse_branches};
 
-/// What `infer` can be asked.
+/// The options of `infer`.
 #[derive(Clone, Debug)]
 pub struct InferOptions {
-    /// Those of every analysis of stencils.
+    /// The options that all stencil analyses share.
     pub stencils: StencilOptions,
     /// The marker of inserted comments: `=`, `!`, `>` or `<`.
     pub marker: char,
-    /// Characters of an inserted line up to which it is not broken.
+    /// The maximum length of an inserted line.
     pub line_length: Option<usize>,
-    /// What of a file is asked for.
+    /// The part of a file to infer for.
     pub narrowing: InferenceFilter,
 }
 
@@ -47,7 +47,7 @@ pub struct Infer {
 
 impl Analysis for Infer {
     const NAME: &'static str = "infer";
-    /// Those of all analyses of stencils.
+    /// The rules of all stencil analyses.
     const RULES: &'static [&'static Rule] = rules::ALL;
     type Options = InferOptions;
     type Summary = FileFunctions;
@@ -91,7 +91,7 @@ impl Analysis for Infer {
 }
 
 impl Infer {
-    /// What can be said of a file, and what is said in it.
+    /// Infers the specifications of a file, and checks its existing ones.
     fn look(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> (Inference, Checked) {
         let file = self.stencils.file(view, context, Depth::Inference);
         let request = CheckRequest {
@@ -123,8 +123,8 @@ impl Infer {
         checked.broken.is_empty().then(|| inclusions(view.tree(), inference, &checked.covered, self.marker))
     }
 
-    /// Takes out what is inferred in included files where the files that include them do not agree; gives what is to be
-    /// inserted there.
+    /// Removes the specifications in included files on which the including files disagree. Returns the insertions for
+    /// those files.
     fn agreed(
         &self,
         view: &FileView<'_>,
@@ -159,14 +159,13 @@ impl Infer {
     }
 }
 
-/// Takes out what concerns checking alone: what stands in a branch that is not compiled contradicts nothing.
+/// Removes the findings that matter only for `check`. A specification in an inactive branch contradicts nothing.
 fn leave_checking_out(checked: &mut Checked) {
     checked.findings.retain(|finding| finding.rule.is_reported_by(Infer::NAME));
     checked.broken.retain(|rule| rule.is_reported_by(Infer::NAME));
 }
 
-/// The sign of a comment that is inserted goes by the form of the file: where that is not what the extension suggests,
-/// a person should look.
+/// Raises F005 to a warning, because the sign of an inserted comment depends on the guessed source form.
 fn warn_of_form(tree: &Tree, findings: &mut [Finding]) {
     let is_guessed = tree.source.notes.iter().any(|(_, note)| matches!(note, SourceNote::FormGuessed { .. }));
     let of_form = findings.iter_mut().filter(|finding| finding.rule == &diagnostics::rules::SOURCE_FORM_GUESSED);

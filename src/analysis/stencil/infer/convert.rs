@@ -1,4 +1,4 @@
-//! From computations to specifications (paper, section 6.3).
+//! Converts computations to specifications (paper, section 6.3).
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -16,25 +16,25 @@ use crate::region::{Component, Inferred, Interval, RegionLanguage, Scheme, Subsc
 use crate::source::Span;
 use crate::syntax::Tree;
 
-/// What to infer.
+/// The options of inference.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct InferenceOptions {
-    /// What of the language may be used.
+    /// The permitted parts of the specification language.
     pub language: Language,
-    /// Leave out specifications whose every constant is `pointed`.
+    /// Whether to omit specifications that consist only of `pointed`.
     pub nontrivial: bool,
-    /// Say what is read at most where the index of one dimension is not known.
+    /// Whether to infer an upper bound when the index of one dimension is unknown.
     pub partial_dimensions: bool,
-    /// List the reads of every computation.
+    /// Whether to list the reads of every computation.
     pub lists_reads: bool,
 }
 
-/// What of the specification language may be used.
+/// The permitted parts of the specification language.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Language {
-    /// Only what the paper has: no `along`, `free`, `fixed` and `shifted`.
+    /// Whether to use only the paper's language, without `along`, `free`, `fixed` and `shifted`.
     pub paper: bool,
-    /// Say fixed indices also in a dimension in which every read has one.
+    /// Whether to specify fixed indices even in a dimension where every read has one.
     pub fixed: bool,
 }
 
@@ -45,10 +45,10 @@ pub fn infer(tree: &Tree, computations: &[Computation], options: InferenceOption
     Inference { computations: roots.map(|computation| infer_one(tree, computation, &places, options, known)).collect() }
 }
 
-/// One line in the making, apart from its variables.
+/// A specification line without its variables.
 #[derive(Clone, Debug)]
 struct SpecificationDraft {
-    /// The text before the variables: arrays for which it is the same share a line, whatever their ranks.
+    /// The text before the variables. Arrays with the same text share a line, whatever their ranks.
     head: String,
     kind: ComputationKind,
     read_once: bool,
@@ -57,7 +57,7 @@ struct SpecificationDraft {
     constant_names: ConstantNames,
 }
 
-/// All that the lines for an array depend on.
+/// The properties of an array's reads that determine its specifications.
 #[derive(PartialEq, Eq, Hash, Debug)]
 struct ReadPattern {
     reads: Vec<SubscriptScheme>,
@@ -86,13 +86,13 @@ impl ReadPattern {
         }
     }
 
-    /// One region that is exact, or one or two bounds; none when there is nothing to say.
+    /// Returns one exact region, one or two bounds, or nothing.
     fn regions(&self) -> Vec<(Approximation, Unf<Interval>)> {
         let language = if self.paper { RegionLanguage::Paper } else { RegionLanguage::Extended };
         said(infer_regions(&self.reads, language), self.is_partial)
     }
 
-    /// The lines for these regions; `None` for one that no text denotes.
+    /// Returns the line for each region, or `None` for a region that cannot be written.
     fn drafts(&self) -> Vec<Option<SpecificationDraft>> {
         let ReadPattern { kind, read_once, ref constant_names, .. } = *self;
         let name = |dimension: usize, code| constant_names.get(&(dimension - 1, code)).map(ToString::to_string);
@@ -105,8 +105,8 @@ impl ReadPattern {
     }
 }
 
-/// The lines for the patterns of reads that were met, by any thread. Code repeats itself, and what the reads are
-/// does not depend on where they stand.
+/// A cache of the lines for each pattern of reads, shared by all threads. The same patterns recur throughout a code
+/// base.
 #[derive(Debug, Default)]
 pub struct DraftCache(Mutex<FxHashMap<ReadPattern, Arc<[Option<SpecificationDraft>]>>>);
 
@@ -116,7 +116,7 @@ impl DraftCache {
         let pattern = ReadPattern::new(access, language);
         let known = lock().get(&pattern).cloned();
         known.unwrap_or_else(|| {
-            // Without the lock: other threads go on meanwhile.
+            // Compute without the lock, so that other threads can continue.
             let drafts: Arc<[_]> = pattern.drafts().into();
             lock().insert(pattern, Arc::clone(&drafts));
             drafts
@@ -175,7 +175,7 @@ fn infer_one(
                     let (shared, variables) =
                         lines.entry(line.head.clone()).or_insert_with(|| (line.clone(), Vec::new()));
                     variables.push(access.spelling.clone());
-                    // Of arrays of different rank the highest one's region holds for all.
+                    // For arrays of different rank, the region of the highest rank holds for all.
                     if line.region.rank() > shared.region.rank() {
                         *shared = line.clone();
                     }
@@ -195,12 +195,12 @@ pub fn scheme(offsets: &Offsets) -> SubscriptScheme {
     Scheme::new(offsets.iter().map(|offset| offset.map_or(Component::Every, Component::Within)).collect())
 }
 
-/// What regions say of one array: one that is exact, or one or two bounds; none when there is nothing to say.
+/// Returns the regions of one array: one exact region, one or two bounds, or nothing.
 pub fn regions_of(access: &ArrayAccess, language: Language) -> Vec<(Approximation, Unf<Interval>)> {
     ReadPattern::new(access, language).regions()
 }
 
-/// What is said of regions, of arrays of which all reads are known or only part of their indices.
+/// Converts inferred regions to specified ones. `is_partial` is whether some indices of the array are unknown.
 fn said(inferred: Inferred, is_partial: bool) -> Vec<(Approximation, Unf<Interval>)> {
     match inferred {
         Inferred::Exact(region) if is_partial => vec![(Approximation::AtMost, region)],
@@ -216,13 +216,13 @@ fn said(inferred: Inferred, is_partial: bool) -> Vec<(Approximation, Unf<Interva
     }
 }
 
-/// What is inferred for one array alone, a text for each line.
+/// Returns the inferred specifications of one array, one per line.
 pub fn specifications_of(access: &ArrayAccess, language: Language) -> Vec<String> {
     let drafts = ReadPattern::new(access, language).drafts();
     drafts.into_iter().flatten().map(|line| line.head + &access.spelling).collect()
 }
 
-/// The read that leaves nothing to say of an array: one with absolute indices only.
+/// Returns the read with only absolute indices that prevents a specification.
 fn blamed(access: &ArrayAccess) -> Option<Span> {
     let absolute = |read: &&RelativeRead| read.offsets.iter().all(Option::is_none);
     access.reads.iter().find(absolute).or(access.reads.first()).map(|read| read.span)

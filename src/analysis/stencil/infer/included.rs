@@ -1,5 +1,5 @@
-//! Computations in included files: their comments go there if every file that includes one gives it the same, and so
-//! does the file by itself, if it was given.
+//! Computations in included files. Their comments are inserted only if all including files infer the same
+//! specifications. If the included file is also an input, its own result must agree too.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -12,21 +12,20 @@ use crate::source::Span;
 use crate::syntax::Tree;
 use crate::workspace::Project;
 
-/// One inclusion of a file: for each line on which a statement begins the lines that are to be inserted above it.
+/// One inclusion of a file, with the lines to insert above each line on which a statement begins.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Inclusion {
-    /// The included file, as its text is called.
+    /// The path of the included file, as its text records it.
     path: PathBuf,
-    /// The same, links resolved.
+    /// The same path with links resolved.
     real_path: PathBuf,
     lines: BTreeMap<u32, Vec<LineInsertion>>,
 }
 
-/// The inclusions in a file; `None` where errors forbid that anything is inserted.
+/// The inclusions in a file, or `None` if errors prevent all insertions.
 pub type Inclusions = Option<Arc<Vec<Inclusion>>>;
 
-/// The inclusions in a file, and the file itself, with the lines for what is inferred; arrays that are covered are left
-/// out.
+/// Returns the inclusions in a file, and the file itself, with their inferred lines. Covered arrays are omitted.
 pub fn inclusions(tree: &Tree, inference: &Inference, covered: &Covered, marker: char) -> Vec<Inclusion> {
     let texts = &tree.source.texts;
     let base_at = |span: Span| texts.text_at(span.start).base;
@@ -48,7 +47,7 @@ pub fn inclusions(tree: &Tree, inference: &Inference, covered: &Covered, marker:
     starts.into_iter().filter_map(inclusion).collect()
 }
 
-/// What is to be inserted into an included file.
+/// The insertions for an included file.
 #[derive(Clone, Debug)]
 pub struct IncludedInsertions {
     /// The file.
@@ -59,17 +58,17 @@ pub struct IncludedInsertions {
     pub insertions: Vec<LineInsertion>,
 }
 
-/// Whether every file that includes one has the same lines above the statement on a line, if it has that statement, and
-/// so has the file itself, if it was given.
+/// Decides whether all files that include a statement infer the same lines for it. If the included file is an input,
+/// its own result must agree too.
 pub struct Agreement<'a> {
-    /// The files, and what they include.
+    /// The files and their includes.
     pub project: &'a Project,
-    /// The inclusions in one of them.
+    /// Returns the inclusions in one file.
     pub inclusions: &'a dyn Fn(&Path) -> Inclusions,
 }
 
 impl Agreement<'_> {
-    /// The computations of which it takes other files to say what may be inserted.
+    /// Returns the computations whose insertions depend on other files.
     pub fn concerned<'i>(&self, tree: &Tree, inference: &'i mut Inference) -> Vec<&'i mut InferredComputation> {
         let texts = &tree.source.texts;
         let is_included = !inference.computations.is_empty() && !self.project.includers(&texts.root().path).is_empty();
@@ -77,7 +76,7 @@ impl Agreement<'_> {
         computations.filter(|one| is_included || !texts.in_root(tree.statements[one.above].span)).collect()
     }
 
-    /// Takes out what is inferred where not all agree; the reason stands instead.
+    /// Replaces the specifications on which the files disagree with the reason.
     pub fn apply(&self, tree: &Tree, concerned: Vec<&mut InferredComputation>) {
         for computation in concerned {
             let (path, start, _) = tree.source.texts.locate(tree.statements[computation.above].span);
@@ -100,8 +99,8 @@ impl Agreement<'_> {
         all.first().is_some_and(|first| all.iter().all(|lines| lines == first))
     }
 
-    /// What a file is to insert into those that it includes and that were not given: the first of the files that
-    /// include one does.
+    /// Returns the insertions into included files that are not inputs. The first including file is responsible for
+    /// them.
     pub fn insertions(&self, tree: &Tree, including: &Path, own: &[Inclusion]) -> Vec<IncludedInsertions> {
         let mut found: Vec<IncludedInsertions> = Vec::new();
         for Inclusion { path, .. } in own {

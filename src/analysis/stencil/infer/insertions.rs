@@ -8,10 +8,10 @@ use crate::source::SourceForm;
 use crate::source::form::{guess_form, is_written_for_both_forms};
 use crate::syntax::{StatementId, Tree};
 
-/// For each statement the arrays (in lower case) that a specification in the file speaks of already.
+/// The lower-case names of the arrays that already have a specification, for each statement.
 pub type Covered = BTreeMap<StatementId, BTreeSet<String>>;
 
-/// The lines to be inserted into the named file; arrays that are covered are left out.
+/// Returns the lines to insert into the input file, omitting covered arrays.
 pub fn insertions(tree: &Tree, inference: &Inference, covered: &Covered, marker: char) -> Vec<LineInsertion> {
     let is_here =
         |computation: &&InferredComputation| tree.source.texts.in_root(tree.statements[computation.above].span);
@@ -40,7 +40,7 @@ pub(super) fn lines_above<'c>(
     lines.into_iter().map(|(_, line)| line).collect()
 }
 
-/// Where and how the comments of a computation begin.
+/// The position and prefix of a computation's comments.
 pub struct InsertionPoint {
     /// The line above which they go.
     pub line: u32,
@@ -48,7 +48,7 @@ pub struct InsertionPoint {
     pub start: Vec<u8>,
 }
 
-/// The place of the comments of a computation.
+/// Returns the insertion point for a computation's comments.
 pub fn insertion_point(tree: &Tree, computation: &InferredComputation, marker: char) -> InsertionPoint {
     let texts = &tree.source.texts;
     let span = tree.statements[computation.above].span;
@@ -57,7 +57,7 @@ pub fn insertion_point(tree: &Tree, computation: &InferredComputation, marker: c
     let comment = match tree.source.form {
         // The build may compile such a file in free form, and so may some configurations here.
         _ if may_be_compiled_in_both_forms(tree) => format!("!{marker} ").into_bytes(),
-        // What is included may be in the other form: an exclamation mark in column 1 is right in both.
+        // An included file may be in the other form, and an exclamation mark in column 1 is valid in both.
         SourceForm::Fixed if !texts.in_root(span) => format!("!{marker} ").into_bytes(),
         SourceForm::Fixed => format!("c{marker} ").into_bytes(),
         SourceForm::Free => {

@@ -1,6 +1,6 @@
-//! Inference: from the array computations of a file to the specifications to be inserted (paper, section 6.3).
+//! Infers the specifications of a file's array computations (paper, section 6.3).
 //!
-//! Result: [`Inference`], plain data that the renderers and the editor read.
+//! Result: [`Inference`], plain data for the renderers and the editor.
 
 mod analysis;
 mod branches;
@@ -31,34 +31,34 @@ use crate::region::{Component, Interval, IntervalKind, Unf};
 use crate::source::Span;
 use crate::syntax::StatementId;
 
-/// What was inferred for one file, in source order.
+/// The inference for one file, in source order.
 #[derive(Clone, Debug, Default)]
 pub struct Inference {
     /// Every computation root of the file.
     pub computations: Vec<InferredComputation>,
 }
 
-/// A computation root with what can be said of the arrays it reads.
+/// A computation root with the specifications of the arrays that it reads.
 #[derive(Clone, Debug)]
 pub struct InferredComputation {
     /// The root.
     pub statement: StatementId,
-    /// The statement above which its comments stand: the root, or the opening of a construct around it on its line.
+    /// The statement above which its comments go: the root, or the opening of an enclosing construct on the same line.
     pub above: StatementId,
-    /// Its place.
+    /// The span of the root.
     pub span: Span,
-    /// The unit it stands in, as `module::procedure`.
+    /// The enclosing unit, as `module::procedure`.
     pub unit: String,
     /// The kind that its left side has. A single specification may differ (`access` for arrays whose induction
     /// variables are inconsistent with the left side).
     pub kind: ComputationKind,
     /// The specifications, one per line to be inserted, in the order of insertion.
     pub specifications: Vec<InferredSpecification>,
-    /// The arrays that get none, each with its reason.
+    /// The arrays without a specification, each with its reason.
     pub unspecified: Vec<Unspecified>,
-    /// The arrays of which it is left out what is read at a border.
+    /// The arrays whose boundary reads are ignored.
     pub borders: Vec<Border>,
-    /// The reads of the arrays that can be described, if they were asked for.
+    /// The reads of the describable arrays, if they were requested.
     pub reads: Vec<ListedRead>,
 }
 
@@ -78,11 +78,11 @@ pub struct ListedRead {
     pub variable: String,
     /// The reference.
     pub span: Span,
-    /// What each subscript is, relative to the left side.
+    /// Each subscript, relative to the left side.
     pub indices: Vec<IndexRecord>,
 }
 
-/// An array with an index that has another value at a border than elsewhere: `mod(i, n) + 1`, `min(i + 1, n)`.
+/// An array with an index that has a different value at the boundary: `mod(i, n) + 1`, `min(i + 1, n)`.
 #[derive(Clone, Debug)]
 pub struct Border {
     /// The array as spelt in the source.
@@ -111,7 +111,7 @@ pub struct InferredSpecification {
 }
 
 impl InferredSpecification {
-    /// What the lines of a group are sorted by.
+    /// Returns the key by which the lines of a group are sorted.
     pub(super) fn order(&self) -> (String, Approximation, ComputationKind) {
         let first = self.variables.first().map_or(String::new(), |name| name.to_ascii_lowercase());
         (first, self.approximation, self.kind)
@@ -132,7 +132,7 @@ impl InferredSpecification {
 pub struct Unspecified {
     /// The array as spelt in the source.
     pub variable: String,
-    /// Why.
+    /// The reason why it has none.
     pub reason: Reason,
     /// The source span that is to blame.
     pub span: Span,

@@ -1,4 +1,4 @@
-//! What of a file's inference is asked for: that of a procedure, of some lines, of an array.
+//! Restricts an inference to one procedure, a range of lines or one array.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -6,19 +6,19 @@ use std::ops::RangeInclusive;
 use super::{Inference, InferredComputation, InferredSpecification, remaining};
 use crate::source::SourceTexts;
 
-/// What is asked for; all of it, where nothing is said.
+/// A restriction of the inference. By default, everything is included.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct InferenceFilter {
     /// A procedure, by its name or as `module::procedure`, in any letter case.
     pub procedure: Option<String>,
-    /// Lines of the named file, with one of which a computation must have to do.
+    /// A range of lines in the input file that a computation must overlap.
     pub lines: Option<RangeInclusive<u32>>,
     /// An array, as it is spelt in specifications, in any letter case.
     pub array: Option<String>,
 }
 
 impl InferenceFilter {
-    /// Takes out what is not asked for.
+    /// Removes everything that the filter excludes.
     pub fn apply(&self, texts: &SourceTexts, inference: &mut Inference) {
         if *self == InferenceFilter::default() {
             return;
@@ -48,7 +48,7 @@ impl InferenceFilter {
     }
 }
 
-/// What a specification says of one array; `None` if it does not speak of it.
+/// Restricts a specification to one array, or returns `None` if it does not describe that array.
 fn alone(specification: InferredSpecification, array: &str) -> Option<InferredSpecification> {
     let (wanted, others): (Vec<String>, Vec<String>) =
         specification.variables.iter().cloned().partition(|name| name.eq_ignore_ascii_case(array));

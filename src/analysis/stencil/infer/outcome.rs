@@ -4,21 +4,20 @@ use super::{Covered, IncludedInsertions, Inference};
 use crate::diagnostics::Finding;
 use crate::diagnostics::edit::LineInsertion;
 
-/// What `infer` says of a file.
+/// The result of `infer` for a file.
 #[derive(Clone, Debug)]
 pub struct InferOutcome {
     /// The computations with their specifications.
     pub inference: Inference,
-    /// What there is to report, in order of place.
+    /// The findings, in source order.
     pub findings: Vec<Finding>,
-    /// The comment lines to be inserted; specifications that are there already and mean the same are left out. Empty
-    /// where something is wrong with those that are there.
+    /// The comment lines to insert, excluding specifications that have an equivalent in the file. The list is empty if
+    /// an existing specification has an error.
     pub insertions: Vec<LineInsertion>,
-    /// Those for included files of which this file is the first that includes them.
+    /// The insertions into the included files for which this file is the first includer.
     pub included: Vec<IncludedInsertions>,
-    /// The arrays of which a specification in the file speaks already.
+    /// The arrays that already have a specification in the file.
     pub covered: Covered,
-    /// The codes of the rules that forbid every insertion, as something in the file is an error by them, also if it is
-    /// not reported.
+    /// The codes of the rules whose errors in this file prevent all insertions, even if the errors are not reported.
     pub forbidden_by: Vec<&'static str>,
 }

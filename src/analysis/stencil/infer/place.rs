@@ -1,7 +1,7 @@
-//! Where the comments of a computation stand: above it, or above the line that it stands on.
+//! Chooses the position of a computation's comments: above the statement, or above the line that contains it.
 //!
-//! A statement that shares its line stands behind the first one of it. If that opens a loop (or FORALL, WHERE) around
-//! the computation, the comments stand above the loop, where they mean the one computation inside that reads the array.
+//! If the first statement of that line opens a loop, FORALL or WHERE around the computation, the comments go above that
+//! construct. There they apply to the only computation inside it that reads the array.
 
 use rustc_hash::FxHashMap;
 
@@ -10,17 +10,17 @@ use crate::analysis::stencil::computations::Computation;
 use crate::source::{LogicalStatement, SourceNote};
 use crate::syntax::{ConstructKind, StatementId, Tree};
 
-/// The places of the comments of a file.
+/// Finds the positions for the comments of a file.
 pub struct InsertionPoints<'t> {
     tree: &'t Tree,
-    /// Where macros could not be expanded, in order.
+    /// The sorted offsets of the macros that could not be expanded.
     unexpanded: Vec<u32>,
     /// For each name of an array, or part of one, in lower case: the roots that read it, in order.
     readers: FxHashMap<String, Vec<StatementId>>,
 }
 
 impl<'t> InsertionPoints<'t> {
-    /// Those of the computations of a file, in order.
+    /// Prepares for the computations of a file, which must be in order.
     pub fn new<'c>(tree: &'t Tree, computations: impl Iterator<Item = &'c Computation>) -> Self {
         let mut readers: FxHashMap<String, Vec<StatementId>> = FxHashMap::default();
         for computation in computations.filter(|computation| computation.is_root) {
@@ -36,11 +36,11 @@ impl<'t> InsertionPoints<'t> {
         InsertionPoints { tree, unexpanded: unexpanded(tree), readers }
     }
 
-    /// The statement above which the comments of a computation stand, whatever they speak of.
+    /// Returns the statement above which the comments of a computation go.
     ///
     /// # Errors
     ///
-    /// Why there is none.
+    /// The reason why there is none.
     pub fn above(&self, computation: StatementId) -> Result<StatementId, Reason> {
         let logical = self.logical(computation);
         if self.is_hidden(computation) {
@@ -54,7 +54,7 @@ impl<'t> InsertionPoints<'t> {
         if is_around && !self.is_hidden(first) { Ok(first) } else { Err(Reason::SeveralStatementsOnLine) }
     }
 
-    /// Why no comment can say anything of an array that a computation reads.
+    /// Returns the reason why no comment can describe an array that a computation reads.
     pub fn obstacle(&self, computation: &Computation, spelling: &str) -> Option<Reason> {
         let neither_kind = computation.left.is_doubtful.then_some(Reason::UndeclaredArray);
         self.obstacle_of_place(computation.statement, spelling).or(neither_kind)
@@ -73,14 +73,14 @@ impl<'t> InsertionPoints<'t> {
         }
     }
 
-    /// The last statement of the construct that a statement opens, if comments above it mean what stands inside.
+    /// Returns the last statement of the construct that a statement opens, if comments above it apply to its body.
     fn last_inside(&self, opening: StatementId) -> Option<StatementId> {
         let construct = &self.tree.constructs[self.tree.construct_of.get(opening).copied().flatten()?];
         let is_meant = matches!(construct.kind, ConstructKind::Do | ConstructKind::Forall | ConstructKind::Where);
         (is_meant && construct.headers.first() == Some(&opening)).then_some(construct.last)
     }
 
-    /// Whether a statement is not what its line in the named file shows.
+    /// Returns whether a statement differs from the text of its line in the input file.
     fn is_hidden(&self, statement: StatementId) -> bool {
         let span = self.logical(statement).span;
         let next = self.unexpanded.partition_point(|start| *start < span.start);
@@ -93,7 +93,7 @@ impl<'t> InsertionPoints<'t> {
     }
 }
 
-/// Where macros could not be expanded, in order.
+/// Returns the sorted offsets of the macros that could not be expanded.
 fn unexpanded(tree: &Tree) -> Vec<u32> {
     let notes = tree.source.notes.iter();
     let of_macros = notes.filter(|(_, note)| matches!(note, SourceNote::Preprocessor { .. }));
@@ -102,14 +102,15 @@ fn unexpanded(tree: &Tree) -> Vec<u32> {
     starts
 }
 
-/// Whether a statement begins in a macro expansion or in an included file: no line of the named file is its first.
+/// Returns whether a statement begins in a macro expansion or an included file, and so has no first line in the input
+/// file.
 pub fn is_included_or_expanded(tree: &Tree, statement: StatementId) -> bool {
     let logical = &tree.source.statements[statement.index()];
     begins_in_macro(tree, logical) || !tree.source.texts.in_root(logical.span)
 }
 
-/// Whether the first bytes of a statement came out of a macro: they have one origin, the place of use. (A statement
-/// that only uses macros further on stands in the file as any other.)
+/// Returns whether the first bytes of a statement come from a macro, in which case they share one origin. Macros later
+/// in the statement do not count.
 fn begins_in_macro(tree: &Tree, logical: &LogicalStatement) -> bool {
     let first = logical.start as usize;
     let origins = tree.source.origins.get(first..(first + 2).min(logical.end as usize));

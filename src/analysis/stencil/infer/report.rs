@@ -1,4 +1,4 @@
-//! What is reported of the computations of a file: for people what they select, for programs everything.
+//! The listing of a file's computations. Human-readable formats show a selection, and JSON shows everything.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ use crate::diagnostics::render::quotation::{place, quoted};
 use crate::diagnostics::{Entry, Location, Palette};
 use crate::source::{SourceTexts, Span};
 
-/// What a person wants to see of the computations.
+/// The parts of the computations that human-readable formats show.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct ReportSelection {
     /// The specifications.
@@ -25,10 +25,10 @@ pub struct ReportSelection {
 pub struct ListedComputation<'i> {
     /// The computation.
     pub computation: &'i InferredComputation,
-    /// What of it.
+    /// The parts to show.
     pub selection: ReportSelection,
-    /// The arrays of which a specification in the file speaks already, in lower case: a person sees what would be
-    /// inserted.
+    /// The lower-case names of the arrays that already have a specification. They are hidden, so that only insertions
+    /// are shown.
     pub covered: Option<&'i BTreeSet<String>>,
 }
 
@@ -89,13 +89,13 @@ impl Entry for ListedComputation<'_> {
     }
 }
 
-/// What is left out of the specification of an array.
+/// Describes the boundary value that is ignored for an array.
 fn border_text(texts: &SourceTexts, border: &Border) -> String {
     let index = quoted(texts.bytes(border.span)).unwrap_or_else(|| "its index".to_owned());
     format!("interior only: the boundary value of {index} is ignored for '{}'", border.variable)
 }
 
-/// The arrays that get no specification, those with one reason and one place to blame together, in order.
+/// Groups the arrays without a specification by their reason and its location, in order.
 fn by_cause(unspecified: &[Unspecified]) -> Vec<Vec<&Unspecified>> {
     let mut groups: Vec<Vec<&Unspecified>> = Vec::new();
     for array in unspecified {
@@ -141,8 +141,7 @@ pub struct ComputationRecord<'i> {
     kind: &'static str,
     specifications: Vec<SpecificationRecord<'i>>,
     unspecified: Vec<UnspecifiedRecord<'i>>,
-    /// Arrays of whose specifications it is left out what an index is at a border only, as `mod(i, n) + 1` at the end
-    /// of the ring.
+    /// Arrays with an index whose boundary value is ignored, such as `mod(i, n) + 1` where it wraps around.
     borders: Vec<BorderRecord<'i>>,
     /// The reads of the arrays that can be described.
     reads: Vec<ReadRecord<'i>>,
@@ -154,11 +153,11 @@ pub struct ComputationRecord<'i> {
 struct ReadRecord<'i> {
     variable: &'i str,
     span: SpanRecord,
-    /// What each subscript is, relative to the left side.
+    /// Each subscript, relative to the left side.
     indices: &'i [IndexRecord],
 }
 
-/// An array with an index that has another value at a border.
+/// An array with an index that has a different value at the boundary.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "BorderRecord"))]
 struct BorderRecord<'i> {

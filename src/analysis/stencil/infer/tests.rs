@@ -1,4 +1,4 @@
-//! From reads to lines: what regions can't say in one product is split, and lines stand in one order.
+//! Tests the conversion of reads to comment lines: the splitting of regions into products, and the order of lines.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -11,12 +11,12 @@ use crate::analysis::stencil::spec::{Meanings, SpecificationLine, denote, parse}
 use crate::region::{DecodedIndex, Direction};
 use crate::workspace::{Project, SourceOptions};
 
-/// What is inferred for one assignment in a nest of loops over `i` and `j`.
+/// Infers the specifications of one assignment in a nest of loops over `i` and `j`.
 fn inferred(assignment: &str) -> InferredComputation {
     inferred_in(Language::default(), assignment)
 }
 
-/// The same, with what of the language may be used.
+/// Like [`inferred`], with a restricted language.
 fn inferred_in(language: Language, assignment: &str) -> InferredComputation {
     let text = format!(
         "subroutine s(a, b, c, d, e)\n integer :: i, j\n real :: a(99), b(99), c(99,99), d(99,99), e(99)\n \
@@ -82,7 +82,7 @@ fn which_variable_is_followed_and_what_is_fixed_is_said() {
 
 #[test]
 fn lines_stand_by_their_first_names_and_terms_by_their_dimensions() {
-    // Arrays of which the same is said share a line, in the order of their names without regard to letter case.
+    // Arrays with the same specification share a line, sorted by name without regard to letter case.
     let found = lines("d(i,j) = E(i) + a(i) + c(i,j-1) + c(i-1,j) + b(j)");
     assert_eq!(
         found,
@@ -124,12 +124,12 @@ fn index(variable: &str, offset: Option<i64>) -> String {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 96, ..ProptestConfig::default() })]
 
-    /// What a line says holds of the reads, point by point.
+    /// Each inferred line agrees with the reads, point by point.
     #[test]
     fn lines_say_what_is_read(
         reads in prop::collection::vec((prop::option::weighted(0.9, -2..=2_i64), prop::option::weighted(0.9, -2..=2_i64)), 1..7)
     ) {
-        // What is read at one fixed place only is no array computation.
+        // A read at only one fixed position is not an array computation.
         prop_assume!(reads.iter().any(|read| *read != (None, None)));
         let terms: Vec<String> =
             reads.iter().map(|&(first, second)| format!("c({},{})", index("i", first), index("j", second))).collect();

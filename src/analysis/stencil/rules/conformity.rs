@@ -1,4 +1,4 @@
-//! Rules about a specification and its code.
+//! The rules that compare a specification with its code.
 
 use super::SPECIFIED_LOOP;
 use crate::diagnostics::rules::PLAIN_LOOP;

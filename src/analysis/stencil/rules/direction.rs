@@ -1,4 +1,4 @@
-//! Rules about which loop variable is followed, and about fixed indices and bounds.
+//! The rules about loop variables, fixed indices and bounds.
 
 use super::SPECIFIED_LOOP;
 use crate::diagnostics::{Example, Level, Rule};

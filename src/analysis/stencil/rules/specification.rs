@@ -1,4 +1,4 @@
-//! Rules about a specification by itself, and about what it is attached to.
+//! The rules about the syntax, scope and attachment of specifications.
 
 use super::SPECIFIED_LOOP;
 use crate::diagnostics::{Example, Level, Rule};

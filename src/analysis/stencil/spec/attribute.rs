@@ -9,30 +9,30 @@ use std::collections::BTreeSet;
 pub(super) struct ConstantForm {
     /// The word it starts with.
     pub word: &'static str,
-    /// What it is called now, if the word is an older one.
+    /// The current word, if this one is obsolete.
     pub now: Option<&'static str>,
-    /// Those that must be given.
+    /// The required attributes.
     pub required: &'static [RegionAttribute],
-    /// Those that may be given.
+    /// The optional attributes.
     pub optional: &'static [RegionAttribute],
-    /// What it denotes in its dimension, along the usual direction; a named constant is told apart.
+    /// Returns the interval that it denotes along the usual direction. Named constants are handled separately.
     pub interval: fn(&Attributes) -> Option<Interval>,
 }
 
-/// What can stand in the brackets of a region constant, in the order in which it is printed.
+/// An attribute of a region constant. The variants are in printing order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum RegionAttribute {
-    /// The dimension of the left side that the array's one follows.
+    /// The dimension of the left side that the array's dimension follows.
     Along,
-    /// Which fixed index.
+    /// The fixed index.
     At,
-    /// The first offset of a shifted one.
+    /// The first offset of a shifted interval.
     By,
-    /// How far it reaches.
+    /// The length of the interval.
     Depth,
     /// The dimension of the array.
     Dim,
-    /// That the left side has not the variable.
+    /// The variable is not on the left side.
     Free,
     /// Without the origin.
     Nonpointed,
@@ -94,11 +94,11 @@ pub(super) const CONSTANTS: [ConstantForm; 7] = [
 /// The attributes of a constant as they are collected.
 #[derive(Default)]
 pub(super) struct Attributes {
-    /// Which are there.
+    /// The attributes that are present.
     pub given: BTreeSet<RegionAttribute>,
     /// The dimension, and the offset of its number in the text.
     pub dimension: Option<(usize, usize)>,
-    /// What it follows.
+    /// The direction that the dimension follows.
     pub direction: Direction,
     /// The value of `depth`.
     pub depth: Option<i64>,
@@ -108,7 +108,7 @@ pub(super) struct Attributes {
     pub index: Option<i64>,
     /// The name that `at` has instead of a value.
     pub index_name: Option<SpelledName>,
-    /// Whether `nonpointed` is there.
+    /// Whether `nonpointed` is present.
     pub without_origin: bool,
 }
 
@@ -141,19 +141,20 @@ impl RegionAttribute {
         text.to_owned()
     }
 
-    /// Whether it says what a dimension of the array follows.
+    /// Returns whether the attribute refers to the left side, so that only a stencil can have it.
     pub fn is_of_stencils(self) -> bool {
         matches!(self, Along | Free)
     }
 }
 
 impl Attributes {
-    /// The required ones that are not there yet.
+    /// Returns the required attributes that are still missing.
     pub fn missing<'f>(&'f self, form: &'f ConstantForm) -> impl Iterator<Item = RegionAttribute> + 'f {
         form.required.iter().copied().filter(|attribute| !self.given.contains(attribute))
     }
 
-    /// Those that may still be given, in order; `directed`: where dimensions can follow something.
+    /// Returns the attributes that may still be added, in order. `directed` is whether dimensions may follow the left
+    /// side.
     pub fn possible(&self, form: &ConstantForm, directed: bool) -> BTreeSet<RegionAttribute> {
         let has_direction = self.given.iter().any(|given| given.is_of_stencils());
         let optional = form.optional.iter().copied().filter(|attribute| !self.given.contains(attribute));

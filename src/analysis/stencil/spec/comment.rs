@@ -1,4 +1,4 @@
-//! Which comments are specifications, and the text of those that go on over several lines.
+//! Recognises specification comments and joins their continuation lines.
 //!
 //! Entry point: [`specification_texts`]. Result: [`SpecificationText`], the joined text from its keyword on, with a map
 //! back to the source.
@@ -10,7 +10,7 @@ use crate::source::indentation;
 /// The words that a specification begins with.
 const KEYWORDS: [&str; 3] = ["stencil", "access", "region"];
 
-/// A word is taken for a misspelt keyword if so many letters at most are wrong, missing or too many.
+/// The maximum edit distance of a misspelt keyword.
 const MISSPELT_BY: usize = 2;
 
 /// The character that makes a comment a specification.
@@ -42,25 +42,24 @@ impl Marker {
 /// One comment without its comment sign.
 #[derive(Clone, Copy, Debug)]
 pub struct CommentText<'a> {
-    /// What stands behind the comment sign, up to the end of the line.
+    /// The text after the comment sign, up to the end of the line.
     pub text: &'a [u8],
     /// Source offset of the first byte of `text`.
     pub start: u32,
-    /// Whether nothing else stands on its line.
+    /// Whether the comment is alone on its line.
     pub own_line: bool,
-    /// Number of statements before it; a specification does not go on behind the next statement.
+    /// The number of statements before it. A specification cannot continue past a statement.
     pub statements_before: u32,
 }
 
 /// The text of one specification.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SpecificationText {
-    /// The text from the keyword on: the lines joined, without comment signs, markers, continuation signs and what
-    /// stands behind a `!`.
+    /// The joined text from the keyword on, without comment signs, markers, continuation signs and trailing comments.
     pub text: Vec<u8>,
     /// Its marker.
     pub marker: Marker,
-    /// Whether it stands on a line of its own, as it must.
+    /// Whether it is on its own line, as it must be.
     pub own_line: bool,
     /// The comments that it consists of, as indices of the list given.
     pub comments: Range<usize>,
@@ -69,7 +68,7 @@ pub struct SpecificationText {
 }
 
 impl SpecificationText {
-    /// The source offset of a byte of the text; of the end of the text, the one behind its last byte.
+    /// Returns the source offset of a byte of the text. The end of the text maps to the offset after its last byte.
     pub fn source_offset(&self, at: usize) -> u32 {
         let at = at.min(self.text.len());
         let part = self.parts.partition_point(|(start, _)| *start <= at).saturating_sub(1);
@@ -77,8 +76,8 @@ impl SpecificationText {
     }
 }
 
-/// All specifications among comments in source order; a comment whose text ends in `&` goes on in the next one if that
-/// has the same marker and then `&`.
+/// Returns all specifications among some comments, in source order. A comment that ends in `&` continues in the next
+/// one, if that has the same marker followed by `&`.
 pub fn specification_texts(comments: &[CommentText<'_>]) -> Vec<SpecificationText> {
     let mut found = Vec::new();
     let mut next = 0;
@@ -95,7 +94,8 @@ pub fn specification_texts(comments: &[CommentText<'_>]) -> Vec<SpecificationTex
     found
 }
 
-/// Whether a text that starts like a specification is meant as one: behind a documentation marker it must hold `::`.
+/// Returns whether a text that starts like a specification is meant as one. After a documentation marker, it must
+/// contain `::`.
 pub fn is_meant(marker: Marker, text: &[u8]) -> bool {
     marker == Marker::Equals || text.windows(2).any(|pair| pair == b"::")
 }
@@ -105,8 +105,8 @@ pub fn is_declaration(text: &[u8]) -> bool {
     text.get(..6).is_some_and(|word| word.eq_ignore_ascii_case(b"region"))
 }
 
-/// Whether the text of a comment (behind its sign) starts a specification: the marker, and where the keyword stands.
-/// After a documentation marker it is one only if the whole specification also holds `::`.
+/// Returns the marker and the offset of the keyword, if the text after a comment sign starts a specification. After a
+/// documentation marker, the whole specification must also contain `::`.
 pub fn recognise(comment: &[u8]) -> Option<(Marker, usize)> {
     let (marker, start) = behind_marker(comment)?;
     let rest = &comment[start..];
@@ -122,7 +122,7 @@ pub fn recognise(comment: &[u8]) -> Option<(Marker, usize)> {
     (!goes_on).then_some((marker, start))
 }
 
-/// A word behind the marker `=` that is almost a keyword: where it stands in the text of a comment, and the keyword.
+/// Finds a misspelt keyword after the marker `=`, and returns its range in the comment and the correct keyword.
 pub fn misspelt_keyword(comment: &[u8]) -> Option<(Range<usize>, &'static str)> {
     comment.get(blanks(comment)).filter(|&&sign| Marker::from_sign(sign) == Some(Marker::Equals))?;
     let (_, start) = behind_marker(comment)?;
@@ -134,7 +134,7 @@ pub fn misspelt_keyword(comment: &[u8]) -> Option<(Range<usize>, &'static str)> 
     (1..=MISSPELT_BY).contains(&distance(&nearest)).then_some((start..start + length, nearest))
 }
 
-/// The marker at the start of a comment's text and the place of what stands behind it and its blanks.
+/// Returns the marker at the start of a comment, and the offset of the first non-blank text after it.
 fn behind_marker(comment: &[u8]) -> Option<(Marker, usize)> {
     let at = blanks(comment);
     let marker = Marker::from_sign(*comment.get(at)?)?;
@@ -157,7 +157,7 @@ fn joined(comments: &[CommentText<'_>], first: usize, marker: Marker, start: usi
         let content = without_note(&next.text[from + 1..]);
         text.extend_from_slice(content);
         end += 1;
-        // A line of nothing but `&` is continued by nothing: its one sign is the leading one.
+        // A line with only `&` is not continued, because that sign is the leading one.
         if content.trim_ascii().is_empty() {
             break;
         }
@@ -165,7 +165,7 @@ fn joined(comments: &[CommentText<'_>], first: usize, marker: Marker, start: usi
     SpecificationText { text, marker, own_line: head.own_line, comments: first..end, parts }
 }
 
-/// A line of a specification without a comment on it: `!` is no sign of the language.
+/// Strips a trailing comment from a line of a specification. The language itself never uses `!`.
 fn without_note(text: &[u8]) -> &[u8] {
     match memchr::memchr(b'!', text) {
         Some(note) => text[..note].trim_ascii_end(),

@@ -1,4 +1,4 @@
-//! What a region expression means: a union of interval schemes (paper, section 4.2).
+//! The meaning of a region expression: a union of interval schemes (paper, section 4.2).
 
 use super::tree::{Region, RegionConstant, SpelledName, convert};
 use crate::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, Scheme, Unf, shortest};
@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 /// Region variables, which belong to no array, have this rank.
 pub const HIGHEST_RANK: usize = 60;
 
-/// More products than any specification that a person can read denotes.
+/// The maximum number of products, which is far more than a readable specification has.
 const MAX_PRODUCTS: usize = 2048;
 
 /// The meaning of a region expression.
@@ -29,7 +29,7 @@ impl Denotation {
     }
 }
 
-/// What the names in a region expression mean where it stands.
+/// The meanings of the names in a region expression.
 #[derive(Clone, Copy)]
 pub struct Meanings<'m> {
     /// The meaning of a region variable, by its name in lower case, as denoted at its declaration for [`HIGHEST_RANK`]
@@ -37,13 +37,14 @@ pub struct Meanings<'m> {
     pub regions: &'m dyn Fn(&str) -> Option<Denotation>,
     /// The value of a named constant, by its name in lower case; `None` if it is not known.
     pub constants: &'m dyn Fn(&str) -> Option<i64>,
-    /// For each dimension of the array, the dimension of the left side, from 1, that it follows without `along`; for
-    /// dimensions behind the end there is none.
+    /// For each dimension of the array, the dimension of the left side (from 1) that it follows without `along`.
+    /// Dimensions beyond the end of the slice follow none.
     pub usual: &'m [Option<usize>],
 }
 
 impl Meanings<'_> {
-    /// The interval, in a dimension from 0, along the usual direction if it follows the dimension that is usual there.
+    /// Normalises an interval in dimension `at` (from 0) to the usual direction, if it names the dimension that is
+    /// usual there.
     fn along_usual(&self, interval: &Interval, at: usize) -> Interval {
         let usual = self.usual.get(at).copied().flatten().map(Direction::Along);
         let is_usual = usual.is_some() && interval.direction() == usual;
@@ -110,8 +111,8 @@ pub fn denote(region: &Region, rank: usize, meanings: &Meanings<'_>) -> Result<D
     }
 }
 
-/// The shorter expression for an overlong one: `Some` if, written out as a sum of products, the expression has more
-/// products than the shortest that denotes the same set, and that is not empty.
+/// Returns the shortest equivalent of an overlong expression. Returns `None` if the expanded expression is already
+/// minimal, or if its set is empty.
 pub fn shorter(meaning: &Denotation) -> Option<Region> {
     let best = shortest(&meaning.union)?;
     let is_shorter = (best.schemes().len() as u64) < meaning.products;
@@ -139,8 +140,8 @@ fn denote_constant(constant: &RegionConstant, rank: usize, meanings: &Meanings<'
     Ok(Denotation { union: Unf::new(rank, [scheme]), products: 1, names })
 }
 
-/// The meaning of a region variable for an array of lower rank, which must have every dimension that is constrained,
-/// and whose usual directions are known.
+/// Restricts a region variable to an array of lower rank with known usual directions. The array must have every
+/// constrained dimension.
 fn restrict(
     meaning: Denotation,
     rank: usize,
@@ -171,7 +172,7 @@ fn intersect(left: &Unf<Interval>, right: &Unf<Interval>) -> Result<Vec<Interval
     Ok(common)
 }
 
-/// The schemes, if need be without repeated and subsumed ones; an error if even so they are too many.
+/// Removes repeated and subsumed schemes if there are too many, and fails if there are still too many.
 fn within_bounds(rank: usize, schemes: Vec<IntervalScheme>) -> Result<Vec<IntervalScheme>, DenoteError> {
     if schemes.len() <= MAX_PRODUCTS {
         return Ok(schemes);

@@ -1,8 +1,8 @@
-//! What is left of a region where the language is that of the paper.
+//! Restricts a region to the language of the paper.
 
 use crate::region::{Component, Direction, Interval, IntervalScheme, Unf};
 
-/// A region as the paper has it: offsets count from whichever variable, and a fixed index is as good as any.
+/// Converts a region to the paper's model, which ignores directions and treats fixed indices as unconstrained.
 pub fn on_paper(union: &Unf<Interval>) -> Unf<Interval> {
     let plain = |component: &Component<Interval>| match component {
         Component::Within(interval) => match interval.direction() {

@@ -1,6 +1,7 @@
-//! The parser of one specification text (grammar in `grammar/specification.ebnf`). A recursive descent of nom parsers;
-//! every alternative is chosen by its first word or sign, so an error stands where the text stops being a
-//! specification.
+//! The parser of specifications (grammar in `grammar/specification.ebnf`).
+//!
+//! It is a recursive descent parser built with nom. Each alternative is chosen by its first token, so an error points
+//! to the first character that cannot continue a specification.
 
 use super::attribute::RegionAttribute::{self, Along, At, By, Depth, Dim, Free, Nonpointed};
 use super::attribute::{Attributes, CONSTANTS, ConstantForm};
@@ -18,20 +19,20 @@ use nom::sequence::{delimited, pair, preceded};
 use nom::{IResult, Parser};
 use std::cell::RefCell;
 
-/// More nested brackets than anyone writes, few enough for any thread's stack.
+/// The maximum nesting of parentheses. It is more than anyone writes, and safe for any thread's stack.
 pub const MAX_NESTING: usize = 64;
 
-/// A specification text that is none.
+/// A syntax error in a specification.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("Expected {expected} but found {found}")]
 pub struct SyntaxError {
-    /// Offset in the text of what was found.
+    /// The offset of the unexpected text.
     pub offset: usize,
-    /// Length of what was found; 0 at the end of the text.
+    /// The length of the unexpected text, which is 0 at the end.
     pub length: usize,
-    /// What could have stood there.
+    /// A description of the expected text.
     pub expected: String,
-    /// What stands there.
+    /// A description of the unexpected text.
     pub found: String,
 }
 
@@ -42,14 +43,14 @@ pub struct OldSpelling {
     pub offset: usize,
     /// The word.
     pub old: &'static str,
-    /// What it is called now.
+    /// The current word.
     pub new: &'static str,
 }
 
-/// A specification text that was understood.
+/// A successfully parsed specification.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ParsedSpecification {
-    /// What it says.
+    /// The syntax tree.
     pub line: SpecificationLine,
     /// Older spellings in it, in order.
     pub old_spellings: Vec<OldSpelling>,
@@ -68,7 +69,7 @@ pub fn parse(text: &[u8]) -> Result<ParsedSpecification, SyntaxError> {
 type Remaining<'a> = &'a [u8];
 type Parse<'a, T> = IResult<Remaining<'a>, T, ParseFailure>;
 
-/// Where parsing stopped, as the number of bytes that were left, and what would have led on.
+/// The position of a parse failure, as the number of remaining bytes, and the text that was expected.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct ParseFailure {
     remaining: usize,
@@ -93,7 +94,7 @@ fn stop<'a, T>(at: Remaining<'a>, expected: &str) -> Parse<'a, T> {
     Err(nom::Err::Failure(failure(at, expected)))
 }
 
-/// The error for a person: the end of the text is behind its last character that is no blank.
+/// Converts a failure to an error for the user. Trailing blanks do not count as part of the text.
 fn describe(text: &[u8], failure: ParseFailure) -> SyntaxError {
     let offset = text.len().saturating_sub(failure.remaining).min(text.trim_ascii_end().len());
     let rest = text[offset..].trim_ascii_end();
@@ -127,21 +128,21 @@ fn sign<'a>(sign: &'static str) -> impl Parser<Remaining<'a>, Output = (), Error
     preceded(blanks, tag(sign)).map(|_| ())
 }
 
-/// A word, after blanks: its place and the word.
+/// Skips blanks and parses a word, which is returned with its position.
 fn word(input: Remaining<'_>) -> Parse<'_, Remaining<'_>> {
     let starts_word = verify(take_while1(is_word_byte), |word: &[u8]| !word[0].is_ascii_digit());
     preceded(blanks, recognize(starts_word)).parse(input)
 }
 
-/// The words that stand before a region: no names of variables, as those that one starts with.
+/// The modifiers that precede a region. A region variable cannot have one of these names.
 const MODIFIERS: [&str; 3] = ["readonce", "atmost", "atleast"];
 
-/// Where in a specification a region stands.
+/// The context of a region within a specification.
 #[derive(Clone, Copy)]
 struct RegionPlace {
-    /// So many brackets are open.
+    /// The number of open parentheses.
     depth: usize,
-    /// In an `access`, where dimensions follow no left side.
+    /// Whether it is in an `access`, whose dimensions follow no left side.
     in_access: bool,
 }
 
@@ -267,7 +268,7 @@ impl SpecificationParser {
         Ok((rest, Region::Variable(self.name(start, name))))
     }
 
-    /// The brackets of a constant: "(" attribute { [","] attribute } ")"
+    /// The parentheses of a constant: "(" attribute { [","] attribute } ")"
     fn constant<'a>(&self, form: &ConstantForm, input: Remaining<'a>, place: RegionPlace) -> Parse<'a, Region> {
         let (input, ()) = expect(sign("("), "'('", input)?;
         let mut attributes = Attributes::default();
@@ -387,7 +388,7 @@ fn list(items: impl Iterator<Item = String>, last: &str) -> String {
     }
 }
 
-/// Runs a parser for which there is no alternative; its error stands behind the blanks and says what was expected.
+/// Runs a parser that has no alternative. Its error is placed after any blanks, and names the expected text.
 fn expect<'a, T>(
     mut parser: impl Parser<Remaining<'a>, Output = T, Error = ParseFailure>,
     expected: &str,

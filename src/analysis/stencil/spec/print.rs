@@ -1,5 +1,5 @@
-//! Printing, in one normal form: `readOnce` before the bound, attributes in alphabetical order, brackets only where
-//! they are needed. What is printed reads back as the same tree.
+//! Prints specifications in a normal form: `readOnce` before the bound, attributes in alphabetical order, and only the
+//! necessary parentheses. The output parses back to the same tree.
 
 use super::tree::{
     Approximation, ComputationKind, IndexNames, Region, RegionConstant, RegionDeclaration, Specification,
@@ -40,7 +40,7 @@ impl Display for RegionConstant {
             IntervalKind::Pointed => "pointed(",
             IntervalKind::Backward => "backward(",
             IntervalKind::Forward => "forward(",
-            // A constant is never asymmetric: its constructor sees to that.
+            // The constructor ensures that a constant is never asymmetric.
             IntervalKind::Centered | IntervalKind::Asymmetric => "centered(",
             IntervalKind::Shifted => "shifted(",
             IntervalKind::Fixed => "fixed(",
@@ -82,7 +82,7 @@ impl Display for Region {
     }
 }
 
-/// Operands with the operator between them, in brackets where the tree could not be read back otherwise.
+/// Prints operands with an operator between them, in parentheses where the tree would otherwise parse differently.
 fn operation(f: &mut Formatter<'_>, operands: &[Region], operator: &str, in_brackets: fn(&Region) -> bool) -> Result {
     for (at, operand) in operands.iter().enumerate() {
         if at > 0 {

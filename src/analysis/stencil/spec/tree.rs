@@ -1,9 +1,9 @@
-//! The tree of one specification line.
+//! The syntax tree of a specification.
 
 use crate::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, Unf, split};
 use std::cmp::Ordering;
 
-/// Whether a specification speaks of a stencil or of an access.
+/// Whether a specification describes a stencil or an access.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum ComputationKind {
     /// The left side is an array reference with a relative index.
@@ -23,8 +23,8 @@ pub enum Approximation {
     AtMost,
 }
 
-/// A name as spelt, with its place. Names are equal without regard to letter case or place only by
-/// [`SpelledName::key`].
+/// A name as spelt, with its offset. Use [`SpelledName::key`] to compare names without regard to letter case and
+/// offset.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SpelledName {
     /// The name as spelt; parts of a data reference are separated by `%`, without blanks.
@@ -34,12 +34,12 @@ pub struct SpelledName {
 }
 
 impl SpelledName {
-    /// A name that stands nowhere yet.
+    /// Creates a name that has no position yet.
     pub fn new(text: impl Into<String>) -> Self {
         SpelledName { text: text.into(), offset: 0 }
     }
 
-    /// What names are compared by: Fortran's names have no letter case.
+    /// Returns the key for comparisons, because Fortran names ignore letter case.
     pub fn key(&self) -> String {
         self.text.to_ascii_lowercase()
     }
@@ -74,17 +74,17 @@ impl RegionConstant {
         (dimension > 0).then_some(RegionConstant { interval, dimension, index_name: Some(name), dimension_offset })
     }
 
-    /// The same in another dimension, counted from 1; `None` if there is none.
+    /// Moves the constant to another dimension, counted from 1. Returns `None` if that dimension is invalid.
     pub fn in_dimension(&self, dimension: usize) -> Option<Self> {
         (dimension > 0).then(|| RegionConstant { dimension, ..self.clone() })
     }
 
-    /// The same along another direction; `None` if there is none.
+    /// Returns the constant along another direction, or `None` if that direction is invalid.
     pub fn along(&self, direction: Direction) -> Option<Self> {
         Some(RegionConstant { interval: self.interval.along(direction)?, ..self.clone() })
     }
 
-    /// What it denotes in its dimension; a named constant as one without a known value.
+    /// Returns the interval that it denotes in its dimension. A named constant is treated as having an unknown value.
     pub fn interval(&self) -> Interval {
         self.interval
     }
@@ -100,8 +100,8 @@ impl RegionConstant {
     }
 }
 
-/// A region expression. Sums and products have at least two operands; both associate, and brackets in the source are
-/// kept as nesting only where they hold operands together.
+/// A region expression. Sums and products are associative and have at least two operands. Parentheses in the source are
+/// preserved as nesting only where they group several operands.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Region {
     /// `pointed(…)`, `forward(…)`, `backward(…)`, `centered(…)`, `shifted(…)`, `fixed(…)`.
@@ -145,11 +145,11 @@ pub struct Specification {
 pub struct RegionDeclaration {
     /// The region variable.
     pub name: SpelledName,
-    /// What it stands for.
+    /// The region that it denotes.
     pub region: Region,
 }
 
-/// What one specification comment says.
+/// The contents of one specification comment.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum SpecificationLine {
     /// Declares a region variable.
@@ -158,8 +158,7 @@ pub enum SpecificationLine {
     Specification(Specification),
 }
 
-/// The names of named constants by their places: a dimension, counted from 1, and the integer of a fixed index in it
-/// give the name as it shall be spelt, if it has one.
+/// A lookup of the spellings of named constants, by dimension (from 1) and encoded index.
 pub type IndexNames<'n> = &'n dyn Fn(usize, i64) -> Option<String>;
 
 /// Convert (paper, section 6.3): the expression that denotes a union, a sum of products in the order of printed terms.
@@ -193,8 +192,8 @@ fn index_name(interval: &Interval, dimension: usize, names: IndexNames<'_>) -> O
     interval.fixed().and_then(DecodedIndex::code).and_then(|code| names(dimension, code))
 }
 
-/// The order of printed terms: that of their intervals, but named constants stand by their names behind other fixed
-/// indices.
+/// Compares terms in printing order. This is the order of their intervals, except that named constants are sorted by
+/// name after the other fixed indices.
 fn order(left: &IntervalScheme, right: &IntervalScheme, names: IndexNames<'_>) -> Ordering {
     let name = |component: &Component<Interval>, at: usize| match component {
         Component::Within(interval) => index_name(interval, at + 1, names).map(|name| name.to_ascii_lowercase()),

@@ -1,5 +1,4 @@
-//! A study as comma-separated values: every number of every table of every package on a line of its own, so that one
-//! filter gives any of them.
+//! Prints a study as CSV. Each number has its own line, so one filter can select any of them.
 
 use super::full::percent;
 use super::outline::parts;
@@ -31,8 +30,8 @@ pub fn line(fields: &[&str]) -> String {
     fields.iter().map(|field| cell(field)).collect::<Vec<_>>().join(",") + "\n"
 }
 
-/// One field. What spreadsheets would take for a formula, as the name of a file may be one, begins with an apostrophe:
-/// to them it is text.
+/// Formats one field. Text that a spreadsheet would run as a formula, such as a malicious file name, is prefixed with
+/// an apostrophe.
 fn cell(field: &str) -> String {
     let is_formula = field.starts_with(['=', '+', '-', '@', '\t', '\r']);
     let text = if is_formula { format!("'{field}") } else { field.to_owned() };

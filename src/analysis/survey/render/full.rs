@@ -1,4 +1,4 @@
-//! A study as text for a person.
+//! Prints a study as human-readable text.
 
 use std::fmt::Write;
 
@@ -7,7 +7,7 @@ use super::tables::{SHAPES, StudyTables, Table, percentage};
 use crate::analysis::survey::Study;
 use crate::diagnostics::counts::grouped;
 
-/// So many shapes stand in a summary.
+/// The number of shapes in a summary.
 const SHAPES_IN_SUMMARY: usize = 5;
 
 /// The sizes, the hypotheses, and the tables of the whole or of each package; or a summary.
@@ -112,7 +112,8 @@ impl TextGrid {
         TextGrid { rows: vec![columns.iter().map(|&column| column.to_owned()).collect()] }
     }
 
-    /// The text; so many columns stand to the left, and the last one if it has no heading, the others to the right.
+    /// Formats the grid. The first `to_the_left` columns are left-aligned, as is a last column without a heading. The
+    /// others are right-aligned.
     fn text(&self, to_the_left: usize) -> String {
         let heading = &self.rows[0];
         let width_of = |column: usize| self.rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);

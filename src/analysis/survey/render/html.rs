@@ -1,8 +1,7 @@
-//! A study as one page that stands alone: stencils are SVG in it, tables can be sorted, every number leads to code in
-//! the list of places, and nothing is fetched.
+//! Prints a study as one self-contained HTML page, with SVG stencils, sortable tables and links from numbers to code.
 //!
-//! The page is `page.html`, a template; here is what goes into it, and how it shows numbers. Rows of tables are known
-//! by numbers, which the places name: a place is of a row if a study of it alone has something there.
+//! This module supplies the data and number formats for the template `page.html`. Table rows are numbered, and each
+//! sample location lists its rows. A location belongs to a row if a study of that location alone has a count there.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,10 +20,10 @@ use crate::diagnostics::picture::Picture;
 
 /// The template.
 const PAGE: &str = include_str!("page.html");
-/// So many names of packages stand in the title.
+/// The maximum number of package names in the title.
 const NAMES_IN_TITLE: usize = 3;
 
-/// The page; the places are `None` if they were not kept.
+/// Renders the page. `places` is `None` if no sample locations were collected.
 pub fn render(study: &Study, heading: &Heading, places: Option<&FirstOccurrences>) -> String {
     let parts = parts(study);
     let is_whole = |name: &str| parts.len() == 1 || name == TOTAL;
@@ -60,7 +59,7 @@ pub fn render(study: &Study, heading: &Heading, places: Option<&FirstOccurrences
     rendered.expect("the template uses what it is given") + "\n"
 }
 
-/// The packages, as a title has room for them.
+/// Returns the package names, abbreviated for a title.
 fn names(study: &Study) -> String {
     let names: Vec<&str> = study.packages.keys().map(String::as_str).collect();
     match names.len() {
@@ -81,21 +80,21 @@ fn package(name: &str, tables: &StudyTables) -> Value {
     }
 }
 
-/// What the parts of a page share.
+/// The data that the parts of a page share.
 #[derive(Default)]
 struct Page {
-    /// The rows of tables: which number has which keys.
+    /// The number of each table row, by its table and keys.
     rows: BTreeMap<(&'static str, Vec<String>), usize>,
     /// Their names in the order of the numbers.
     names: Vec<String>,
-    /// The shapes that were drawn, by the numbers of their pictures.
+    /// The number of the picture of each shape that was drawn.
     drawn: BTreeMap<String, usize>,
     /// The pictures.
     pictures: Vec<Value>,
 }
 
 impl Page {
-    /// All of one package, of the sum, or of the mean, whose counts are no numbers of computations.
+    /// Returns the data for one package, the sum or the mean. The counts of the mean are not numbers of computations.
     fn part(&mut self, name: &str, tables: &StudyTables, is_counted: bool) -> Value {
         let shapes = tables.tables.iter().filter(|table| table.id == SHAPES);
         let shapes: Vec<Value> = shapes.flat_map(|table| self.gallery(table)).collect();
@@ -113,7 +112,7 @@ impl Page {
         }
     }
 
-    /// A table: the rows that hold something, and the labels of those that are empty.
+    /// Returns the data for a table: its non-empty rows, and the labels of the empty ones.
     fn table(&mut self, part: &str, table: &Table) -> Value {
         let (empty, full): (Vec<&TableRow>, Vec<&TableRow>) = table.rows.iter().partition(|row| row.count == 0);
         let row = |row: &TableRow| {
@@ -148,7 +147,7 @@ impl Page {
         shapes
     }
 
-    /// The number of a row of a part's table. What the rarer shapes of a part make together is another row in each.
+    /// Returns the number of a row. The row for the remaining rare shapes gets a different number in each part.
     fn number(&mut self, table: &'static str, part: &str, row: &TableRow) -> usize {
         match row.is_rest {
             true => self.row(table, vec![format!("{REST_OF_SHAPES} ({part})")]),
@@ -164,8 +163,8 @@ impl Page {
         })
     }
 
-    /// What the page's script lists: the names of rows, the files with their packages, and each place as the number of
-    /// its file, its line, its array, and the numbers of its rows.
+    /// Returns the data for the page's script: the names of rows, the files with their packages, and the sample
+    /// locations. A location has a file number, a line, an array and its row numbers.
     fn places(&mut self, places: &FirstOccurrences, parts: &[(&str, StudyTables)]) -> serde_json::Value {
         let frequent: BTreeMap<&str, BTreeSet<&String>> =
             parts.iter().map(|(name, tables)| (*name, frequent_shapes(tables))).collect();
@@ -215,7 +214,7 @@ fn frequent_shapes(tables: &StudyTables) -> BTreeSet<&String> {
     rows.filter(|row| !row.is_rest).map(|row| &row.keys[0]).collect()
 }
 
-/// What stands in a row: the keys that say something.
+/// Returns the label of a row, made from its non-empty keys.
 fn label(keys: &[String]) -> String {
     let telling: Vec<&str> = keys.iter().map(String::as_str).filter(|key| *key != "-").collect();
     telling.join(" · ")

@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::tables::StudyTables;
 use crate::analysis::survey::Study;
 
-/// A change that a reader could trip over raises it.
+/// The format version, which an incompatible change raises.
 const VERSION: u32 = 1;
 
 /// A study.
@@ -15,7 +15,7 @@ const VERSION: u32 = 1;
 #[cfg_attr(test, derive(JsonSchema))]
 #[cfg_attr(test, schemars(title = "camfort-rs survey --format json"))]
 struct StudyDocument<'a> {
-    /// Raised by a change that a reader could trip over.
+    /// The format version, which an incompatible change raises.
     #[cfg_attr(test, schemars(extend("const" = VERSION)))]
     version: u32,
     /// The packages by name.

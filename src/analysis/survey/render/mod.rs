@@ -1,9 +1,8 @@
-//! Renderers of a study: [`full`] for a person, [`json`] and [`csv`] for programs, [`html`] as a page that stands
-//! alone.
+//! The renderers of a study: [`full`] for text, [`json`] and [`csv`] for programs, and [`html`] for a self-contained
+//! page.
 //!
-//! [`rows`] prints no tables but a row for each computation.
-//!
-//! All others print the same [`tables`], and numbers become percentages here and nowhere else.
+//! They all print the same [`tables`], and only they compute percentages. [`rows`] instead prints one row per
+//! computation.
 
 pub mod csv;
 pub mod full;
@@ -35,13 +34,13 @@ pub enum SurveyFormat {
 }
 
 impl SurveyFormat {
-    /// Whether it is a row for each computation, not tables: these are not kept in partial results.
+    /// Returns whether the format has one row per computation instead of tables. Partial results do not store rows.
     pub fn is_rows(self) -> bool {
         !matches!(self, SurveyFormat::Full | SurveyFormat::Json | SurveyFormat::Csv | SurveyFormat::Html)
     }
 }
 
-/// Prints a study; the page lists the places, if they were kept. Nothing if the format is one of rows.
+/// Renders a study. The HTML page lists the sample locations, if there are any. The row formats render nothing here.
 pub fn render(
     study: &Study,
     format: SurveyFormat,

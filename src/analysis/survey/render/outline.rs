@@ -1,4 +1,4 @@
-//! What a printed study consists of, in any format.
+//! The structure of a printed study, independent of the format.
 
 use serde::Serialize;
 
@@ -8,10 +8,10 @@ use crate::analysis::survey::Study;
 /// The name of the sum over all packages.
 pub const TOTAL: &str = "all packages";
 
-/// How much of a study a person reads.
+/// The amount of detail in human-readable output.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LevelOfDetail {
-    /// The numbers that matter most.
+    /// Only the most important numbers.
     Summary,
     /// The tables of the whole.
     Whole,
@@ -19,7 +19,7 @@ pub enum LevelOfDetail {
     Each,
 }
 
-/// Where a study comes from.
+/// The origin of a study.
 #[derive(Clone, Debug, Serialize)]
 pub struct Heading {
     /// The day, such as 2026-11-29.

@@ -1,4 +1,4 @@
-//! Rows as an Apache Parquet file, for notebooks: the columns of [`super::rows`], values that do not apply being null.
+//! Writes rows as an Apache Parquet file, with the columns of [`super::rows`]. Values that do not apply are null.
 
 use std::io::{self, Write};
 use std::sync::Arc;
@@ -14,25 +14,25 @@ use super::rows::{COLUMNS, ColumnValue, ComputationRow, Rows, computations};
 use crate::analysis::survey::FileSurvey;
 use crate::analysis::survey::partial::FileName;
 
-/// Rows that are kept until they are written as one group.
+/// The number of rows that are buffered and written as one row group.
 const GROUP: usize = 1 << 16;
 
-/// A Parquet file under way.
+/// A Parquet file that is being written.
 pub struct ParquetRows<W: Write + Send> {
     /// `None` once it is finished.
     writer: Option<SerializedFileWriter<W>>,
     /// The files whose rows are still to be written.
     pending: Vec<(FileName, FileSurvey)>,
-    /// How many rows these have.
+    /// The number of pending rows.
     count: usize,
 }
 
 impl<W: Write + Send> ParquetRows<W> {
-    /// Begins a file.
+    /// Starts a file.
     ///
     /// # Errors
     ///
-    /// If that can't be done.
+    /// If writing fails.
     pub fn new(output: W) -> io::Result<Self> {
         let schema = schema().map_err(io::Error::other)?;
         let properties = Arc::new(WriterProperties::builder().build());
@@ -40,7 +40,7 @@ impl<W: Write + Send> ParquetRows<W> {
         Ok(ParquetRows { writer: Some(writer), pending: Vec::new(), count: 0 })
     }
 
-    /// Writes what is pending as one group of rows.
+    /// Writes the pending rows as one row group.
     fn write_group(&mut self) -> Result<(), ParquetError> {
         let Some(writer) = self.writer.as_mut() else { return Ok(()) };
         let pending = std::mem::take(&mut self.pending);
@@ -112,7 +112,7 @@ fn write_column<W: Write + Send>(
     column.close()
 }
 
-/// Writes the values that are there, and for each row whether there is one.
+/// Writes the non-null values of a column, and a presence flag for each row.
 fn write_values<T: DataType>(
     column: &mut SerializedColumnWriter<'_>,
     values: impl Iterator<Item = Option<T::T>>,

@@ -3,14 +3,14 @@
 use crate::analysis::survey::points;
 use crate::diagnostics::picture::{Picture, StencilGrid};
 
-/// The picture of a shape by its canonical text; `None` if it has too many dimensions or points.
+/// Draws a shape from its canonical text. Returns `None` if it has too many dimensions or points.
 pub fn picture(shape: &str) -> Option<Picture> {
     let points = points(shape)?;
     let rank = points.first()?.len();
     if points.iter().any(|point| point.len() != rank) {
         return None;
     }
-    // What stays at the origin in higher dimensions needs no picture.
+    // Higher dimensions need not be drawn if all their offsets are 0.
     let shown: Vec<usize> = match rank {
         0..=3 => (0..rank).collect(),
         _ => (0..rank).filter(|&at| points.iter().any(|point| point[at].is_some_and(|offset| offset != 0))).collect(),

@@ -1,5 +1,5 @@
-//! One row for each array computation: the columns, and the rows as comma-separated values. Rows are written as files
-//! are done; nothing is kept of them.
+//! One row per array computation: the columns, and their CSV form. Rows are written as soon as a file is done, and are
+//! not retained.
 
 use std::borrow::Cow;
 use std::io::{self, Write};
@@ -10,7 +10,7 @@ use crate::analysis::survey::{
     ArrayRow, Assignment, Contiguity, FileSurvey, Position, Relation, Reuse, SpecificationClass,
 };
 
-/// An array computation with its place.
+/// An array computation with its location.
 #[derive(Clone, Copy, Debug)]
 pub struct ComputationRow<'a> {
     /// The file.
@@ -24,19 +24,19 @@ pub struct ComputationRow<'a> {
 /// A column: its name and its value in a row.
 pub type Column = (&'static str, ColumnValue);
 
-/// How the value of a column is got from a row, by what it is; `None` where nothing is known.
+/// The accessor of a column, by value type. It returns `None` for an unknown value.
 #[derive(Clone, Copy)]
 pub enum ColumnValue {
-    /// A text.
+    /// A string.
     Text(for<'a> fn(ComputationRow<'a>) -> Option<&'a str>),
     /// A number.
     Number(fn(ComputationRow<'_>) -> Option<u32>),
-    /// Yes or no.
+    /// A Boolean.
     Flag(fn(ComputationRow<'_>) -> Option<bool>),
 }
 
 impl ComputationRow<'_> {
-    /// The first specification; of two bounds it is the lower one.
+    /// Returns the first specification, which is the lower one if there are two bounds.
     fn specification(self) -> Option<SpecificationClass> {
         self.array.specifications.first().copied()
     }
@@ -80,20 +80,20 @@ pub fn computations<'a>(file: &'a FileName, survey: &'a FileSurvey) -> impl Iter
     })
 }
 
-/// Where rows go.
+/// A destination for rows.
 pub trait Rows {
     /// Writes the rows of one file.
     ///
     /// # Errors
     ///
-    /// If that can't be done.
+    /// If writing fails.
     fn write(&mut self, file: &FileName, survey: &FileSurvey) -> io::Result<()>;
 
-    /// Writes what closes the rows.
+    /// Finishes the output.
     ///
     /// # Errors
     ///
-    /// If that can't be done.
+    /// If writing fails.
     fn finish(&mut self) -> io::Result<()>;
 }
 
@@ -107,7 +107,7 @@ impl<W: Write> CsvRows<W> {
     ///
     /// # Errors
     ///
-    /// If that can't be done.
+    /// If writing fails.
     pub fn new(mut output: W) -> io::Result<Self> {
         output.write_all(line(&COLUMNS.map(|(name, _)| name)).as_bytes())?;
         Ok(CsvRows { output })
@@ -117,7 +117,7 @@ impl<W: Write> CsvRows<W> {
 impl<W: Write> Rows for CsvRows<W> {
     fn write(&mut self, file: &FileName, survey: &FileSurvey) -> io::Result<()> {
         for row in computations(file, survey) {
-            // Nothing is written where nothing is known.
+            // An unknown value becomes an empty field.
             let fields = COLUMNS.map(|(_, value)| match value {
                 ColumnValue::Text(text) => text(row).map(Cow::Borrowed).unwrap_or_default(),
                 ColumnValue::Number(number) => number(row).map(|number| number.to_string().into()).unwrap_or_default(),

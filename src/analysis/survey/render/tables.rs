@@ -1,5 +1,5 @@
-//! The tables of a study: what every format prints. A table is data: a title, columns, and rows whose counts add up to
-//! a whole, of which their percentages are.
+//! The tables of a study, shared by all formats. A table has a title, columns and rows. Its percentages are relative to
+//! the total of its rows.
 
 use std::collections::BTreeMap;
 
@@ -12,23 +12,23 @@ use crate::analysis::survey::{
     SpecificationOutcome,
 };
 
-/// The table of what can be specified, and the first key of its rows that have a specification.
+/// The id of the table of specification outcomes, and the first key of its rows that have a specification.
 const OUTCOMES: &str = "outcomes";
 const SPECIFIED: &str = "specified";
 /// The table of shapes.
 pub const SHAPES: &str = "shapes";
-/// How its row is called that holds what is too rare for one of its own, behind their number.
+/// The label of the row that combines the rare shapes. It follows their number.
 pub const REST_OF_SHAPES: &str = "other shapes";
-/// So many of the most frequent shapes have a row of their own.
+/// The number of frequent shapes that have their own row.
 pub const FREQUENT_SHAPES: usize = 20;
-/// Histograms end with all that is as many or more.
+/// The value from which a histogram's last row collects all larger ones.
 const MAX_SUBSCRIPTS: u32 = 20;
 const MAX_ARRAYS: u32 = 10;
 const MAX_FLOW_LENGTH: u32 = 15;
 const MAX_DIMENSIONS: u32 = 15;
 const MAX_OPERATORS: u32 = 10;
 
-/// All that is printed of the counts of some files.
+/// The printed form of the counts of some files.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(JsonSchema))]
 pub struct StudyTables {
@@ -40,25 +40,25 @@ pub struct StudyTables {
     pub computations: u64,
     /// The paper's hypotheses; percentages are of all computations.
     pub hypotheses: Vec<Hypothesis>,
-    /// The counts of the rows of a table add up to its total; percentages are of that.
+    /// The tables. The rows of each add up to its total, to which its percentages refer.
     pub tables: Vec<Table>,
 }
 
-/// How many computations are as one of the paper's hypotheses (section 2) says.
+/// The number of computations that agree with one of the paper's hypotheses (section 2).
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(JsonSchema))]
 pub struct Hypothesis {
     /// Its number in the paper.
     #[cfg_attr(test, schemars(range(min = 1, max = 5)))]
     pub number: u8,
-    /// What it says is common.
+    /// The property that the hypothesis claims is common.
     pub statement: &'static str,
     /// How many computations are of that kind.
     pub count: u64,
     percent: f64,
 }
 
-/// What a hypothesis says is common, and whether a computation is of that kind.
+/// The statement of a hypothesis, and the test for whether a computation agrees with it.
 type Conjecture = (&'static str, fn(&Category) -> bool);
 
 const HYPOTHESES: [Conjecture; 5] = [
@@ -75,7 +75,7 @@ const HYPOTHESES: [Conjecture; 5] = [
     ("each index is read just once", Category::is_read_once),
 ];
 
-/// What the rows of a table add up to.
+/// The kind of item that a table counts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum TableTotal {
@@ -106,13 +106,13 @@ pub struct Table {
     pub id: &'static str,
     /// The heading.
     pub title: &'static str,
-    /// What is counted.
+    /// The kind of item that is counted.
     #[serde(rename = "counts")]
     #[cfg_attr(test, schemars(with = "String", extend("enum" = ["computations", "assignments", "specifications"])))]
     pub whole: TableTotal,
-    /// What each key of a row says.
+    /// The heading of each key column.
     pub columns: Vec<&'static str>,
-    /// What the rows add up to.
+    /// The sum of the rows.
     pub total: u64,
     /// The rows.
     pub rows: Vec<TableRow>,
@@ -124,13 +124,13 @@ pub struct Table {
 pub struct TableRow {
     /// One for each column.
     pub keys: Vec<String>,
-    /// How many.
+    /// The number of items.
     pub count: u64,
     percent: f64,
-    /// What the keys mean, where it isn't plain.
+    /// An explanation of the keys, if they need one.
     #[serde(skip)]
     pub phrase: &'static str,
-    /// Whether it holds what has no row of its own.
+    /// Whether this row collects the items that have no row of their own.
     #[serde(skip)]
     pub is_rest: bool,
 }
@@ -141,7 +141,7 @@ impl TableRow {
     }
 }
 
-/// The percentage of a whole, which may be nothing.
+/// Returns the percentage of a whole, which may be 0.
 pub fn percentage(count: u64, whole: u64) -> f64 {
     if whole == 0 { 0.0 } else { 100.0 * count as f64 / whole as f64 }
 }
@@ -192,7 +192,7 @@ fn table(
     Table { id, title, whole, columns: columns.to_vec(), total, rows }
 }
 
-/// How often something occurs that each thing of a histogram has.
+/// Regroups a histogram by another key.
 fn grouped<T, K: Ord>(histogram: &Histogram<T>, key: impl Fn(&T) -> K) -> BTreeMap<K, u64> {
     let mut groups = BTreeMap::new();
     for (thing, count) in histogram {
@@ -201,7 +201,7 @@ fn grouped<T, K: Ord>(histogram: &Histogram<T>, key: impl Fn(&T) -> K) -> BTreeM
     groups
 }
 
-/// Rows with keys and phrases: how many of the things of a histogram have these keys.
+/// Builds rows with the given keys and phrases, counting the matching items of a histogram.
 fn rows<T, const N: usize>(
     histogram: &Histogram<T>,
     keyed: impl IntoIterator<Item = ([&'static str; N], &'static str)>,
@@ -213,7 +213,7 @@ fn rows<T, const N: usize>(
     keyed.into_iter().map(row).collect()
 }
 
-/// A row for each number that the things of a histogram have; everything from `most` on is one row.
+/// Builds one row per number, with a single row for all numbers from `most` on.
 fn numbers<T>(histogram: &Histogram<T>, most: u32, number: impl Fn(&T) -> u32) -> Vec<TableRow> {
     let counts = grouped(histogram, |thing| number(thing).min(most));
     let label = |number: u32| if number == most { format!("{number} or more") } else { number.to_string() };
@@ -341,7 +341,7 @@ fn of_categories(categories: &Histogram<Category>) -> Vec<Table> {
     ]
 }
 
-/// The tables of numbers of things.
+/// Returns the tables that count by a number, such as the rank.
 fn of_numbers(counts: &Counts) -> [Table; 4] {
     use TableTotal::{Assignments, Computations};
     let one = |id, title, whole, column, histogram: &Histogram<u32>, most| {

@@ -1,9 +1,9 @@
 //! Expressions (clause 10.1 of the standard).
 //!
-//! Entry point: [`expression`]; result: one [`Expression`]. Operator precedence: `climb` reads operand after
-//! operand and keeps the operators that still wait for one on a stack, so a sum of any length costs no depth, and the
-//! operators of one level become one flat node. Depth is spent on brackets and on prefix operators only, and
-//! [`Context::nested`](super::lexical::ParseContext::nested) bounds both.
+//! Entry point: [`expression`]; result: one [`Expression`]. `climb` implements operator precedence with an explicit
+//! stack of pending operators. A sum of any length therefore needs no recursion, and the operators of one level form
+//! one flat node. Only parentheses and prefix operators recurse, and
+//! [`Context::nested`](super::lexical::ParseContext::nested) limits both.
 
 use smallvec::SmallVec;
 
@@ -15,7 +15,7 @@ use crate::syntax::ast::expression::{
     BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, UnaryOperator,
 };
 
-/// Precedence levels, loosest first (table 10.1). Level 5 belongs to `.not.`, which is no binary operator.
+/// Precedence levels, loosest first (table 10.1). Level 5 belongs to `.not.`, which is not a binary operator.
 const DEFINED: u8 = 1;
 const EQUIVALENCE: u8 = 2;
 const OR: u8 = 3;
@@ -33,8 +33,8 @@ pub fn expression<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Exp
     climb(cx, input, DEFINED)
 }
 
-/// R1001 primary with a sign or another prefix operator in front, and no binary operator behind it: a value between
-/// slashes (R845 data-stmt-constant), where `/` and `*` mean something else.
+/// R1001 primary with an optional prefix operator and no binary operator. It is for values between slashes (R845
+/// data-stmt-constant), where `/` and `*` have other meanings.
 pub fn operand<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     climb(cx, input, OPERAND)
 }
@@ -47,7 +47,7 @@ enum PendingOperator<'i> {
     Binary { start: Input<'i>, operations: Box<Operations>, operator: BinaryOperator, level: u8 },
 }
 
-/// What stands in front of an operator.
+/// The left operand of an operator.
 enum Left {
     /// An operand that the operator begins a node with.
     Operand(Expression),
@@ -58,13 +58,13 @@ enum Left {
 /// The waiting operators, innermost last. There are rarely more than two.
 type Stack<'i> = SmallVec<[PendingOperator<'i>; 2]>;
 
-/// Reads an operand and all operators of level `floor` and above that follow it: operator precedence with a stack of
-/// its own, so that only brackets recurse.
+/// Parses an operand and all following operators of level `floor` and above. It uses an explicit stack, so only
+/// parentheses recurse.
 fn climb<'i>(cx: &ParseContext<'_>, input: Input<'i>, floor: u8) -> Parsed<'i, Expression> {
     if matches!(input.first(), Some(b'+' | b'-' | b'.')) {
         return operation(cx, input, None, floor);
     }
-    // Most operands stand alone.
+    // Most operands have no operator.
     let (rest, value) = primary(cx, input)?;
     match binary_operator(cx, rest) {
         Some((level, ..)) if level >= floor => operation(cx, input, Some((rest, value)), floor),
@@ -72,7 +72,7 @@ fn climb<'i>(cx: &ParseContext<'_>, input: Input<'i>, floor: u8) -> Parsed<'i, E
     }
 }
 
-/// The same for more than a lone operand; the first operand may be read already.
+/// Continues [`climb`] for an expression with operators. The first operand may already be parsed.
 fn operation<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -123,15 +123,15 @@ fn operation<'i>(
     }
 }
 
-/// A finished operand: where it began and what follows it.
+/// A parsed operand, with its start and the remaining input.
 struct Operand<'i> {
     value: Expression,
     start: Input<'i>,
     rest: Input<'i>,
 }
 
-/// Gives an operand to the waiting operators that bind it more tightly than the next operator, which is of this level
-/// (0: there is none). Returns what stands in front of the next operator, and where that begins.
+/// Applies the pending operators that bind an operand more tightly than the next operator, whose level is 0 if there is
+/// none. Returns the left operand of the next operator and its start.
 fn reduce<'i>(
     cx: &ParseContext<'_>,
     waiting: &mut Stack<'i>,
@@ -169,11 +169,11 @@ fn node(cx: &ParseContext<'_>, start: Input<'_>, rest: Input<'_>, operations: Bo
     Expression { kind: ExpressionKind::Binary(operations), span: cx.span(start, rest) }
 }
 
-/// R1003 defined-unary-op, R1010 add-op, R1020 not-op at the beginning of an operand: the operator, the level from
-/// which on operators belong to its operand, and what follows. `inner_floor` is that level for the operator in front.
+/// Parses a prefix operator: R1003 defined-unary-op, R1010 add-op or R1020 not-op. Returns the operator, the lowest
+/// level that belongs to its operand, and the remaining input. `inner_floor` is that level for the preceding operator.
 ///
-/// As an extension a sign may follow another operator: `a*-b`, `x**-2`, `a + -b*c`. It then takes in what binds more
-/// tightly than the operator in front of it, a power at least.
+/// As an extension, a sign may follow another operator: `a*-b`, `x**-2`, `a + -b*c`. Its operand then includes
+/// everything that binds more tightly than the preceding operator, and at least a power.
 fn prefix_operator<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -186,7 +186,7 @@ fn prefix_operator<'i>(
         [b'.', ..] => match dotted_name(input)? {
             (b"not", rest) => Some((UnaryOperator::Not, inner_floor.max(RELATION), rest)),
             (b"true" | b"false", _) => None,
-            // DEC's short forms of the logical constants; with an operand behind them they are defined operators.
+            // DEC's short forms of the logical constants; with an operand after them they are defined operators.
             (b"t" | b"f" | b"nil", rest) if !starts_operand(rest) => None,
             (name, rest) => Some((UnaryOperator::Defined(cx.intern(name)), OPERAND, rest)),
         },
@@ -234,8 +234,8 @@ fn substring<'i>(cx: &ParseContext<'_>, input: Input<'i>, constant: Parsed<'i, E
     Ok((rest, Expression { kind: ExpressionKind::Substring(Box::new(constant), range), span: cx.span(input, rest) }))
 }
 
-/// R901 designator, R1520 function-reference, R756 structure-constructor: as an expression. A quote behind what looks
-/// like one makes it the prefix of a constant.
+/// R901 designator, R1520 function-reference or R756 structure-constructor, as an expression. If a quote follows, the
+/// name is the prefix of a constant instead.
 fn designator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     if !input.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || matches!(byte, b'_' | b'$')) {
         return fail(input, "an expression");
@@ -249,7 +249,7 @@ fn designator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Express
     Ok((rest, Expression { kind: ExpressionKind::Reference(value), span: cx.span(input, rest) }))
 }
 
-/// DEC `%val(x)` and its like.
+/// DEC `%val(x)` and similar functions.
 fn percent_function<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, name) = identifier(cx, &input[1..])?;
     let (rest, argument) = parenthesised(cx, rest, |inner| expression(cx, inner))?;
@@ -264,7 +264,7 @@ pub(super) fn dotted_name(input: Input<'_>) -> Option<(&[u8], Input<'_>)> {
     (length > 0 && inner[length] == b'.').then(|| (&inner[..length], &inner[length + 1..]))
 }
 
-/// The operator of the language that a dotted name stands for.
+/// Returns the intrinsic operator with a dotted name.
 pub(super) fn intrinsic_operator(name: &[u8]) -> Option<(u8, BinaryOperator)> {
     Some(match name {
         b"eq" => (RELATION, BinaryOperator::Equal),

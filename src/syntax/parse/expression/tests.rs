@@ -1,4 +1,4 @@
-//! Expressions: literals, operators and their ranks, references.
+//! Tests of expressions: literals, operators, precedence and references.
 
 use crate::source::{SourceForm, Span};
 use crate::syntax::parse::expression::*;
@@ -6,7 +6,7 @@ use crate::syntax::parse::lexical::ParserError;
 use crate::syntax::print::{Style, expression_text};
 use crate::syntax::testing::with_cooked;
 
-/// How an expression was understood, or what remained and what was expected.
+/// Returns the structure of a parsed expression, or the error.
 fn understood(text: &str) -> String {
     with_cooked(SourceForm::Free, text, |cx, input| match expression(cx, input) {
         Ok((rest, value)) => {

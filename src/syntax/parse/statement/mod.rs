@@ -1,9 +1,8 @@
-//! One logical statement to one [`Statement`].
+//! Parses one logical statement into a [`Statement`].
 //!
-//! Entry point: [`statement`]. A statement is classified first (`super::classify`): an assignment is parsed as one,
-//! anything else is dispatched on its leading keyword by a table, and one parser runs. What that parser does not
-//! understand becomes [`StatementKind::Unparsed`] with the place and what was expected there; other parsers are not
-//! tried.
+//! Entry point: [`statement`]. `super::classify` first recognises assignments. Any other statement is dispatched on its
+//! leading keyword to exactly one parser. If that parser fails, the result is [`StatementKind::Unparsed`], with the
+//! position and the expected text.
 
 use super::assignment::{assignment, elsewhere, forall, where_statement};
 use super::classify::is_assignment;
@@ -19,13 +18,14 @@ use crate::source::{HIDDEN_STATEMENT, LogicalStatement};
 use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{EndOf, Statement, StatementKind};
 
-/// Parses what stands behind a keyword.
+/// A parser of the text after a keyword.
 type StatementParser = for<'a, 'c, 'i> fn(&'a ParseContext<'c>, Input<'i>) -> Parsed<'i, StatementKind>;
 
-/// A leading keyword: its words, whether what stands behind it fits, and the parser of that.
+/// A leading keyword: its words, a test of the following text, and the parser of that text.
 type StatementKeyword = (&'static str, Lookahead, StatementParser);
 
-/// Actions and construct headers by their first letter; of two that begin alike the longer stands first.
+/// Returns the actions and construct headers that begin with a letter. If one keyword is a prefix of another, the
+/// longer comes first.
 fn leads(first_letter: u8) -> &'static [StatementKeyword] {
     match first_letter {
         b'a' => &[
@@ -107,9 +107,8 @@ fn leads(first_letter: u8) -> &'static [StatementKeyword] {
     }
 }
 
-/// What stands behind a keyword at the beginning of `input`. A blank in `words` is optional in the text. In free form
-/// the keyword must end there; a number may follow directly (`goto10`), as compilers allow, but no name that begins
-/// with a digit.
+/// Returns the text after a keyword at the start of `input`. A blank in `words` is optional in the text. In free form
+/// the keyword must end there, but a number may follow directly (`goto10`), as compilers allow.
 fn behind_keyword<'i>(cx: &ParseContext<'_>, words: &str, input: Input<'i>) -> Option<Input<'i>> {
     let mut rest = input;
     for byte in words.bytes() {
@@ -127,7 +126,7 @@ fn keyword_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Pars
     })
 }
 
-/// An executable statement that is not looked at further.
+/// Skips an executable statement without parsing it.
 fn left_out(input: Input<'_>) -> Parsed<'_, StatementKind> {
     Ok((&input[input.len()..], StatementKind::Continue))
 }
@@ -146,7 +145,7 @@ pub fn action<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stateme
     Ok((rest, Statement { kind, span: cx.span(input, rest), label: None, construct_name: None }))
 }
 
-/// Parses a logical statement. What is not understood becomes [`StatementKind::Unparsed`].
+/// Parses a logical statement. Invalid text becomes [`StatementKind::Unparsed`].
 pub fn statement(cx: &ParseContext<'_>, logical: &LogicalStatement) -> Statement {
     cx.begin_statement(logical.end);
     let input = cx.source.text(logical);
@@ -166,7 +165,7 @@ pub fn statement(cx: &ParseContext<'_>, logical: &LogicalStatement) -> Statement
     Statement { kind, span: logical.span, label: logical.label, construct_name }
 }
 
-/// A whole statement behind its construct name.
+/// A whole statement after its construct name.
 fn complete<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if is_assignment(input) && !is_parameter_without_brackets(cx, input) {
         if cx.leaves_out_actions() {
@@ -196,7 +195,7 @@ fn complete<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statement
     }
 }
 
-/// Whether an END ends a construct whose opening is an executable statement that can be left out.
+/// Returns whether an END ends a construct whose opening statement is skipped when only declarations are parsed.
 fn ends_action(of: EndOf) -> bool {
     use EndOf::*;
     matches!(of, If | Do | Select | Where | Forall | Associate | Critical | Team)
@@ -209,7 +208,7 @@ fn is_parameter_without_brackets(cx: &ParseContext<'_>, input: Input<'_>) -> boo
     name.first().is_some_and(u8::is_ascii_alphabetic) && gap(cx.offset(name))
 }
 
-/// The construct name in front of a statement (`outer:`), and what follows it.
+/// Parses the construct name before a statement (`outer:`), and returns it with the remaining text.
 fn construct_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> (Option<Identifier>, Input<'i>) {
     let length = word_length(input);
     match &input[length..] {
@@ -221,7 +220,8 @@ fn construct_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> (Option<Identi
     }
 }
 
-/// Whether the statement begins with a name that no keyword could be: one with an underscore, but for NON_RECURSIVE.
+/// Returns whether the statement begins with a name that cannot be a keyword: one with an underscore, other than
+/// NON_RECURSIVE.
 fn has_macro_name(input: Input<'_>) -> bool {
     let name = &input[..word_length(input)];
     name.contains(&b'_') && name != b"non_recursive"

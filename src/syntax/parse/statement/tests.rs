@@ -1,4 +1,4 @@
-//! Whole statements: how each is classified and what becomes of one that is not understood.
+//! Tests the classification of whole statements, and the handling of invalid ones.
 
 use crate::source::{Prescanned, SourceForm, SourceTexts, Span, is_preprocessed};
 use crate::syntax::parse::lexical::ParsedStatements;
@@ -7,7 +7,7 @@ use crate::syntax::print::{Style, expression_text, form_name};
 use crate::syntax::testing::{cooked, top_level_expressions};
 use crate::syntax::visit::walk_subexpressions;
 
-/// A statement as its variant and its top-level expressions, or the reason why it was not understood.
+/// Returns a statement's variant and top-level expressions, or the reason why it could not be parsed.
 fn outline_of(source: &Prescanned) -> String {
     let cx = ParseContext::new(source, ParsedStatements::All);
     let statement = statement(&cx, &source.statements[0]);

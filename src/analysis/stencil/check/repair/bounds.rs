@@ -1,6 +1,6 @@
-//! Bounds and sections as text, moved by a number.
+//! Shifts the text of bounds and sections by a constant.
 
-/// An integer expression as what it begins with and the numbers that are added at its end: `n`, -1 for `n+1-2`.
+/// Splits an integer expression into its start and the sum of its trailing constants: `n` and -1 for `n+1-2`.
 pub fn split_number(text: &str) -> (&str, i64) {
     let (mut rest, mut sum) = (text, 0_i64);
     loop {
@@ -18,7 +18,7 @@ pub fn split_number(text: &str) -> (&str, i64) {
     }
 }
 
-/// An integer expression with so much added to it: to the number at its end, if there is one.
+/// Adds a constant to an integer expression, merging it with a trailing constant.
 pub fn moved_bound(text: &str, by: i64) -> String {
     let (head, number) = split_number(text);
     match number.checked_add(by) {
@@ -29,16 +29,16 @@ pub fn moved_bound(text: &str, by: i64) -> String {
     }
 }
 
-/// R922 subscript-triplet, without blanks; what is left out is empty.
+/// R922 subscript-triplet, without blanks. An omitted part is empty.
 pub struct SectionText<'t> {
     lower: &'t str,
     upper: &'t str,
-    /// With its colon.
+    /// The stride, with its colon.
     stride: &'t str,
 }
 
 impl<'t> SectionText<'t> {
-    /// The triplet that a subscript is.
+    /// Parses a subscript as a triplet.
     pub fn parse(text: &'t str) -> Option<Self> {
         let mut depth = 0;
         let mut colons = text.bytes().enumerate().filter_map(|(at, byte)| {
@@ -49,12 +49,12 @@ impl<'t> SectionText<'t> {
         Some(SectionText { lower: &text[..first], upper: &text[first + 1..second], stride: &text[second..] })
     }
 
-    /// Whether its lower bound is written and its upper one is not, so that it can't be moved as a whole.
+    /// Returns whether only the lower bound is written, so that the section cannot be shifted as a whole.
     pub fn is_open(&self) -> bool {
         !self.lower.is_empty() && self.upper.is_empty()
     }
 
-    /// By how much its bounds are farther apart than those of another one, if the texts show it.
+    /// Returns how much longer this section is than another, if their texts show it.
     fn excess(&self, other: &SectionText<'_>) -> Option<i64> {
         let distance = |one: &str, other: &str| {
             let ((head, number), (other_head, other_number)) = (split_number(one), split_number(other));
@@ -65,8 +65,8 @@ impl<'t> SectionText<'t> {
         excess.filter(|_| self.stride.eq_ignore_ascii_case(other.stride))
     }
 
-    /// The sections that begin so much farther on and may conform with those of the `others`: the end moves as well,
-    /// unless this section is too long or too short by as much.
+    /// Returns the sections that start `by` later and may conform with `others`. The end moves too, unless the section
+    /// is too long or too short by exactly that amount.
     pub fn moved(&self, by: i64, others: &[String]) -> Vec<String> {
         let excesses: Vec<i64> = others.iter().filter_map(|other| self.excess(&SectionText::parse(other)?)).collect();
         let SectionText { lower, upper, stride } = *self;
@@ -74,7 +74,8 @@ impl<'t> SectionText<'t> {
         if !upper.is_empty() && excesses.iter().all(|&excess| excess == 0) {
             found.push(moved_bound(upper, by));
         }
-        // Where the texts show nothing both are offered, or none: `--fix-code` applies a hint that is the only one.
+        // If the texts are inconclusive, offer both or neither, because `--fix-code` applies a hint that is the only
+        // one.
         if excesses.iter().all(|&excess| excess == by) && !(excesses.is_empty() && self.is_open()) {
             found.push(upper.to_owned());
         }

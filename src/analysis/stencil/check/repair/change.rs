@@ -1,4 +1,4 @@
-//! The changes that are tried: slips that people make, undone.
+//! Generates the candidate repairs, each of which undoes a common mistake.
 
 use super::bounds::SectionText;
 use super::world::{ArrayId, ChangedComputation, JudgedStatement};
@@ -14,25 +14,25 @@ use crate::syntax::ExpressionKind;
 use crate::syntax::visit::walk_subexpressions;
 use crate::values::ArrayKey;
 
-/// How far the constant of an index may be off.
+/// The largest error in the constant of an index that is tried.
 const FARTHEST: i64 = 4;
 
-/// The kinds of slips, the likeliest first.
+/// The kinds of mistakes, most likely first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Slip {
-    /// Another sign.
+    /// A wrong sign.
     Sign,
-    /// One more or less.
+    /// An offset that is off by one.
     OffByOne,
-    /// Two subscripts in each other's place.
+    /// Two swapped subscripts.
     Swap,
-    /// Another loop variable.
+    /// A wrong loop variable.
     Variable,
-    /// Another fixed index.
+    /// A wrong fixed index.
     FixedIndex,
     /// The constant is off by more than one.
     Constant,
-    /// The name of another array.
+    /// A wrong array name.
     Name,
 }
 
@@ -47,25 +47,25 @@ pub enum ChangeSite {
     LeftSide,
 }
 
-/// One change of the source, with what it makes of the computation.
+/// One change of the source, with its effect on the computation.
 #[derive(Clone, Debug)]
 pub struct Change {
-    /// What kind of slip it undoes.
+    /// The kind of mistake that it undoes.
     pub slip: Slip,
-    /// Where.
+    /// The part of the computation that it changes.
     pub site: ChangeSite,
     /// The source that is replaced.
     pub span: Span,
-    /// By what.
+    /// The new text.
     pub replacement: String,
-    /// The subscripts of the reference before and after, as they are written; none if they stay.
+    /// The written subscripts of the reference before and after the change. They are empty if unchanged.
     pub subscripts: [Vec<String>; 2],
-    /// What comes of it.
+    /// The computation after the change.
     pub changed: ChangedComputation,
 }
 
 impl Change {
-    /// By how many characters it makes the subscripts of its reference longer; below 0 if shorter.
+    /// Returns the change in the length of the reference's subscripts, in characters.
     pub fn growth(&self) -> isize {
         let [before, after] = self.subscripts.each_ref().map(|texts| texts.iter().map(String::len).sum::<usize>());
         after.cast_signed() - before.cast_signed()
@@ -76,15 +76,15 @@ impl Change {
 struct NewSubscript {
     slip: Slip,
     edit: CoordinateEdit,
-    /// All subscripts as they are written then.
+    /// The text of all subscripts after the change.
     texts: Vec<String>,
 }
 
-/// What becomes of the coordinates of each read of a reference.
+/// The change to the coordinates of each read of a reference.
 enum CoordinateEdit {
     /// These dimensions get these coordinates.
     Set(Vec<(usize, Coordinate)>),
-    /// Each dimension gets the coordinate of the one that is named for it.
+    /// Each dimension gets the coordinate of the listed dimension.
     Permute(Vec<usize>),
 }
 
@@ -104,7 +104,7 @@ impl CoordinateEdit {
 /// The changes of the subscripts of one reference.
 pub fn of_reference(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: ArrayId, span: Span) -> Vec<Change> {
     let all = judged.reads(array);
-    // Of what is not written there nothing can be changed there.
+    // A read that is not written at this span cannot be changed here.
     let Some(pattern) = all.iter().find(|read| read.span == span && read.ordinal == 0) else { return Vec::new() };
     let Some(texts) = texts_of(input, &pattern.subscripts) else { return Vec::new() };
     let mut found = Vec::new();
@@ -138,7 +138,7 @@ pub fn of_reference(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: 
     found
 }
 
-/// Whether all subscripts of a read are such that changes of their offsets are tried.
+/// Returns whether changes of offsets are tried for all subscripts of a read.
 pub fn is_movable(input: CheckInput<'_>, read: &ClassifiedRead) -> bool {
     let is_movable = |(written, coordinate): (&WrittenSubscript, &Coordinate)| match (written.form, coordinate.axis()) {
         (WrittenForm::Direct, _) | (_, None) => true,
@@ -200,7 +200,7 @@ pub fn of_left_side(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<
     found
 }
 
-/// The coordinates of a left side of which everything is known.
+/// Returns the coordinates of a left side, if all are known.
 fn coordinates_of(left: &LeftSide) -> Option<Vec<Coordinate>> {
     let some_range = AbsoluteIndex { place: None, ..AbsoluteIndex::constant(0) };
     let coordinate = |axis: &Option<Axis>| match axis {
@@ -214,9 +214,9 @@ fn texts_of(input: CheckInput<'_>, written: &[WrittenSubscript]) -> Option<Vec<S
     written.iter().map(|one| notation::compact(input.scopes.tree, one.span)).collect()
 }
 
-/// The sections along an axis that the statement of a computation has outside of a reference.
+/// Returns the sections along an axis in the statement of a computation, excluding one reference.
 fn sections(input: CheckInput<'_>, judged: &JudgedStatement<'_>, axis: Axis, reference: Span) -> Vec<String> {
-    // What stands in an array constructor is only a part of what conforms.
+    // A section in an array constructor is only part of the conforming operand.
     let mut has_constructor = false;
     if let Some((_, value, _)) = assignment_of(&input.scopes.tree.statements[judged.computation.statement].kind) {
         walk_subexpressions(value, &mut |part| {
@@ -234,7 +234,8 @@ fn sections(input: CheckInput<'_>, judged: &JudgedStatement<'_>, axis: Axis, ref
     others.filter_map(|(one, _)| notation::compact(input.scopes.tree, one.span)).collect()
 }
 
-/// Every way to change one subscript, or to let two change places; `sections` gives those that one must conform with.
+/// Generates every change of one subscript and every swap of two. `sections` returns the sections that a new one must
+/// conform with.
 fn subscripts(
     input: CheckInput<'_>,
     written: &[WrittenSubscript],
@@ -283,7 +284,7 @@ fn subscripts(
                         add(Slip::FixedIndex, Coordinate::Absolute(AbsoluteIndex::constant(value)), value.to_string());
                     }
                 }
-                // `k+1`, with the variable of a loop that is over, may be meant to be `i+1`.
+                // `k+1`, with the variable of a finished loop, may be meant to be `i+1`.
                 let kept = (is_direct && form.as_constant().is_none()).then_some(constant);
                 for (axis, offset) in variables.iter().flat_map(|axis| [(axis, 0), (axis, kept.unwrap_or(0))]) {
                     let text = notation::over_axis(input, *axis, None, offset);
@@ -305,7 +306,7 @@ pub fn slip_of(by: i64) -> Slip {
     if by.abs() == 1 { Slip::OffByOne } else { Slip::Constant }
 }
 
-/// Two subscripts in each other's place, or their constants.
+/// Generates the swaps of two subscripts, or of their constants.
 fn swaps(
     input: CheckInput<'_>,
     written: &[WrittenSubscript],
@@ -343,8 +344,8 @@ fn swaps(
     found
 }
 
-/// What comes of it if two subscripts change places. Sections are aligned with those of the left side by their order:
-/// where one passes another, that is known only if they are written alike.
+/// Returns the effect of swapping two subscripts. Sections are aligned with the left side by order, so the effect of
+/// moving one past another is known only if they are written alike.
 fn exchange(written: &[WrittenSubscript], texts: &[String], first: usize, last: usize) -> Option<CoordinateEdit> {
     let is_section = |at: usize| written[at].form == WrittenForm::Several;
     let mut from: Vec<usize> = (0..written.len()).collect();
@@ -360,7 +361,7 @@ fn exchange(written: &[WrittenSubscript], texts: &[String], first: usize, last: 
     Some(CoordinateEdit::Permute(from))
 }
 
-/// Whether a section without a lower bound comes to a dimension that is declared with another one.
+/// Returns whether a section without a lower bound moves to a dimension with a different declared lower bound.
 fn moves_lower_bound(input: CheckInput<'_>, array: Option<&ArrayKey>, before: &[String], after: &[String]) -> bool {
     let shape = array.and_then(|array| input.scopes.resolved.symbol(array.symbol).shape.as_ref());
     let omitted = |texts: &[String]| -> Vec<Option<i64>> {
@@ -370,7 +371,7 @@ fn moves_lower_bound(input: CheckInput<'_>, array: Option<&ArrayKey>, before: &[
     omitted(before) != omitted(after)
 }
 
-/// A reference made one to another array, if the claims on both have the reads for it.
+/// Redirects a reference to another array, if the reads of both arrays allow it.
 pub fn renamed(
     input: CheckInput<'_>,
     judged: &JudgedStatement<'_>,
@@ -397,7 +398,7 @@ pub fn renamed(
     })
 }
 
-/// A reference with the name of another array; only where names have no components in between.
+/// Returns a reference with another array name. Names with intermediate components are not supported.
 fn with_name(input: CheckInput<'_>, span: Span, from: &str, to: &str) -> Option<String> {
     let source = notation::compact(input.scopes.tree, span)?;
     let head = source.get(..from.len())?;

@@ -1,5 +1,5 @@
-//! What the specifications that hold confirm. A read may flow to several statements: where one of them conforms as it
-//! is, a change of that read would only move the error.
+//! The reads that a valid specification confirms. A read may flow to several statements. If one of them conforms,
+//! changing the read would only move the error.
 
 use std::collections::BTreeSet;
 
@@ -20,7 +20,7 @@ pub struct Confirmed {
 }
 
 impl Confirmed {
-    /// What some statements without findings confirm.
+    /// Collects the confirmed reads of some statements without findings.
     pub fn new<'j, 's: 'j>(input: CheckInput<'_>, conforming: impl Iterator<Item = &'j JudgedStatement<'s>>) -> Self {
         let mut confirmed = Confirmed::default();
         for judged in conforming {

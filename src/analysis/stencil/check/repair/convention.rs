@@ -1,7 +1,7 @@
-//! How an array is subscripted in other statements, which tells apart changes after which the same is said of it.
+//! Ranks equivalent repairs by the way that other statements subscript the array.
 //!
-//! `free` does not say which variable is meant, and of two references in different orders either may be the slip. But
-//! people keep to one name for each dimension of an array, and seldom write a variable twice in one reference.
+//! `free` does not name its variable, and either of two references with different orders may be the wrong one. But
+//! programmers tend to use one name for each dimension of an array, and rarely use a variable twice in one reference.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -11,11 +11,11 @@ use crate::analysis::stencil::check::input::CheckInput;
 use crate::source::{Span, is_name_byte};
 use crate::values::ArrayKey;
 
-/// The references of a file's computations, by the array, a dimension, and the first name in the subscript there.
+/// The references in a file's computations, keyed by array, dimension, and the first name in that subscript.
 pub struct Conventions<'s>(HashMap<(&'s ArrayKey, usize, Vec<u8>), BTreeSet<Span>>);
 
 impl<'s> Conventions<'s> {
-    /// Those of a file.
+    /// Collects the conventions of a file.
     pub fn new(input: CheckInput<'s>) -> Self {
         let mut conventions = Conventions(HashMap::new());
         for computation in input.computations {
@@ -34,7 +34,7 @@ impl<'s> Conventions<'s> {
         conventions
     }
 
-    /// How many more deviant subscripts a reference has after a change than before; below 0 if it has fewer.
+    /// Returns the change in the number of unconventional subscripts that a repair causes.
     pub fn deviation(&self, judged: &JudgedStatement<'s>, change: &Change) -> isize {
         let array = match change.site {
             ChangeSite::Reference(array) => judged.key(array),

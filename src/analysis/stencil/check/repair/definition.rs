@@ -1,4 +1,4 @@
-//! Indices that are computed by a statement of their own: `ip = i - 1`, repaired there.
+//! Repairs an index at its definition, if a separate statement computes it: `ip = i - 1`.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ use crate::analysis::stencil::computations::{ClassifiedRead, Coordinate};
 use crate::flow::assignment_of;
 use crate::source::Span;
 
-/// The changes of the definitions of the scalars that are whole subscripts, but of those that are confirmed.
+/// Generates changes to the definitions of scalars that are used as whole subscripts, except the confirmed ones.
 pub fn changes(
     input: CheckInput<'_>,
     judged: &JudgedStatement<'_>,
@@ -29,7 +29,7 @@ pub fn scalars(input: CheckInput<'_>, read: &ClassifiedRead) -> impl Iterator<It
     (0..read.subscripts.len()).filter(|_| !read.is_plain).filter_map(move |dimension| scalar(input, read, dimension))
 }
 
-/// The scalar that is all of a subscript which moves with a loop, in lower case.
+/// Returns the lower-case name of a scalar that forms a whole subscript and varies with a loop.
 fn scalar(input: CheckInput<'_>, read: &ClassifiedRead, dimension: usize) -> Option<String> {
     let is_relative = matches!(read.coordinates[dimension], Coordinate::Relative(..));
     let text = notation::compact(input.scopes.tree, read.subscripts[dimension].span).filter(|_| is_relative)?;

@@ -1,12 +1,13 @@
-//! Repair hints: which one change of the source makes all of a statement conform.
+//! Repair hints: finds a single change of the source that makes a statement conform.
 //!
-//! The bugs that a specification exists to catch are one wrong sign, a distance off by one, the wrong loop variable,
-//! two swapped indices, another fixed index, the name of another array, on the right side, in what flows to it, or on
-//! the left. So these are undone, one at a time; a change after which everything holds that is specified of the
-//! statement is a hint. It is no verdict, and decided by the native procedure. Of several such changes those are
-//! reported that clear the most statements (what is read into a scalar flows to many), of these those that make the
-//! array subscripted as it is in other statements, then the likeliest slips, and of more than a few equally likely ones
-//! none: no hint is better than a wrong one.
+//! Specifications are meant to catch a wrong sign, an offset that is off by one, a wrong loop variable, swapped
+//! indices, a wrong fixed index or a wrong array name. The mistake may be on either side of the assignment, or in a
+//! statement that flows to it. This module undoes each such mistake in turn. A change becomes a hint if all
+//! specifications of the statement hold afterwards. Hints are not verdicts, so the native solver decides them.
+//!
+//! Hints are ranked by the number of statements that they repair, then by agreement with the array's other subscripts,
+//! and then by the likelihood of the mistake. If more than a few are tied, none is reported: no hint is better than a
+//! wrong one.
 
 mod bounds;
 mod change;
@@ -33,9 +34,9 @@ pub use confirmed::Confirmed;
 pub use convention::Conventions;
 pub use world::{JudgedGroup, JudgedStatement};
 
-/// Equally likely changes that are reported together.
+/// The maximum number of equally likely changes that are reported.
 const MAX_HINTS: usize = 3;
-/// Reads beyond which no change is tried: the time grows with their square.
+/// The maximum number of reads for which changes are tried. The time is quadratic in their number.
 const MAX_READS: usize = 200;
 
 /// The changes after which one statement conforms.
@@ -44,7 +45,7 @@ pub struct Repairs<'j, 's> {
     candidates: Vec<(Likelihood, Change)>,
 }
 
-/// For each change, by its place and text, the number of statements that conform after it.
+/// The number of statements that conform after each change, keyed by its span and text.
 pub type ClearedStatements = HashMap<(Span, String), usize>;
 
 /// How many statements each change clears.
@@ -57,7 +58,7 @@ pub fn cleared(repairs: &[Repairs<'_, '_>]) -> ClearedStatements {
 }
 
 impl<'j, 's> Repairs<'j, 's> {
-    /// Those of a statement with findings.
+    /// Finds the repairs for a statement with findings.
     pub fn new(
         input: CheckInput<'_>,
         judged: &'j JudgedStatement<'s>,
@@ -87,15 +88,15 @@ impl<'j, 's> Repairs<'j, 's> {
         self.judged.groups.iter().filter_map(|group| group.finding)
     }
 
-    /// The changes that are as likely as any other one: those that clear the most statements, then the likeliest slips.
-    /// That which leaves the shortest subscripts comes first: `b(i+1) = a(i)` is rather meant to be `b(i) = a(i)` than
-    /// `b(i+1) = a(i+1)`.
+    /// Returns the most likely changes: first by the number of statements that they repair, then by the kind of
+    /// mistake. The change with the shortest subscripts comes first, because `b(i+1) = a(i)` more likely means `b(i) =
+    /// a(i)` than `b(i+1) = a(i+1)`.
     pub fn likeliest(&self, cleared: &ClearedStatements) -> Vec<&Change> {
         let count = |change: &Change| cleared.get(&(change.span, change.replacement.clone())).copied().unwrap_or(0);
         let most = self.candidates.iter().map(|(_, change)| count(change)).max();
         let all = self.candidates.iter().filter(|(_, change)| Some(count(change)) == most);
         let mut candidates = most_likely(all.clone());
-        // One finding is no reason to blame the left side alone.
+        // One finding is not enough evidence to blame only the left side.
         if self.findings().count() == 1 && candidates.iter().all(|(_, change)| change.site == ChangeSite::LeftSide) {
             candidates.extend(most_likely(all.filter(|(_, change)| change.site != ChangeSite::LeftSide)));
         }
@@ -128,10 +129,10 @@ fn repeats_one_of_several(change: &Change) -> bool {
     })
 }
 
-/// Those of some changes that are as likely as any other one.
+/// Returns the changes that tie for the highest likelihood.
 fn most_likely<'c>(all: impl Iterator<Item = &'c (Likelihood, Change)> + Clone) -> Vec<&'c (Likelihood, Change)> {
     let Some(best) = all.clone().map(|(likelihood, _)| *likelihood).min() else { return Vec::new() };
-    // One pair of reads in another order is no evidence.
+    // One pair of reads in a different order is not enough evidence.
     let is_as_likely = |one: &Likelihood| {
         (one.deviation, one.slip) == (best.deviation, best.slip) && one.disorder.0 <= best.disorder.0 + 1
     };
@@ -147,7 +148,7 @@ pub fn add(input: CheckInput<'_>, hints: &[&Change], finding: &mut Finding) {
         let place = if is_here { String::new() } else { format!(" in line {}", location.start.line) };
         let Some(now) = notation::compact(input.scopes.tree, change.span) else { continue };
         let way = format!("'{now}'{place} is changed to '{}'", change.replacement);
-        // Of two references that are the same either may be the one.
+        // Either of two identical references may be the wrong one.
         if !ways.contains(&way) {
             ways.push(way);
         }
@@ -158,7 +159,7 @@ pub fn add(input: CheckInput<'_>, hints: &[&Change], finding: &mut Finding) {
     }
 }
 
-/// What changes are sorted by, the likeliest first.
+/// The sort key of changes, most likely first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Likelihood {
     /// See [`Conventions::deviation`].
@@ -187,12 +188,12 @@ fn changes(input: CheckInput<'_>, judged: &JudgedStatement<'_>, confirmed: &Conf
             }
         }
     }
-    // Which variable a subscript has, specifications often leave open.
+    // Specifications often do not determine the variable of a subscript.
     let is_open = |change: &Change| matches!(change.slip, Slip::Variable | Slip::Swap);
     found.retain(|change| is_open(change) || !confirmed.references.contains(&change.span));
     let is_confirmed = |name: &str| confirmed.indices.contains(&(judged.computation.unit, name.to_owned()));
     found.extend(definition::changes(input, judged, &all, is_confirmed));
-    // One finding says nothing against the left side where the cause may be a read that no change is tried in.
+    // One finding is no evidence against the left side if the cause may be a read for which no change is tried.
     let is_tried =
         |read: &ClassifiedRead| change::is_movable(input, read) && !confirmed.references.contains(&read.span);
     if !matches!(failing.as_slice(), [array] if !judged.reads(*array).iter().all(is_tried)) {

@@ -1,17 +1,17 @@
-//! The order in which people write reads, which tells apart changes that are otherwise as likely.
+//! Ranks equally likely repairs by the order in which programmers usually write reads.
 
 use super::change::{Change, ChangeSite, Slip};
 use super::world::{ArrayId, JudgedStatement};
 use crate::analysis::stencil::computations::{Axis, ClassifiedRead, Coordinate};
 use crate::source::Span;
 
-/// The number of pairs against the direction of the array (of subscripts over an unusual axis), and whether that
-/// direction is against that of other arrays.
+/// A measure of disorder. The number counts read pairs against the array's direction, or subscripts over an unusual
+/// axis. The flag is whether that direction opposes the other arrays.
 pub type Disorder = (usize, bool);
 
-/// How far the order of the reads, once one is changed, is from the order in which they are written in the rest of the
-/// computation. Of two references that are the same by mistake either may be the wrong one: people write the offsets of
-/// a statement in one direction, `a(i+1) - a(i-1)` beside `b(i+1) - b(i-1)`, and rather upwards than downwards.
+/// Measures how much the order of the reads after a change differs from the rest of the computation. If two references
+/// are identical by mistake, either may be wrong. But programmers write the offsets of a statement in one direction, as
+/// in `a(i+1) - a(i-1)` next to `b(i+1) - b(i-1)`, and more often upwards than downwards.
 pub fn disorder(judged: &JudgedStatement<'_>, change: &Change) -> Disorder {
     let ChangeSite::Reference(array) = change.site else { return Disorder::default() };
     let Some(after) = change.changed.reads.get(&array) else { return Disorder::default() };
@@ -42,8 +42,8 @@ fn others<'j>(judged: &'j JudgedStatement<'_>, array: ArrayId) -> impl Iterator<
     (0..judged.computation.arrays.len()).map(ArrayId::Read).filter(move |other| *other != array)
 }
 
-/// How often a subscript of a reference runs over another axis than that subscript does on the left side and in other
-/// references.
+/// Counts how often a subscript of a reference has a different axis from the same subscript on the left side and in
+/// other references.
 fn unusual_axes(judged: &JudgedStatement<'_>, array: ArrayId, span: Span, after: &[ClassifiedRead]) -> usize {
     let Some(changed) = after.iter().find(|read| read.span == span) else { return 0 };
     let own = axes_of(changed);
@@ -59,7 +59,7 @@ fn axes_of(read: &ClassifiedRead) -> Vec<Option<Axis>> {
     read.coordinates.iter().map(Coordinate::axis).collect()
 }
 
-/// Of the pairs of reads that differ in one dimension, how many are written upwards, and how many downwards.
+/// Counts the pairs of reads that differ in one dimension and are written upwards, and those written downwards.
 fn count_directions(reads: &[ClassifiedRead]) -> (usize, usize) {
     let mut in_order: Vec<&ClassifiedRead> = reads.iter().collect();
     in_order.sort_by_key(|read| read.span);

@@ -1,4 +1,4 @@
-//! A computation as it would be after one change, and whether what is specified of it holds then.
+//! Applies one change to a computation, and tests whether its specifications then hold.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,33 +17,32 @@ use crate::source::Span;
 use crate::syntax::StatementId;
 use crate::values::ArrayKey;
 
-/// Reads of one array that are all tried where they run over different variables; of more, only those not allowed.
+/// The maximum number of reads with differing variables that are all tried. Beyond it, only the disallowed reads are.
 const MAX_SUSPECTS: usize = 32;
 
-/// Which array of a computation: one that is read, by its number, or one that is specified and not read, by the number
-/// of its group.
+/// An array of a computation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum ArrayId {
-    /// One that is read.
+    /// An array that is read, by its index in the computation.
     Read(usize),
-    /// One that is not.
+    /// An array that is specified but not read, by the index of its group.
     Missing(usize),
 }
 
-/// What is specified of one array of a computation.
+/// The claims on one array of a computation.
 #[derive(Clone, Debug)]
 pub struct JudgedGroup<'s> {
     /// The array by its number in the computation; `None` if it is not read.
     pub array: Option<usize>,
     /// Its name as spelt in the specification.
     pub name: &'s str,
-    /// What is specified.
+    /// The specifications that make the claims.
     pub claims: Vec<&'s Attached>,
-    /// The finding on it that a change of the code could clear, by its number; `None` where nothing is wrong.
+    /// The index of the finding that a change of the code could remove, or `None` if the claims hold.
     pub finding: Option<usize>,
 }
 
-/// All that is specified of a computation.
+/// All claims on a computation.
 #[derive(Clone, Debug)]
 pub struct JudgedStatement<'s> {
     /// The computation.
@@ -58,7 +57,7 @@ impl<'s> JudgedStatement<'s> {
         self.groups[group].array.map_or(ArrayId::Missing(group), ArrayId::Read)
     }
 
-    /// The reads of an array as they are.
+    /// Returns the unchanged reads of an array.
     pub fn reads(&self, array: ArrayId) -> &'s [ClassifiedRead] {
         match array {
             ArrayId::Missing(_) => &[],
@@ -75,20 +74,21 @@ impl<'s> JudgedStatement<'s> {
         (0..self.computation.arrays.len()).flat_map(|at| self.reads(ArrayId::Read(at)))
     }
 
-    /// Whether the reads of an array have any index in the place of subscripts that are no neighbourhood indices.
+    /// Returns whether the array's reads treat subscripts other than neighbourhood indices as unconstrained.
     pub fn is_open(&self, array: ArrayId) -> bool {
         let ArrayId::Read(at) = array else { return false };
         self.computation.arrays[at].as_ref().is_err_and(|undescribed| undescribed.classified.is_empty())
     }
 
-    /// Which array is read.
+    /// Returns the key of an array that is read.
     pub fn key(&self, array: ArrayId) -> Option<&'s ArrayKey> {
         let ArrayId::Read(at) = array else { return None };
         Some(self.computation.arrays[at].as_ref().map_or_else(|undescribed| &undescribed.array, |access| &access.array))
     }
 
-    /// The loop variables that a subscript of a statement of the computation may have: those of the loops around both,
-    /// and those of its implied loops. None behind the root, whence a value comes some iterations later.
+    /// Returns the loop variables that a subscript in a statement of the computation may use: those of the loops around
+    /// both the statement and the root, and of its implied loops. There are none for a statement after the root, whose
+    /// value arrives in a later iteration.
     pub fn variables_at(&self, statement: StatementId) -> Vec<Axis> {
         if statement > self.computation.statement {
             return Vec::new();
@@ -118,7 +118,7 @@ impl<'s> JudgedStatement<'s> {
     }
 }
 
-/// What a change makes of a computation.
+/// A computation after a change.
 #[derive(Clone, Debug, Default)]
 pub struct ChangedComputation {
     /// The left side, if it changes.
@@ -127,7 +127,7 @@ pub struct ChangedComputation {
     pub reads: BTreeMap<ArrayId, Vec<ClassifiedRead>>,
 }
 
-/// Whether after a change all holds that is specified of a computation.
+/// Returns whether all claims on a computation hold after a change.
 pub fn conforms(input: CheckInput<'_>, judged: &JudgedStatement<'_>, changed: &ChangedComputation) -> bool {
     let left = changed.left.as_ref().unwrap_or(&judged.computation.left);
     (0..judged.groups.len()).all(|number| {
@@ -147,9 +147,8 @@ fn has_any_index(read: &ClassifiedRead) -> bool {
     read.coordinates.iter().any(|one| matches!(one, Coordinate::Absolute(AbsoluteIndex { place: None, .. })))
 }
 
-/// The references to an array one of which must be changed if one change is to be enough: the one that is not allowed,
-/// one of two that must not be the same; all, where nothing is wrong but what is missing; none, where one change can't
-/// be enough.
+/// Returns the references to an array that a single repair could change. These are the disallowed read, or two reads
+/// that must differ, or all reads if the only fault is a missing read. The set is empty if one change cannot be enough.
 pub fn suspects(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: ArrayId) -> BTreeSet<Span> {
     let reads = judged.reads(array);
     if judged.is_open(array) {
@@ -157,7 +156,7 @@ pub fn suspects(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: Arra
     }
     let mut suspects: BTreeSet<Span> = reads.iter().map(|read| read.span).collect();
     let Ok(relation) = relate(&judged.computation.left, reads, input.paper) else { return suspects };
-    // Which loop variable is the usual one in a dimension follows from all reads: one slip can put the others outside.
+    // The default loop variable of a dimension depends on all reads, so one mistake can make the others look wrong.
     let axes = |read: &ClassifiedRead| read.coordinates.iter().map(Coordinate::axis).collect::<Vec<_>>();
     let have_same_axes = reads.windows(2).all(|pair| axes(&pair[0]) == axes(&pair[1]));
     if !have_same_axes && !limits::exceeds!(reads.len(), MAX_SUSPECTS) {

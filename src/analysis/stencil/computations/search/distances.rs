@@ -1,4 +1,4 @@
-//! Distances by numbers: most of them are the same few.
+//! Interns iteration distances, because few distinct ones occur.
 
 use std::rc::Rc;
 
@@ -8,10 +8,10 @@ use crate::analysis::stencil::computations::contribution::SharedDistance;
 use crate::flow::LoopId;
 use crate::values::Distance;
 
-/// A distance by its number in [`Distances`]; 0 is no distance.
+/// The index of a distance in [`Distances`]. 0 is the zero distance.
 pub(super) type DistanceId = u32;
 
-/// All distances that were met, each once.
+/// The interned distances.
 pub(super) struct Distances {
     all: Vec<SharedDistance>,
     ids: FxHashMap<SharedDistance, DistanceId>,

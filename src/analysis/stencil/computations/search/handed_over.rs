@@ -1,5 +1,5 @@
-//! What a root may read beyond what the search follows: all that flows into unknown calls, and what is missed when the
-//! budget is gone.
+//! The reads that the search cannot describe: those that flow into unknown calls, and those that remain when the budget
+//! runs out.
 
 use std::rc::Rc;
 
@@ -12,15 +12,15 @@ use crate::analysis::stencil::computations::contribution::{Contribution, Root};
 use crate::flow::DefinitionKind;
 use crate::limits;
 
-/// Arrays that are named as perhaps read by each root that is given up.
+/// The maximum number of arrays that are named as possibly read by an abandoned root.
 const MISSED: usize = 64;
 
 impl FlowSearch<'_, '_> {
-    /// Notes all that flows into the calls that were met of which it is not known what they read.
+    /// Records everything that flows into the calls with unknown reads that the search has reached.
     pub(super) fn hand_over(&mut self, root: &mut Root) {
         let mut calls = std::mem::take(&mut self.state.unknown_calls);
         root.has_unknown_call = !calls.is_empty();
-        // Of a procedure there is no summary then, whatever is handed over.
+        // The procedure gets no summary in that case, so the reads do not matter.
         if calls.is_empty() || self.unit.values.summarises {
             return;
         }
@@ -56,8 +56,8 @@ impl FlowSearch<'_, '_> {
         }
     }
 
-    /// What a root may lack that was given up, so that it is not silent on that: a read of each array that assignments
-    /// to scalars read.
+    /// Returns the reads that an abandoned root may lack, so that they can be reported: one for each array that an
+    /// assignment to a scalar reads.
     pub(super) fn perhaps_missed(&mut self) -> &[Contribution] {
         if self.missed.is_none() {
             let definitions = self.unit.values.flow.effects.definitions.iter();
@@ -77,10 +77,11 @@ impl FlowSearch<'_, '_> {
         self.missed.as_deref().unwrap_or_default()
     }
 
-    /// Some nodes in the loops around a root, and all that flow into them.
+    /// Returns some nodes in the loops around a root, with all nodes that flow into them.
     ///
-    /// A node is reached from its own loop and from those around it. So the loops are taken from the inside out, and no
-    /// value is passed twice: what an outer node would find behind it, an inner one has found.
+    /// A node is reached from its own loop and from the enclosing ones. The loops are therefore processed from the
+    /// inside out, and each value is visited once: an inner node has already found everything that an outer one would
+    /// find through it.
     fn flowing_into(&mut self, root: &mut Root, mut outer: Vec<FlowNodeId>) -> FixedBitSet {
         let flow = self.unit.values.flow;
         let mut found = FixedBitSet::with_capacity(self.nodes.count());

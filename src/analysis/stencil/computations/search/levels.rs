@@ -1,29 +1,29 @@
-//! What keeps the search below a node from being complete.
+//! Records why the search below a node is incomplete.
 
 use std::rc::Rc;
 
 use fixedbitset::FixedBitSet;
 
-/// Levels of the path (0 is the root), as bits; `None`: none. They are shared between a statement and those above it.
+/// A bit set of levels on the path, where 0 is the root and `None` is empty. A statement shares it with its ancestors.
 pub(super) type PathLevels = Option<Rc<FixedBitSet>>;
 
-/// What keeps the search below a statement from being complete: the levels of the path at which the causes stand.
+/// The reasons why the search below a statement is incomplete, as the levels of the ancestors that cause them.
 #[derive(Clone, Default)]
 pub(super) struct LeftOut {
-    /// Something was cut off as history of these.
+    /// The ancestors whose history was pruned.
     pub(super) history: PathLevels,
-    /// A ring leads back to these.
+    /// The ancestors to which a cycle leads back.
     pub(super) rings: PathLevels,
 }
 
 impl LeftOut {
-    /// The last level of them.
+    /// Returns the deepest of these levels.
     pub(super) fn deepest(&self) -> Option<usize> {
         let deepest = |levels: &PathLevels| levels.as_ref().and_then(|levels| levels.maximum());
         deepest(&self.history).max(deepest(&self.rings))
     }
 
-    /// Adds those of another statement.
+    /// Adds the reasons of another statement.
     pub(super) fn join(&mut self, other: &LeftOut) {
         join(&mut self.history, &other.history);
         join(&mut self.rings, &other.rings);
@@ -36,7 +36,7 @@ pub(super) fn insert(levels: &mut PathLevels, level: usize) {
     levels.insert(level);
 }
 
-/// Removes a level, and says whether it was there.
+/// Removes a level, and returns whether it was present.
 pub(super) fn remove(levels: &mut PathLevels, level: usize) -> bool {
     let is_there = levels.as_ref().is_some_and(|levels| levels.contains(level));
     if is_there && let Some(levels) = levels {

@@ -1,23 +1,24 @@
-//! The search for everything that flows to a root: depth first along reaching definitions.
+//! Finds all reads that flow to a root, by a depth-first search along reaching definitions.
 //!
-//! *What belongs to a root*: what the innermost loop around it reads, and of what loops further out read that which
-//! moves with them. What a scalar carries out of its loop belongs to no root outside of that loop, so such a definition
-//! is not followed, nor is one outside of all loops from inside of one. All statements on a path thus stand in loops
-//! around the root. (Where a procedure is summarised, its loops are no concern: all that it reads belongs to it.)
+//! A read belongs to a root if it is in the root's innermost loop, or is in an outer loop and varies with that loop.
+//! The search ignores a definition in a loop that does not enclose the root. From inside a loop, it also ignores
+//! definitions outside all loops. So every statement on a path is in a loop around the root. (When a procedure is
+//! summarised, its loops are ignored and all its reads count.)
 //!
-//! What a variable takes from its own earlier value is *history* and adds no read: a definition that comes from an
-//! earlier iteration, or from before the loop, is not followed if its variable is defined on the path that leads to it
-//! already, and no statement is followed into itself. What lies below a statement therefore depends on the path to it.
-//! A statement that was searched completely is not searched again at the same distance; one below which something was
-//! cut off for the sake of a statement further up the path is searched again once that one has left the path. A ring is
-//! not cut off so: what leads back to a statement of the path, at the distance at which it stands there, is as complete
-//! as that statement will be when it leaves the path.
+//! A variable's dependence on its own earlier value is *history*, and adds no read. The search skips a definition from
+//! an earlier iteration, or from before the loop, if the current path already defines that variable. It never follows a
+//! statement into itself. The result below a statement therefore depends on the path to it.
 //!
-//! What a CALL gives to a scalar is a node like an assignment ([`FlowNode`]): it reads what the procedure reads for it.
-//! Of one of which that is not known, all that it may read, and all that flows into it, is handed over.
+//! A completely searched statement is not searched again at the same distance. If the search below a statement was
+//! pruned because of an ancestor on the path, it is repeated once that ancestor has left the path. A cycle is
+//! different: an edge back to an ancestor at the same distance is as complete as that ancestor will be.
 //!
-//! Mostly there is no history: what flows to a statement does so within one iteration and around no ring, and all below
-//! it is [plain](FlowSearch::is_plain). Then no path matters, and what lies below is gathered in any order.
+//! A scalar result of a CALL is a node like an assignment ([`FlowNode`]), with the reads that the callee makes for it.
+//! If the callee is unknown, all its possible reads and all reads that flow into it are *handed over*: they are
+//! recorded as undescribable.
+//!
+//! Most statements have no history, because their values flow within one iteration and without cycles. Such a statement
+//! is [plain](FlowSearch::is_plain). The path does not matter for it, so its reads are gathered in any order.
 
 mod distances;
 mod handed_over;
@@ -52,30 +53,31 @@ use crate::limits;
 use crate::source::Span;
 use crate::values::ArrayKey;
 
-/// Statements visited for all roots of a unit; roots for which more would be needed are given up.
+/// The maximum number of statement visits per unit. Roots that need more are abandoned.
 const VISITS: usize = 2_000_000;
-/// Definitions looked at for all roots of a unit, in the same way.
+/// The maximum number of definitions examined per unit.
 const HOPS: usize = 16 * VISITS;
-/// Definitions found behind uses for all roots of a unit, in the same way: to find one takes longer than to look at it.
+/// The maximum number of reaching definitions computed per unit. Computing one is slower than examining it.
 const FOUND: usize = 1 << 21;
-/// Definitions that are remembered by the statements that they reach; beyond, they are found anew each time.
+/// The maximum number of cached reaching definitions. Further ones are recomputed each time.
 const REMEMBERED: usize = 1 << 18;
 
-/// The search, with what is known of each assignment that was met so far.
+/// The search, with its cached results for each visited assignment.
 pub struct FlowSearch<'a, 't> {
     unit: &'a UnitContext<'t>,
     nodes: Nodes,
-    /// For each node what it reads itself.
+    /// The direct reads of each node.
     own: IndexVec<FlowNodeId, Option<Rc<Own>>>,
-    /// What the calls may read of which it is not known what they read.
+    /// The possible reads of each call whose actual reads are unknown.
     unknown_calls: FxHashMap<FlowPosition, Rc<Own>>,
-    /// For each node what reaches it.
+    /// The definitions that reach each node.
     reaching: IndexVec<FlowNodeId, Option<Rc<Inflow>>>,
-    /// What is handed to sets of unknown calls, by the loop around the root: most roots of a loop meet the same.
+    /// The reads that are handed to each set of unknown calls, by the loop of the root. Most roots of a loop reach the
+    /// same calls.
     handed_over: FxHashMap<(Option<LoopId>, Vec<FlowNodeId>), Vec<Contribution>>,
-    /// How many definitions, calls and reads these two hold.
+    /// The number of definitions, calls and reads in the two caches above.
     remembered: usize,
-    /// What roots may lack that are given up, once there is one.
+    /// The reads that an abandoned root may lack, computed when the first root is abandoned.
     missed: Option<Vec<Contribution>>,
     /// For each node whether it is plain, once that is known.
     plain: IndexVec<FlowNodeId, Option<bool>>,
@@ -83,20 +85,19 @@ pub struct FlowSearch<'a, 't> {
     state: SearchState,
     visits: usize,
     hops: usize,
-    /// How many definitions were found behind uses.
+    /// The number of reaching definitions computed so far.
     found: usize,
 }
 
-/// What a node reads itself.
+/// The direct reads of a node.
 #[derive(Default)]
 struct Own {
     /// The left side of an assignment, if it is an array.
     written: Vec<Rc<ArrayReference>>,
     reads: Vec<Rc<ArrayReference>>,
-    /// Of a call, the scalars that flow to what it gives, if that is known.
+    /// For a call, the scalars that flow into its result, if they are known.
     taken: Option<BTreeSet<VariableId>>,
-    /// If it is a call of which it is not known what it reads: the first node met of those for the variables that it
-    /// may define. All of them read the same.
+    /// For a call with unknown reads, the first visited node among its results. They all have the same reads.
     unknown_call: Option<FlowNodeId>,
 }
 
@@ -124,19 +125,19 @@ impl<'a, 't> FlowSearch<'a, 't> {
         }
     }
 
-    /// The root at a position, and the positions of the assignments of which all that they read, and all that flows to
-    /// them, belongs to it.
+    /// Returns the root at a position, and the positions of the assignments that belong to it completely, including
+    /// everything that flows to them.
     pub fn contributions(&mut self, position: FlowPosition) -> (Root, Vec<FlowPosition>) {
         let (node, target) = (self.nodes.statement(position), self.target(position));
         let found = self.search(node, target);
         if target.is_none() {
-            // It flows to nothing, so no other search will ask for it.
+            // It flows to nothing, so no other search will need it.
             (self.own[node], self.reaching[node]) = (None, None);
         }
         found
     }
 
-    /// What flows to the value of a variable where the unit returns at a position.
+    /// Returns the reads that flow into a variable where the unit returns at a position.
     pub fn returned(&mut self, position: FlowPosition, variable: VariableId) -> Root {
         let node = self.nodes.return_of(position, variable);
         self.own.push(None);
@@ -147,10 +148,10 @@ impl<'a, 't> FlowSearch<'a, 't> {
         root
     }
 
-    /// Some assignments, which are given in source order, each before those that flow to it; of those that flow to each
-    /// other, the last one first.
+    /// Sorts assignments, given in source order, so that each precedes those that flow to it. In a cycle, the last one
+    /// comes first.
     pub fn consumers_first(&mut self, assignments: &[FlowPosition]) -> Vec<FlowPosition> {
-        // The searches will ask for the same, and pay for it.
+        // The searches will repeat this work and be charged for it.
         let found_before = self.found;
         let mut graph: DiGraph<FlowNodeId, ()> = DiGraph::new();
         let nodes = assignments.iter().map(|&position| self.nodes.statement(position));
@@ -215,9 +216,9 @@ impl<'a, 't> FlowSearch<'a, 't> {
         (root, through.into_iter().filter_map(|node| self.nodes.position_of_statement(node)).collect())
     }
 
-    /// Of the nodes that flow to a root, in order, those of which everything belongs to it.
+    /// Returns the nodes, among those that flow to a root, that belong to it completely. Their order is preserved.
     fn wholly_part(&mut self, root: &Root, mut through: Vec<FlowNodeId>) -> Vec<FlowNodeId> {
-        // What flows into an unknown call is no part of the root.
+        // Values that flow into an unknown call are not part of the root.
         through.retain(|&node| self.own[node].as_ref().is_none_or(|own| own.unknown_call.is_none()));
         let is_whole = |&node: &FlowNodeId| {
             let position = self.nodes.get(node).position();
@@ -250,7 +251,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         unit.values.flow.effects.variables.get(symbol, components)
     }
 
-    /// The distance from the root of the assignment that a hop leads to, if it is to be searched.
+    /// Returns the distance from the root to the assignment that a hop leads to, if that assignment must be searched.
     fn follow(&mut self, root: &mut Root, hop: Hop, distance: DistanceId) -> Option<DistanceId> {
         self.hops += 1;
         let distance = self.distances.sum(distance, hop.distance);
@@ -265,7 +266,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         self.is_within_limits(root, hop.node).then_some(distance)
     }
 
-    /// Counts a visit to a statement that was met, and says whether there are not too many.
+    /// Counts a visit to a statement, and returns whether the limits still hold.
     fn is_within_limits(&mut self, root: &mut Root, node: FlowNodeId) -> bool {
         self.visits += 1;
         let met = self.state.met[node].len();
@@ -275,13 +276,13 @@ impl<'a, 't> FlowSearch<'a, 't> {
         is_within
     }
 
-    /// Whether all that flows to an assignment flows there within one iteration, and around no ring. Then no way to it
-    /// goes through what lies below it, so that nothing below it is ever history.
+    /// Returns whether everything that flows to an assignment does so within one iteration and without a cycle. No path
+    /// to it then passes through its descendants, so none of them can be history.
     fn is_plain(&mut self, node: FlowNodeId) -> bool {
         if let Some(known) = self.plain[node] {
             return known;
         }
-        // A statement under way counts as not plain: who meets it has come around a ring.
+        // A statement in progress counts as not plain, because reaching it again means that there is a cycle.
         self.plain[node] = Some(false);
         let Some(reaching) = self.followed(node) else { return false };
         let mut path = vec![(node, reaching, 0)];
@@ -309,10 +310,10 @@ impl<'a, 't> FlowSearch<'a, 't> {
         self.plain[node] == Some(true)
     }
 
-    /// Notes a plain assignment, met at a distance, and all that flows to it.
+    /// Records a plain assignment at a distance, and everything that flows to it.
     fn gather(&mut self, root: &mut Root, through: &mut Vec<FlowNodeId>, node: FlowNodeId, distance: DistanceId) {
         self.state.note_searched(node, distance, Some(LeftOut::default()));
-        // Those from `next` on are still to be noted.
+        // The nodes from `next` on have not been recorded yet.
         let mut next = through.len();
         through.push(node);
         while let Some(&node) = through.get(next) {
@@ -330,7 +331,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         }
     }
 
-    /// Puts an assignment on the path: notes its reads and finds the definitions that reach it.
+    /// Pushes an assignment on the path, records its reads, and finds the definitions that reach it.
     fn enter(&mut self, root: &mut Root, node: FlowNodeId, variable: Option<VariableId>, distance: DistanceId) {
         let reaching = self.note(root, node, distance);
         let pending = reaching.hops.len();
@@ -338,7 +339,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         self.state.enter(PathStep { node, variable, distance, defined_before, reaching, pending, left_out, waiting });
     }
 
-    /// Notes what a node reads and what it may read, and gives what reaches it.
+    /// Records the certain and possible reads of a node, and returns the definitions that reach it.
     fn note(&mut self, root: &mut Root, node: FlowNodeId, distance: DistanceId) -> Rc<Inflow> {
         let own = self.own(node);
         if own.unknown_call.is_some() {
@@ -365,7 +366,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         reaching
     }
 
-    /// What a node reads itself.
+    /// Returns the direct reads of a node.
     fn own(&mut self, node: FlowNodeId) -> Rc<Own> {
         if let Some(known) = &self.own[node] {
             return Rc::clone(known);
@@ -391,7 +392,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         Rc::clone(self.own[node].insert(Rc::new(own)))
     }
 
-    /// What a node may read that is a call of which it is not known what it reads.
+    /// Returns the possible reads of a node that is a call with unknown reads.
     fn unknown_call(
         &mut self,
         node: FlowNodeId,
@@ -405,18 +406,18 @@ impl<'a, 't> FlowSearch<'a, 't> {
         Rc::clone(self.own[node].insert(Rc::clone(own)))
     }
 
-    /// What is followed from a node: all that reaches it, but of a call of which it is not known what it reads nothing,
-    /// as that is handed over; `None` where too much was looked for already.
+    /// Returns the definitions to follow from a node, or `None` if the limit was reached. A call with unknown reads has
+    /// none, because its inputs are handed over.
     fn followed(&mut self, node: FlowNodeId) -> Option<Rc<Inflow>> {
         if self.is_unknown_call(node) { Some(Rc::default()) } else { self.reaching(node) }
     }
 
-    /// Whether a node is a call of which it is not known what it reads.
+    /// Returns whether a node is a call with unknown reads.
     fn is_unknown_call(&mut self, node: FlowNodeId) -> bool {
         self.nodes.position_of_statement(node).is_none() && self.own(node).unknown_call.is_some()
     }
 
-    /// What reaches a node; `None` where too much was looked for already.
+    /// Returns the definitions that reach a node, or `None` if the limit was reached.
     fn reaching(&mut self, node: FlowNodeId) -> Option<Rc<Inflow>> {
         if let Some(known) = &self.reaching[node] {
             return Some(Rc::clone(known));
@@ -441,13 +442,13 @@ fn shared(references: Vec<ArrayReference>) -> Vec<Rc<ArrayReference>> {
     references.into_iter().map(Rc::new).collect()
 }
 
-/// What contributions are sorted and told apart by.
+/// Returns the key for sorting and deduplicating contributions.
 fn key(of: &Contribution) -> (FlowPosition, Span, u32, &ArrayKey, bool, &SharedDistance) {
     (of.position, of.read.span, of.read.ordinal, &of.read.array, of.is_handed_over, &of.distance)
 }
 
-/// Whether a read at a position that flows to a root belongs to it: it stands in the same loop, or moves with those
-/// around both.
+/// Returns whether a read that flows to a root belongs to it. It must be in the same loop, or vary with a loop around
+/// both.
 fn belongs(unit: &UnitContext<'_>, root: FlowPosition, position: FlowPosition, read: &ArrayReference) -> bool {
     let loops = &unit.values.flow.loops;
     let is_near = unit.values.summarises || loops.innermost(root) == loops.innermost(position);

@@ -1,4 +1,4 @@
-//! What values flow through on the way to a root.
+//! The nodes through which values flow to a root.
 
 use std::cell::LazyCell;
 
@@ -9,18 +9,18 @@ use crate::analysis::stencil::computations::unit::UnitContext;
 use crate::flow::{Definition, DefinitionKind, FlowPosition, VariableId};
 
 define_index_type! {
-    /// Index of a node. Those of assignments are their positions.
+    /// The index of a node. For an assignment it equals the position.
     pub struct FlowNodeId = u32;
 }
 
-/// What values flow through.
+/// A node through which values flow.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum FlowNode {
     /// An assignment, or the statement at which a function returns.
     Statement(FlowPosition),
-    /// What a CALL, or the functions of a statement, give to a variable.
+    /// The value that a CALL, or the functions of a statement, assign to a variable.
     Called(FlowPosition, VariableId),
-    /// What a subroutine gives to a dummy argument, where it returns.
+    /// The value of a dummy argument when a subroutine returns.
     Returned(FlowPosition, VariableId),
 }
 
@@ -33,17 +33,17 @@ impl FlowNode {
     }
 }
 
-/// The nodes of a unit: its statements, and behind them the others.
+/// The nodes of a unit: first its statements, then the other nodes.
 pub(super) struct Nodes {
     statements: usize,
     /// The variables that calls may define, by position.
     called: Vec<(FlowPosition, VariableId)>,
-    /// What is asked for where the unit returns.
+    /// The requested variables at the unit's returns.
     returned: Vec<(FlowPosition, VariableId)>,
 }
 
 impl Nodes {
-    /// Those of a unit.
+    /// Creates the nodes of a unit.
     pub(super) fn new(unit: &UnitContext<'_>) -> Self {
         let (statements, effects) = (unit.values.flow.statements.len(), &unit.values.flow.effects);
         let mut called = Vec::new();
@@ -65,7 +65,7 @@ impl Nodes {
         Nodes { statements, called, returned: Vec::new() }
     }
 
-    /// How many there are.
+    /// Returns the number of nodes.
     pub(super) fn count(&self) -> usize {
         self.statements + self.called.len() + self.returned.len()
     }
@@ -97,7 +97,7 @@ impl Nodes {
         Some(FlowNodeId::new(self.statements + at))
     }
 
-    /// A new node for what is returned in a variable at a position.
+    /// Adds a node for the value of a variable at a return.
     pub(super) fn return_of(&mut self, position: FlowPosition, variable: VariableId) -> FlowNodeId {
         let id = FlowNodeId::new(self.count());
         self.returned.push((position, variable));

@@ -1,4 +1,4 @@
-//! What reaches one node.
+//! The definitions that reach one node.
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
@@ -11,14 +11,14 @@ use crate::analysis::stencil::computations::called::SubroutineCall;
 use crate::analysis::stencil::computations::unit::UnitContext;
 use crate::flow::{Definition, DefinitionKind, FlowPosition, LoopId, Use, VariableId};
 
-/// What reaches one node: the right side of an assignment, or what a call takes.
+/// The definitions that reach one node: the right side of an assignment, or the inputs of a call.
 #[derive(Default)]
 pub(super) struct Inflow {
     /// The nodes whose values reach it.
     pub(super) hops: Vec<Hop>,
-    /// Positions of statements that were not understood and may be among them.
+    /// The positions of unparsed statements that may be among them.
     pub(super) unparsed: Vec<FlowPosition>,
-    /// Where a procedure is summarised: the variables with which it is entered that may reach it.
+    /// When a procedure is summarised, the variables whose values on entry may reach the node.
     pub(super) entered: Vec<VariableId>,
 }
 
@@ -27,13 +27,13 @@ pub(super) struct Inflow {
 pub(super) struct Hop {
     pub(super) node: FlowNodeId,
     pub(super) variable: VariableId,
-    /// How much earlier it is than the node that it reaches: nothing within one iteration.
+    /// The iteration distance to the node that it reaches, which is zero within one iteration.
     pub(super) distance: DistanceId,
     /// Whether the value is one of an earlier iteration, or from before the loop around the use.
     pub(super) is_earlier: bool,
 }
 
-/// What reaches a node, of a call that takes only `taken` if that is known.
+/// Returns the definitions that reach a node. For a call, `taken` restricts the inputs if they are known.
 pub(super) fn reaching(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
@@ -74,9 +74,9 @@ pub(super) fn reaching(
     found
 }
 
-/// Adds the nodes that reach one through values that were not passed yet. Each of n calls in a loop is reached by all
-/// of them, as all may define their arguments: to ask [`reaching`] for each would take n² steps. Gives
-/// back how many values were passed now.
+/// Adds the nodes that reach a node through unvisited values, and returns the number of values visited. Each of n calls
+/// in a loop is reached by all of them, because all may define their arguments. Calling [`reaching`] for each would
+/// take n² steps.
 pub(super) fn reaching_unvisited(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
@@ -100,11 +100,11 @@ pub(super) fn reaching_unvisited(
     count
 }
 
-/// The uses whose values flow into a node, of a call that takes only `taken` if that is known.
+/// Returns the uses whose values flow into a node. For a call, `taken` restricts the inputs if they are known.
 fn uses(unit: &UnitContext<'_>, node: FlowNode, taken: Option<&BTreeSet<VariableId>>) -> impl Iterator<Item = usize> {
     let flow = unit.values.flow;
     let around = flow.loops.innermost(node.position());
-    // A function gets its arguments in a condition, too.
+    // A function also receives arguments inside a condition.
     let is_function = matches!(node, FlowNode::Called(..)) && !SubroutineCall::stands_at(unit, node.position());
     flow.uses_at(node.position()).filter(move |&index| {
         let Use { variable, flows, .. } = flow.effects.uses[index];
@@ -113,7 +113,7 @@ fn uses(unit: &UnitContext<'_>, node: FlowNode, taken: Option<&BTreeSet<Variable
             FlowNode::Called(..) => taken.is_none_or(|taken| taken.contains(&variable)),
             FlowNode::Returned(_, returned) => variable == returned,
         };
-        // A loop's variable has its value from the loop, whatever a statement that was not understood may hold.
+        // A loop variable gets its value from the loop, whatever an unparsed statement may contain.
         let symbol = flow.effects.variables.symbol(variable);
         (flows || is_function)
             && is_wanted
@@ -121,8 +121,8 @@ fn uses(unit: &UnitContext<'_>, node: FlowNode, taken: Option<&BTreeSet<Variable
     })
 }
 
-/// Whether a definition is what a function of an assignment gave to an argument when that assignment was executed
-/// before, as `status` in `b(i) = f(a(i), status)`: that is history.
+/// Returns whether a definition comes from a function in an earlier execution of the same assignment, such as `status`
+/// in `b(i) = f(a(i), status)`. That is history.
 fn is_own_result(unit: &UnitContext<'_>, node: FlowNode, definition: Definition) -> bool {
     let statement = || &unit.values.tree.statements[unit.values.flow.statements[definition.position]];
     definition.kind == DefinitionKind::Passed
@@ -139,8 +139,8 @@ fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Opt
     }
 }
 
-/// Whether what a statement defines may belong to a root in the loop around its use: it stands in this loop or one
-/// around it, or there is none.
+/// Returns whether a definition may belong to a root in the loop around its use. It must be in that loop or an
+/// enclosing one, unless the use is in no loop.
 fn may_belong(unit: &UnitContext<'_>, used: Option<LoopId>, defined: FlowPosition) -> bool {
     let loops = &unit.values.flow.loops;
     let defined = loops.innermost(defined);

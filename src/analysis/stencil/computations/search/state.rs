@@ -1,4 +1,4 @@
-//! What is known while one root is searched.
+//! The state of the search for one root.
 
 use std::rc::Rc;
 
@@ -12,7 +12,8 @@ use super::reaching::{Hop, Inflow};
 use crate::flow::VariableId;
 use crate::limits;
 
-/// A statement may flow to a root from this many different distances; beyond, the root is given up.
+/// The maximum number of different distances at which one statement may flow to a root. Beyond it, the root is
+/// abandoned.
 pub(super) const DISTANCES: usize = 16;
 
 /// An assignment on the path, with the definitions that reach it and are still to be followed.
@@ -23,37 +24,37 @@ pub(super) struct PathStep {
     /// The level at which the variable was defined before.
     pub(super) defined_before: Option<usize>,
     pub(super) reaching: Rc<Inflow>,
-    /// How many of the hops are still to be followed.
+    /// The number of hops that remain to be followed.
     pub(super) pending: usize,
     pub(super) left_out: LeftOut,
-    /// Statements, met at a distance, that are not complete for the sake of this one, and of none below it.
+    /// The statements, with their distances, for which this is the deepest cause of incompleteness.
     pub(super) waiting: Vec<(FlowNodeId, DistanceId)>,
 }
 
-/// What is known while one root is searched.
+/// The state of the search for one root.
 pub(super) struct SearchState {
     pub(super) path: Vec<PathStep>,
     /// For each node its level on the path, if it is there.
     level: IndexVec<FlowNodeId, Option<usize>>,
     /// For each variable the last level of the path at which it is defined.
     defined_at: IndexVec<VariableId, Option<usize>>,
-    /// For each node the distances at which it was met.
+    /// The distances at which each node was visited.
     pub(super) met: IndexVec<FlowNodeId, SmallVec<[Met; 1]>>,
-    /// The nodes at which something was met.
+    /// The nodes that were visited.
     met_at: Vec<FlowNodeId>,
-    /// The calls that were met of which it is not known what they read.
+    /// The visited calls with unknown reads.
     pub(super) unknown_calls: Vec<FlowNodeId>,
 }
 
-/// A distance at which a statement was met.
+/// A visit to a statement at one distance.
 pub(super) struct Met {
     pub(super) distance: DistanceId,
-    /// If the statement need not be searched again: what was left out below it.
+    /// The parts that were pruned below the statement, if it need not be searched again.
     pub(super) searched: Option<LeftOut>,
 }
 
 impl SearchState {
-    /// Of a unit with so many nodes and variables, of which nothing was met.
+    /// Creates the empty state for a unit with these numbers of nodes and variables.
     pub(super) fn new(nodes: usize, variables: usize) -> Self {
         SearchState {
             path: Vec::new(),
@@ -71,7 +72,7 @@ impl SearchState {
         self.met.push(SmallVec::new());
     }
 
-    /// Notes that a statement is met at a distance, unless there are too many; gives all at which it was met.
+    /// Records a visit to a statement at a distance, unless it has too many. Returns all its visits.
     pub(super) fn meet(&mut self, node: FlowNodeId, distance: DistanceId) -> &[Met] {
         let met = &mut self.met[node];
         if met.is_empty() {
@@ -83,7 +84,7 @@ impl SearchState {
         met
     }
 
-    /// Forgets what was met.
+    /// Forgets all visits.
     pub(super) fn forget(&mut self) {
         self.met_at.drain(..).for_each(|node| self.met[node].clear());
     }
@@ -99,16 +100,15 @@ impl SearchState {
         self.path.push(step);
     }
 
-    /// Notes whether a statement that was met at a distance need not be searched again there, and what was left out
-    /// below it.
+    /// Records whether a statement need not be searched again at a distance, and which parts were pruned below it.
     pub(super) fn note_searched(&mut self, node: FlowNodeId, distance: DistanceId, searched: Option<LeftOut>) {
         if let Some(met) = self.met[node].iter_mut().find(|met| met.distance == distance) {
             met.searched = searched;
         }
     }
 
-    /// Whether a statement at a distance need not be searched from the end of the path: it is on the path, or was
-    /// searched. What was left out below it is left out here.
+    /// Returns whether a statement at a distance can be skipped, because it is on the path or was already searched. Its
+    /// pruned parts then count as pruned here too.
     pub(super) fn is_known(&mut self, node: FlowNodeId, distance: DistanceId) -> bool {
         let on_path = self.level[node].filter(|&level| self.path[level].distance == distance);
         if let Some(level) = on_path {
@@ -123,14 +123,14 @@ impl SearchState {
         searched.is_some()
     }
 
-    /// If following a definition would only lead into the history of something on the path: the last level of such. As
-    /// long as that is on the path, it does not matter what stands further up.
+    /// Returns the deepest level of the path whose history a definition would lead into, if any. While that level is on
+    /// the path, the levels above it do not matter.
     pub(super) fn history(&self, hop: Hop) -> Option<usize> {
         let same_variable = if hop.is_earlier { self.defined_at[hop.variable] } else { None };
         self.level[hop.node].max(same_variable)
     }
 
-    /// Notes something that is left out below the last statement of the path.
+    /// Records that something was pruned below the last statement of the path.
     pub(super) fn leave_out(&mut self, note: impl FnOnce(&mut LeftOut)) {
         if let Some(step) = self.path.last_mut() {
             note(&mut step.left_out);
@@ -155,8 +155,8 @@ impl SearchState {
         self.leave_out(|left_out| left_out.join(&step.left_out));
     }
 
-    /// The statement at `height` has left the path, and with it went one of the causes that another statement is not
-    /// complete. What was cut off may be found now; a ring is as complete as the one that left.
+    /// Updates an incomplete statement after one of its causes, the statement at `height`, has left the path. Pruned
+    /// history may now be found. A cycle is as complete as the statement that left.
     fn released(&mut self, node: FlowNodeId, distance: DistanceId, height: usize, left: &LeftOut) {
         let met = self.met[node].iter_mut().find(|met| met.distance == distance);
         let Some(mut below) = met.and_then(|met| met.searched.take()) else { return };
@@ -168,8 +168,8 @@ impl SearchState {
         self.wait(node, distance, below);
     }
 
-    /// Notes that a statement was searched at a distance, but for what was left out, and waits for the last cause of
-    /// that.
+    /// Records that a statement was searched at a distance except for the pruned parts, and waits for their deepest
+    /// cause to leave the path.
     fn wait(&mut self, node: FlowNodeId, distance: DistanceId, left_out: LeftOut) {
         if let Some(deepest) = left_out.deepest() {
             self.path[deepest].waiting.push((node, distance));

@@ -1,8 +1,7 @@
-//! The search against all paths: on small random programs, whatever some admissible path leads to is found, and nothing
-//! else.
+//! Compares the search with an exhaustive oracle on small random programs.
 //!
-//! The oracle takes the rule of the search as it is written and tries every path, without remembering what was
-//! searched. That takes exponential time, so it gives up on some roots; these are counted.
+//! The oracle applies the search's rules literally to every path, without memoisation. That takes exponential time, so
+//! it gives up on some roots, which are counted.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,10 +21,10 @@ use crate::names::{self, ModuleIndex};
 use crate::values::Distance;
 use crate::workspace::{SourceOptions, parse};
 
-/// Statements that the oracle may meet on the paths to one root; beyond, it gives up.
+/// The maximum number of statements that the oracle visits for one root.
 const STEPS: usize = 3_000;
 
-/// A program: what stands before the outer loop, in it and behind it.
+/// A program: the statements before, inside and after the outer loop.
 #[derive(Clone, Debug)]
 struct Program {
     scalars: usize,
@@ -36,8 +35,7 @@ struct Program {
     result: usize,
 }
 
-/// What stands in a loop: items, and jumps from behind one of them to before another one. Numbers that are too large go
-/// round.
+/// The body of a loop: items, and jumps from after one item to before another. Indices wrap around.
 #[derive(Clone, Debug)]
 struct Body {
     items: Vec<Item>,
@@ -64,14 +62,14 @@ struct Assigned {
     form: Form,
 }
 
-/// What gives a scalar its value.
+/// The kind of statement that defines a scalar.
 #[derive(Clone, Copy, Debug)]
 enum Form {
     /// An assignment.
     Assignment,
     /// A call of `pick`, to whose result the first scalar flows and the second does not.
     Known,
-    /// A call of a procedure of which nothing is known; it may change each of its arguments.
+    /// A call of an unknown procedure, which may change each of its arguments.
     Unknown,
 }
 
@@ -170,7 +168,7 @@ impl Writer {
             Some(variable) => self.line(format_args!("do {variable} = 2, n")),
             None => self.line(format_args!("do while (k > 0)")),
         }
-        // The places before, between and behind the items; a label for each that is jumped to.
+        // The positions before, between and after the items. Each jump target gets a label.
         let (first_label, places) = (10 * (self.labels + 1), body.items.len() + 1);
         self.labels += places;
         let jumps: Vec<_> = body.jumps.iter().map(|&(from, to)| (from % places, to % places)).collect();
@@ -219,20 +217,20 @@ impl Program {
     }
 }
 
-/// What flows to a root: nodes with the distances at which they were met.
+/// The nodes that flow to a root, with their distances.
 type Flowing = BTreeSet<(FlowNodeId, Distance)>;
 
 /// All admissible paths from one root.
 struct AllPaths<'a, 't> {
     unit: &'a UnitContext<'t>,
     distances: Distances,
-    /// What reaches each node, once that was asked.
+    /// The cached definitions that reach each node.
     reaching: BTreeMap<FlowNodeId, Rc<Inflow>>,
     nodes: Nodes,
     /// The nodes from the root to the current one, and what each defines.
     path: Vec<(FlowNodeId, Option<VariableId>)>,
     flowing: Flowing,
-    /// What flows into unknown calls.
+    /// The nodes that flow into unknown calls.
     handed_over: BTreeSet<FlowNodeId>,
     steps: usize,
 }
@@ -251,15 +249,14 @@ impl<'a, 't> AllPaths<'a, 't> {
         }
     }
 
-    /// What flows to the root at a position, unless there are too many paths.
+    /// Returns the nodes that flow to the root at a position, unless there are too many paths.
     fn flowing(&mut self, root: FlowPosition, variable: Option<VariableId>) -> Option<Flowing> {
         (self.path, self.flowing, self.handed_over, self.steps) = (Vec::new(), BTreeSet::new(), BTreeSet::new(), 0);
         self.follow(self.nodes.statement(root), variable, &Distance::new())?;
         Some(std::mem::take(&mut self.flowing))
     }
 
-    /// Of some nodes that flow to a root, those that flow to one of them, and that one. What flows into an unknown call
-    /// is not among them.
+    /// Returns `from` and the nodes in `flowing` that flow to it, except through an unknown call.
     fn reachable(&mut self, from: FlowNodeId, flowing: &BTreeSet<FlowNodeId>) -> BTreeSet<FlowNodeId> {
         let mut found = BTreeSet::from([from]);
         let mut pending = vec![from];
@@ -271,7 +268,7 @@ impl<'a, 't> AllPaths<'a, 't> {
         found
     }
 
-    /// What reaches a node.
+    /// Returns the definitions that reach a node.
     fn reaching(&mut self, node: FlowNodeId) -> Rc<Inflow> {
         let of = self.nodes.get(node);
         let taken = self.known(node).map(|called| called.taken);
@@ -279,7 +276,7 @@ impl<'a, 't> AllPaths<'a, 't> {
         Rc::clone(self.reaching.entry(node).or_insert_with(find))
     }
 
-    /// What a node reads that is a call of which that is known.
+    /// Returns the reads of a node that is a call with known reads.
     fn known(&self, node: FlowNodeId) -> Option<CallReads> {
         let FlowNode::Called(position, variable) = self.nodes.get(node) else { return None };
         SubroutineCall::at_position(self.unit, position, variable)?.known(variable)
@@ -289,7 +286,7 @@ impl<'a, 't> AllPaths<'a, 't> {
         matches!(self.nodes.get(node), FlowNode::Called(..)) && self.known(node).is_none()
     }
 
-    /// What a node reads itself.
+    /// Returns the direct reads of a node.
     fn reads(&self, node: FlowNodeId) -> Vec<ArrayReference> {
         let position = self.nodes.get(node).position();
         match self.nodes.get(node) {
@@ -312,7 +309,7 @@ impl<'a, 't> AllPaths<'a, 't> {
         (belonging.contains(&true), !belonging.contains(&false))
     }
 
-    /// Notes all from which some way leads into an unknown call.
+    /// Records all nodes from which a path leads into an unknown call.
     fn hand_over(&mut self, call: FlowNodeId) {
         let mut pending = vec![call];
         while let Some(node) = pending.pop() {
@@ -354,8 +351,8 @@ struct Tally {
     skipped: Cell<usize>,
 }
 
-/// Compares what the search finds with what is on all paths, for each assignment of a program as the root. An error
-/// says where they differ.
+/// Compares the search with the oracle, taking each assignment of a program as the root. The error describes the
+/// difference.
 fn compare(text: &str, paper: bool, tally: &Tally) -> Result<(), String> {
     let tree = parse(Path::new("s.f90"), text.as_bytes(), &SourceOptions::default());
     let index = ModuleIndex::new(names::summarise(&tree));
@@ -429,8 +426,8 @@ fn all_that_is_on_some_path_is_found_and_nothing_else() {
 
 #[test]
 fn what_leads_back_into_a_ring_waits_for_its_head() {
-    // If a member of the ring of `x2` and `x3` counted as complete before its head is, reads would be missing. Few
-    // random programs show it.
+    // Reads would be missing if a member of the cycle of `x2` and `x3` counted as complete before its head. Few random
+    // programs show this.
     let text = "
 subroutine s(a, b, n, k)
 integer :: n, k, i

@@ -1,4 +1,4 @@
-//! A malformed specification is an error at the exact column and says what was expected there.
+//! Tests that a syntax error has the exact column and names the expected tokens.
 
 use crate::analysis::stencil::spec::{CommentText, SpecificationText, parse, specification_texts};
 

@@ -1,4 +1,4 @@
-//! The grammar file and the parser agree: every sentence derived from the one is read by the other.
+//! Tests that the parser accepts every sentence derived from the grammar file.
 
 use crate::analysis::stencil::spec::parse;
 use proptest::prelude::*;
@@ -18,7 +18,7 @@ enum Expression {
     Interleaved(Vec<Expression>),
 }
 
-/// The tokens of the grammar file: names, quoted terminals, signs; comments `(* … *)` left out.
+/// Returns the tokens of the grammar file: names, quoted terminals and signs, without the comments `(* … *)`.
 fn grammar_tokens() -> Vec<String> {
     let mut tokens = Vec::new();
     let mut rest = GRAMMAR.trim_start();
@@ -102,7 +102,7 @@ impl Generator<'_> {
         (self.rng.next_u32() as usize) % limit
     }
 
-    /// Appends the tokens of a derivation; deep ones prefer what ends.
+    /// Appends the tokens of a derivation. Deep derivations prefer alternatives that terminate.
     fn derive(&mut self, expression: &Expression, depth: usize, tokens: &mut Vec<String>) {
         match expression {
             Expression::Terminal(text) => tokens.push(text.clone()),
@@ -118,7 +118,7 @@ impl Generator<'_> {
             }
             Expression::Sequence(items) => items.iter().for_each(|item| self.derive(item, depth, tokens)),
             Expression::Choice(alternatives) => {
-                // The alternatives that don't recurse stand last.
+                // The alternatives that do not recurse come last.
                 let first = if depth > 12 { alternatives.len() - 1 } else { 0 };
                 let at = first + self.below(alternatives.len() - first);
                 self.derive(&alternatives[at], depth, tokens);

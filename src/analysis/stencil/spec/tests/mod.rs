@@ -1,4 +1,4 @@
-//! The language as a whole: errors at their place, printing and reading, the grammar.
+//! Tests of the specification language: errors, printing, parsing and the grammar.
 
 mod errors;
 mod grammar;

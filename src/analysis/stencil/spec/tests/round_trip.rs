@@ -1,4 +1,4 @@
-//! What is printed reads back as the same tree; older spellings are read as what they mean now.
+//! Tests that printed specifications parse back to the same tree, and that old keywords keep their meaning.
 
 use crate::analysis::stencil::spec::{
     Approximation, ComputationKind, Region, RegionConstant, RegionDeclaration, Specification, SpecificationLine,
@@ -7,7 +7,7 @@ use crate::analysis::stencil::spec::{
 use crate::region::{DecodedIndex, Direction, HIGHEST_DIMENSION, Interval};
 use proptest::prelude::*;
 
-/// The same tree with all places forgotten.
+/// Returns the same tree without its offsets.
 fn without_places(line: SpecificationLine) -> SpecificationLine {
     let name = |name: SpelledName| SpelledName::new(name.text);
     match line {
