@@ -91,11 +91,7 @@ pub struct CalleeWrite<'f> {
 }
 
 /// Returns the first write of a procedure to the dummy argument for the actual argument at a position.
-pub fn dummy_write<'f>(
-    file: &'f ParallelFile<'_>,
-    call: &RegionCall<'_>,
-    position: usize,
-) -> Option<CalleeWrite<'f>> {
+pub fn dummy_write<'f>(file: &'f ParallelFile<'_>, call: &RegionCall<'_>, position: usize) -> Option<CalleeWrite<'f>> {
     let (tree, id) = (file.tree, call.unit?);
     let dummies = &tree.subprogram(id)?.dummies;
     let name = |dummy: &DummyArgument| if let DummyArgument::Name(name) = dummy { Some(*name) } else { None };
