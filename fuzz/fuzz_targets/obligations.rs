@@ -27,7 +27,7 @@ fuzz_target!(|bytes: &[u8]| {
         let view = project.view(path, bytes);
         let options = ShapeOptions { solver, possible: true, facts: Vec::new(), rules, levels: levels.clone() };
         analyse::<Shapes>(&view, options);
-        parallel::findings(&view);
+        parallel::findings(view.with_openmp().as_ref().unwrap_or(&view));
         let failures = Default::default();
         analyse::<Requires>(
             &view,

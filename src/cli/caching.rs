@@ -32,7 +32,8 @@ impl RunCache {
             return None;
         }
         let source = &settings.source;
-        let scope = (settings.show(), &source.undefines, &*source.build, source.roots.projects());
+        let facts: Vec<&str> = settings.facts.iter().map(|fact| fact.place.as_str()).collect();
+        let scope = (settings.show(), facts, &source.undefines, &*source.build, source.roots.projects());
         let cache = Cache::open(Cache::directory()?, &scope).ok()?;
         let unlogged = settings.source.clone();
         Some(RunCache { cache, log: InputLog::start(&mut settings.source), unlogged, output_key: None })

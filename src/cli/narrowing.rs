@@ -39,6 +39,13 @@ pub struct NarrowingArguments {
     pub since: Option<String>,
 }
 
+impl NarrowingArguments {
+    /// Returns whether neither a baseline nor a revision is named.
+    pub fn is_empty(&self) -> bool {
+        self.baseline.is_none() && self.since.is_none()
+    }
+}
+
 /// The baseline and the revision that a run is compared with.
 #[derive(Debug)]
 pub struct KnownFindings {

@@ -90,7 +90,7 @@ impl Task for RequiresTask {
 
     /// An entry procedure is looked up after the run, in results that the task keeps.
     fn is_repeatable(&self) -> bool {
-        self.entry.is_none()
+        self.entry.is_none() && self.narrowing.is_empty()
     }
 
     fn options(&self) -> RequireOptions {

@@ -54,8 +54,7 @@ pub trait Task: Sync {
     /// Returns whether the output depends on nothing but the arguments, the settings and the source files, and the task
     /// has no other effect. The output of an earlier run can then be repeated.
     fn is_repeatable(&self) -> bool {
-        let NarrowingArguments { baseline, since, .. } = self.narrowing();
-        !self.output_settings().writes_files && baseline.is_none() && since.is_none()
+        !self.output_settings().writes_files && self.narrowing().is_empty()
     }
     /// How its results are printed.
     fn output_settings(&self) -> &OutputSettings;

@@ -29,7 +29,7 @@ pub struct FileModules {
     pub used: HashSet<String>,
     /// The files that it includes, directly or not, as far as they can be determined that way.
     pub included: HashSet<PathBuf>,
-    /// A hash of the statements from which `modules` were derived. Most edits of executable statements leave it as it is.
+    /// A hash of the statements from which `modules` were derived. It ignores most executable statements.
     pub declarations: u128,
 }
 

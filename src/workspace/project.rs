@@ -25,6 +25,10 @@ pub struct Project {
     index: ModuleIndex,
     /// The modules with the declarations of all their branches, if some module has any in a further configuration.
     merged_index: Option<ModuleIndex>,
+    /// The files of the modules whose declarations depend on the configuration.
+    varying_files: FxHashSet<PathBuf>,
+    /// The macros on which these files depend, once that was asked for.
+    module_switches: OnceLock<FxHashSet<String>>,
     /// The macros on which each file depends, once that was asked for.
     switches: Mutex<FxHashMap<PathBuf, Arc<FxHashSet<String>>>>,
     paths: Vec<PathBuf>,
@@ -67,6 +71,8 @@ impl Project {
         Project {
             merged_index: (!merged.is_empty()).then(|| index(unmerged.chain(merged).collect())),
             index: index(primary),
+            varying_files: merged_files,
+            module_switches: OnceLock::new(),
             switches: Mutex::default(),
             options,
             paths: paths.to_vec(),
@@ -161,16 +167,26 @@ impl Project {
         if configuration.is_primary() {
             return false;
         }
+        // The file may use any module, directly or through others.
+        let of_modules = || {
+            let switches: Vec<_> = self.varying_files.iter().map(|file| self.switches(file)).collect();
+            switches.iter().flat_map(|names| names.iter().cloned()).collect()
+        };
+        let (own, of_modules) = (self.switches(file), self.module_switches.get_or_init(of_modules));
+        configuration.overrides.iter().any(|one| own.contains(&one.name) || of_modules.contains(&one.name))
+    }
+
+    /// Returns the macros that the conditionals of a file and of its included files test.
+    fn switches(&self, file: &Path) -> Arc<FxHashSet<String>> {
         let lock = || self.switches.lock().unwrap_or_else(PoisonError::into_inner);
         let known = lock().get(file).cloned();
-        let switches = known.unwrap_or_else(|| {
+        known.unwrap_or_else(|| {
             let bytes = self.options.files.read(file).unwrap_or_default();
             let model = reading::branch_model(file, &bytes, guess_form(file, &bytes), &self.options);
             let switches = Arc::new(model.switches());
             lock().insert(file.to_path_buf(), Arc::clone(&switches));
             switches
-        });
-        configuration.overrides.iter().any(|one| switches.contains(&one.name))
+        })
     }
 
     /// Whether a file is one of the project's.

@@ -158,3 +158,14 @@ fn clean_removes_all_entries() {
     assert_eq!(outcome(command(&folder, &["clean"])).0, Some(0));
     assert!(entries(&folder).is_empty());
 }
+
+#[test]
+fn a_run_with_a_baseline_is_never_repeated() {
+    let folder = project();
+    for analysis in ["lint", "requires"] {
+        for _ in 0..2 {
+            outcome(command(&folder, &[analysis, "--baseline", "known.txt", "--write-baseline"]));
+            fs::remove_file(folder.path("code/known.txt")).expect("every run writes the baseline");
+        }
+    }
+}

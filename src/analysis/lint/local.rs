@@ -10,21 +10,32 @@ struct LocalFamily {
     rules: &'static [&'static Rule],
     /// Returns all findings in a file. Levels and `allow` comments are applied afterwards.
     findings: fn(&FileView<'_>) -> Vec<Finding>,
+    /// Whether the family sees the file as a compiler with OpenMP does.
+    needs_openmp: bool,
 }
 
 /// The file-local families. If two of them object to one token with the same certainty, the earlier one is reported.
 const FAMILIES: &[LocalFamily] = &[
-    LocalFamily { rules: loops::RULES, findings: loops::findings },
-    LocalFamily { rules: twins::RULES, findings: twins::findings },
-    LocalFamily { rules: parallel::RULES, findings: parallel::findings },
-    LocalFamily { rules: undefined::RULES, findings: undefined::findings },
+    LocalFamily { rules: loops::RULES, findings: loops::findings, needs_openmp: false },
+    LocalFamily { rules: twins::RULES, findings: twins::findings, needs_openmp: false },
+    LocalFamily { rules: parallel::RULES, findings: parallel::findings, needs_openmp: true },
+    LocalFamily { rules: undefined::RULES, findings: undefined::findings, needs_openmp: false },
 ];
 
-/// Returns the findings of the file-local rules that are neither turned off nor allowed by a comment, in source order.
+/// Returns the findings of the file-local rules that are neither turned off nor allowed by a comment.
 /// Comments that allow one of these rules needlessly are reported too.
 pub fn findings(view: &FileView<'_>, registry: Registry, levels: &Levels) -> Vec<Finding> {
-    let families: Vec<&LocalFamily> =
-        FAMILIES.iter().filter(|family| levels.is_any_on(family.rules, view.path())).collect();
+    let is_on = |family: &&LocalFamily| levels.is_any_on(family.rules, view.path());
+    let (parallel, serial): (Vec<_>, Vec<_>) = FAMILIES.iter().filter(is_on).partition(|family| family.needs_openmp);
+    let mut findings = unsuppressed(view, &serial, registry, levels);
+    if !parallel.is_empty() {
+        findings.extend(unsuppressed(view.with_openmp().as_ref().unwrap_or(view), &parallel, registry, levels));
+    }
+    findings
+}
+
+/// Runs some families on a view, and applies the `allow` comments that are active in that view.
+fn unsuppressed(view: &FileView<'_>, families: &[&LocalFamily], registry: Registry, levels: &Levels) -> Vec<Finding> {
     if families.is_empty() {
         return Vec::new();
     }

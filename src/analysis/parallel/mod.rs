@@ -39,10 +39,10 @@ use effects::NestEffects;
 use file::ParallelFile;
 use nest::ConstructNest;
 
-/// Returns the findings of rules P001 to P007 in a file, in source order.
+/// Returns the findings of rules P001 to P007 in a file, in source order. Conditional lines are analysed only if the
+/// view comes from [`FileView::with_openmp`].
 pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
-    let with_openmp = view.with_openmp();
-    let Some(file) = ParallelFile::new(with_openmp.as_ref().unwrap_or(view)) else { return Vec::new() };
+    let Some(file) = ParallelFile::new(view) else { return Vec::new() };
     let mut findings = malformed::findings(&file);
     for unit in file.tree.executable_units() {
         for nest in ConstructNest::all(&file, unit) {

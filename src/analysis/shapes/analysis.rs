@@ -1,7 +1,7 @@
 //! The per-file analysis of `shapes`.
 
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use super::file::{FileRequest, FileShapes};
 use super::kept::ShapesOfFile;
@@ -12,7 +12,7 @@ use crate::diagnostics::counts::Additive;
 use crate::diagnostics::{Allowances, Entry, Finding, Levels, Registry, Rule};
 use crate::engines::forward::{ProgramFacts, VerdictCounts};
 use crate::program::calls::FileCalls;
-use crate::program::data::StatedFact;
+use crate::program::data::{DataFacts, StatedFact};
 use crate::program::{Collector, ProgramModel};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::SharedAnswers;
@@ -65,11 +65,15 @@ impl Shapes {
         others: &SummaryLookup<'_, ShapesOfFile>,
         solver: DecisionProcedure,
     ) -> String {
-        super::file::dump(view, &self.program, others, solver, self.facts())
+        super::file::dump(view, &self.program, others, solver, self.facts(view))
     }
 
-    fn facts(&self) -> ProgramFacts<'_> {
-        ProgramFacts { derived: &self.program.data, stated: &self.options.facts }
+    /// Returns the facts for a view. Derived facts hold the constants of the primary configuration, so a further
+    /// configuration has only the stated ones.
+    fn facts(&self, view: &FileView<'_>) -> ProgramFacts<'_> {
+        static UNKNOWN: LazyLock<DataFacts> = LazyLock::new(DataFacts::default);
+        let derived = if view.configuration().is_primary() { &self.program.data } else { &*UNKNOWN };
+        ProgramFacts { derived, stated: &self.options.facts }
     }
 }
 
@@ -96,7 +100,7 @@ impl Analysis for Shapes {
 
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, ShapesOfFile>) -> ShapesOfFile {
         let ShapeOptions { solver, possible, .. } = self.options;
-        let request = FileRequest { solver, answers: self.answers.clone(), facts: self.facts(), possible, dump: false };
+        let request = FileRequest { solver, answers: self.answers.clone(), facts: self.facts(view), possible, dump: false };
         FileShapes::new(view, &self.program, others, request).kept()
     }
 

@@ -36,11 +36,18 @@ pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
     let mut findings = module_data::findings(&file);
     for unit in view.tree().executable_units() {
         let mut solver = ConditionSolver::new(DecisionProcedure::Native, Arc::clone(&answers));
-        let variables = variable::own_variables(&file, unit);
+        let mut variables = variable::own_variables(&file, unit);
+        variables.retain(|variable| !is_switch(view, view.tree().names.text(variable.symbol.name)));
         findings.extend(variables.iter().filter_map(|variable| check(variable, &mut solver)));
     }
     findings.sort_by(|left, right| (&left.location, left.rule).cmp(&(&right.location, right.rule)));
     findings
+}
+
+/// Returns whether a name is a macro that the configuration sets. Such a macro is not expanded, so it looks like an
+/// implicitly typed variable.
+fn is_switch(view: &FileView<'_>, name: &str) -> bool {
+    view.configuration().overrides.iter().any(|one| one.name.eq_ignore_ascii_case(name))
 }
 
 /// Returns the most certain finding about a variable.

@@ -57,7 +57,9 @@ pub fn collect(view: &FileView<'_>) -> FileData {
     aliases_found.retain(|(alias, _)| !alias.is_empty());
     procedures.push(untimed.procedure);
     let is_incomplete = tree.source.missing_includes.iter().any(|(_, file)| external_include(file).is_none());
-    FileData { declarations: declarations(tree, resolved, &modules), procedures, aliases: aliases_found, is_incomplete }
+    let has_main_program = view.configuration().is_primary() && tree.has_main_program();
+    let declarations = declarations(tree, resolved, &modules);
+    FileData { declarations, procedures, aliases: aliases_found, is_incomplete, has_main_program }
 }
 
 /// Parses the text of all inactive `#if` branches of a file, without its directives, and the `!$` lines.

@@ -17,6 +17,8 @@ pub struct FileData {
     pub(super) aliases: Vec<(String, String)>,
     /// Whether an include file is missing, other than that of a known library.
     pub(super) is_incomplete: bool,
+    /// Whether the primary configuration has a main program. One in another branch is often only a self-test.
+    pub(super) has_main_program: bool,
 }
 
 /// A line of the file or of a file that it includes.

@@ -28,7 +28,7 @@ pub fn solve(files: &[(&Path, &FileData)]) -> DataFacts {
         ..DataFacts::default()
     };
     let mains = || graph.nodes.iter().enumerate().filter(|(_, node)| node.data.is_main);
-    let has_main = mains().next().is_some();
+    let has_main = files.iter().any(|(_, file)| file.has_main_program);
     let is_complete = files.iter().all(|(_, file)| !file.is_incomplete);
     let is_closed = has_main && is_complete && mains().all(|(index, _)| !facts.leaving[index]);
     for (&name, data) in &program.data {
