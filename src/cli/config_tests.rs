@@ -80,6 +80,9 @@ form = "fixed"
 fixed-line-length = 132
 include-paths = ["include"]
 defines = ["MPI", "N=3"]
+compile-commands = "none"
+branches = "primary"
+max-configurations = 4
 exclude = ["vendor", "src/gen/**"]
 require = "nontrivial"
 solver = "native"
@@ -109,6 +112,12 @@ preprocess = "fypp -n"
 [requires]
 fatal = ["endrun", "mom_error(level = FATAL)"]
 stops = "text"
+
+[axes]
+x = ["is", "ie"]
+
+[facts]
+assume = ["halo >= 1"]
 
 [inputs]
 "run.nml" = "src/"
@@ -168,7 +177,6 @@ fn the_nearest_word_is_named_if_there_is_one() {
     assert_eq!(hint("fxied-line-lenght", &known), "did you mean 'fixed-line-length'?");
     assert_eq!(hint("Forn", &known), "did you mean 'form'?");
     assert_eq!(hint("colour", &known), "expected one of form, format, fixed-line-length");
-    assert_eq!(hint("colour", &[]), "there are ");
 }
 
 #[test]

@@ -214,8 +214,8 @@ fn rules_are_selected_by_code_name_and_beginning() {
     assert_eq!(status(&["--select", "S010"]), 1);
     let ran = folder.run(&["check", "--select", "S0100", "a.f90"]);
     assert!(ran.status == 2 && ran.notes.contains("did you mean 'S010'?"), "{}", ran.notes);
-    let ran = folder.run(&["check", "--ignore", "X", "a.f90"]);
-    assert!(ran.status == 2 && ran.notes.contains("unknown rule 'X'"), "{}", ran.notes);
+    let ran = folder.run(&["check", "--ignore", "Z", "a.f90"]);
+    assert!(ran.status == 2 && ran.notes.contains("unknown rule 'Z'"), "{}", ran.notes);
 }
 
 #[test]

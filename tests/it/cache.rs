@@ -100,7 +100,7 @@ fn an_edited_statement_leaves_the_facts_of_other_files_valid() {
 fn every_kind_of_change_is_noticed() {
     let changes = [
         ("code/setup.F90", SETUP.replace("depth(n)", "depth(n+1)")),
-        ("code/state.f90", STATE.replace("real, allocatable :: depth(:)", "real :: depth(20)")),
+        ("code/state.f90", STATE.replace("end module", "contains\nsubroutine grow\nallocate (depth(20))\nend\nend")),
         ("code/far/away/size.h", "integer, parameter :: n = 11\n".to_owned()),
         ("code/near/size.h", "integer, parameter :: n = 11\n".to_owned()),
         ("code/size.h", "integer, parameter :: n = 11\n".to_owned()),

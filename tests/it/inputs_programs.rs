@@ -6,7 +6,8 @@ use crate::common::{Folder, root};
 fn checked(source: &str, data: &str, arguments: &[&str]) -> String {
     let folder = Folder::with(&[("main.f90", source), ("run.nml", data)]);
     let ran = folder.run(&[&["inputs", "--format=concise", "--check=run.nml"], arguments].concat());
-    ran.output + &ran.notes
+    let notes = ran.notes.split_inclusive('\n').filter(|line| !line.contains("% analysed"));
+    ran.output + &notes.collect::<String>()
 }
 
 #[test]

@@ -74,14 +74,15 @@ fn includes_that_double() {
     }
     write("f40.inc".to_owned(), "x = 1\n".repeat(20_000));
     write("main.f90".to_owned(), "include 'f0.inc'\nend\n".to_owned());
-    assert!(run(&folder.path().join("main.f90")).contains("8 MB of included text"));
+    assert!(run_command(&["check", "-v"], &folder.path().join("main.f90")).contains("8 MB of included text"));
 }
 
 #[cfg(unix)]
 #[test]
 fn only_regular_files_are_included() {
     let text = "#include \"/dev/zero\"\ninclude '/dev/urandom'\ninclude '/dev/stdin'\ninclude '/'\nend\n";
-    let printed = run_text("devices.F90", text);
+    let folder = crate::common::Folder::with(&[("devices.F90", text)]);
+    let printed = run_command(&["check", "-v"], &folder.path("devices.F90"));
     for path in ["/dev/zero", "/dev/urandom", "/dev/stdin", "/"] {
         assert!(printed.contains(&format!("'{path}': not found")), "{printed}");
     }

@@ -146,7 +146,9 @@ fn the_study_counts_what_inference_says() {
     assert!(files.len() > 60, "{} files", files.len());
     for path in files {
         let bytes = std::fs::read(&path).unwrap();
-        let project = Project::load(std::slice::from_ref(&path), SourceOptions::default());
+        // Where configurations differ, the study classifies the first one, whereas `infer` writes nothing.
+        let primary_only = SourceOptions { max_configurations: 0, ..SourceOptions::default() };
+        let project = Project::load(std::slice::from_ref(&path), primary_only);
         let view = project.view(&path, bytes);
         let inferred = analyse::<Infer>(&view, InferOptions::default()).inference.computations;
         let survey = analyse::<Survey>(&view, SurveyOptions::default());

@@ -1,0 +1,79 @@
+//! Runs the sessions that `docs/tutorial.md` and `docs/guard.md` show. A session starts from one source file, applies
+//! the changes in its `diff` blocks, and runs the commands in its `console` blocks, which must print the text shown.
+//! Git is needed.
+
+use std::fs;
+use std::path::Path;
+
+use crate::common::{Folder, git};
+
+/// The blocks of a section: language and text.
+fn blocks(section: &str) -> Vec<(&str, String)> {
+    let mut found = Vec::new();
+    let mut lines = section.lines();
+    while let Some(line) = lines.next() {
+        if let Some(language) = line.strip_prefix("```").filter(|language| !language.is_empty()) {
+            let text: Vec<&str> = lines.by_ref().take_while(|line| *line != "```").collect();
+            found.push((language, text.join("\n") + "\n"));
+        }
+    }
+    found
+}
+
+/// The commands of a console block, each with what it prints.
+fn commands(text: &str) -> Vec<(&str, String)> {
+    let mut found: Vec<(&str, String)> = Vec::new();
+    for line in text.lines() {
+        match (line.strip_prefix("$ camfort-rs "), found.last_mut()) {
+            (Some(command), _) => found.push((command, String::new())),
+            (None, Some((_, output))) => output.push_str(&format!("{line}\n")),
+            (None, None) => panic!("a console block begins with a command: {text}"),
+        }
+    }
+    found
+}
+
+fn read(path: &str) -> String {
+    fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).expect("part of the repository")
+}
+
+/// Runs a session on a copy of a source file. Returns the number of commands.
+fn run_session(session: &str, directory: &str, name: &str) -> usize {
+    let folder = Folder::with(&[(name, &read(&format!("{directory}/{name}")))]);
+    git(&folder, ".", &["init", "--quiet", "."], "");
+    git(&folder, ".", &["add", "."], "");
+    git(&folder, ".", &["commit", "--quiet", "--message", "The program as it was"], "");
+    git(&folder, ".", &["tag", "v1"], "");
+    let mut count = 0;
+    for (language, text) in blocks(session) {
+        match language {
+            "diff" => git(&folder, ".", &["apply", "--unidiff-zero", "-"], &text),
+            "console" => {
+                for (command, expected) in commands(&text) {
+                    let result = folder.run(&command.split_whitespace().collect::<Vec<_>>());
+                    let printed = format!("{}{}", result.output, result.notes);
+                    let printed = printed.trim_end_matches('\n');
+                    assert_eq!(printed, expected.trim_end_matches('\n'), "{name}: camfort-rs {command}");
+                    count += 1;
+                }
+            }
+            other => panic!("a block of {other} in the session on {name}"),
+        }
+    }
+    count
+}
+
+#[test]
+fn the_tutorial_shows_what_happens() {
+    assert_eq!(run_session(&read("docs/tutorial.md"), "docs", "basin.f90"), 6);
+}
+
+#[test]
+fn the_page_on_guard_shows_what_happens() {
+    let mut count = 0;
+    for section in read("docs/guard.md").split("\n## ").filter(|section| section.contains("```diff")) {
+        let name = section.split("`corpus/").nth(1).and_then(|rest| rest.split('`').next());
+        count += run_session(section, "corpus", name.expect("a program is named"));
+    }
+    assert!(count >= 9, "{count} commands");
+}
