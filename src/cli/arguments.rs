@@ -11,7 +11,7 @@ use crate::solve::DecisionProcedure;
 use crate::source::prescan::FormChoice;
 use crate::workspace::FixedLineLength;
 
-/// What is read.
+/// The arguments that select the input files.
 #[derive(Args, Debug)]
 pub struct PathArguments {
     /// Files, or directories to search for Fortran files; `-` reads standard input
@@ -34,7 +34,7 @@ pub struct PathArguments {
     pub no_cache: bool,
 }
 
-/// What is passed over.
+/// The arguments that exclude files.
 #[derive(Args, Clone, Debug, Default)]
 pub struct ExcludeArguments {
     /// Skip matching files when searching directories: a name (`*_old.f90`, `vendor`) or a path (`src/gen/**`);
@@ -44,7 +44,8 @@ pub struct ExcludeArguments {
 }
 
 impl PathArguments {
-    /// Whether standard input is read; an error if other paths are named beside it, or a name is given to nothing.
+    /// Returns whether standard input is read. It is an error to combine it with other paths, or to name it without
+    /// reading it.
     pub fn reads_stdin(&self) -> anyhow::Result<bool> {
         let from_stdin = self.paths.iter().any(|path| path.as_os_str() == "-");
         if from_stdin && self.paths.len() > 1 {
@@ -56,20 +57,20 @@ impl PathArguments {
         Ok(from_stdin)
     }
 
-    /// The paths, with its name in place of standard input.
+    /// Returns the paths, with `-` replaced by the name of standard input.
     pub fn named(&self) -> Vec<PathBuf> {
         let name =
             |path: &PathBuf| if path.as_os_str() == "-" { self.stdin_name().to_path_buf() } else { path.clone() };
         self.paths.iter().map(name).collect()
     }
 
-    /// The name of standard input.
+    /// Returns the name of standard input.
     pub fn stdin_name(&self) -> &Path {
         self.stdin_filename.as_deref().unwrap_or(Path::new("standard-input"))
     }
 }
 
-/// How source is read.
+/// The arguments that control how source is read.
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Source")]
 pub struct SourceArguments {
@@ -115,7 +116,7 @@ pub struct SourceArguments {
 /// The values of `--format`, as help shows them.
 pub const FORMATS: &str = "full|concise|json|jsonl|sarif|github|gitlab|junit|rdjsonl|html";
 
-/// What is printed and how.
+/// The arguments that control the output.
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Output")]
 pub struct OutputArguments {
@@ -169,7 +170,7 @@ pub enum FormArgument {
 }
 
 impl FormArgument {
-    /// What it asks of the prescanner.
+    /// Returns the corresponding option of the prescanner.
     pub fn choice(self) -> FormChoice {
         match self {
             FormArgument::Auto => FormChoice::Auto,
@@ -210,7 +211,7 @@ pub enum MarkerArgument {
 }
 
 impl MarkerArgument {
-    /// The character.
+    /// Returns the marker character.
     pub fn character(self) -> char {
         match self {
             MarkerArgument::Equals => '=',
@@ -230,7 +231,7 @@ pub enum Color {
     Never,
 }
 
-/// Reads the value of `--fixed-line-length`; the error says what it should be.
+/// Parses the value of `--fixed-line-length`. The error describes the valid values.
 pub fn line_length(text: &str) -> Result<FixedLineLength, String> {
     match text {
         "auto" => Ok(FixedLineLength::Auto),

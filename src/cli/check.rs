@@ -20,7 +20,7 @@ use crate::diagnostics::edit;
 use crate::diagnostics::{Contents, Finding, Report, Severity};
 use crate::workspace::FileView;
 
-/// Closes the help of `check`.
+/// The end of the help of `check`.
 pub const CHECK_EXAMPLES: &str = "\
 Examples:
   camfort-rs check src/                         check every specification
@@ -63,23 +63,23 @@ pub struct CheckArguments {
     pub output_options: OutputArguments,
 }
 
-/// What happens with the fixes.
+/// The treatment of fixes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum CheckMode {
     /// They are reported.
     Report,
-    /// They are made.
+    /// They are applied.
     Edit(FixDestination),
 }
 
-/// Where the fixed text goes.
+/// The destination of the fixed text.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum FixDestination {
-    /// The change is made, and shown; what is left is reported.
+    /// The change is applied and shown, and the remaining findings are reported.
     InPlace,
     /// The change is shown.
     Diff,
-    /// The fixed text of standard input is printed; what is left is reported.
+    /// The fixed text of standard input is printed, and the remaining findings are reported.
     Filter,
 }
 
@@ -130,7 +130,7 @@ struct CheckedFile<C> {
 /// The fixed text of a file, and the findings that remain in it.
 type FixedFile<'p, C> = (FileView<'p>, CheckedFile<C>);
 
-/// What a run is to do with each file.
+/// The task that is run on each file.
 #[derive(Debug)]
 struct CheckTask<C> {
     mode: CheckMode,
@@ -141,7 +141,7 @@ struct CheckTask<C> {
 }
 
 impl<C: FindingCommand> CheckTask<C> {
-    /// What the arguments mean; an error when they contradict each other.
+    /// Builds the task from the arguments. It is an error if they contradict each other.
     fn new(checker: C, arguments: &CheckArguments, settings: &Settings) -> anyhow::Result<Self> {
         let from_stdin = arguments.paths.reads_stdin()?;
         let mode = match (arguments.diff, arguments.fix) {
@@ -165,7 +165,7 @@ impl<C: FindingCommand> CheckTask<C> {
         Ok(CheckTask { mode, extent, checker, narrowing, output_settings })
     }
 
-    /// What is to be reported of a file.
+    /// Returns the findings to report for a file.
     fn analyse(
         &self,
         session: &Session<'_, C::Analysis>,
@@ -185,7 +185,7 @@ impl<C: FindingCommand> CheckTask<C> {
         result
     }
 
-    /// Fixes a file: what is found in it then, if that is what is to be reported.
+    /// Fixes a file. Returns the findings in the fixed text, if these are to be reported.
     fn fix<'p>(
         &self,
         edit: FixDestination,
@@ -211,11 +211,11 @@ impl<C: FindingCommand> CheckTask<C> {
         }
         let fixed_view = session.project().view(path, fixed.as_slice());
         let after = self.analyse(session, &fixed_view, filter);
-        // What is left may be more: a region variable that nothing uses any more.
+        // A fix may uncover new findings, such as a region variable that is now unused.
         if FileFixes::new(self.extent, &fixed_view, &after.findings, &check).findings >= changes.findings {
             bail!("'{}' was not modified: the fix would not remove the finding (please report this)", path.display());
         }
-        // First of all, so that nothing is reported of a change that is not made.
+        // Write first, so that a change that fails is not reported.
         if edit == FixDestination::InPlace {
             edit::write_atomically(path, bytes, &fixed)?;
         }

@@ -23,9 +23,9 @@ use crate::solve::DecisionProcedure;
 use crate::source::SourceTexts;
 use crate::workspace::{discovery, files};
 
-/// The file that is a configuration by its name.
+/// The name of a configuration file.
 const OWN_NAME: &str = "camfort.toml";
-/// The manifest of the Fortran package manager, which has room for other tools.
+/// The manifest of the Fortran package manager, which has a section for other tools.
 pub const MANIFEST_NAME: &str = "fpm.toml";
 
 /// Severities of rules, by code or name.
@@ -94,7 +94,7 @@ pub struct Config {
     pub inputs: DataTable,
 }
 
-/// Sources of programs, by the data files that these read.
+/// The source of the program that reads each data file.
 pub type DataTable = BTreeMap<Located<String>, Located<PathBuf>>;
 
 /// The statements that end the program with a failure.
@@ -152,7 +152,7 @@ pub struct FilesTable {
     pub preprocess: Option<Located<String>>,
 }
 
-/// The part of an `fpm.toml` that is ours; the rest is not looked at.
+/// Our section of an `fpm.toml`. The rest is ignored.
 #[derive(Deserialize)]
 struct Manifest {
     extra: Option<Extra>,
@@ -166,31 +166,31 @@ struct Extra {
 /// A configuration file that was read.
 #[derive(Debug)]
 pub struct ConfigFile {
-    /// The directory from which its paths count, from the root directory on.
+    /// The absolute directory to which its paths are relative.
     pub directory: PathBuf,
-    /// What it says.
+    /// Its contents.
     pub config: Config,
-    /// Whether it was named, and not only found above the paths: then what it says is the user's choice.
+    /// Whether the user named it. Its contents then count as the user's choice, unlike those of a file that was found.
     pub is_named: bool,
-    /// The file, by which it is named.
+    /// The text and name of the file.
     texts: SourceTexts,
-    /// What was typed of it, each with the place at which it stands behind the file.
+    /// The settings from the command line, each with its offset after the end of the file.
     typed: Vec<(usize, String)>,
 }
 
 impl ConfigFile {
-    /// Whether something in it is the choice of the user, and not only found above the paths.
+    /// Returns whether a setting is the user's choice, rather than part of a file that was found.
     pub fn is_choice(&self, span: &Range<usize>) -> bool {
         self.is_named || self.typed_at(span).is_some()
     }
 
-    /// What was typed that holds a place.
+    /// Returns the command-line setting that contains a span.
     fn typed_at(&self, span: &Range<usize>) -> Option<&str> {
         let typed = self.typed.iter().rev().find(|(start, _)| *start <= span.start);
         typed.map(|(_, text)| text.as_str())
     }
 
-    /// The place of something in it, for the reader of a list: `camfort.toml:3`.
+    /// Formats the location of a setting: `camfort.toml:3`.
     pub fn place(&self, span: &Range<usize>) -> String {
         if self.typed_at(span).is_some() {
             return "command line".to_owned();
@@ -199,7 +199,7 @@ impl ConfigFile {
         format!("{}:{}", file.path.display(), file.line_column(span.start as u32).line)
     }
 
-    /// An error at a place.
+    /// Builds an error at a span.
     pub fn error(&self, span: &Range<usize>, message: &str) -> anyhow::Error {
         match self.typed_at(span) {
             Some(typed) => anyhow!("--config '{typed}': {message}"),
@@ -207,12 +207,12 @@ impl ConfigFile {
         }
     }
 
-    /// The same with a setting that was typed, which wins.
+    /// Adds a setting from the command line, which takes precedence.
     fn with_typed(mut self, setting: &str) -> anyhow::Result<Self> {
         let last = self.typed.last().map(|(start, text)| start + text.len());
         let start = last.unwrap_or(self.texts.root().bytes.len()) + 1;
         self.typed.push((start, setting.to_owned()));
-        // So that its places are behind those of the file.
+        // Pad the text so that its spans come after those of the file.
         let text = format!("{}{setting}", " ".repeat(start));
         let wrong = |error: toml::de::Error| self.error(&(start..start), &message_of(&error));
         let root = DeTable::parse(&text).map_err(wrong)?;
@@ -226,7 +226,7 @@ impl ConfigFile {
 }
 
 impl Config {
-    /// What this says, and where it says nothing, the other. Of `[[files]]` both hold, this one behind the other.
+    /// Merges two configurations, preferring this one. The `[[files]]` tables of both apply, with this one's last.
     fn or(self, other: Config) -> Config {
         let is_here = |called: &Located<String>| {
             let rule = RULES.find(&called.value);
@@ -272,7 +272,7 @@ impl Config {
     }
 }
 
-/// What is wrong, on one line.
+/// Formats an error on one line.
 fn message_of(error: &toml::de::Error) -> String {
     error.message().replace('`', "'").replace('\n', "; ")
 }
@@ -283,9 +283,9 @@ fn error_at(texts: &SourceTexts, span: Option<Range<usize>>, message: &str) -> a
     anyhow!("{}:{}:{}: {message}", file.path.display(), at.line, at.column)
 }
 
-/// The configuration of a run over these paths: the file that was named; or the one that is nearest above each path, if
-/// that is the same one for all that have any; or none. On top of it are the settings that were typed: what has a `=`
-/// in it and is no file.
+/// Returns the configuration for a run over these paths. This is the named file, or else the nearest file above the
+/// paths if they all agree. Settings from the command line override it: an argument is a setting if it contains `=` and
+/// is not a file.
 pub fn find(paths: &[PathBuf], named: &[String]) -> anyhow::Result<Option<ConfigFile>> {
     let is_setting = |text: &&String| text.contains('=') && !Path::new(text).is_file();
     let (settings, files): (Vec<&String>, Vec<&String>) = named.iter().partition(is_setting);
@@ -304,7 +304,7 @@ pub fn find(paths: &[PathBuf], named: &[String]) -> anyhow::Result<Option<Config
     settings.into_iter().try_fold(file.unwrap_or_else(nothing), |file, text| file.with_typed(text)).map(Some)
 }
 
-/// The configuration file.
+/// Finds the configuration file.
 fn find_file(paths: &[PathBuf], named: Option<&Path>) -> anyhow::Result<Option<ConfigFile>> {
     if let Some(path) = named {
         let is_manifest = path.file_name().is_some_and(|name| name == MANIFEST_NAME);
@@ -332,7 +332,7 @@ fn find_file(paths: &[PathBuf], named: Option<&Path>) -> anyhow::Result<Option<C
     Ok(found.map(|(_, file)| file))
 }
 
-/// Where the search for the configuration of a path begins.
+/// Returns the directory at which the search for a path's configuration starts.
 fn directory_of(path: &Path) -> PathBuf {
     let path = paths::resolved(path);
     match path.parent() {
@@ -341,7 +341,7 @@ fn directory_of(path: &Path) -> PathBuf {
     }
 }
 
-/// The nearest configuration in a directory or above it.
+/// Returns the nearest configuration in a directory or above it.
 fn above(directory: &Path) -> anyhow::Result<Option<ConfigFile>> {
     for directory in directory.ancestors() {
         let (own, manifest) = (directory.join(OWN_NAME), directory.join(MANIFEST_NAME));
@@ -351,7 +351,7 @@ fn above(directory: &Path) -> anyhow::Result<Option<ConfigFile>> {
                 shown(file).display()
             );
         }
-        // What bears our name is meant as ours, and an error if it is no file.
+        // An entry with our name is meant for us, so it is an error if it is not a file.
         let of_own = if own.symlink_metadata().is_ok() { read(&own, files::read(&own), false)? } else { None };
         let of_manifest = if manifest.is_file() { read(&manifest, files::read(&manifest), true)? } else { None };
         match (of_own, of_manifest) {
@@ -367,13 +367,13 @@ fn above(directory: &Path) -> anyhow::Result<Option<ConfigFile>> {
     Ok(None)
 }
 
-/// Whether a file is a symbolic link to one that lies not below its directory: messages would quote that.
+/// Returns whether a file is a symbolic link that leads out of its directory. Messages would quote its target.
 fn leads_out(file: &Path) -> bool {
     let Some(directory) = file.parent().and_then(|directory| directory.canonicalize().ok()) else { return false };
     file.is_symlink() && file.canonicalize().is_ok_and(|real| real.is_file() && !real.starts_with(directory))
 }
 
-/// The path as messages show it.
+/// Returns the path as messages show it.
 fn shown(path: &Path) -> PathBuf {
     match paths::below(&std::env::current_dir().unwrap_or_default(), path) {
         here if here.as_os_str().is_empty() => PathBuf::from("."),
@@ -381,11 +381,11 @@ fn shown(path: &Path) -> PathBuf {
     }
 }
 
-/// Reads the bytes of a file; `None` is a manifest that says nothing for us.
+/// Parses a configuration file. Returns `None` for a manifest without our section.
 fn read(path: &Path, bytes: io::Result<Vec<u8>>, is_manifest: bool) -> anyhow::Result<Option<ConfigFile>> {
     let name = shown(path);
     let bytes = bytes.map_err(|error| anyhow!("cannot read '{}': {}", name.display(), discovery::reason(&error)))?;
-    // The manifest of a package that doesn't use us may be as wrong as it likes.
+    // The manifest of a package that does not use this tool need not be valid.
     if is_manifest && memchr::memmem::find(&bytes, b"camfort").is_none() {
         return Ok(None);
     }
@@ -409,7 +409,7 @@ fn read(path: &Path, bytes: io::Result<Vec<u8>>, is_manifest: bool) -> anyhow::R
     Ok(config.map(|config| ConfigFile { directory, config, is_named: false, texts, typed: Vec::new() }))
 }
 
-/// The first key of a configuration that means nothing.
+/// Returns the first unknown key of a configuration.
 fn first_unknown_key(config: &DeTable<'_>) -> Option<UnknownKey> {
     let files = config.get("files").and_then(|files| files.get_ref().as_array());
     let tables = files.into_iter().flatten().filter_map(|table| table.get_ref().as_table());

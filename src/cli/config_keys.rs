@@ -9,16 +9,16 @@ use toml::de::DeTable;
 
 use super::config_values::hint;
 
-/// A key that means nothing.
+/// An unknown key.
 #[derive(Debug)]
 pub struct UnknownKey {
-    /// Where it stands.
+    /// Its span.
     pub span: Range<usize>,
-    /// What is to be said of it.
+    /// The error message.
     pub message: String,
 }
 
-/// The keys of a table that is read as a type that has no room for them.
+/// Returns the keys of a table that the type `T` does not accept.
 pub fn unknown_keys<T: DeserializeOwned>(table: &DeTable<'_>) -> Vec<UnknownKey> {
     let known = known_keys::<T>();
     let unknown = table.keys().filter(|key| !known.contains(&key.get_ref().as_ref()));
@@ -29,15 +29,15 @@ pub fn unknown_keys<T: DeserializeOwned>(table: &DeTable<'_>) -> Vec<UnknownKey>
     unknown.collect()
 }
 
-/// The keys from which a type is read.
+/// Returns the keys that a type accepts.
 fn known_keys<T: DeserializeOwned>() -> &'static [&'static str] {
     let mut keys: &'static [&'static str] = &[];
-    // It gives no values: to ask for the keys is the purpose, and always ends in an error.
+    // The recorder only captures the keys, so deserialisation always fails.
     let _ = T::deserialize(KeyRecorder(&mut keys));
     keys
 }
 
-/// Takes note of the keys that are asked for.
+/// A deserialiser that records the requested keys.
 struct KeyRecorder<'k>(&'k mut &'static [&'static str]);
 
 impl<'de> Deserializer<'de> for KeyRecorder<'_> {

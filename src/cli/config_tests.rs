@@ -74,7 +74,7 @@ fn the_documented_schema_of_the_configuration_is_that_of_its_types() {
     assert_made_from("camfort.schema.json", &(text + "\n"));
 }
 
-/// Every key, with a value that is right.
+/// Every key, with a valid value.
 const RIGHT: &str = r#"
 form = "fixed"
 fixed-line-length = 132

@@ -11,22 +11,22 @@ use serde::de::{Deserializer, Error, SeqAccess, Visitor};
 use super::arguments::line_length;
 use crate::workspace::FixedLineLength;
 
-/// Something in a file and where it stands, in bytes.
+/// A value from a file, with its byte span.
 #[derive(Clone, Debug)]
 pub struct Located<T> {
-    /// What it is.
+    /// The value.
     pub value: T,
-    /// Where.
+    /// The span.
     pub span: Range<usize>,
 }
 
 impl<T> Located<T> {
-    /// The same place with a reference.
+    /// Borrows the value, keeping the span.
     pub fn as_ref(&self) -> Located<&T> {
         Located { value: &self.value, span: self.span.clone() }
     }
 
-    /// Something else in the same place.
+    /// Converts the value, keeping the span.
     pub fn map<U>(self, change: impl FnOnce(T) -> U) -> Located<U> {
         Located { value: change(self.value), span: self.span }
     }
@@ -59,7 +59,7 @@ impl<T: Ord> Ord for Located<T> {
     }
 }
 
-/// Reads a list of texts for a key that may be missing.
+/// Deserialises a list for an optional key.
 pub fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
     deserializer: D,
 ) -> Result<Option<Located<Vec<T>>>, D::Error> {
@@ -92,16 +92,16 @@ pub fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
     Ok(Some(Located::<ListValue<T>>::deserialize(deserializer)?.map(|list| list.0)))
 }
 
-/// One of the values that the command line has for an option too.
+/// A value that is also accepted by a command-line option.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct EnumValue<T>(pub T);
 
-/// The names of the values.
+/// Returns the names of the values.
 pub fn names<T: ValueEnum>() -> Vec<String> {
     T::value_variants().iter().map(name).collect()
 }
 
-/// The name of a value.
+/// Returns the name of a value.
 pub fn name<T: ValueEnum>(value: &T) -> String {
     value.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
 }
@@ -128,14 +128,14 @@ impl<'de, T: ValueEnum> Deserialize<'de> for EnumValue<T> {
     }
 }
 
-/// The known word that is near enough to be meant.
+/// Returns the known word that is similar enough to be the intended one.
 pub fn nearest<'k>(unknown: &str, known: &[&'k str]) -> Option<&'k str> {
     let distance = |word: &str| strsim::damerau_levenshtein(&unknown.to_lowercase(), &word.to_lowercase());
     let word = known.iter().min_by_key(|word| distance(word))?;
     (distance(word) <= 1 + word.len() / 4).then_some(word)
 }
 
-/// The word that is meant, most likely; if none is near, all of them.
+/// Suggests the most likely word, or lists all words if none is similar.
 pub fn hint(unknown: &str, known: &[&str]) -> String {
     match nearest(unknown, known) {
         Some(word) => format!("did you mean '{word}'?"),
@@ -169,8 +169,8 @@ impl<'de> Deserialize<'de> for LineLength {
     }
 }
 
-/// The address of a rule's page, with `{code}` in place of the code. It goes to terminals: it has no other characters
-/// than addresses have.
+/// The URL of a rule's page, with `{code}` as a placeholder. It is sent to terminals, so only URL characters are
+/// allowed.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(try_from = "String")]
 pub struct RuleUrl(pub String);

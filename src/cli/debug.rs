@@ -25,7 +25,7 @@ pub fn parse(arguments: &FileArguments, terminal: &mut Terminal) -> anyhow::Resu
     print(Phase::Tree, arguments, terminal)
 }
 
-/// Prints what the phase gives.
+/// Prints the result of a phase.
 pub fn run(arguments: &DebugArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     print(arguments.phase, &arguments.file, terminal)
 }

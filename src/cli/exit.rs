@@ -4,14 +4,14 @@ use std::process::ExitCode;
 
 use serde::{Deserialize, Serialize};
 
-/// How a run ended; the numbers are part of the interface.
+/// The exit status of a run. The numbers are part of the interface.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub enum Exit {
     /// No finding of severity error.
     Clean = 0,
-    /// At least one error (or, if asked, warning) was found in the code.
+    /// At least one error was found in the code, or a warning with `--error-on-warning`.
     Findings = 1,
-    /// The run did not do all that was asked: bad usage, an unreadable path, an internal error.
+    /// The run is incomplete because of bad usage, an unreadable path or an internal error.
     Failure = 2,
 }
 

@@ -8,35 +8,35 @@ use crate::diagnostics::{Finding, Severity, Suggestion};
 use crate::source::{SourceForm, SourceText};
 use crate::workspace::FileView;
 
-/// Which changes are made.
+/// The changes that are applied.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FixScope {
-    /// Those of comments that are safe.
+    /// Safe changes to comments.
     Safe,
-    /// All of comments.
+    /// All changes to comments.
     Unsafe,
-    /// Those of comments that are safe, and repairs of the code.
+    /// Safe changes to comments, and repairs of the code.
     Code,
 }
 
-/// Gives all findings on another text of a file.
+/// A function that returns all findings for an edited text of a file.
 pub type Recheck<'c> = dyn Fn(&[u8]) -> Vec<Finding> + 'c;
 
 /// The changes of a file.
 #[derive(Debug, Default)]
 pub struct FileFixes {
-    /// The lines, by place; they don't overlap.
+    /// The changed lines, in order and without overlaps.
     pub lines: Vec<LineChange>,
-    /// How many findings they are to remove.
+    /// The number of findings that they should remove.
     pub findings: usize,
-    /// How many findings could be removed by other changes than these.
+    /// The number of findings that only other changes could remove.
     pub others: usize,
     /// Whether the code is changed.
     repairs_code: bool,
 }
 
 impl FileFixes {
-    /// The changes for what was found in a file; `check` gives the findings on another text of it.
+    /// Collects the changes for a file's findings. `check` returns the findings for an edited text.
     pub fn new(extent: FixScope, view: &FileView<'_>, findings: &[Finding], check: &Recheck<'_>) -> FileFixes {
         let mut repairs = if extent == FixScope::Code { repairs(view, findings) } else { BTreeMap::new() };
         let line_change = |(line, parts): (&u32, &BTreeSet<Repair>)| repaired_line(view.texts().root(), *line, parts);
@@ -62,7 +62,7 @@ impl FileFixes {
         }
     }
 
-    /// Whether a text with these changes is what it should be: where the code is not repaired, the same program.
+    /// Returns whether an edited text is acceptable. Unless the code is repaired, it must be the same program.
     pub fn may_be(&self, edited: &[u8], view: &FileView<'_>) -> bool {
         let is_program = match self.repairs_code {
             true => view.project().view(view.path(), edited).tree().statements.len() == view.tree().statements.len(),
@@ -72,8 +72,8 @@ impl FileFixes {
     }
 }
 
-/// Those of some repaired lines after which there is no error that was not there before. A hint is for one statement,
-/// and what it changes may flow to others. The lines are tried together, and in halves where that fails.
+/// Returns the repaired lines that introduce no new error. A hint considers one statement, but its change may affect
+/// others. The lines are tried together, and bisected if that fails.
 fn without_new_errors(view: &FileView<'_>, lines: &[LineChange], check: &Recheck<'_>) -> Vec<LineChange> {
     let errors = |text: &[u8]| -> BTreeSet<_> {
         let errors = check(text).into_iter().filter(|finding| finding.severity == Severity::Error);
@@ -92,8 +92,8 @@ fn without_new_errors(view: &FileView<'_>, lines: &[LineChange], check: &Recheck
     kept
 }
 
-/// Whether a repaired line moves no text across the last column of fixed form. A compiler ignores the text after that
-/// column without a message.
+/// Returns whether a repaired line moves no text across the last column of fixed form. A compiler silently ignores the
+/// text after that column.
 fn keeps_columns(view: &FileView<'_>, change: &LineChange) -> bool {
     let source = &view.tree().source;
     let Some(columns) = source.columns.filter(|_| source.form == SourceForm::Fixed) else { return true };
@@ -107,11 +107,11 @@ fn automatic_repair(finding: &Finding) -> Option<&Suggestion> {
     finding.replacement().filter(|_| !finding.has_other_repairs)
 }
 
-/// A part of a line, in characters from 1, and what should stand there.
+/// A range of columns, counted in characters from 1, and its replacement.
 type Repair = (u32, u32, String);
 
-/// The repairs of the named file, line by line: of findings for which there is one only, which lie in one line and
-/// don't touch each other.
+/// Returns the repairs of the named file by line. Only unique, single-line repairs that do not touch each other are
+/// included.
 fn repairs(view: &FileView<'_>, findings: &[Finding]) -> BTreeMap<u32, BTreeSet<Repair>> {
     let mut lines: BTreeMap<u32, BTreeSet<Repair>> = BTreeMap::new();
     for Suggestion { location, replacement } in findings.iter().filter_map(automatic_repair) {
@@ -132,11 +132,11 @@ fn is_repaired(finding: &Finding, repairs: &BTreeMap<u32, BTreeSet<Repair>>) -> 
     })
 }
 
-/// A line with its repairs.
+/// Applies its repairs to a line.
 fn repaired_line(text: &SourceText, line: u32, parts: &BTreeSet<Repair>) -> LineChange {
     let start = text.line_start(line);
     let bytes = text.line(line);
-    // The byte at which a column begins: columns are characters, of one byte or of several.
+    // Convert a column to a byte offset. A character may have several bytes.
     let byte = |column: u32| {
         let begins = |at: &usize| text.line_column(start + *at as u32).column >= column;
         (0..bytes.len()).find(begins).unwrap_or(bytes.len())

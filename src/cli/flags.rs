@@ -8,7 +8,7 @@ use crate::diagnostics::Format;
 use crate::solve::DecisionProcedure;
 use crate::workspace::FixedLineLength;
 
-/// What was typed that decides settings. A command leaves out what it has no option for.
+/// The command-line options that determine settings. A command omits the options that it does not have.
 #[derive(Clone, Debug, Default)]
 #[allow(missing_docs, reason = "the options of these names")]
 pub struct Flags {
@@ -37,7 +37,7 @@ pub struct Flags {
 }
 
 impl SourceArguments {
-    /// What they say that a configuration file can say too.
+    /// Returns the options that a configuration file can also set.
     pub fn flags(&self) -> Flags {
         Flags {
             form: self.form,

@@ -28,7 +28,7 @@ use crate::workspace::discovery::{self, Exclusions};
 use crate::workspace::program::{Program, Versions};
 use crate::workspace::{Driver, Project, files};
 
-/// Closes the help of `guard`.
+/// The end of the help of `guard`.
 pub const GUARD_EXAMPLES: &str = "\
 Examples:
   camfort-rs guard --base main src/         find array uses that this branch forgot to update
@@ -68,7 +68,7 @@ pub struct GuardArguments {
 }
 
 impl GuardArguments {
-    /// The paths that were named, or the working directory.
+    /// Returns the named paths, or the working directory.
     pub fn paths(&self) -> Vec<PathBuf> {
         if self.paths.is_empty() { vec![PathBuf::from(".")] } else { self.paths.clone() }
     }
@@ -164,7 +164,7 @@ fn save(
     Ok(Exit::Clean)
 }
 
-/// Records programs, with progress through so many looks at files.
+/// Records programs, with a progress bar for the given number of file visits.
 fn with_recorder<T>(
     driver: &Driver,
     settings: &Settings,
@@ -179,7 +179,7 @@ fn with_recorder<T>(
     recorded
 }
 
-/// Compares the program with its base, and reports what was found.
+/// Compares the program with its base, and reports the findings.
 fn compare(
     driver: &Driver,
     arguments: &GuardArguments,
@@ -218,7 +218,7 @@ fn compare(
         true => Some(apply(driver, &sides.project, &comments, arguments.diff, terminal)?),
         false => None,
     };
-    // What was made or shown is reported by that.
+    // A finding whose fix is applied or shown is not reported again.
     let mut reported: Vec<Finding> = comments.into_iter().filter(|finding| !edits || finding.fix.is_none()).collect();
     reported.extend(unused_allowances);
     let failed = failures > 0 || fixed.as_ref().is_some_and(|applied| applied.failed);
@@ -246,7 +246,7 @@ fn closing(comparison: &ProgramComparison, unchanged: usize) -> String {
     }
 }
 
-/// Makes the changes that findings ask for, or shows them. What can't be written is said, and the other files are.
+/// Applies or shows the fixes of findings. A file that cannot be written is reported, and the others are still written.
 fn apply(
     driver: &Driver,
     project: &Project,
@@ -273,16 +273,16 @@ fn apply(
     ended.map_or(Ok(applied), |error| Err(error.into()))
 }
 
-/// What was done with the files.
+/// The result of editing the files.
 #[derive(Default)]
 struct EditedFiles {
-    /// How many were changed, or would be.
+    /// The number of files that were, or would be, changed.
     files: usize,
     /// Whether one could not be changed.
     failed: bool,
 }
 
-/// What was done.
+/// Formats the summary of the edits.
 fn edit_line(files: usize, only_show: bool) -> String {
     match (files, only_show) {
         (0, _) => "no specification to rewrite".to_owned(),
@@ -302,7 +302,7 @@ fn report(
         FindingPrinter { output: &output_settings.output, texts: HashMap::new(), counts: FindingCounts::default() };
     let mut document = Document::new(&output_settings.output, output_settings.contents);
     terminal.print(document.head().as_bytes())?;
-    // What changed heads its findings, for a person too, unless only errors are wanted.
+    // Each array's change is the heading of its findings, unless only errors are wanted.
     let of_heading = Output {
         lowest_severity: match output_settings.output.lowest_severity {
             Severity::Error => Severity::Error,
@@ -325,7 +325,7 @@ fn report(
     Ok(printer.counts)
 }
 
-/// Findings on their way to the document, with the texts that they stand in.
+/// A printer of findings, with the source texts that they quote.
 struct FindingPrinter<'m> {
     output: &'m Output,
     texts: HashMap<PathBuf, SourceTexts>,

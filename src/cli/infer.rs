@@ -28,7 +28,7 @@ use crate::diagnostics::render::quotation::{self, printable};
 use crate::diagnostics::{Contents, Entry, Format, Report};
 use crate::workspace::{Driver, FileView, Project};
 
-/// Closes the help of `infer`.
+/// The end of the help of `infer`.
 pub const INFER_EXAMPLES: &str = "\
 Examples:
   camfort-rs infer --report src/           count the specifications of each file (--list shows them)
@@ -92,7 +92,7 @@ pub struct InferArguments {
     pub output_options: OutputArguments,
 }
 
-/// Reads the value of `--lines`: `7` or `7-12`.
+/// Parses the value of `--lines`: `7` or `7-12`.
 fn lines(text: &str) -> Result<RangeInclusive<u32>, String> {
     let (first, last) = text.split_once('-').unwrap_or((text, text));
     match (first.parse(), last.parse()) {
@@ -101,10 +101,10 @@ fn lines(text: &str) -> Result<RangeInclusive<u32>, String> {
     }
 }
 
-/// What happens with the specifications.
+/// The treatment of inferred specifications.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum InferMode {
-    /// They go into the files.
+    /// They are inserted into the files.
     InPlace,
     /// The change is printed.
     Diff,
@@ -116,28 +116,28 @@ enum InferMode {
     Filter,
 }
 
-/// More lines are not inserted without asking a person.
+/// The maximum number of lines that are inserted without asking the user.
 const UNASKED_LINES: usize = 1_000;
 
-/// What a run is to do with each file.
+/// The task that is run on each file.
 #[derive(Debug)]
 struct InferTask {
     mode: InferMode,
     options: InferOptions,
     output_settings: OutputSettings,
     selection: ReportSelection,
-    /// Whether a report for people prints the numbers of each file and lists nothing.
+    /// Whether a human-readable report prints only the counts for each file.
     is_digest: bool,
-    /// Whether a person is asked before many lines are inserted.
+    /// Whether the user is asked before many lines are inserted.
     asks: bool,
-    /// What is to be inserted into included files, when all files that include them were looked at.
+    /// The insertions into included files, which are applied after all including files have been analysed.
     included: Mutex<Vec<IncludedInsertions>>,
-    /// Whether the table begins with the share of computations of which all is said.
+    /// Whether the table begins with the share of fully specified computations.
     has_shares: bool,
 }
 
 impl InferTask {
-    /// What the arguments mean; an error when they contradict each other.
+    /// Builds the task from the arguments. It is an error if they contradict each other.
     fn new(arguments: &InferArguments, settings: &Settings) -> anyhow::Result<Self> {
         let from_stdin = arguments.paths.reads_stdin()?;
         let mode = match &arguments.output {
@@ -172,12 +172,12 @@ impl InferTask {
         })
     }
 
-    /// Leaves an included file to the end of the run: until then others read it as it was.
+    /// Defers the edit of an included file to the end of the run, so that other files still read the original.
     fn write_at_end(&self, included: IncludedInsertions) {
         self.included.lock().unwrap_or_else(PoisonError::into_inner).push(included);
     }
 
-    /// Counts what was inserted into a file, and says it if that was asked for.
+    /// Counts the insertions into a file, and reports them if requested.
     fn count(&self, path: &Path, insertions: &[LineInsertion], outcome: &mut FileOutcome<InferenceCounts>) {
         outcome.summary.counts.insertions += insertions.len();
         outcome.summary.changed_files += usize::from(!insertions.is_empty());
@@ -186,10 +186,10 @@ impl InferTask {
         }
     }
 
-    /// What was, or would be, done to files.
+    /// Formats the summary of the edits that were, or would be, made.
     fn edit_line(&self, summary: &Summary<InferenceCounts>, failed: bool) -> String {
         if summary.counts.insertions == 0 && self.mode != InferMode::Filter && self.mode != InferMode::Report {
-            // Where something went wrong, there may have been something to insert.
+            // After a failure, there may have been something to insert.
             return if failed { String::new() } else { "nothing to insert".to_owned() };
         }
         let lines = counted(summary.counts.insertions, "line");
@@ -325,8 +325,7 @@ pub fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow::Resul
     run::run(&plan, settings, paths, output_options, arguments.why, terminal)
 }
 
-/// Whether the specifications are to be listed, one by one: so they are of a single file, or if something of them is
-/// asked for.
+/// Returns whether to list each specification. That is done for a single file, or if an option selects some.
 fn lists(arguments: &InferArguments) -> bool {
     let is_narrowed = arguments.procedure.is_some() || arguments.array.is_some();
     arguments.list || arguments.why || is_narrowed || names_one_file(arguments)
@@ -336,7 +335,7 @@ fn names_one_file(arguments: &InferArguments) -> bool {
     matches!(&arguments.paths.paths[..], [path] if !path.is_dir())
 }
 
-/// The numbers of a file, a line; nothing if there are no computations with something to say.
+/// Formats the counts of a file as one line, or nothing if it has no relevant computations.
 fn digest(path: &Path, result: &InferOutcome) -> String {
     let computations = &result.inference.computations;
     let specifications = computations.iter().flat_map(|computation| {
@@ -359,14 +358,14 @@ fn digest(path: &Path, result: &InferOutcome) -> String {
     }
 }
 
-/// What of the files is asked for.
+/// Builds the filter for procedures, lines and arrays.
 fn narrowing(arguments: &InferArguments) -> anyhow::Result<InferenceFilter> {
     ensure!(arguments.lines.is_none() || names_one_file(arguments), "--lines needs exactly one file");
     let InferArguments { procedure, lines, array, .. } = arguments;
     Ok(InferenceFilter { procedure: procedure.clone(), lines: lines.clone(), array: array.clone() })
 }
 
-/// Edits, as the mode says.
+/// Edits a file according to the mode.
 fn act(
     plan: &InferTask,
     view: &FileView<'_>,
@@ -405,7 +404,7 @@ fn act(
     result.included.iter().try_for_each(|included| act_on_included(plan, view, included, outcome))
 }
 
-/// Edits an included file, as the mode says.
+/// Edits an included file according to the mode.
 fn act_on_included(
     plan: &InferTask,
     view: &FileView<'_>,
@@ -430,8 +429,8 @@ fn act_on_included(
     Ok(())
 }
 
-/// The text with the lines inserted, after two checks: it is the same program, and without these lines it is the
-/// original.
+/// Returns the text with the lines inserted, after checking that it is the same program and that removing the lines
+/// restores the original.
 fn edited_text(view: &FileView<'_>, insertions: &[LineInsertion]) -> anyhow::Result<Vec<u8>> {
     let (path, bytes) = (view.path(), view.bytes());
     let edited = edit::apply(bytes, insertions);
@@ -445,7 +444,7 @@ fn edited_text(view: &FileView<'_>, insertions: &[LineInsertion]) -> anyhow::Res
     Ok(edited)
 }
 
-/// Where the copy of a file goes: its path below the working directory, or all of it, without `..`.
+/// Returns the path of a file's copy: its path below the working directory, or else its whole path without `..`.
 fn copy_path(folder: &Path, path: &Path) -> PathBuf {
     let here = std::env::current_dir().unwrap_or_default();
     let relative = path.strip_prefix(&here).unwrap_or(path);
@@ -461,7 +460,7 @@ fn write_copy(path: &Path, text: &[u8]) -> anyhow::Result<()> {
     edit::write_new(path, text).with_context(|| format!("'{}' could not be written", path.display()))
 }
 
-/// Two files must not get the same copy, nor a file be its own.
+/// Fails if two files would get the same copy, or a file would be its own copy.
 fn refuse_clashes(folder: &Path, files: &[PathBuf]) -> anyhow::Result<()> {
     let mut taken: HashMap<PathBuf, &PathBuf> = HashMap::new();
     for file in files {

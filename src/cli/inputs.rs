@@ -25,7 +25,7 @@ use crate::source::SourceTexts;
 use crate::workspace::FileView;
 use crate::workspace::files;
 
-/// Closes the help of `inputs`.
+/// The end of the help of `inputs`.
 pub const INPUTS_EXAMPLES: &str = "\
 Examples:
   camfort-rs inputs src/main.f90                        show the input that the program expects
@@ -38,7 +38,7 @@ Examples:
 
 Exit status: 0 no error found, 1 an error in the data, 2 the run itself failed.";
 
-/// Lines of a larger file are not quoted.
+/// The maximum size of a data file whose lines are quoted.
 const MAX_QUOTED: u64 = 8 << 20;
 
 /// Arguments of `inputs`.
@@ -64,7 +64,7 @@ pub struct InputsArguments {
     pub output_options: OutputArguments,
 }
 
-/// What a run is to do with each file.
+/// The task that is run on each file.
 #[derive(Debug)]
 struct InputsTask {
     check: Vec<String>,
@@ -73,11 +73,11 @@ struct InputsTask {
     output_settings: OutputSettings,
     /// Whether a program reads the data files that were named.
     is_data_read: AtomicBool,
-    /// Whether programs are named that read nothing.
+    /// Whether programs that read nothing are listed.
     is_verbose: bool,
-    /// How many read nothing, and what is printed for one.
+    /// The number of programs that read nothing, and the text for one of them.
     silent: Mutex<(usize, String)>,
-    /// What was not checked of the data files.
+    /// The unchecked parts of the data files.
     unchecked: Mutex<Unchecked>,
 }
 
@@ -173,7 +173,7 @@ impl Task for InputsTask {
 }
 
 impl InputsTask {
-    /// A plan as it is printed.
+    /// Formats a plan for printing.
     fn written(&self, path: &Path, plan: &Plan) -> String {
         if self.is_json {
             return serde_json::to_string_pretty(plan).map_or(String::new(), |text| text + "\n");
@@ -186,7 +186,7 @@ impl InputsTask {
 /// Data files, each with the first line that was not checked.
 type Unchecked = BTreeSet<(PathBuf, u32)>;
 
-/// The sentences that close a run: silence must not pass for a check.
+/// Returns the closing sentences of a run. They mention unchecked data, so that silence is not mistaken for success.
 fn closing(findings: &FindingCounts, unchecked: &Unchecked, is_approximate: bool) -> String {
     let mut text = match findings.sentence() {
         sentence if !sentence.is_empty() => format!("{sentence}\n"),
@@ -203,7 +203,7 @@ fn closing(findings: &FindingCounts, unchecked: &Unchecked, is_approximate: bool
     text
 }
 
-/// What came of checking data files against a plan.
+/// The result of checking data files against a plan.
 struct DataFindings {
     findings: Vec<Finding>,
     /// The texts of the files, where they are small enough to be quoted.
@@ -211,7 +211,7 @@ struct DataFindings {
     unchecked: Unchecked,
 }
 
-/// Checks data files against a plan; `None` if one of them is none of the plan's.
+/// Checks data files against a plan. Returns `None` if one of them matches no file of the plan.
 fn checked(plan: &Plan, check: &[String]) -> anyhow::Result<Option<DataFindings>> {
     let data: Option<Vec<DataPath>> = check.iter().map(|typed| of_typed(plan, typed)).collect();
     let Some(data) = data else { return Ok(None) };
@@ -246,7 +246,7 @@ fn checked(plan: &Plan, check: &[String]) -> anyhow::Result<Option<DataFindings>
     Ok(Some(DataFindings { findings, texts, unchecked: checked.unchecked.into_iter().collect() }))
 }
 
-/// The data file that was typed.
+/// Matches an argument of `--check` to a file of the plan.
 fn of_typed(plan: &Plan, typed: &str) -> Option<DataPath> {
     let (name, path) = split(typed);
     data_path(plan, name, PathBuf::from(path))
@@ -300,7 +300,7 @@ pub fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Resu
     run::run(&task, settings, paths, output_options, false, terminal)
 }
 
-/// Checks data files against a plan that was written before.
+/// Checks data files against a saved plan.
 fn run_plan(
     path: &Path,
     check: &[String],

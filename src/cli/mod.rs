@@ -60,7 +60,7 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     let arguments = match Arguments::try_parse_from(&typed) {
         Ok(arguments) => arguments,
         Err(error) => {
-            // The answer quotes what was typed, which a shell may have made of the names of files.
+            // The message quotes the arguments, which a shell may have expanded from file names.
             let quotable = typed.iter().map(|argument| printable(&argument.to_string_lossy()).into_owned());
             return answer(&Arguments::try_parse_from(quotable).err().unwrap_or(error), &mut terminal);
         }
@@ -76,7 +76,7 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     }
 }
 
-/// Prints what clap answers instead of arguments: help, the version, or what is wrong with what was typed.
+/// Prints clap's response: the help, the version, or a usage error.
 fn answer(answer: &clap::Error, terminal: &mut Terminal) -> Exit {
     match answer.print().and_then(|()| io::stdout().flush()) {
         Ok(()) if answer.exit_code() == 0 => Exit::Clean,
@@ -90,7 +90,7 @@ fn answer(answer: &clap::Error, terminal: &mut Terminal) -> Exit {
     }
 }
 
-/// What the commands give back: `Err` is for what stops the whole run.
+/// Runs a command. An `Err` stops the whole run.
 fn execute(command: Command, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     match command {
         Command::Lint(arguments) => lint::run(&arguments, terminal),

@@ -60,7 +60,7 @@ pub struct FindingFilter<'f, A: Analysis> {
     base: Option<BaseSession<'f, A>>,
 }
 
-/// A baseline, and what a run finds of it.
+/// A baseline, and the findings that a run compares with it.
 #[derive(Debug)]
 struct BaselineUse {
     file: PathBuf,
@@ -71,9 +71,9 @@ struct BaselineUse {
 
 #[derive(Debug, Default)]
 struct Found {
-    /// The files that were looked at, as the baseline calls them.
+    /// The analysed files, named as in the baseline.
     files: BTreeSet<String>,
-    /// What was found in them, known or not.
+    /// Their findings, both known and new.
     findings: BTreeSet<KnownFinding>,
 }
 
@@ -122,11 +122,11 @@ impl KnownFindings {
         FindingFilter { levels, baseline: self.baseline.as_ref(), base }
     }
 
-    /// Writes the baseline, if that was asked for; gives a sentence on what was done with it.
+    /// Writes the baseline if that was requested, and returns a sentence about its use.
     ///
     /// # Errors
     ///
-    /// When the system refuses to, or `failed`: not every file could be read.
+    /// When it cannot be written, or if `failed` is set because some file could not be read.
     pub fn close(&self, failed: bool) -> anyhow::Result<Option<String>> {
         self.baseline.as_ref().map(|baseline| baseline.close(failed)).transpose()
     }

@@ -23,16 +23,16 @@ pub fn start_log() -> anyhow::Result<()> {
     Ok(())
 }
 
-/// From now on a signal that ends this process removes the temporary files first, and what aborts it gives the exit
-/// status of a failure. An internal error is one line on standard error.
+/// Installs the process-wide handlers. A terminating signal first removes the temporary files, an abort exits with the
+/// failure status, and an internal error prints one line on standard error.
 pub fn prepare() {
     panic::set_hook(Box::new(report_internal_error));
     #[cfg(unix)]
     unix::prepare();
 }
 
-/// There is no backtrace in it: that takes memory, and where memory is what failed the standard library begins another
-/// one, for which it waits until the first is done, forever.
+/// Prints an internal error without a backtrace. A backtrace needs memory, and if memory has run out, the standard
+/// library starts a second backtrace and deadlocks on the first.
 fn report_internal_error(error: &PanicHookInfo<'_>) {
     let message = error.payload_as_str().unwrap_or_default();
     let mut output = io::stderr().lock();
@@ -56,9 +56,9 @@ mod unix {
     use crate::cli::Exit;
     use crate::diagnostics::edit::remove_temporary_files;
 
-    /// A run goes on without this where the system doesn't allow it.
+    /// Installs the signal handlers. The run continues without them if the system refuses.
     pub fn prepare() {
-        // Memory that can't be had aborts the process, in Rust and in Z3.
+        // A failed allocation aborts the process, in Rust and in Z3.
         let _ = register_conditional_shutdown(SIGABRT, Exit::Failure as i32, Arc::new(AtomicBool::new(true)));
         let ignored = ignored();
         let ends = [SIGINT, SIGQUIT, SIGTERM, SIGHUP].into_iter().filter(|signal| ignored & (1 << (signal - 1)) == 0);
@@ -66,15 +66,15 @@ mod unix {
         let wait = move || {
             if let Some(signal) = signals.forever().next() {
                 remove_temporary_files();
-                // The process ends as if there were no handler, so that whoever started it sees the signal.
+                // The process ends as if there were no handler, so that its parent sees the signal.
                 let _ = emulate_default_handler(signal);
             }
         };
         let _ = std::thread::Builder::new().name("signals".to_owned()).spawn(wait);
     }
 
-    /// The signals that whoever started this process has it ignore, as `nohup` and shells do: a bit for each, the
-    /// lowest for signal 1. Only Linux says so without unsafe code.
+    /// Returns the signals that the parent process has set to be ignored, as `nohup` and shells do. Bit 0 is signal 1.
+    /// Only Linux provides this without unsafe code.
     fn ignored() -> u64 {
         let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
         let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));

@@ -23,7 +23,7 @@ use crate::analysis::requires::{
 use crate::diagnostics::{Contents, Entry, Level, Report};
 use crate::workspace::FileView;
 
-/// Closes the help of `requires`.
+/// The end of the help of `requires`.
 pub const REQUIRES_EXAMPLES: &str = "\
 Examples:
   camfort-rs requires src/                              show the preconditions of the procedures
@@ -66,7 +66,7 @@ pub struct RequiresArguments {
     pub output_options: OutputArguments,
 }
 
-/// What a run is to do with each file.
+/// The task that is run on each file.
 #[derive(Debug)]
 struct RequiresTask {
     options: RequireOptions,
@@ -77,7 +77,7 @@ struct RequiresTask {
     schema: Option<SchemaPrinting>,
 }
 
-/// Schemas by file; that of the first one is printed.
+/// The schemas by file. Only the first file's schema is printed.
 #[derive(Debug)]
 struct SchemaPrinting {
     approximate: bool,

@@ -32,13 +32,13 @@ use crate::workspace::discovery::{self, DiscoveredFiles, Exclusions, PassedOver}
 use crate::workspace::revision::Revision;
 use crate::workspace::{Driver, FileFailure, FileView, OtherFiles, Project, SourceOptions};
 
-/// What a command does with each file, and how it prints what came of it.
+/// The work that a command does on each file, and the way it prints the results.
 pub trait Task: Sync {
     /// The analysis that it runs.
     type Analysis: Analysis<Options: Clone, Outcome: Send>;
-    /// What it counts in a file.
+    /// Its counts for a file.
     type Counts: Additive;
-    /// What it asks of the analysis.
+    /// Returns the options of the analysis.
     fn options(&self) -> <Self::Analysis as Analysis>::Options;
     /// Analyses a file, and acts on it. A task with [`Task::narrowing`] passes its findings through `filter`.
     fn act(
@@ -56,17 +56,17 @@ pub trait Task: Sync {
     fn is_repeatable(&self) -> bool {
         !self.output_settings().writes_files && self.narrowing().is_empty()
     }
-    /// How its results are printed.
+    /// Returns the output settings.
     fn output_settings(&self) -> &OutputSettings;
-    /// A directory in which the run writes, to be passed over.
+    /// Returns the directory to which the run writes, which discovery must skip.
     fn output_directory(&self) -> Option<&Path> {
         None
     }
-    /// Looks at the files that were found before anything is done; an error stops the run.
+    /// Inspects the discovered files before any work is done. An error stops the run.
     fn inspect(&self, _files: &[PathBuf]) -> anyhow::Result<()> {
         Ok(())
     }
-    /// Looks at what the run would come to, before anything is done; an error stops it.
+    /// Previews the effect of the run before any work is done. An error stops the run.
     fn approve(
         &self,
         _driver: &Driver,
@@ -76,52 +76,52 @@ pub trait Task: Sync {
     ) -> anyhow::Result<()> {
         Ok(())
     }
-    /// What is left to do when all files were acted on.
+    /// Does the remaining work after all files have been processed.
     fn finish(&self) -> FileOutcome<Self::Counts> {
         FileOutcome::default()
     }
-    /// The table of `--statistics`.
+    /// Returns the table of `--statistics`.
     fn table(&self, summary: &Summary<Self::Counts>) -> String {
         summary.findings.table()
     }
-    /// The sentences that close the run; `failed`: not all that was asked could be done, as was said.
+    /// Returns the closing sentences. `failed` says whether a failure has been reported.
     fn closing(&self, summary: &Summary<Self::Counts>, failed: bool) -> String;
 }
 
-/// What came of one file.
+/// The result for one file.
 #[derive(Debug, Default)]
 pub struct FileOutcome<C> {
     /// Findings and, as selected, specifications and reasons.
     pub report: Rendered,
     /// The diff, or the edited text of standard input: bytes as they are in the file.
     pub data: Vec<u8>,
-    /// The counts, but for the findings: the report has them.
+    /// The counts, except those of the findings, which the report has.
     pub summary: Summary<C>,
     /// Whether the file could not be read. The run has failed then, whatever the severity of the finding.
     pub is_unreadable: bool,
     /// Notes for standard error, a line each.
     pub notes: Vec<String>,
-    /// What kept the program from doing what was asked.
+    /// The errors that prevented the requested work.
     pub failures: Vec<String>,
 }
 
 /// How the results of a run are printed.
 #[derive(Debug)]
 pub struct OutputSettings {
-    /// How findings are.
+    /// The format of findings.
     pub output: Output,
-    /// What is reported in addition to findings.
+    /// The results that are reported in addition to findings.
     pub contents: Contents,
-    /// Whether standard output is the edited text or a diff, and nothing else may stand there.
+    /// Whether standard output is reserved for the edited text or a diff.
     pub prints_data: bool,
-    /// Whether files are written: then a run is worth going on with when nobody reads its output.
+    /// Whether files are written. The run then continues even if its output is closed.
     pub writes_files: bool,
     /// Whether each changed file is named.
     pub verbose: bool,
 }
 
 impl OutputSettings {
-    /// What the options and settings say; an error when a program's format would share standard output with data.
+    /// Builds the output settings. It is an error if a machine-readable format would share standard output with data.
     pub fn new(
         options: &OutputArguments,
         settings: &Settings,
@@ -133,7 +133,7 @@ impl OutputSettings {
             bail!("standard output would mix the findings with the edited text or the diff");
         }
         let lowest_severity = match (options.quiet, options.verbose) {
-            // What makes the exit status is reported in any case.
+            // Findings that affect the exit status are always reported.
             (true, _) if !settings.exit.error_on_warning => Severity::Error,
             (true, _) => Severity::Warning,
             (_, true) => Severity::Note,
@@ -162,7 +162,7 @@ impl OutputSettings {
         Ok(OutputSettings { output, contents, prints_data, writes_files, verbose: options.verbose })
     }
 
-    /// Prints a part of the report: beside the data, if standard output holds these.
+    /// Prints a part of the report, on standard error if standard output holds data.
     pub fn print(&self, report: &str, terminal: &mut Terminal) -> anyhow::Result<()> {
         if self.prints_data {
             terminal.lines(report);
@@ -179,7 +179,7 @@ pub fn unselected(rules: &[&'static Rule], options: &OutputArguments) -> Vec<&'s
     rules.iter().copied().filter(|rule| !selected.contains(rule)).collect()
 }
 
-/// What was typed that every run has options for and that decides settings.
+/// Collects the options that all commands share and that determine settings.
 pub fn flags(paths: &PathArguments, source: &SourceArguments, options: &OutputArguments) -> Flags {
     Flags {
         exclude: paths.exclude.globs.clone(),
@@ -193,14 +193,13 @@ pub fn flags(paths: &PathArguments, source: &SourceArguments, options: &OutputAr
     }
 }
 
-/// The settings of a run: these flags, and what the configuration file for the paths says.
+/// Combines these flags with the configuration file for the paths.
 pub fn settings(flags: Flags, paths: &PathArguments, source: &SourceArguments) -> anyhow::Result<Settings> {
     let config = config::find(&paths.named(), &source.config)?;
     Settings::new(&paths.named(), flags, config.as_ref())
 }
 
-/// Runs a task over the files that were named; `always_table`: the table of `--statistics` is part of what was asked
-/// for.
+/// Runs a task over the named files. `always_table` prints the table of `--statistics` even without that option.
 pub fn run<T: Task>(
     task: &T,
     mut settings: Settings,
@@ -241,8 +240,7 @@ pub fn run<T: Task>(
             return Ok(exit);
         }
     }
-    // From here on no file stops the run, so that a document which is begun will be closed; only an output that can't
-    // be written to does.
+    // From here on, only a write error stops the run, so that a document that is begun is also closed.
     let document = Document::new(&task.output_settings().output, task.output_settings().contents);
     terminal.print(document.head().as_bytes())?;
     let mut run = Run { task, terminal, document, summary: Summary::default(), failed: false };
@@ -318,7 +316,7 @@ pub fn report_skipped(found: &DiscoveredFiles, lists_all: bool, terminal: &mut T
 /// Prints the files that would be read, a line each.
 fn show_files(found: &DiscoveredFiles, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     for path in &found.files {
-        // As it is, for programs, unless it would begin another line or command whoever shows it.
+        // The path is printed unchanged for scripts, unless it contains a line break or control character.
         let shown = quotation::path(path);
         let is_plain = shown == path.to_string_lossy();
         terminal.print(if is_plain { path.as_os_str().as_encoded_bytes() } else { shown.as_bytes() })?;
@@ -330,7 +328,7 @@ fn show_files(found: &DiscoveredFiles, terminal: &mut Terminal) -> anyhow::Resul
     Ok(if found.unreadable.is_empty() { Exit::Clean } else { Exit::Failure })
 }
 
-/// The exit status of a run with these findings; `failed`: not all that was asked could be done.
+/// Returns the exit status for these findings. `failed` says whether some requested work could not be done.
 pub fn exit(failed: bool, findings: &FindingCounts, settings: &ExitSettings) -> Exit {
     let counts = |severity| findings.of_severity(severity) > 0;
     let wrong = counts(Severity::Error) || (settings.error_on_warning && counts(Severity::Warning));
@@ -347,7 +345,7 @@ fn standard_input() -> anyhow::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// A run under way.
+/// A run in progress.
 struct Run<'a, T: Task> {
     task: &'a T,
     terminal: &'a mut Terminal,
@@ -357,7 +355,7 @@ struct Run<'a, T: Task> {
 }
 
 impl<T: Task> Run<'_, T> {
-    /// Analyses the files in parallel, and prints what came of them in the order of their paths.
+    /// Analyses the files in parallel, and prints their results in path order.
     fn over_files(
         &mut self,
         sources: &RunSources<'_>,
@@ -406,7 +404,7 @@ impl<T: Task> Run<'_, T> {
         self.print(task.finish())
     }
 
-    /// Prints what came of one file, and counts it.
+    /// Prints and counts the result for one file.
     fn print(&mut self, outcome: FileOutcome<T::Counts>) -> anyhow::Result<()> {
         let Emitted { text: report, findings } = self.document.add(outcome.report)?;
         findings.iter().for_each(|finding| self.summary.findings.add(finding));
@@ -424,7 +422,7 @@ impl<T: Task> Run<'_, T> {
         Ok(())
     }
 
-    /// Prints what closes the run, and gives its exit status.
+    /// Prints the end of the run and returns its exit status.
     fn close(
         self,
         options: &OutputArguments,
@@ -436,7 +434,7 @@ impl<T: Task> Run<'_, T> {
         let closing = format!("{coverage}\n{}", task.closing(&summary, failed));
         document.set_closing(&closing);
         document.tail(|text| task.output_settings().print(text, terminal))?;
-        // When the reader has gone, the run may have ended early, and counts would mislead.
+        // If the output was closed, the run may have ended early, and counts would mislead.
         let is_complete = !terminal.output_closed() || task.output_settings().writes_files;
         if is_complete && (options.statistics || (always_table && !options.quiet)) {
             terminal.lines(&task.table(&summary));
@@ -448,7 +446,7 @@ impl<T: Task> Run<'_, T> {
     }
 }
 
-/// The outcome for a file that could not be analysed.
+/// Returns the outcome for a file that could not be analysed.
 fn failed<T: Task>(task: &T, path: &Path, failure: &FileFailure) -> FileOutcome<T::Counts> {
     match failure {
         FileFailure::Unreadable(reason) => unreadable(task, path, reason),
@@ -456,7 +454,7 @@ fn failed<T: Task>(task: &T, path: &Path, failure: &FileFailure) -> FileOutcome<
     }
 }
 
-/// The outcome for a path that is missing or can't be read.
+/// Returns the outcome for a path that is missing or cannot be read.
 fn unreadable<T: Task>(task: &T, path: &Path, reason: &str) -> FileOutcome<T::Counts> {
     let start = LineColumn { line: 1, column: 1 };
     let location = Location { path: path.to_path_buf(), start, end: start };
@@ -467,7 +465,7 @@ fn unreadable<T: Task>(task: &T, path: &Path, reason: &str) -> FileOutcome<T::Co
     outcome
 }
 
-/// What is said of an analysed file.
+/// Builds the summary of an analysed file.
 pub fn file_summary<'v>(view: &'v FileView<'_>, not_understood: &'v [(Span, String)]) -> FileSummary<'v> {
     FileSummary { form: view.tree().source.form, statement_count: view.statement_count(), not_understood }
 }

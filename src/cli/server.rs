@@ -27,12 +27,12 @@ pub struct ServerArguments {
     pub source: SourceArguments,
 }
 
-/// Serves an editor until it says good-bye.
+/// Serves an editor until it shuts the server down.
 pub fn run(arguments: &ServerArguments) -> anyhow::Result<Exit> {
     let driver = Driver::new(None)?;
     let (connection, writer) = server::stdio()?;
     let ended = server::serve(&connection, driver, &|roots| load(arguments, roots));
-    // The thread that writes ends when nobody can send any more.
+    // The writer thread ends when all senders have been dropped.
     drop(connection);
     let written = writer.join().map_err(|_| anyhow!("internal error while writing to the editor"));
     ended?;
@@ -40,7 +40,7 @@ pub fn run(arguments: &ServerArguments) -> anyhow::Result<Exit> {
     Ok(Exit::Clean)
 }
 
-/// The settings for some folders, and their files.
+/// Loads the settings and files of some folders.
 fn load(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Result<ServerSettings> {
     let here = [PathBuf::from(".")];
     let named = if roots.is_empty() { &here[..] } else { roots };
@@ -49,7 +49,7 @@ fn load(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Result<Server
     let settings = Settings::new(named, flags, config.as_ref())?;
     let source = settings.source.clone();
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None::<&Path>, source.roots.clone())?;
-    // Without a folder only what is open is looked at.
+    // Without a folder, only open documents are analysed.
     let paths = discovery::find(roots, &exclusions).files;
     let assist =
         AssistOptions { check: settings.check_options(), marker: settings.marker, line_length: settings.line_length };

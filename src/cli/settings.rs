@@ -38,29 +38,29 @@ use crate::workspace::{
     SourceOptions, SourceRoots, SpecialFiles,
 };
 
-/// Characters of a setting up to which the comments behind it are aligned.
+/// The maximum width of a setting for which the comments after it are aligned.
 const WIDEST: usize = 60;
 
-/// All that holds in a run.
+/// The effective settings of a run.
 #[derive(Clone)]
 pub struct Settings {
     /// How files are read.
     pub source: SourceOptions,
-    /// What analyses of stencils are asked.
+    /// The options of the stencil analyses.
     pub stencils: StencilOptions,
     /// The marker of inserted comments.
     pub marker: char,
-    /// Characters of an inserted comment line up to which it is not broken.
+    /// The maximum length of an inserted comment line.
     pub line_length: Option<usize>,
-    /// The address of a rule's page, with `{code}` in place of the code.
+    /// The URL of a rule's page, with `{code}` as a placeholder.
     pub rule_url: Option<String>,
-    /// What is passed over in directories, as on the command line.
+    /// The exclusion globs from the command line.
     pub exclude: Vec<String>,
-    /// The same as in the configuration file, and its directory, from which paths count.
+    /// The directory of the configuration file, and its exclusion globs, which are relative to it.
     pub exclude_below: (PathBuf, Vec<String>),
     /// Which computations must have a specification.
     pub require: Require,
-    /// What `requires` and `inputs` take for a failure.
+    /// The statements that `requires` and `inputs` treat as failures.
     pub failures: FailureOptions,
     /// The axes that the configuration states.
     pub axes: StatedAxes,
@@ -70,23 +70,23 @@ pub struct Settings {
     pub data: Vec<DataSettings>,
     /// How results are printed.
     pub format: Format,
-    /// What makes the exit status.
+    /// The settings for the exit status.
     pub exit: ExitSettings,
     /// Sentences on commands of the configuration file that are not run, and on skipped parts of the build description.
     refused: Vec<String>,
     lines: Vec<SettingLine>,
 }
 
-/// What findings make of the exit status.
+/// The effect of findings on the exit status.
 #[derive(Clone, Copy, Debug)]
 pub struct ExitSettings {
     /// Whether warnings count as errors.
     pub error_on_warning: bool,
-    /// Whether nothing that is found counts.
+    /// Whether findings are ignored.
     pub exit_zero: bool,
 }
 
-/// A key, its value in TOML, and where that comes from.
+/// A key, its value in TOML, and the value's origin.
 #[derive(Clone, Debug)]
 struct SettingLine {
     key: String,
@@ -95,7 +95,7 @@ struct SettingLine {
 }
 
 impl Settings {
-    /// Puts command line and configuration file together, for a run over these paths. An error is about the file.
+    /// Combines the command line and the configuration file for a run over these paths. An error refers to the file.
     pub fn new(named: &[PathBuf], flags: Flags, file: Option<&ConfigFile>) -> anyhow::Result<Settings> {
         let nothing = Config::default();
         let config = file.map_or(&nothing, |file| &file.config);
@@ -179,24 +179,24 @@ impl Settings {
         self.refused.iter().for_each(|sentence| terminal.note(&format!("warning: {sentence}")));
     }
 
-    /// What `infer` is asked.
+    /// Returns the options of `infer`.
     pub fn infer_options(&self) -> InferOptions {
         let narrowing = InferenceFilter::default();
         InferOptions { stencils: self.stencils.clone(), marker: self.marker, line_length: self.line_length, narrowing }
     }
 
-    /// What `check` is asked.
+    /// Returns the options of `check`.
     pub fn check_options(&self) -> CheckOptions {
         CheckOptions { stencils: self.stencils.clone(), require: self.require }
     }
 
-    /// What `shapes` is asked.
+    /// Returns the options of `shapes`.
     pub fn shape_options(&self) -> ShapeOptions {
         let StencilOptions { solver, rules, levels, .. } = self.stencils.clone();
         ShapeOptions { solver, possible: false, rules, levels, facts: self.facts.clone() }
     }
 
-    /// What `requires` is asked.
+    /// Returns the options of `requires`.
     pub fn require_options(&self) -> RequireOptions {
         let StencilOptions { solver, rules, levels, .. } = self.stencils.clone();
         RequireOptions { solver, failures: self.failures.clone(), rules, levels, schema_entry: None }
@@ -212,12 +212,12 @@ impl Settings {
         }
     }
 
-    /// What `inputs` is asked.
+    /// Returns the options of `inputs`.
     pub fn input_options(&self) -> InputOptions {
         InputOptions { failures: self.failures.clone(), approximate: false }
     }
 
-    /// All settings as a configuration file that says the same, with comments that say where each comes from.
+    /// Formats all settings as an equivalent configuration file, with the origin of each in a comment.
     pub fn show(&self) -> String {
         let settings: Vec<String> = self
             .lines
@@ -236,7 +236,7 @@ impl Settings {
     }
 }
 
-/// A merge under way.
+/// A merge of settings in progress.
 struct SettingsMerge<'f> {
     file: Option<&'f ConfigFile>,
     lines: Vec<SettingLine>,
@@ -259,7 +259,7 @@ impl SettingsMerge<'_> {
         }
     }
 
-    /// A setting that has one value.
+    /// Merges a setting with a single value.
     fn one<T>(
         &mut self,
         key: &str,
@@ -295,7 +295,7 @@ impl SettingsMerge<'_> {
         self.one(key, flag.then_some(true), file.clone(), false, bool::to_string)
     }
 
-    /// What counts as a failure; shown only if the file says it.
+    /// Merges the definition of failures. It is shown only if the file sets it.
     fn failures(&mut self, config: &Config) -> anyhow::Result<FailureOptions> {
         let mut options = FailureOptions::default();
         if let Some(fatal) = &config.requires.fatal {
@@ -324,7 +324,7 @@ impl SettingsMerge<'_> {
         assume.value.iter().map(parse).collect()
     }
 
-    /// Data files and the programs that read them; shown only if the file says it.
+    /// Merges the data files and their programs. They are shown only if the file lists them.
     fn data(&mut self, config: &Config, directory: &Path) -> Vec<DataSettings> {
         let mut found = Vec::new();
         for (typed, sources) in &config.inputs {
@@ -358,7 +358,7 @@ impl SettingsMerge<'_> {
         Ok(stated)
     }
 
-    /// Where lines are broken is shown only if the file says it: there is no value for nowhere.
+    /// Merges the line length. It is shown only if the file sets it, because no value means "unlimited".
     fn line_length(&mut self, file: &Option<Located<NonZeroUsize>>) -> Option<usize> {
         let placed = file.as_ref()?;
         let from = self.place(placed);
@@ -366,7 +366,7 @@ impl SettingsMerge<'_> {
         Some(placed.value.get())
     }
 
-    /// The same for the address of rules.
+    /// Merges the URL of rules. It is shown only if the file sets it.
     fn rule_url(&mut self, file: &Option<Located<RuleUrl>>) -> Option<String> {
         let placed = file.as_ref()?;
         let from = self.place(placed);
@@ -374,7 +374,7 @@ impl SettingsMerge<'_> {
         Some(placed.value.0.clone())
     }
 
-    /// A list in which what was typed comes first, because the first that fits is taken.
+    /// Merges a list. Command-line items come first, because the first match wins.
     fn list<T: Clone>(
         &mut self,
         key: &str,
@@ -401,7 +401,8 @@ impl SettingsMerge<'_> {
         self.one("fixed-line-length", flag, file, FixedLineLength::Auto, line_length_text)
     }
 
-    /// The directories of the file count from its own, and are shown from where we are.
+    /// Merges the include directories. The file's are relative to its directory, and are shown relative to the working
+    /// directory.
     fn include_directories(&mut self, flags: Vec<PathBuf>, config: &Config, directory: &Path) -> Vec<PathBuf> {
         let here = std::env::current_dir().unwrap_or_default();
         let from_here = |path: &PathBuf| paths::below(&here, &directory.join(path));
@@ -450,8 +451,8 @@ impl SettingsMerge<'_> {
         Ok((build, self.roots(named, flags, directory, trusted)))
     }
 
-    /// What was typed is the user's choice, and so is what a file says that was named. The file that lies with the
-    /// sources may have come with them.
+    /// Returns the directories from which sources may be read. The command line and a named file are trusted. A file
+    /// that was found is not, because it may have come with the sources.
     fn roots(&self, named: &[PathBuf], flags: &Flags, directory: &Path, of_build: Vec<PathBuf>) -> SourceRoots {
         let chosen =
             |file: &'_ &ConfigFile| file.config.include_paths.as_ref().is_some_and(|list| file.is_choice(&list.span));
@@ -460,7 +461,7 @@ impl SettingsMerge<'_> {
         SourceRoots::new(named, flags.include.iter().cloned().chain(of_file).chain(of_build))
     }
 
-    /// The globs of the file.
+    /// Returns the exclusion globs of the file.
     fn excluded(&mut self, flags: &[String], config: &Config) -> anyhow::Result<Vec<String>> {
         let globs = config.exclude.iter().flat_map(|list| &list.value);
         globs.clone().try_for_each(|glob| self.check_glob(glob))?;
@@ -470,7 +471,7 @@ impl SettingsMerge<'_> {
         Ok(excluded)
     }
 
-    /// The severities of the rules that the file speaks of.
+    /// Returns the severities that the file sets.
     fn levels(&mut self, config: &Config, directory: &Path) -> anyhow::Result<Levels> {
         let mut levels = Levels::default();
         self.rules(&config.rules)?.into_iter().for_each(|(rule, level)| levels.set(rule, level));
@@ -491,7 +492,7 @@ impl SettingsMerge<'_> {
         Ok(levels)
     }
 
-    /// Rules with their levels.
+    /// Resolves a table of rules and levels.
     fn rules(&self, table: &RuleTable) -> anyhow::Result<BTreeMap<&'static Rule, Level>> {
         let mut rules = BTreeMap::new();
         for (called, level) in table.iter().filter(|(called, _)| RULES.find_retired(&called.value).is_none()) {
@@ -505,7 +506,7 @@ impl SettingsMerge<'_> {
         Ok(rules)
     }
 
-    /// The files that are read in another way.
+    /// Returns the per-file overrides.
     fn forms(&mut self, directory: PathBuf, tables: &[FilesTable], allowed: bool) -> anyhow::Result<FileForms> {
         let mut special = Vec::new();
         for table in tables {
@@ -559,7 +560,7 @@ impl SettingsMerge<'_> {
             .map_err(|(number, error)| self.error(&tables[number].glob, &error.to_string()))
     }
 
-    /// The command that expands files, if it may be run.
+    /// Returns the command that expands files, if it may be run.
     fn command(&mut self, text: &Located<String>, allowed: bool) -> anyhow::Result<Option<ExpansionCommand>> {
         let may_run = allowed || self.file.is_some_and(|file| file.is_choice(&text.span));
         let Some(command) = ExpansionCommand::new(&text.value) else {
@@ -593,7 +594,7 @@ fn searched_directories(named: &[PathBuf], roots: &SourceRoots, is_isolated: boo
     directories
 }
 
-/// What is said of a word that selects no rule.
+/// Returns the message for a word that selects no rule.
 fn no_rule(word: &str) -> String {
     let hint = match nearest(word, &RULES.words()) {
         Some(near) => format!("did you mean '{near}'?"),
@@ -602,8 +603,8 @@ fn no_rule(word: &str) -> String {
     format!("unknown rule '{word}'; {hint}")
 }
 
-/// Turns off all rules but those selected, if any are, and those that are ignored. A rule that is selected by its whole
-/// code or name is on, whatever the configuration says.
+/// Turns off the ignored rules and, if any are selected, all unselected ones. A rule that is selected by its full code
+/// or name is on, whatever the configuration says.
 fn select(levels: &mut Levels, selected: &[String], ignored: &[String]) -> anyhow::Result<()> {
     let rules = |option: &str, words: &[String]| -> anyhow::Result<Vec<&'static Rule>> {
         let mut rules = Vec::new();
@@ -622,7 +623,7 @@ fn select(levels: &mut Levels, selected: &[String], ignored: &[String]) -> anyho
     Ok(())
 }
 
-/// Text as a string of TOML.
+/// Formats text as a TOML string.
 fn string(text: &str) -> String {
     toml::Value::String(text.to_owned()).to_string()
 }

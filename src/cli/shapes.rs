@@ -15,7 +15,7 @@ use crate::diagnostics::{Contents, Entry, Report};
 use crate::engines::forward::VerdictCounts;
 use crate::workspace::FileView;
 
-/// Closes the help of `shapes`.
+/// The end of the help of `shapes`.
 pub const SHAPES_EXAMPLES: &str = "\
 Examples:
   camfort-rs shapes src/                find shape mismatches and out-of-bounds subscripts
@@ -49,7 +49,7 @@ pub struct ShapesArguments {
     pub output_options: OutputArguments,
 }
 
-/// What a run is to do with each file.
+/// The task that is run on each file.
 #[derive(Debug)]
 struct ShapesTask {
     options: ShapeOptions,

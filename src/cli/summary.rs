@@ -4,7 +4,7 @@ use crate::diagnostics::FindingCounts;
 use crate::diagnostics::counts::{Additive, counted};
 use crate::workspace::{Coverage, FileView};
 
-/// Counts of a file or of all: those that every run has, and `C`, those of its analysis.
+/// The counts for one file or all files: the common counts, and the analysis's own counts `C`.
 #[derive(Debug, Default)]
 pub struct Summary<C> {
     /// Files analysed.
@@ -17,14 +17,15 @@ pub struct Summary<C> {
     pub changed_files: usize,
     /// Findings that only `--unsafe-fixes` would remove.
     pub other_fixes: usize,
-    /// Findings. (Of one file there are none here: the document knows which are new.)
+    /// The counts of findings. They are empty for a single file, because only the document knows which findings are
+    /// new.
     pub findings: FindingCounts,
-    /// What the analysis counts.
+    /// The analysis's own counts.
     pub counts: C,
 }
 
 impl<C: Additive> Summary<C> {
-    /// Those of one file, without those of an edit.
+    /// Creates the counts for one file, excluding edits.
     pub fn new(view: &FileView<'_>, counts: C) -> Self {
         Summary {
             files: 1,
@@ -35,7 +36,7 @@ impl<C: Additive> Summary<C> {
         }
     }
 
-    /// Adds those of another file.
+    /// Adds the counts of another file.
     pub fn add(&mut self, other: &Self) {
         self.files += other.files;
         self.statements += other.statements;

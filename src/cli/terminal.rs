@@ -12,17 +12,18 @@ use super::arguments::Color;
 use crate::diagnostics::edit::NewFile;
 use crate::diagnostics::render::quotation::printable;
 
-/// A run that is shorter needs no progress bar.
+/// The delay before a progress bar appears.
 const PATIENCE: Duration = Duration::from_secs(1);
 
 /// The maximum length of a transcript, in bytes. Longer output is not recorded.
 const MAX_TRANSCRIPT: usize = 32 << 20;
 
-/// The two streams. A reader who closes standard output early (`… | head`) is no error: what follows is dropped.
+/// Standard output and standard error. If standard output is closed early (`… | head`), further output is silently
+/// dropped.
 #[derive(Debug)]
 pub struct Terminal {
     output_closed: bool,
-    /// What stands for standard output.
+    /// The file that replaces standard output.
     output_file: Option<(PathBuf, NewFile)>,
     transcript: Option<Transcript>,
 }
@@ -42,16 +43,16 @@ enum TranscriptPart {
 }
 
 impl Terminal {
-    /// The streams of this process.
+    /// Opens the streams of this process.
     pub fn new() -> Self {
         Terminal { output_closed: false, output_file: None, transcript: None }
     }
 
-    /// Lets a file, if one is given, stand for standard output from now on.
+    /// Redirects standard output to a file, if one is specified.
     ///
     /// # Errors
     ///
-    /// When nothing can be written there.
+    /// When the file cannot be created.
     pub fn write_to(&mut self, file: Option<&Path>) -> anyhow::Result<()> {
         if let Some(path) = file {
             let new = NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()))?;
@@ -60,11 +61,11 @@ impl Terminal {
         Ok(())
     }
 
-    /// Puts the file that stands for standard output in its place.
+    /// Moves the output file to its final path.
     ///
     /// # Errors
     ///
-    /// When the system refuses to.
+    /// When that fails.
     pub fn finish(&mut self) -> anyhow::Result<()> {
         match self.output_file.take() {
             Some((path, file)) => file.finish().with_context(|| format!("cannot write '{}'", path.display())),
@@ -72,7 +73,7 @@ impl Terminal {
         }
     }
 
-    /// Whether nobody reads standard output any more.
+    /// Returns whether standard output has been closed by its reader.
     pub fn output_closed(&self) -> bool {
         self.output_closed
     }
@@ -96,14 +97,13 @@ impl Terminal {
         }
     }
 
-    /// Writes a line to standard error. File names and configuration keys in it hold what others chose: no control
-    /// character of theirs begins a line, which CI systems may read as a command, or commands a terminal.
+    /// Writes a line to standard error, escaping control characters. Untrusted file names and configuration keys could
+    /// otherwise control the terminal, or start a line that a CI system reads as a command.
     pub fn note(&mut self, line: &str) {
         self.lines(&printable(line));
     }
 
-    /// Writes lines to standard error that were rendered by this program, such as a report. Where that can't be
-    /// written, there is nobody left to report it to.
+    /// Writes lines that this program rendered, such as a report, to standard error. Write errors are ignored.
     pub fn lines(&mut self, text: &str) {
         if !text.is_empty() {
             self.transcribe(text.len(), || TranscriptPart::Lines(text.to_owned()));
@@ -146,16 +146,16 @@ impl Terminal {
     }
 }
 
-/// Whether a person can be asked: standard input and standard error are a terminal.
+/// Returns whether the user can be asked, because standard input and standard error are a terminal.
 pub fn is_interactive() -> bool {
     io::stdin().is_terminal() && io::stderr().is_terminal()
 }
 
-/// Asks a person; anything but `y` and `yes` means no.
+/// Asks the user. Any answer other than `y` or `yes` means no.
 ///
 /// # Errors
 ///
-/// When the answer can't be read.
+/// When the answer cannot be read.
 pub fn confirmed(question: &str) -> io::Result<bool> {
     let _ = write!(io::stderr().lock(), "{question} [y/N] ");
     let mut answer = String::new();
@@ -163,7 +163,7 @@ pub fn confirmed(question: &str) -> io::Result<bool> {
     Ok(matches!(answer.trim().to_ascii_lowercase().as_str(), "y" | "yes"))
 }
 
-/// Whether what a person reads on standard output is coloured: if asked, or on a terminal that can and may.
+/// Returns whether human-readable standard output is coloured: on request, or on a terminal that allows colour.
 pub fn coloured(choice: Color) -> bool {
     match choice {
         Color::Always => true,
@@ -172,7 +172,7 @@ pub fn coloured(choice: Color) -> bool {
     }
 }
 
-/// The same for standard error.
+/// Returns whether standard error is coloured.
 pub fn coloured_notes(choice: Color) -> bool {
     match choice {
         Color::Auto => anstream::AutoStream::choice(&io::stderr()) != anstream::ColorChoice::Never,
@@ -191,7 +191,7 @@ pub struct Progress {
 }
 
 impl Progress {
-    /// Progress through `total` looks at files.
+    /// Creates a bar for `total` file visits.
     pub fn new(total: usize, wanted: bool) -> Self {
         let wanted = wanted && io::stderr().is_terminal();
         Progress { started: Instant::now(), total: total as u64, done: 0, bar: None, wanted }
@@ -203,7 +203,7 @@ impl Progress {
         self.bar.iter().for_each(|bar| bar.set_length(self.total));
     }
 
-    /// Some more files were looked at.
+    /// Advances the bar by some file visits.
     pub fn advance(&mut self, files: usize) {
         self.done += files as u64;
         if self.wanted && self.bar.is_none() && self.started.elapsed() > PATIENCE && self.done < self.total {
@@ -219,14 +219,14 @@ impl Progress {
         }
     }
 
-    /// Says something behind the percentage.
+    /// Shows a text after the percentage.
     pub fn describe(&self, text: impl FnOnce() -> String) {
         if let Some(bar) = &self.bar {
             bar.set_message(text());
         }
     }
 
-    /// Does something that prints, with the bar out of the way.
+    /// Hides the bar while a closure prints.
     pub fn aside<T>(&self, print: impl FnOnce() -> T) -> T {
         match &self.bar {
             Some(bar) => bar.suspend(print),
@@ -234,7 +234,7 @@ impl Progress {
         }
     }
 
-    /// Takes the bar away.
+    /// Removes the bar.
     pub fn finish(&self) {
         if let Some(bar) = &self.bar {
             bar.finish_and_clear();

@@ -12,23 +12,22 @@ use super::scopes::{HostAssociation, Scope, ScopeKind, Scopes};
 use super::symbol::ScopeId;
 use crate::syntax::Name;
 
-/// So many links are looked into one by one.
+/// The number of scopes that are searched one by one before the index is used.
 const NEAR: usize = 8;
 
 /// The chains of scopes of a file.
 #[derive(Clone, Debug, Default)]
 pub struct Chains {
-    /// For each scope its next gate outward, or itself.
+    /// For each scope, the next gate outward, or the scope itself.
     gates: IndexVec<ScopeId, ScopeId>,
-    /// For each link the last one inside it, or itself.
+    /// For each link, the last link nested in it, or the link itself.
     last_inside: IndexVec<ScopeId, ScopeId>,
-    /// The links that own a symbol of a name, in order.
+    /// For each name, the links that own a symbol of that name, in order.
     owners: FxHashMap<Name, Vec<ScopeId>>,
 }
 
 impl Chains {
-    /// The chains of scopes in which nothing is entered yet; `has_host`: whether it sees
-    /// the names of a submodule's ancestor.
+    /// Builds the chains for empty scopes. `has_host` returns whether a scope sees the names of a submodule's ancestor.
     pub fn new(scopes: &Scopes, has_host: impl Fn(ScopeId) -> bool) -> Chains {
         let mut gates = IndexVec::with_capacity(scopes.all.len());
         for (id, scope) in scopes.all.iter_enumerated() {
@@ -49,7 +48,7 @@ impl Chains {
         Chains { gates, last_inside, owners: FxHashMap::default() }
     }
 
-    /// Notes that a scope owns a symbol of a name.
+    /// Records that a scope owns a symbol of a name.
     pub fn enter(&mut self, scope: ScopeId, name: Name) {
         if self.gates[scope] != scope {
             let owners = self.owners.entry(name).or_default();
@@ -59,8 +58,8 @@ impl Chains {
         }
     }
 
-    /// The symbol of a name, which `own` gives for the scopes that have one, of the innermost scope with one, from a
-    /// scope outward to its next gate; else that gate.
+    /// Searches from a scope outward to its next gate and returns the innermost symbol of a name, as `own` provides it.
+    /// Returns the gate if there is no such symbol.
     pub fn find<T>(
         &self,
         scopes: &Scopes,

@@ -10,7 +10,7 @@ use super::symbol::*;
 use super::unseen::TypeOwner;
 use crate::syntax::*;
 
-/// What the parts of a reference are, in order: mostly there is one.
+/// The classes of a reference's parts, in order. Most references have one part.
 pub type PartClasses = SmallVec<[PartClass; 4]>;
 
 /// A reference part by part, with the type and shape of its last part's name.
@@ -21,9 +21,9 @@ struct Classified<'a> {
 }
 
 impl Resolved {
-    /// What each part of a reference in a statement is.
+    /// Classifies each part of a reference in a statement.
     pub fn classify(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> PartClasses {
-        // Most references have one part, and nothing more of it is asked.
+        // Fast path: most references have one part, and only its class is needed.
         if let [part] = reference.parts.as_slice() {
             let symbol = self.symbol_at(statement, part.name.name);
             return smallvec![symbol.map_or(PartClass::Unknown, |symbol| self.class_of(symbol, part))];
@@ -31,24 +31,24 @@ impl Resolved {
         self.classify_in(tree, self.scope_of(statement), reference).classes
     }
 
-    /// What the first part of a reference is, which means this symbol.
+    /// Classifies the first part of a reference, whose name means `symbol`.
     pub fn class_of(&self, symbol: SymbolId, first: &Part) -> PartClass {
         class_of(self.symbol(symbol), first)
     }
 
-    /// For each part of a reference in a statement the shape of its name, if it is an array's.
+    /// Returns the declared shape of each part of a reference that names an array.
     pub fn shapes(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> SmallVec<[Option<&Shape>; 2]> {
         let mut shapes = SmallVec::new();
         self.walk_parts(tree, self.scope_of(statement), reference, &mut |_, shape| shapes.push(shape));
         shapes
     }
 
-    /// The type of a reference in a statement, if it can be said.
+    /// Returns the type of a reference in a statement, if it is known.
     pub fn type_of(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> Option<SymbolType> {
         self.walk_parts(tree, self.scope_of(statement), reference, &mut |_, _| {})
     }
 
-    /// The rank of an expression in a statement, if it can be said.
+    /// Returns the rank of an expression in a statement, if it is known.
     pub fn rank(&self, tree: &Tree, statement: StatementId, expression: &Expression) -> Option<u8> {
         self.shape_in(tree, self.scope_of(statement), expression).0.map(|shape| shape.rank)
     }
@@ -63,7 +63,7 @@ impl Resolved {
         Classified { classes, type_, shape: last }
     }
 
-    /// Determines the class and shape of each part of a reference; gives the type of the last one.
+    /// Determines the class and shape of each part of a reference, and returns the type of the last part.
     fn walk_parts<'a>(
         &'a self,
         tree: &Tree,
@@ -109,8 +109,7 @@ impl Resolved {
         last
     }
 
-    /// The shape of an expression: `None` when it cannot be said, rank 0 for a scalar; and its type, if it is a
-    /// reference.
+    /// Returns the shape of an expression (rank 0 for a scalar, `None` if unknown) and, for a reference, its type.
     fn shape_in(&self, tree: &Tree, scope: ScopeId, expression: &Expression) -> (Option<Shape>, Option<SymbolType>) {
         match &expression.kind {
             ExpressionKind::Reference(reference) => {
@@ -157,7 +156,7 @@ impl Resolved {
                     for item in &list.items {
                         rank += match &item.value {
                             ArgumentValue::Section(_) => 1,
-                            // How many subscripts it stands for is not followed.
+                            // The number of subscripts that it represents is not tracked.
                             ArgumentValue::Multiple(_) => return None,
                             // A vector subscript keeps its dimension.
                             ArgumentValue::Expression(index) => {
@@ -183,12 +182,12 @@ impl Resolved {
     }
 }
 
-/// The shape of a section: all lower bounds are 1.
+/// Returns the shape of a section. All its lower bounds are 1.
 fn sectioned(rank: usize) -> Shape {
     Shape { bounds: vec![Bounds { lower: Some(1), upper: None }; rank], ..Shape::of_rank(rank) }
 }
 
-/// Whether a selector is a whole variable of assumed rank.
+/// Returns whether a selector is a whole variable of assumed rank.
 fn is_assumed(resolved: &Resolved, whole: Option<SymbolId>) -> bool {
     whole.and_then(|id| resolved.symbol(id).shape.as_ref()).is_some_and(|shape| shape.rank == 0)
 }
@@ -238,7 +237,7 @@ fn component_class(component: &TypeComponent, part: &Part) -> PartClass {
 }
 
 impl Resolution<'_> {
-    /// Enters the names that a header or guard associates, in the scope that it opens.
+    /// Declares the associate names of a header or guard in the scope that it opens.
     pub(super) fn enter_associate_names(&mut self, statement: StatementId, opened: ScopeId) {
         let tree = self.tree;
         let outer = self.resolved.scopes.of_statement[statement];
@@ -276,7 +275,7 @@ impl Resolution<'_> {
         }
     }
 
-    /// Enters the name of the SELECT TYPE or SELECT RANK around a guard.
+    /// Declares the associate name of the SELECT TYPE or SELECT RANK construct around a guard.
     fn enter_guarded(
         &mut self,
         opened: ScopeId,
@@ -313,11 +312,11 @@ impl Resolution<'_> {
         let variable =
             if let ExpressionKind::Reference(reference) = &selector.kind { reference.as_name() } else { None };
         let whole = variable.and_then(|name| self.resolved.find(outer, name.name));
-        // An assumed-rank selector, whose rank nothing says here, keeps its assumed rank.
+        // An assumed-rank selector stays assumed-rank unless the guard specifies a rank.
         let shape = shape.or_else(|| whole.and_then(|id| self.resolved.symbol(id).shape.clone()));
         let shape =
             shape.filter(|shape| shape.rank > 0 || shape.bounds.is_empty() && is_assumed(&self.resolved, whole));
-        // However deep associations nest, the variable is one step away.
+        // Nested associations all point directly to the underlying variable.
         let outer = whole.map(|id| &self.resolved.symbol(id).kind);
         let whole = if let Some(&SymbolKind::AssociateName { whole: Some(id), .. }) = outer { Some(id) } else { whole };
         let kind = SymbolKind::AssociateName { statement, index, whole };

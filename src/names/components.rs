@@ -14,8 +14,8 @@ use crate::syntax::visit::Access;
 use crate::syntax::{Name, Reference};
 
 impl Resolution<'_> {
-    /// Enters the types that the declarations of the file name and that nothing declares; `parents` are those that its
-    /// types extend, each with a scope.
+    /// Creates the types that the file's declarations name but nothing declares. `parents` are the types that the
+    /// file's types extend, each with its scope.
     pub(super) fn enter_unseen_types(&mut self, parents: impl Iterator<Item = (ScopeId, Name)>) {
         let scopes = &self.resolved.scopes.all;
         let declared = scopes.iter_enumerated().flat_map(|(scope, declarations)| {
@@ -32,7 +32,7 @@ impl Resolution<'_> {
         }
     }
 
-    /// Enters the type that a guard names, if nothing declares it.
+    /// Creates the type that a guard names, if nothing declares it.
     pub(super) fn enter_unseen_type(&mut self, scope: ScopeId, type_: &DeclaredType<Name>) {
         if let Some(name) = name_of(type_)
             && self.view(scope).derived_type(&name).is_none()
@@ -42,7 +42,7 @@ impl Resolution<'_> {
         }
     }
 
-    /// Notes how a reference uses the components of types that were not seen.
+    /// Records how a reference uses the components of undeclared types.
     pub(super) fn note_components(&mut self, scope: ScopeId, reference: &Reference, access: Access) {
         let Some((first, behind)) = reference.parts.split_first() else { return };
         let names = &self.tree.names;
@@ -88,7 +88,7 @@ impl Resolution<'_> {
         self.resolved.unseen.enter(owner, || title)
     }
 
-    /// Lets the evidence decide about the components of types that were not seen.
+    /// Infers the components of undeclared types from their uses.
     pub(super) fn conclude_components(&mut self) {
         let mut known: BTreeMap<(TypeId, Name), TypeComponent> = BTreeMap::new();
         let unseen = &self.resolved.unseen;
@@ -113,7 +113,7 @@ impl Resolution<'_> {
     }
 }
 
-/// The name of a derived type.
+/// Returns the name of a derived type.
 fn name_of(type_: &DeclaredType<Name>) -> Option<Name> {
     match type_.base {
         DeclaredBase::Derived(name) | DeclaredBase::Class(name) => Some(name),

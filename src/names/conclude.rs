@@ -7,7 +7,7 @@ use super::symbol::{Shape, Symbol, SymbolId, SymbolKind};
 use crate::intrinsics;
 
 impl Resolution<'_> {
-    /// Lets the evidence decide about names whose declaration leaves it open.
+    /// Classifies names from their uses where their declarations are inconclusive.
     pub(super) fn conclude(&mut self) {
         self.conclude_components();
         for id in self.resolved.symbols.indices() {
@@ -49,7 +49,7 @@ impl Resolution<'_> {
         let rank = if evidence.subscripts > 0 {
             evidence.subscripts
         } else {
-            // A range of something that is no CHARACTER is a section.
+            // A range after a name that is not of type CHARACTER is a section.
             usize::from(evidence.is_ranged && !is_character && !is_associate)
         };
         let kind = if rank > 0 && !evidence.is_external {
@@ -73,7 +73,7 @@ impl Resolution<'_> {
         }
     }
 
-    /// What `x` is, if it is no array and occurs as `x(…)` in expressions.
+    /// Classifies a name that is not an array and occurs as `x(…)` in expressions.
     fn listed_kind(&self, id: SymbolId) -> Option<SymbolKind> {
         let evidence = self.evidence[id];
         let symbol = self.resolved.symbol(id);
@@ -91,7 +91,7 @@ impl Resolution<'_> {
         if symbol.declared.is_some() || self.resolved.index.has_external_function(text) {
             return function;
         }
-        // Under IMPLICIT NONE an undeclared name comes from somewhere unseen.
+        // Under IMPLICIT NONE, an undeclared name must come from code that was not seen.
         if symbol.is_doubtful || symbol.type_.is_none() { Some(SymbolKind::Unknown) } else { function }
     }
 }

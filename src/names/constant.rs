@@ -15,10 +15,10 @@ use crate::syntax::{
     UnaryOperator,
 };
 
-/// Brackets nested deeper than this are not constant expressions of any real program.
+/// The maximum nesting depth of a constant expression. No real program exceeds it.
 const DEPTH_LIMIT: u32 = 64;
 
-/// Functions of more arguments (MAX) are not evaluated.
+/// The maximum number of arguments of a function (such as MAX) that is evaluated.
 const MAX_ARGUMENTS: usize = 64;
 
 /// A constant expression over names of type `N`.
@@ -26,7 +26,7 @@ const MAX_ARGUMENTS: usize = 64;
 pub enum Constant<N> {
     /// An integer literal.
     Integer(i64),
-    /// A literal with a type and kind that KIND and LEN can ask for.
+    /// A literal whose type and kind KIND and LEN can query.
     Typed(Box<TypedLiteral<N>>),
     /// A name.
     Name(N),
@@ -51,24 +51,24 @@ pub struct TypedLiteral<N> {
     length: Option<i64>,
 }
 
-/// What evaluation must know about names.
+/// The information about names that evaluation needs.
 pub trait Environment<N> {
-    /// The lower-case text of a name.
+    /// Returns the lower-case text of a name.
     fn text<'a>(&'a self, name: &'a N) -> &'a str;
-    /// The value of a scalar integer named constant.
+    /// Returns the value of a scalar integer named constant.
     fn parameter(&self, name: &N) -> Option<i64>;
-    /// The elements of an integer array constant of rank 1.
+    /// Returns the elements of an integer array constant of rank 1.
     fn elements(&self, name: &N) -> Option<Arc<[i64]>>;
-    /// The bounds of an array's dimensions; none for a scalar.
+    /// Returns the bounds of an array's dimensions. A scalar has none.
     fn bounds(&self, name: &N) -> Option<Vec<Bounds>>;
-    /// The type of a data object.
+    /// Returns the type of a data object.
     fn type_of(&self, name: &N) -> Option<SymbolType>;
-    /// Whether the program declares the name, so that it is no intrinsic.
+    /// Returns whether the program declares the name, so that it is not an intrinsic.
     fn is_declared(&self, name: &N) -> bool;
 }
 
 impl<N: Clone> Constant<N> {
-    /// The same expression over other names.
+    /// Converts the names in the expression.
     pub fn map<M>(&self, to: &impl Fn(&N) -> Option<M>) -> Constant<M> {
         match self {
             Constant::Integer(value) => Constant::Integer(*value),
@@ -95,7 +95,7 @@ impl<N: Clone> Constant<N> {
 }
 
 impl Constant<Name> {
-    /// The constant form of an expression of a tree.
+    /// Converts an expression of a syntax tree.
     pub fn from_expression(expression: &Expression, names: &NameTable) -> Self {
         convert(expression, names, 0)
     }
@@ -136,7 +136,7 @@ fn convert(expression: &Expression, names: &NameTable, depth: u32) -> Constant<N
     }
 }
 
-/// The arguments of a reference in the order of the dummy arguments; what is left out in between is unknown.
+/// Converts the arguments of a reference, in the order of the dummy arguments. Skipped arguments are unknown.
 fn convert_arguments(function: Name, list: &ArgumentList, names: &NameTable, depth: u32) -> Vec<Constant<Name>> {
     let has_keywords = list.items.iter().any(|item| item.keyword.is_some());
     let dummies = has_keywords.then(|| intrinsics::function(names.text(function))).flatten();
@@ -189,7 +189,7 @@ fn convert_literal(literal: &Literal, names: &NameTable) -> Constant<Name> {
     Constant::Typed(Box::new(TypedLiteral { base, value, kind, length: None }))
 }
 
-/// The number of characters of a character literal: doubled delimiters count once. A kind prefix gives `None`.
+/// Returns the length of a character literal, counting doubled delimiters once. Returns `None` if it has a kind prefix.
 fn character_length(text: &str) -> Option<i64> {
     let delimiter = text.chars().next().filter(|first| matches!(first, '\'' | '"'))?;
     let inner = text.strip_prefix(delimiter)?.strip_suffix(delimiter)?;
@@ -197,7 +197,7 @@ fn character_length(text: &str) -> Option<i64> {
     i64::try_from(inner.chars().count() - doubled).ok()
 }
 
-/// The value of a constant expression.
+/// Evaluates a constant expression.
 pub fn evaluate<N: Clone + Eq + Hash>(constant: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
     match constant {
         Constant::Integer(value) => Some(*value),
@@ -235,7 +235,7 @@ fn evaluate_chain<N: Clone + Eq + Hash>(
     Some(value)
 }
 
-/// The elements of a constant array expression.
+/// Evaluates the elements of a constant array expression.
 pub fn evaluate_elements<N: Clone + Eq + Hash>(
     constant: &Constant<N>,
     environment: &impl Environment<N>,
@@ -247,7 +247,7 @@ pub fn evaluate_elements<N: Clone + Eq + Hash>(
     }
 }
 
-/// An element of an array constant.
+/// Evaluates an element of an array constant.
 fn element<N: Clone + Eq + Hash>(
     name: &N,
     arguments: &[Constant<N>],
@@ -260,7 +260,7 @@ fn element<N: Clone + Eq + Hash>(
     elements.get(usize::try_from(offset).ok()?).copied()
 }
 
-/// The value of a reference to an intrinsic function.
+/// Evaluates a reference to an intrinsic function.
 fn intrinsic<N: Clone + Eq + Hash>(
     function: &Intrinsic,
     arguments: &[Constant<N>],
@@ -315,7 +315,7 @@ fn inquire<N: Clone + Eq + Hash>(
     }
 }
 
-/// The value of KIND: that of the common compilers, where a kind is a number of bytes.
+/// Evaluates KIND as the common compilers do, for which a kind is a number of bytes.
 fn kind<N: Clone + Eq + Hash>(argument: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
     let (base, given) = match argument {
         Constant::Integer(_) => (BaseType::Integer, None),

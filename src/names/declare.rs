@@ -20,7 +20,7 @@ pub struct Declarations {
     pub types: Vec<(ScopeId, Option<Name>, Option<Name>)>,
 }
 
-/// What one pass over the statements collects.
+/// The state of the pass that collects declarations.
 pub(super) struct DeclarationCollector<'t> {
     pub(super) tree: &'t Tree,
     pub(super) scopes: Scopes,
@@ -108,13 +108,13 @@ impl DeclarationCollector<'_> {
                 self.unseen(scope);
                 self.unseen_procedure(id, scope);
             }
-            // What is declared there is not known, nor are the names that an instance brings.
+            // Neither its declarations nor the names that an instantiation introduces are known.
             Kind::MacroStatement(_)
             | Kind::Template { .. }
             | Kind::Require(_)
             | Kind::Instantiate(_)
             | Kind::Deferred(_) => self.unseen(scope),
-            // These declare nothing, or what they declare no name outside of them means.
+            // These declare nothing that is visible outside them.
             Kind::Program(_)
             | Kind::BlockData(_)
             | Kind::Contains
@@ -167,7 +167,7 @@ impl DeclarationCollector<'_> {
         }
     }
 
-    /// The declaration of a name in a scope, made now if there is none.
+    /// Returns the declaration of a name in a scope, creating it if necessary.
     pub(super) fn touch(&mut self, scope: ScopeId, name: Identifier) -> &mut Declared<Name> {
         let declared = self.scopes.get_mut(scope).declare(name.name, Some(name.span));
         declared.declared.get_or_insert(name.span);
@@ -179,7 +179,7 @@ impl DeclarationCollector<'_> {
         self.scopes.get_mut(unit).in_execution = true;
     }
 
-    /// A statement that was not understood: before the first executable statement it may declare anything.
+    /// Handles an unparsed statement. Before the first executable statement it may declare anything.
     fn unseen(&mut self, scope: ScopeId) {
         if matches!(self.scopes.get(scope).kind, ScopeKind::Type(_)) {
             self.scopes.get_mut(scope).note_unseen(Unseen::Anything);
@@ -192,7 +192,7 @@ impl DeclarationCollector<'_> {
         }
     }
 
-    /// A statement that was not understood and opens a procedure: its host has one whose name is not known.
+    /// Handles an unparsed statement that opens a procedure. The host then contains a procedure of unknown name.
     fn unseen_procedure(&mut self, id: StatementId, scope: ScopeId) {
         let ScopeKind::Unit(unit) = self.scopes.get(scope).kind else { return };
         if self.tree.units[unit].opening != Some(id) {
@@ -231,7 +231,8 @@ impl DeclarationCollector<'_> {
         self.tree.units[unit].kind == UnitKind::InterfaceBody
     }
 
-    /// Declares a contained procedure or interface body in its host; a generic of the same name keeps the name.
+    /// Declares a contained procedure or interface body in its host. A generic interface of the same name takes
+    /// precedence.
     fn declare_procedure(&mut self, host: ScopeId, name: Identifier, is_function: bool) {
         let outer = self.touch(host, name);
         if !matches!(outer.kind, DeclaredKind::Generic(..) | DeclaredKind::DerivedType(_)) {
@@ -273,7 +274,7 @@ impl DeclarationCollector<'_> {
         }
     }
 
-    /// Adds specific procedures to a generic name, which a derived type of the same name keeps to itself.
+    /// Adds specific procedures to a generic name. A derived type of the same name takes precedence.
     fn add_specifics(&mut self, scope: ScopeId, generic: Name, names: impl Iterator<Item = Name>) {
         let declared = self.scopes.get_mut(scope).declare(generic, None);
         match &mut declared.kind {
@@ -301,7 +302,7 @@ impl DeclarationCollector<'_> {
         self.open_generic.push((scope, name.map(|name| name.name)));
     }
 
-    /// The generic name of the interface block that is open in a scope.
+    /// Returns the generic name of the interface block that is open in a scope.
     fn generic_at(&self, scope: ScopeId) -> Option<Name> {
         self.open_generic.last().filter(|(at, _)| *at == scope).and_then(|(_, name)| *name)
     }
@@ -396,7 +397,7 @@ impl DeclarationCollector<'_> {
         }
     }
 
-    /// Adds the type that a header statement opens and gives its scope.
+    /// Adds the type that a header statement opens, and returns its scope.
     fn add_type(&mut self, id: StatementId, name: Option<Name>, parent: Option<Name>) -> Option<ScopeId> {
         let construct = self.tree.construct_of.get(id).copied().flatten()?;
         let inner = self.scopes.of_construct.get(construct).copied().flatten()?;
@@ -424,8 +425,8 @@ impl DeclarationCollector<'_> {
         }
     }
 
-    /// Before the first executable statement `f(x) = …` may define a statement function; which it is can be said when
-    /// names are known.
+    /// Records `f(x) = …` before the first executable statement as a possible statement function. This is decided after
+    /// names have been resolved.
     fn assignment(&mut self, id: StatementId, scope: ScopeId, target: &Reference) {
         let current = self.scopes.get(scope);
         let may_define = current.is_unit()
@@ -443,7 +444,7 @@ impl DeclarationCollector<'_> {
         }
     }
 
-    /// An include file that was not found may declare anything in the unit around it.
+    /// Marks the units with a missing include file, which may declare anything.
     fn mark_missing_includes(&mut self) {
         let missing = self.tree.source.missing_includes.iter().map(|(span, file)| (*span, file.as_str()));
         let missing: Vec<(Span, &str)> = missing.collect();
@@ -464,7 +465,7 @@ impl DeclarationCollector<'_> {
         }
     }
 
-    /// Gives each extended type a component with the parent's name.
+    /// Adds to each extended type a component with the parent's name.
     fn finish_types(&mut self) {
         for (scope, _, parent) in &self.types {
             let Some(parent) = parent else { continue };
@@ -473,7 +474,7 @@ impl DeclarationCollector<'_> {
         }
     }
 
-    /// Gives declared data objects without a type the one that their first letter implies.
+    /// Assigns the implicit type to declared data objects that have no type.
     fn type_implicitly(&mut self) {
         for id in self.scopes.all.indices() {
             for index in 0..self.scopes.get(id).symbols.len() {
@@ -489,7 +490,7 @@ impl DeclarationCollector<'_> {
     }
 }
 
-/// The type that the IMPLICIT statements of a scope and its hosts give a name; `None` under IMPLICIT NONE.
+/// Returns the implicit type of a name in a scope, considering its hosts, or `None` under IMPLICIT NONE.
 pub fn implicit_type(scopes: &Scopes, scope: ScopeId, name: Name, names: &NameTable) -> Option<DeclaredType<Name>> {
     let letter = names.text(name).bytes().next()?;
     let mut at = Some(scopes.unit_scope(scope));
@@ -517,7 +518,7 @@ fn procedure_kind(is_function: bool) -> DeclaredKind<Name> {
     if is_function { DeclaredKind::Function(None) } else { DeclaredKind::Subroutine(None) }
 }
 
-/// Whether a target is `f(x, y)` with plain distinct names, the form of a statement function (R1544).
+/// Returns whether a target has the form of a statement function: `f(x, y)` with plain, distinct names (R1544).
 fn is_statement_function_form(target: &Reference) -> bool {
     let [Part { lists, image: None, .. }] = target.parts.as_slice() else { return false };
     let [list] = lists.as_slice() else { return false };
@@ -534,7 +535,7 @@ fn is_statement_function_form(target: &Reference) -> bool {
     })
 }
 
-/// Which dummy argument the attributes of a type-bound procedure say that the object is passed to.
+/// Returns the passed-object dummy argument that the attributes of a type-bound procedure specify.
 fn passed_object(attributes: &[Attribute]) -> PassedObject<Name> {
     for attribute in attributes {
         if let Attribute::Pass(Some(name)) = attribute {

@@ -20,7 +20,7 @@ impl DeclarationCollector<'_> {
         }
     }
 
-    /// The value of a named constant, or the initial value of a variable.
+    /// Records the value of a named constant, or the initial value of a variable.
     fn initial(&mut self, scope: ScopeId, entity: &Entity, is_parameter: bool) {
         let value = match &entity.initial {
             Some(Initializer::Value(value)) if is_parameter => self.constant_value(entity.name, value),
@@ -43,7 +43,7 @@ impl DeclarationCollector<'_> {
         Constant::from_expression(value, &self.tree.names)
     }
 
-    /// Declares an entity with the shape behind its name, if any.
+    /// Declares an entity with the shape after its name, if any.
     pub(super) fn entity_shape(&mut self, scope: ScopeId, entity: &Entity) -> &mut Declared<Name> {
         let shape = entity.shape.as_ref().map(|shape| shape_of(shape, &self.tree.names));
         let declared = self.touch(scope, entity.name);
@@ -90,7 +90,7 @@ impl DeclarationCollector<'_> {
             Attribute::Optional => properties.optional = true,
             Attribute::Value => properties.value = true,
             Attribute::Save | Attribute::Static => properties.saved = true,
-            // What has BIND any procedure in C may change (Fortran 2023, 18.9.1).
+            // Any C function may change a variable with BIND (Fortran 2023, 18.9.1).
             Attribute::Volatile | Attribute::Asynchronous | Attribute::Bind(_) => properties.volatile = true,
             Attribute::Dimension(shape) => declared.shape = Some(shape_of(shape, names)),
             Attribute::Rank(rank) => {
@@ -102,7 +102,7 @@ impl DeclarationCollector<'_> {
                     if properties.pointer { DeclaredKind::ProcedurePointer } else { DeclaredKind::External };
             }
             Attribute::Intrinsic => declared.kind = DeclaredKind::Intrinsic,
-            // What these say is not asked of a symbol, or was noted before.
+            // These attributes are either not needed or already recorded.
             Attribute::Abstract
             | Attribute::Automatic
             | Attribute::Codimension(_)
@@ -186,7 +186,7 @@ impl DeclarationCollector<'_> {
         }
     }
 
-    /// The names of namelist groups.
+    /// Declares the names of namelist groups.
     pub(super) fn namelist(&mut self, scope: ScopeId, groups: &[NamedGroup]) {
         for name in groups.iter().filter_map(|group| group.name) {
             self.touch(scope, name).kind = DeclaredKind::Namelist;

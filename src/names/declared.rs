@@ -18,7 +18,7 @@ use crate::syntax::{Intent, Name, StatementId};
 pub struct Declared<N> {
     /// The name.
     pub name: N,
-    /// What it is declared to be.
+    /// The kind of entity that it declares.
     pub kind: DeclaredKind<N>,
     /// Its type.
     pub type_: Option<DeclaredType<N>>,
@@ -26,14 +26,14 @@ pub struct Declared<N> {
     pub shape: Option<DeclaredShape<N>>,
     /// Its attributes.
     pub properties: Properties,
-    /// The place of the declaration; `None` in summaries.
+    /// The location of the declaration, or `None` in summaries.
     pub declared: Option<Span>,
 }
 
-/// What a name is declared to be.
+/// The kind of entity that a name declares.
 #[derive(Clone, PartialEq, Debug)]
 pub enum DeclaredKind<N> {
-    /// A variable, or nothing that says otherwise.
+    /// A variable. This is the default.
     Data,
     /// A named constant and its value.
     Parameter(Constant<N>),
@@ -92,7 +92,7 @@ pub struct DeclaredType<N> {
 /// The base of a type as written.
 #[derive(Clone, PartialEq, Debug)]
 pub enum DeclaredBase<N> {
-    /// An intrinsic type, or one that cannot be said.
+    /// An intrinsic or unknown type.
     Known(BaseType),
     /// `type(name)`, `record /name/`.
     Derived(N),
@@ -114,7 +114,7 @@ pub struct DeclaredShape<N> {
 /// Bounds of one dimension as written.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DeclaredBounds<N> {
-    /// Lower bound; `None` for a deferred shape, where allocation says it.
+    /// The lower bound, or `None` for a deferred shape, whose bounds are set by allocation.
     pub lower: Option<Constant<N>>,
     /// Upper bound.
     pub upper: Option<Constant<N>>,
@@ -146,7 +146,7 @@ pub struct DeclaredBinding<N> {
     pub target: Option<N>,
     /// The specific bindings of a generic binding; otherwise empty.
     pub specifics: Vec<N>,
-    /// Which dummy argument the object is passed to.
+    /// The passed-object dummy argument.
     pub passed: PassedObject<N>,
 }
 
@@ -155,14 +155,14 @@ pub struct DeclaredBinding<N> {
 pub enum PassedObject<N> {
     /// The first one.
     First,
-    /// That of this name.
+    /// The one with this name.
     Named(N),
     /// None: NOPASS.
     Nowhere,
 }
 
 impl<N> DeclaredBinding<N> {
-    /// The same binding over other names.
+    /// Converts the names in the binding.
     pub fn map<M>(&self, to: &impl Fn(&N) -> Option<M>) -> Option<DeclaredBinding<M>> {
         let passed = match &self.passed {
             PassedObject::First => PassedObject::First,
@@ -185,7 +185,7 @@ pub struct DeclaredDerivedType<N> {
     pub components: Vec<Declared<N>>,
     /// Its type-bound procedures and generics.
     pub bindings: Vec<DeclaredBinding<N>>,
-    /// Whether a statement in it was not understood.
+    /// Whether it contains an unparsed statement.
     pub is_open: bool,
 }
 
@@ -198,14 +198,14 @@ pub struct DeclaredUse<N: Eq + Hash> {
     pub only: bool,
     /// Local names of listed items, each with its name in the module.
     pub remote_of: FxHashMap<N, N>,
-    /// Names that this statement renames, so that they are not visible under themselves.
+    /// The names that this statement renames, and which are therefore not visible under their original names.
     pub renamed: FxHashSet<N>,
     /// The statement (0 in summaries) and the module's name in it.
     pub place: (StatementId, Span),
 }
 
 impl<N: Clone + Eq + Hash> DeclaredUse<N> {
-    /// The name in the module that `local` means through this statement, `None` when the statement does not give it.
+    /// Returns the module's name for `local`, or `None` if this statement does not import it.
     pub fn remote<'a, Q: Eq + Hash + ?Sized>(&'a self, local: &'a Q) -> Option<&'a Q>
     where
         N: Borrow<Q>,
@@ -234,7 +234,7 @@ impl DeclaredUse<String> {
 /// Default accessibility and the exceptions from it.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Accessibility<N: Eq + Hash> {
-    /// Whether a PRIVATE statement without a list stands in the module.
+    /// Whether the module has a PRIVATE statement without a list.
     pub default_private: bool,
     /// Names with an access attribute of their own: whether it is PRIVATE.
     pub private: FxHashMap<N, bool>,
@@ -247,7 +247,7 @@ impl<N: Eq + Hash> Default for Accessibility<N> {
 }
 
 impl<N: Eq + Hash> Accessibility<N> {
-    /// Whether a name can be seen by users of the module.
+    /// Returns whether a name is visible to users of the module.
     pub fn is_public<Q: Eq + Hash + ?Sized>(&self, name: &Q) -> bool
     where
         N: Borrow<Q>,
@@ -256,15 +256,15 @@ impl<N: Eq + Hash> Accessibility<N> {
     }
 }
 
-/// What other files need of a file: one of its modules or submodules, as owned data. One with an empty name holds what
-/// stands in no module: the names of the file's external functions.
+/// The exported declarations of a module or submodule, as owned data. A summary with an empty name holds the file's
+/// external functions.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct ModuleSummary {
-    /// The lower-case name; of a submodule `ancestor:name`.
+    /// The lower-case name, or `ancestor:name` for a submodule.
     pub name: String,
-    /// The file it stands in.
+    /// The file that defines it.
     pub file: std::path::PathBuf,
-    /// Of a submodule, the summary name of the module or submodule that is its host.
+    /// For a submodule, the summary name of its parent module or submodule.
     pub host: Option<String>,
     /// Its USE statements.
     pub uses: Vec<DeclaredUse<String>>,
@@ -272,11 +272,12 @@ pub struct ModuleSummary {
     pub access: Accessibility<String>,
     /// Names that its specification part declares, in order.
     pub symbols: Vec<Declared<String>>,
-    /// Indices into `symbols` in the order in which statements touch them; the last touch has the whole declaration.
+    /// Indices into `symbols`, in the order in which statements mention them. The last mention completes the
+    /// declaration.
     pub order: Vec<u32>,
     /// Its derived types.
     pub types: Vec<DeclaredDerivedType<String>>,
-    /// Whether it may declare more than was seen: a statement was not understood or an include file is missing.
+    /// Whether it may declare more names, because a statement could not be parsed or an include file is missing.
     pub is_open: bool,
     /// A hash of its statements: copies of a module in several files have the same one.
     pub fingerprint: u64,
@@ -291,21 +292,21 @@ pub struct ModuleSummary {
 pub struct ExternalFunction {
     /// The lower-case name.
     pub name: String,
-    /// Whether it evidently has side effects: it is not PURE, and calls subroutines or transfers data. Nobody needs to
-    /// look at what it reads.
+    /// Whether it evidently has side effects: it is not PURE, and calls subroutines or transfers data. Its reads then
+    /// need no analysis.
     pub has_side_effects: bool,
-    /// Depends on its statements only: copies of one function in several files have the same.
+    /// A hash of its statements. Copies of a function in several files have the same one.
     pub fingerprint: u64,
 }
 
 impl<N: Clone> Declared<N> {
-    /// A declaration that says nothing but the name.
+    /// Creates a declaration that has only a name.
     pub fn new(name: N, declared: Option<Span>) -> Self {
         let properties = Properties::default();
         Declared { name, kind: DeclaredKind::Data, type_: None, shape: None, properties, declared }
     }
 
-    /// The same declaration over other names, without its place; names that `to` does not give are unknown.
+    /// Converts the names in the declaration and drops its location. Names that `to` does not map become unknown.
     pub fn map<M: Clone>(&self, name: M, to: &impl Fn(&N) -> Option<M>) -> Declared<M> {
         let kind = match &self.kind {
             DeclaredKind::Data => DeclaredKind::Data,
@@ -340,7 +341,7 @@ impl<N: Clone> Declared<N> {
 }
 
 impl<N: Clone> DeclaredType<N> {
-    /// A type without parameters.
+    /// Creates a type without parameters.
     pub fn plain(base: BaseType) -> Self {
         DeclaredType { base: DeclaredBase::Known(base), kind: None, length: None }
     }
@@ -375,7 +376,8 @@ impl<N: Clone> DeclaredShape<N> {
 }
 
 impl<N: Clone> DeclaredInterface<N> {
-    /// Dummies keep their names, if `to` gives none for them; what refers to them in other declarations is unknown.
+    /// Converts the names in the interface. A dummy argument that `to` does not map keeps its name, and references to
+    /// it in other declarations become unknown.
     fn map<M: Clone>(&self, to: &impl Fn(&N) -> Option<M>) -> DeclaredInterface<M> {
         let dummy = |dummy: &Declared<N>| to(&dummy.name).map(|name| dummy.map(name, to));
         DeclaredInterface {
@@ -390,7 +392,7 @@ impl<N: Clone> DeclaredInterface<N> {
 }
 
 impl<N: Clone> DeclaredDerivedType<N> {
-    /// The same type over other names.
+    /// Converts the names in the type.
     pub fn map<M: Clone>(&self, to: &impl Fn(&N) -> Option<M>) -> DeclaredDerivedType<M> {
         let components = self.components.iter();
         DeclaredDerivedType {
@@ -405,7 +407,7 @@ impl<N: Clone> DeclaredDerivedType<N> {
     }
 }
 
-/// A USE statement over strings.
+/// Converts the names in a USE statement to strings.
 pub fn use_as_text(declared: &DeclaredUse<Name>, text: &impl Fn(&Name) -> String) -> DeclaredUse<String> {
     DeclaredUse {
         module: text(&declared.module),

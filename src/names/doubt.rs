@@ -6,17 +6,17 @@ use super::symbol::{ScopeId, Symbol, SymbolKind};
 use super::unseen::TypeOwner;
 use crate::syntax::{ExpressionKind, Name, Part, Reference, StatementId, Tree};
 
-/// Why it is not known what a reference means.
+/// The reason why the meaning of a reference is unknown.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Doubt {
-    /// What is not known: `'g'`, or `the type of 'g'`, as the source spells it.
+    /// The unknown item, `'g'` or `the type of 'g'`, spelled as in the source.
     pub subject: String,
-    /// The modules that may declare it and are in none of the files; none if nothing is known that might.
+    /// The missing modules that may declare it. The list is empty if there is no known candidate.
     pub modules: Vec<String>,
 }
 
 impl Resolved {
-    /// Why it is not known what a reference in a statement means, if that is so.
+    /// Returns the reason why the meaning of a reference is unknown, or `None` if it is known.
     pub fn doubt(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> Option<Doubt> {
         let (first, behind) = reference.parts.split_first()?;
         let name = first.name.name;
@@ -65,7 +65,8 @@ impl Resolved {
         None
     }
 
-    /// The modules in none of the files that a name may come from in a scope; the one alone whose USE lists it.
+    /// Returns the missing modules from which a name may come. If a USE statement lists the name, returns only its
+    /// module.
     fn missing_modules(&self, tree: &Tree, scope: ScopeId, name: Name) -> Vec<String> {
         let mut found: Vec<String> = Vec::new();
         let mut at = Some(scope);
@@ -94,7 +95,7 @@ impl Resolved {
     }
 }
 
-/// Whether nothing that was seen declares a name.
+/// Returns whether no declaration of a name was seen.
 fn is_undeclared(symbol: &Symbol) -> bool {
     let is_without_type = || symbol.type_.is_none() && symbol.declared.is_none() && !symbol.use_associated;
     match symbol.kind {

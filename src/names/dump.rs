@@ -8,7 +8,7 @@ use super::symbol::*;
 use crate::syntax::Tree;
 
 impl Resolved {
-    /// All scopes with their symbols, and the notes.
+    /// Prints all scopes with their symbols, and the notes.
     pub fn dump(&self, tree: &Tree) -> String {
         let mut text = String::new();
         for (at, scope) in self.scopes.all.iter_enumerated() {

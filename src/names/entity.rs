@@ -14,7 +14,7 @@ use crate::syntax::{
     ArraySpec, DimensionSpec, Expression, IntrinsicType, KindSelector, Length, NameTable, TypeSpec, TypeSpecKind,
 };
 
-/// The written form of a type; `length` behind the entity's name overrides that of the type.
+/// Converts a type specification. A `length` after the entity's name overrides that of the type.
 pub fn type_of(spec: &TypeSpec, length: Option<&Length>, names: &NameTable) -> DeclaredType<Name> {
     match &spec.kind {
         TypeSpecKind::Intrinsic { base, kind, length: own } => intrinsic_type(*base, kind, own, length, names),
@@ -59,12 +59,12 @@ fn intrinsic_type(
         let length = length.or(own_length.as_ref()).map_or(Constant::Integer(1), given);
         return DeclaredType { base: DeclaredBase::Known(base), kind, length: Some(length) };
     }
-    // `integer x*2`: the length behind a numeric name is its size in bytes.
+    // In `integer x*2`, the length after a numeric name is its size in bytes.
     let kind = length.map(given).or(kind);
     DeclaredType { base: DeclaredBase::Known(base), kind, length: None }
 }
 
-/// The written form of a shape.
+/// Converts an array specification.
 pub fn shape_of(spec: &ArraySpec, names: &NameTable) -> DeclaredShape<Name> {
     let constant = |bound: &Expression| Constant::from_expression(bound, names);
     let lower = |bound: &Option<Expression>| Some(bound.as_ref().map_or(Constant::Integer(1), constant));
@@ -80,16 +80,16 @@ pub fn shape_of(spec: &ArraySpec, names: &NameTable) -> DeclaredShape<Name> {
 
 /// An environment that also knows derived types.
 pub trait Resolver<N>: Environment<N> {
-    /// The derived type that a name means.
+    /// Returns the derived type that a name means.
     fn derived_type(&self, name: &N) -> Option<TypeId>;
-    /// The id of a type by its index in the file or summary.
+    /// Returns the id of a type from its index in the file or summary.
     fn own_type(&self, index: u32) -> TypeId;
 }
 
-/// What is known of a declared name after resolution.
+/// The resolved properties of a declared name.
 #[derive(Clone, Debug)]
 pub struct EntityProperties {
-    /// What it is.
+    /// The kind of entity.
     pub kind: SymbolKind,
     /// Type.
     pub type_: Option<SymbolType>,
@@ -100,7 +100,7 @@ pub struct EntityProperties {
 }
 
 impl EntityProperties {
-    /// A symbol of which nothing is known.
+    /// Returns the properties of an unknown symbol.
     pub fn unknown() -> Self {
         EntityProperties { kind: SymbolKind::Unknown, type_: None, shape: None, elements: None }
     }
@@ -182,7 +182,7 @@ fn resolve_shape<N: Clone + Eq + Hash>(
     let value = |bound: &Option<Constant<N>>| bound.as_ref().and_then(|bound| evaluate(bound, resolver));
     let bounds = shape.dimensions.iter().map(|dimension| {
         let is_colon = dimension.lower.is_none() && dimension.upper.is_none();
-        // An assumed shape begins at 1, a deferred one where it is allocated or pointed to.
+        // An assumed shape starts at 1. A deferred shape gets its bounds from allocation or pointer assignment.
         let lower = if is_colon && properties.dummy && !is_deferred { Some(1) } else { value(&dimension.lower) };
         Bounds { lower, upper: value(&dimension.upper) }
     });

@@ -13,13 +13,13 @@ pub struct NameEvidence {
     pub is_external: bool,
     /// It is called.
     pub is_called: bool,
-    /// It stands in an expression with a list behind it.
+    /// It occurs in an expression, followed by a list.
     pub is_listed: bool,
-    /// It has a list `(a:b)` behind it, as a substring or a section of rank 1.
+    /// It is followed by `(a:b)`, as a substring or a section of rank 1.
     pub is_ranged: bool,
-    /// It is called, or has a list behind it that can't be one of subscripts.
+    /// It is called, or followed by a list that cannot be a subscript list.
     pub is_procedure: bool,
-    /// The largest number of subscripts where it must be an array.
+    /// The largest number of subscripts in uses that require an array.
     pub subscripts: usize,
 }
 
@@ -57,7 +57,7 @@ impl NameEvidence {
         }
     }
 
-    /// The rank of the array that a component is whose declaration was not seen; 0 if nothing says that it is one.
+    /// Returns the inferred rank of an undeclared component, or 0 if no use shows that it is an array.
     pub fn component_rank(&self) -> usize {
         match self.subscripts {
             0 => usize::from(self.is_ranged),

@@ -8,26 +8,26 @@ use crate::intrinsics::{MPI, NETCDF, OPENMP};
 /// An external module or include file.
 #[derive(Debug, PartialEq, Eq)]
 pub struct External {
-    /// Module names; one that ends in `*` stands for all that begin so.
+    /// The module names. A name that ends in `*` matches every name with that prefix.
     modules: &'static [&'static str],
     /// Include files by name.
     includes: &'static [&'static str],
-    /// Prefixes of the names it declares; the empty one stands for all names.
+    /// The prefixes of the names that it declares. The empty prefix matches all names.
     prefixes: &'static [&'static str],
 }
 
 impl External {
-    /// Whether it may declare this name.
+    /// Returns whether it may declare this name.
     pub fn may_declare(&self, name: &str) -> bool {
         self.prefixes.iter().any(|prefix| name.starts_with(prefix))
     }
 
-    /// The name of its first module.
+    /// Returns the name of its first module.
     pub fn module(&self) -> &'static str {
         self.modules.first().copied().unwrap_or_default()
     }
 
-    /// Whether it may declare any name at all.
+    /// Returns whether it may declare arbitrary names.
     pub fn declares_anything(&self) -> bool {
         self.prefixes.contains(&"")
     }
@@ -72,20 +72,20 @@ fn matches(patterns: &[&str], name: &str) -> bool {
     })
 }
 
-/// The external module with this name.
+/// Returns the external module with this name.
 pub fn external_module(name: &str) -> Option<&'static External> {
     EXTERNALS.iter().find(|external| matches(external.modules, name))
 }
 
-/// The external include file with this name, its directories left out.
+/// Returns the external include file with this name, ignoring directories.
 pub fn external_include(file: &str) -> Option<&'static External> {
     let lower = file.to_ascii_lowercase();
     let base = lower.rsplit(['/', '\\']).next().unwrap_or(&lower);
     EXTERNALS.iter().find(|external| matches(external.includes, base))
 }
 
-/// The value of a named constant of an intrinsic module: kinds as numbers of bytes, units and values of IOSTAT as the
-/// common compilers have them.
+/// Returns the value of a named constant of an intrinsic module. Kinds are numbers of bytes; units and IOSTAT values
+/// are those of the common compilers.
 pub fn external_constant(name: &str) -> Option<i64> {
     Some(match name {
         "int8" | "logical8" | "c_int8_t" | "c_signed_char" | "c_char" | "c_bool" => 1,

@@ -40,7 +40,7 @@ fn attach(scopes: &mut Scopes, host: ScopeId, name: Name, interface: DeclaredInt
 }
 
 fn interface_of(subprogram: &Subprogram, is_function: bool, scope: &Scope) -> DeclaredInterface<Name> {
-    // What is declared inside the procedure means nothing, or something else, outside.
+    // Names that are declared inside the procedure are not visible outside it.
     let outside = |name: &Name| (!scope.by_name.contains_key(name)).then_some(*name);
     let seen_from_outside =
         |name: Name| -> Option<Declared<Name>> { scope.declared(name).map(|declared| declared.map(name, &outside)) };

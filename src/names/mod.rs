@@ -64,7 +64,7 @@ pub use symbol::*;
 
 use crate::syntax::Tree;
 
-/// What other files need of a file: its modules and submodules, and the names of its external functions.
+/// Summarises a file for other files: its modules and submodules, and the names of its external functions.
 pub fn summarise(tree: &Tree) -> Vec<ModuleSummary> {
     if !summary::has_modules(tree) {
         return summary::summary_outside_modules(tree).into_iter().collect();

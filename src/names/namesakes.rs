@@ -117,7 +117,7 @@ pub fn nearest_files(files: &[&Path], user: &Path) -> Vec<usize> {
     enclosing_paths(user).iter().find_map(|path| nearest.remove(path)).unwrap_or_default()
 }
 
-/// Returns, for each file and directory that holds a candidate, the candidates that lie least deep in it.
+/// Returns, for each file and directory that holds a candidate, the least deeply nested candidates in it.
 fn nearest_candidates(candidates: Vec<(usize, &Path)>) -> BTreeMap<PathBuf, Vec<usize>> {
     let mut nearest: BTreeMap<PathBuf, (usize, Vec<usize>)> = BTreeMap::new();
     for (candidate, file) in candidates {

@@ -28,11 +28,11 @@ use crate::syntax::*;
 pub(super) struct Resolution<'t> {
     pub(super) tree: &'t Tree,
     pub(super) resolved: Resolved,
-    /// For each symbol how it is used.
+    /// The uses of each symbol.
     pub(super) evidence: IndexVec<SymbolId, NameEvidence>,
-    /// How the components are used of types that were not seen.
+    /// The uses of the components of undeclared types.
     pub(super) of_components: FxHashMap<(TypeId, Name), NameEvidence>,
-    /// For each scope the names that its USE statements do not give: whether they might.
+    /// For each scope, the names that its USE statements do not import, and whether a missing module might.
     absent: IndexVec<ScopeId, FxHashMap<Name, bool>>,
     /// The scopes that headers and guards open.
     opened_by: FxHashMap<StatementId, ScopeId>,
@@ -99,7 +99,7 @@ impl Resolution<'_> {
         }
     }
 
-    /// Finds the variables of modules that are imported a second time where the first import is seen (clause 14.2.2).
+    /// Finds the module variables that are imported again where the first import is visible (clause 14.2.2).
     fn join_imports(&mut self) {
         let (tree, resolved) = (self.tree, &self.resolved);
         let variables = resolved.symbols.iter_enumerated().filter(|(_, of)| matches!(of.kind, SymbolKind::Variable));
@@ -114,7 +114,7 @@ impl Resolution<'_> {
         let mut joined = Vec::new();
         for &(id, of, origin) in &imported {
             let unit = resolved.scopes.unit_scope(of.scope);
-            // What a host imports under the same name is hidden in all of the unit.
+            // A host's import under the same name is hidden throughout the unit.
             let is_seen = |&other: &SymbolId| {
                 let other = resolved.symbol(other);
                 other.name != of.name || resolved.scopes.unit_scope(other.scope) == unit
@@ -128,7 +128,7 @@ impl Resolution<'_> {
         }
     }
 
-    /// The name of the module whose specification part a scope stands in.
+    /// Returns the name of the module whose specification part contains a scope.
     fn module_around(&self, scope: ScopeId) -> Option<&'_ str> {
         let unit = self.resolved.scopes.unit_scope(scope);
         let ScopeKind::Unit(unit) = self.resolved.scope_kind(unit) else { return None };
@@ -174,7 +174,7 @@ impl Resolution<'_> {
         self.resolved.notes.sort_by_key(|(span, _)| (span.start, span.end));
     }
 
-    /// A submodule whose ancestor is missing may know any name.
+    /// Reports a submodule's missing ancestor, which may declare any name.
     fn report_missing_host(&mut self, scope: ScopeId, opening: Option<StatementId>, host: &str) {
         self.resolved.scopes.all[scope].note_unseen(super::scopes::Unseen::Anything);
         if let Some(StatementKind::Submodule { ancestor, .. }) =
@@ -184,7 +184,7 @@ impl Resolution<'_> {
         }
     }
 
-    /// Makes a symbol of each declaration, without facts so far; derived types have their ids.
+    /// Creates an unresolved symbol for each declaration, and assigns ids to derived types.
     fn enter_declared(&mut self) {
         let declared = self.resolved.scopes.all.iter().map(|scope| scope.symbols.len()).sum();
         self.resolved.symbols.reserve(declared);
@@ -253,14 +253,14 @@ impl Resolution<'_> {
         id
     }
 
-    /// Evaluates types, bounds and values in source order, hosts before what they contain.
+    /// Evaluates types, bounds and values in source order, hosts before their contents.
     fn evaluate_declared(&mut self) {
         for scope in self.resolved.scopes.all.indices() {
             for position in 0..self.resolved.scopes.all[scope].order.len() {
                 let current = &self.resolved.scopes.all[scope];
                 let declared = &current.symbols[current.order[position] as usize];
                 let Some(&id) = self.resolved.maps[scope].get(&declared.name) else { continue };
-                // A generic name is touched by each of its specific procedures, but depends on nothing.
+                // Each specific procedure mentions its generic name, but the generic name has no dependencies.
                 if matches!(self.resolved.symbol(id).kind, SymbolKind::Generic { .. }) {
                     continue;
                 }
@@ -298,7 +298,8 @@ impl Resolution<'_> {
         }
     }
 
-    /// The symbol that a name means in a scope, imported if need be; otherwise whether it may exist unseen.
+    /// Returns the symbol of a name in a scope, importing it if necessary. The error says whether unseen code may
+    /// declare it.
     pub(super) fn lookup(&mut self, scope: ScopeId, name: Name) -> Result<SymbolId, bool> {
         let mut doubtful = false;
         let mut at = Some(scope);
@@ -352,14 +353,14 @@ impl Resolution<'_> {
         Ok(id)
     }
 
-    /// The type that the scope's IMPLICIT rules give a name.
+    /// Returns the type that the scope's IMPLICIT rules assign to a name.
     pub(super) fn implied_type(&self, scope: ScopeId, name: Name) -> Option<SymbolType> {
         let declared = implicit_type(&self.resolved.scopes, scope, name, &self.tree.names)?;
         Some(resolve_type(&declared, &self.view(scope)))
     }
 
-    /// R1544: an assignment `f(x) = …` before the first executable statement defines a statement function, unless `f`
-    /// is an array; the first that does not is the first executable statement, and so no later one does.
+    /// Identifies statement functions (R1544). An assignment `f(x) = …` before the first executable statement defines
+    /// one, unless `f` is an array. The first assignment to an array is executable and ends the search.
     fn decide_statement_functions(&mut self) {
         for scope in self.resolved.scopes.all.indices() {
             for statement in self.resolved.scopes.all[scope].statement_functions.clone() {
@@ -392,7 +393,7 @@ impl Resolution<'_> {
         self.enter(scope, part.name.name, facts, Properties::default(), Some(part.name.span))
     }
 
-    /// Walks all statements: looks up what occurs, notes how it is used, and enters associate names.
+    /// Walks all statements, resolving each name, recording its use and declaring associate names.
     fn walk(&mut self) {
         for (id, scope) in self.resolved.scopes.all.iter_enumerated() {
             let opener = match scope.kind {
@@ -414,7 +415,7 @@ impl Resolution<'_> {
         }
     }
 
-    /// Notes how a name is used that occurs in a scope; if none is declared, it is declared by its use.
+    /// Returns the record of a name's uses in a scope. An undeclared name is declared implicitly.
     fn occur(&mut self, scope: ScopeId, name: Name) -> &mut NameEvidence {
         let id = match self.resolved.own_symbol(scope, name).map_or_else(|| self.lookup(scope, name), Ok) {
             Ok(id) => id,
@@ -469,6 +470,6 @@ impl<'t> StatementVisitor<'t> for Occurrences<'_, 't> {
         walk_statement(self, &action.kind);
     }
 
-    /// Its names are not known; it may declare anything (see [`declare`]).
+    /// Ignores an unparsed statement. Its names are unknown, and it may declare anything (see [`declare`]).
     fn not_understood(&mut self) {}
 }

@@ -17,7 +17,7 @@ use super::unseen::{TypeOwner, UnseenTypes};
 use crate::source::Span;
 use crate::syntax::{Expression, Name, NameTable, Reference, StatementId, Tree};
 
-/// Where an imported name comes from.
+/// The origin of an imported name.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ImportOrigin<'a> {
     /// The module that declares it.
@@ -28,12 +28,12 @@ pub struct ImportOrigin<'a> {
     pub name: &'a str,
 }
 
-/// What a reference to a type-bound procedure means.
+/// A resolved reference to a type-bound procedure.
 #[derive(Clone, Debug)]
 pub struct BoundProcedure<'a> {
-    /// The module and the name of the procedure, if it is known which one it is.
+    /// The module and name of the procedure, if it is known.
     pub procedure: Option<(&'a str, &'a str)>,
-    /// Which dummy argument the object is passed to.
+    /// The passed-object dummy argument.
     pub passed: &'a PassedObject<String>,
     /// The object.
     pub object: Reference,
@@ -42,7 +42,7 @@ pub struct BoundProcedure<'a> {
 /// The names of one file, resolved.
 #[derive(Clone, Debug)]
 pub struct Resolved {
-    /// What there is to report, in source order.
+    /// The notes to report, in source order.
     pub notes: Vec<(Span, NameNote)>,
     pub(super) scopes: Scopes,
     pub(super) symbols: IndexVec<SymbolId, Symbol>,
@@ -50,52 +50,52 @@ pub struct Resolved {
     pub(super) maps: IndexVec<ScopeId, FxHashMap<Name, SymbolId>>,
     /// How scopes nest.
     pub(super) chains: Chains,
-    /// For each scope where its USE statements lead.
+    /// For each scope, the modules that its USE statements refer to.
     pub(super) targets: IndexVec<ScopeId, Vec<UseTarget>>,
     /// For each scope of a submodule the module or submodule that is its host, if it was found.
     pub(super) hosts: IndexVec<ScopeId, Option<u32>>,
     pub(super) index: ModuleIndex,
     pub(super) types: Vec<DerivedTypeTable>,
-    /// The types that are known by the uses of their components only.
+    /// The types that are known only from the uses of their components.
     pub(super) unseen: UnseenTypes,
 }
 
 impl Resolved {
-    /// The innermost scope of a statement: a unit, a BLOCK, ASSOCIATE or CHANGE TEAM construct, a guard's block of
-    /// SELECT TYPE or SELECT RANK, a derived type. The header of a construct stands in the scope around it.
+    /// Returns the innermost scope of a statement: a unit, a BLOCK, ASSOCIATE or CHANGE TEAM construct, a guarded block
+    /// of SELECT TYPE or SELECT RANK, or a derived type. The header of a construct belongs to the enclosing scope.
     pub fn scope_of(&self, statement: StatementId) -> ScopeId {
         self.scopes.of_statement.get(statement).copied().unwrap_or(FILE_SCOPE)
     }
 
-    /// What makes a scope.
+    /// Returns the kind of a scope.
     pub fn scope_kind(&self, scope: ScopeId) -> ScopeKind {
         self.scopes.all.get(scope).map_or(ScopeKind::File, |scope| scope.kind)
     }
 
-    /// The scope around a scope, whether or not its names can be seen inside.
+    /// Returns the enclosing scope, whether or not its names are visible inside.
     pub fn parent_scope(&self, scope: ScopeId) -> Option<ScopeId> {
         self.scopes.all.get(scope)?.parent
     }
 
-    /// The symbol that a name means in a statement. Every name that occurs there as the first part of a reference, as
-    /// the variable of a loop, or in a declaration has one.
+    /// Returns the symbol of a name in a statement. Every name that occurs there as the first part of a reference, as a
+    /// loop variable or in a declaration has one.
     pub fn symbol_at(&self, statement: StatementId, name: Name) -> Option<SymbolId> {
         self.find(self.scope_of(statement), name)
     }
 
-    /// The symbol that a name means in a scope.
+    /// Returns the symbol of a name in a scope.
     #[inline]
     pub fn find(&self, scope: ScopeId, name: Name) -> Option<SymbolId> {
         self.own_symbol(scope, name).or_else(|| self.find_outward(scope, name))
     }
 
-    /// The symbol of a name that a scope owns.
+    /// Returns a scope's own symbol of a name.
     #[inline]
     pub(super) fn own_symbol(&self, scope: ScopeId, name: Name) -> Option<SymbolId> {
         self.maps.get(scope)?.get(&name).copied()
     }
 
-    /// The symbol that a name means in a scope, by the whole way. Most names don't need that: they are the scope's own.
+    /// Looks a name up through all enclosing scopes. This is the slow path: most names are the scope's own.
     fn find_outward(&self, scope: ScopeId, name: Name) -> Option<SymbolId> {
         let mut at = Some(scope);
         while let Some(id) = at {
@@ -107,8 +107,7 @@ impl Resolved {
         None
     }
 
-    /// The symbol that a name means from a scope outward to the next one that imports names or hides some, or that
-    /// scope.
+    /// Looks a name up from a scope outward to the next scope that imports or hides names. The error is that scope.
     pub(super) fn find_to_gate(&self, scope: ScopeId, name: Name) -> Result<SymbolId, Option<ScopeId>> {
         if self.maps.get(scope).is_none() {
             return Err(None);
@@ -116,7 +115,7 @@ impl Resolved {
         self.chains.find(&self.scopes, scope, name, |scope| self.own_symbol(scope, name)).map_err(Some)
     }
 
-    /// The next scope in which to look for a name that a scope does not own.
+    /// Returns the next scope to search for a name that a scope does not own.
     pub(super) fn scope_seen_from(&self, scope: ScopeId, name: Name) -> Option<ScopeId> {
         let scope: &Scope = self.scopes.all.get(scope)?;
         match &scope.association {
@@ -126,12 +125,12 @@ impl Resolved {
         }
     }
 
-    /// A symbol by its id, which must come from this value.
+    /// Returns a symbol. The id must come from this value.
     pub fn symbol(&self, id: SymbolId) -> &Symbol {
         &self.symbols[id]
     }
 
-    /// A derived type.
+    /// Returns a derived type.
     pub fn derived_type(&self, id: TypeId) -> Option<&DerivedTypeTable> {
         match id.raw().checked_sub(self.index.type_count()) {
             Some(at) => self.types.get(at as usize).or_else(|| self.unseen.table(id)),
@@ -139,7 +138,7 @@ impl Resolved {
         }
     }
 
-    /// The component that a name means in a type, inherited ones included.
+    /// Returns a type's component of this name, which may be inherited.
     pub fn component(&self, type_: TypeId, name: &str) -> Option<&TypeComponent> {
         if let Member::Component(component, _) = self.member(type_, name) { Some(component) } else { None }
     }
@@ -150,8 +149,7 @@ impl Resolved {
         Some((component, self.derived_type(owner)?))
     }
 
-    /// Whether a component in a reference is a pointer, or may be one, as its type is not known: other names may stand
-    /// for what it points to.
+    /// Returns whether a component in a reference is a pointer or has an unknown type, so that it may have aliases.
     pub fn has_pointer_component(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> bool {
         let may_be_pointer = |index: usize| {
             let object = Reference { parts: reference.parts[..index].into() };
@@ -163,8 +161,8 @@ impl Resolved {
         (1..reference.parts.len()).any(may_be_pointer)
     }
 
-    /// The type-bound procedure that a reference ends with, if it does: of an object of a known type, which is the rest
-    /// of it.
+    /// Returns the type-bound procedure with which a reference ends, if the rest of the reference is an object of known
+    /// type.
     pub fn binding_of(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> Option<BoundProcedure<'_>> {
         let (last, object) = reference.parts.split_last()?;
         if object.is_empty() {
@@ -174,13 +172,13 @@ impl Resolved {
         let type_ = self.type_of(tree, statement, &object)?;
         let name = tree.names.text(last.name.name);
         let Member::Binding(table, binding) = self.member(type_.derived()?, name) else { return None };
-        // Of a polymorphic object, another type may bind another procedure.
+        // The dynamic type of a polymorphic object may bind another procedure.
         let is_static = matches!(type_.base, BaseType::Derived(_));
         let procedure = || Some((table.module.as_deref()?, binding.target.as_deref()?));
         Some(BoundProcedure { procedure: procedure().filter(|_| is_static), passed: &binding.passed, object })
     }
 
-    /// The interface of the procedure that is bound to a type, if it is known which one that is.
+    /// Returns the interface of a type-bound procedure, if the procedure is known.
     pub fn interface_of_bound(&self, bound: &BoundProcedure<'_>) -> Option<Arc<ProcedureInterface>> {
         let (module, name) = bound.procedure?;
         let UseTarget::Module(module) = self.index.target(module) else { return None };
@@ -207,10 +205,10 @@ impl Resolved {
         self.index.find(module, name, true).constant()
     }
 
-    /// What a name means behind an object of a type.
+    /// Looks up a component or binding of a type.
     pub(super) fn member(&self, type_: TypeId, name: &str) -> Member<'_> {
         let mut at = Some(type_);
-        // Chains of extension longer than this would be a ring.
+        // A longer chain of extensions must be a cycle.
         for _ in 0..256 {
             let Some(id) = at else { return Member::Absent };
             let Some(table) = self.derived_type(id) else { return Member::Absent };
@@ -234,13 +232,13 @@ impl Resolved {
         Member::Absent
     }
 
-    /// The value of an integer constant expression of a statement; `None` when it is none, or overflows 64 bits.
+    /// Evaluates an integer constant expression. Returns `None` if it is not constant or overflows 64 bits.
     pub fn constant(&self, tree: &Tree, statement: StatementId, expression: &Expression) -> Option<i64> {
         let view = ScopeView { resolved: self, names: &tree.names, scope: self.scope_of(statement) };
         evaluate(&Constant::from_expression(expression, &tree.names), &view)
     }
 
-    /// Where a name that was imported through USE comes from.
+    /// Returns the origin of a use-associated name.
     pub fn origin<'a>(&'a self, tree: &'a Tree, symbol: SymbolId) -> Option<ImportOrigin<'a>> {
         let of = self.symbol(symbol);
         let LookUp::Symbol(id, shared) = self.find_used(of.scope, of.name, &tree.names) else { return None };
@@ -248,13 +246,12 @@ impl Resolved {
         Some(ImportOrigin { module, file, name: &shared.name })
     }
 
-    /// The file of the project with an external function of this name.
+    /// Returns the file of the project with an external function of this name.
     pub fn file_of_external_function(&self, name: &str) -> Option<&Path> {
         self.index.file_of_external_function(name)
     }
 
-    /// The modules of the project that the scopes from this one outward use, innermost first, each with its USE's
-    /// place.
+    /// Returns the project's modules that this scope and its hosts use, innermost first, each with the span of its USE.
     pub fn used_modules(&self, scope: ScopeId) -> Vec<(&str, Span)> {
         let mut used = Vec::new();
         let mut at = Some(scope);
@@ -287,7 +284,7 @@ impl Resolved {
             && scopes().all(|scope| matches!(self.find_used(scope, name, names), LookUp::Absent))
     }
 
-    /// Looks a name up in what a scope uses.
+    /// Looks a name up in the modules that a scope uses.
     pub(super) fn find_used<'a>(&'a self, scope: ScopeId, name: Name, names: &'a NameTable) -> LookUp<'a> {
         let (Some(current), Some(targets)) = (self.scopes.all.get(scope), self.targets.get(scope)) else {
             return LookUp::Absent;
@@ -325,19 +322,19 @@ impl Resolved {
     }
 }
 
-/// What a name means behind an object.
+/// The meaning of a name after `object%`.
 pub(super) enum Member<'a> {
     /// A component, and the type that has it.
     Component(&'a TypeComponent, TypeId),
     /// A type-bound procedure, and the type that binds it.
     Binding(&'a DerivedTypeTable, &'a DeclaredBinding<String>),
-    /// Nothing that was seen, but this type may have more.
+    /// Not found, but this type may have members that were not seen.
     Doubtful(TypeId),
-    /// Nothing.
+    /// Not found.
     Absent,
 }
 
-/// Whether a name behind an object of an intrinsic type is a part of it (R915, R914 and type parameters).
+/// Returns whether a name after an object of intrinsic type is a complex part or type parameter (R915, R914).
 pub(super) fn is_complex_part(base: BaseType, name: &str) -> bool {
     match name {
         "re" | "im" => matches!(base, BaseType::Complex | BaseType::DoubleComplex),
@@ -354,7 +351,7 @@ pub(super) struct ScopeView<'a> {
     pub(super) scope: ScopeId,
 }
 
-/// What a name means, whether or not it has a symbol in the file yet.
+/// The meaning of a name, whether or not it has a symbol in the file yet.
 enum Seen<'a> {
     Own(&'a Symbol),
     Shared(&'a SharedSymbol),

@@ -16,22 +16,22 @@ use crate::syntax::{ConstructId, ConstructKind, Name, Prefix, StatementId, State
 /// The scope of the stray statements between units.
 pub const FILE_SCOPE: ScopeId = ScopeId::from_raw(0);
 
-/// One scope with what its specification part declares.
+/// A scope with the declarations of its specification part.
 #[derive(Clone, Debug)]
 pub struct Scope {
-    /// What makes it.
+    /// The construct that creates it.
     pub kind: ScopeKind,
-    /// The scope around it.
+    /// The enclosing scope.
     pub parent: Option<ScopeId>,
     /// The scope of the unit (or file) that it lies in, or itself.
     unit: ScopeId,
-    /// Which names of the scope around it can be seen.
+    /// The names of the enclosing scope that are visible.
     pub association: HostAssociation,
     /// Declared names in the order of their first mention.
     pub symbols: Vec<Declared<Name>>,
     /// Index into `symbols`.
     pub by_name: FxHashMap<Name, u32>,
-    /// Indices into `symbols` in the order in which statements touch them.
+    /// Indices into `symbols`, in the order in which statements mention them.
     pub order: Vec<u32>,
     /// USE statements.
     pub uses: Vec<DeclaredUse<Name>>,
@@ -39,7 +39,7 @@ pub struct Scope {
     pub access: Accessibility<Name>,
     /// IMPLICIT statements; consulted in units only.
     pub implicit: ImplicitRules,
-    /// What may declare names here that were not seen.
+    /// Unseen code that may declare names here.
     pub unseen: Vec<Unseen>,
     /// Assignments of the specification part that look like statement functions.
     pub statement_functions: Vec<StatementId>,
@@ -49,7 +49,7 @@ pub struct Scope {
     pub bindings: Vec<DeclaredBinding<Name>>,
 }
 
-/// What makes a scope.
+/// The construct that creates a scope.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ScopeKind {
     /// The file, for stray statements.
@@ -66,27 +66,27 @@ pub enum ScopeKind {
     Type(ConstructId),
 }
 
-/// Which names of the host a scope can see.
+/// The names of the host that are visible in a scope.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum HostAssociation {
     /// All.
     All,
-    /// Those that IMPORT lists.
+    /// The names that IMPORT lists.
     Listed(FxHashSet<Name>),
     /// None.
     Nothing,
 }
 
-/// Something that may declare names that this program never sees.
+/// Unseen code that may declare names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Unseen {
     /// A library's include file, whose names are recognised.
     Library(&'static External),
-    /// An include file that was not found, or a statement that was not understood.
+    /// A missing include file or an unparsed statement.
     Anything,
 }
 
-/// Implicit typing of one unit: later entries stand for more.
+/// The implicit typing rules of one unit. Later entries take precedence.
 #[derive(Clone, Debug, Default)]
 pub struct ImplicitRules {
     /// IMPLICIT NONE.
@@ -96,7 +96,7 @@ pub struct ImplicitRules {
 }
 
 impl Scope {
-    /// Notes what may be declared there without being seen.
+    /// Records unseen code that may declare names in this scope.
     pub fn note_unseen(&mut self, unseen: Unseen) {
         if !self.unseen.contains(&unseen) {
             self.unseen.push(unseen);
@@ -122,12 +122,12 @@ impl Scope {
         }
     }
 
-    /// Whether undeclared names that occur inside are declared implicitly in this scope (and not in one around it).
+    /// Returns whether undeclared names inside are declared implicitly in this scope, and not in an enclosing one.
     pub fn is_unit(&self) -> bool {
         matches!(self.kind, ScopeKind::Unit(_) | ScopeKind::File)
     }
 
-    /// The declaration of a name, made now if there is none; counts as a touch.
+    /// Returns the declaration of a name, creating it if necessary, and records the mention.
     pub fn declare(&mut self, name: Name, place: Option<Span>) -> &mut Declared<Name> {
         let index = *self.by_name.entry(name).or_insert_with(|| {
             self.symbols.push(Declared::new(name, place));
@@ -137,7 +137,7 @@ impl Scope {
         &mut self.symbols[index as usize]
     }
 
-    /// The declaration of a name, if there is one.
+    /// Returns the declaration of a name, if there is one.
     pub fn declared(&self, name: Name) -> Option<&Declared<Name>> {
         self.symbols.get(*self.by_name.get(&name)? as usize)
     }
@@ -148,34 +148,34 @@ impl Scope {
 pub struct Scopes {
     /// All scopes; a scope comes after the one around it.
     pub all: IndexVec<ScopeId, Scope>,
-    /// For each statement its scope: for the header of a construct that makes one, the scope around it.
+    /// The scope of each statement. The header of a scoping construct belongs to the enclosing scope.
     pub of_statement: IndexVec<StatementId, ScopeId>,
-    /// For each construct the scope that it makes, if it makes one (the last for guards).
+    /// The scope that each construct creates, if any. For a construct with guards, this is the last one.
     pub of_construct: IndexVec<ConstructId, Option<ScopeId>>,
 }
 
 impl Scopes {
-    /// The scope of a unit.
+    /// Returns the scope of a unit.
     pub fn of_unit(unit: UnitId) -> ScopeId {
         ScopeId::from_raw(unit.raw() + 1)
     }
 
-    /// A scope.
+    /// Returns a scope.
     pub fn get(&self, id: ScopeId) -> &Scope {
         &self.all[id]
     }
 
-    /// A scope, to change it.
+    /// Returns a scope for modification.
     pub fn get_mut(&mut self, id: ScopeId) -> &mut Scope {
         &mut self.all[id]
     }
 
-    /// The unit (or file) scope around a scope, or itself.
+    /// Returns the innermost unit or file scope that contains a scope, which may be the scope itself.
     pub fn unit_scope(&self, id: ScopeId) -> ScopeId {
         self.get(id).unit
     }
 
-    /// The scopes of a tree, still empty.
+    /// Creates the empty scopes of a tree.
     pub fn of_tree(tree: &Tree) -> Scopes {
         let mut scopes = Scopes {
             all: index_vec![Scope::new(ScopeKind::File, None, ScopeId::from(0_usize), HostAssociation::Nothing)],
@@ -187,7 +187,7 @@ impl Scopes {
             let association = if sees_host(tree, id) { HostAssociation::All } else { HostAssociation::Nothing };
             scopes.all.push(Scope::new(ScopeKind::Unit(id), parent, Scopes::of_unit(id), association));
         }
-        // The scope that a statement has which stands directly in a construct.
+        // For each construct, the scope of the statements directly inside it.
         let mut inside = index_vec![None; tree.constructs.len()];
         for id in tree.statements.indices() {
             let scope = scopes.place(tree, id, &mut inside);
@@ -196,7 +196,7 @@ impl Scopes {
         scopes
     }
 
-    /// The scope of a statement; opens scopes for headers.
+    /// Returns the scope of a statement, and opens a new scope at a header.
     fn place(
         &mut self,
         tree: &Tree,
@@ -237,8 +237,8 @@ impl Scopes {
     }
 }
 
-/// Whether a unit has host association without IMPORT: contained procedures, and interface bodies with the prefix
-/// MODULE.
+/// Returns whether a unit has host association without IMPORT, as contained procedures and interface bodies with the
+/// prefix MODULE do.
 fn sees_host(tree: &Tree, unit: UnitId) -> bool {
     tree.units[unit].kind != UnitKind::InterfaceBody
         || tree.subprogram(unit).is_some_and(|body| body.prefixes.contains(&Prefix::Module))

@@ -11,14 +11,14 @@ use super::scopes::{Scopes, Unseen};
 use super::symbol::ScopeId;
 use crate::syntax::{Name, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind, calls_or_transfers};
 
-/// The summary of what stands in no module, if there is something to export.
+/// Summarises the code outside modules, if it exports anything.
 pub fn summary_outside_modules(tree: &Tree) -> Option<ModuleSummary> {
     let external_functions = external_functions(tree);
     let file = tree.source.texts.root().path.clone();
     (!external_functions.is_empty()).then(|| ModuleSummary { external_functions, file, ..ModuleSummary::default() })
 }
 
-/// The summaries of the modules and submodules of a tree, and of what stands outside them.
+/// Summarises the modules and submodules of a tree, and the code outside them.
 pub fn summaries_of(tree: &Tree, declarations: &Declarations) -> Vec<ModuleSummary> {
     let mut types_of: HashMap<ScopeId, Vec<u32>> = HashMap::new();
     for ((scope, ..), index) in declarations.types.iter().zip(0..) {
@@ -39,12 +39,12 @@ pub fn summaries_of(tree: &Tree, declarations: &Declarations) -> Vec<ModuleSumma
     summaries
 }
 
-/// Whether a tree has modules, so that its declarations matter to other files.
+/// Returns whether a tree has modules, so that its declarations matter to other files.
 pub fn has_modules(tree: &Tree) -> bool {
     tree.units.iter().any(|unit| matches!(unit.kind, UnitKind::Module | UnitKind::Submodule))
 }
 
-/// The external functions of a file, in order.
+/// Returns the external functions of a file, in order.
 fn external_functions(tree: &Tree) -> Vec<ExternalFunction> {
     let functions =
         tree.units.iter_enumerated().filter(|(_, unit)| unit.parent.is_none() && unit.kind == UnitKind::Function);
@@ -57,7 +57,7 @@ fn external_functions(tree: &Tree) -> Vec<ExternalFunction> {
     described.collect()
 }
 
-/// Depends on the statements of a unit, its internal procedures among them, and not on how they are laid out.
+/// Hashes the statements of a unit and of its internal procedures, ignoring their layout.
 pub fn fingerprint(tree: &Tree, unit: &Unit) -> u64 {
     let mut hasher = FxHasher::default();
     for logical in &tree.source.statements[unit.first.index()..=unit.last.index()] {
@@ -67,15 +67,15 @@ pub fn fingerprint(tree: &Tree, unit: &Unit) -> u64 {
     hasher.finish()
 }
 
-/// Whether a statement of a unit evidently calls a subroutine or transfers data: recognised by its text, as actions may
-/// be left out of the tree.
+/// Returns whether a unit evidently calls a subroutine or transfers data. This inspects the text, because the tree may
+/// omit actions.
 fn acts(tree: &Tree, unit: UnitId) -> bool {
     let Unit { first, last, .. } = tree.units[unit];
     let own = tree.unit_of[first..=last].iter().zip(&tree.source.statements[first.index()..=last.index()]);
     own.into_iter().any(|(&of, logical)| of == Some(unit) && calls_or_transfers(tree.source.text(logical)))
 }
 
-/// The name under which the unit that a statement opens is known, and its host's.
+/// Returns the summary names of the unit that a statement opens and of its host.
 pub fn summary_name(tree: &Tree, opening: Option<StatementId>) -> Option<(String, Option<String>)> {
     let text = |name: Name| tree.names.text(name);
     let kind = &tree.statements.get(opening?)?.kind;
@@ -135,7 +135,7 @@ fn summarise_scope(
     }
 }
 
-/// A derived type of a file, from the scope that its components stand in.
+/// Builds a derived type of a file from the scope of its components.
 pub fn declared_type(declarations: &Declarations, index: u32) -> DeclaredDerivedType<Name> {
     let (scope, name, parent) = declarations.types[index as usize];
     let scope = declarations.scopes.get(scope);

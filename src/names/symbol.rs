@@ -23,29 +23,29 @@ define_index_type! {
 }
 
 define_index_type! {
-    /// Index of a derived type, in the numbering of one [`Resolved`](super::Resolved): the types of the project's
-    /// modules first, then those of its own modules, then those of its own scopes.
+    /// Index of a derived type in one [`Resolved`](super::Resolved). The types of the project's modules come first,
+    /// then those of the file's modules, then those of its other scopes.
     pub struct TypeId = u32;
 }
 
-/// What a name of a file stands for.
+/// The entity that a name in a file denotes.
 #[derive(Clone, Debug)]
 pub struct Symbol {
     /// The name, as known in this scope.
     pub name: Name,
-    /// The scope that owns it: for a host-associated name that of the host, for a use-associated one that with the USE.
+    /// The scope that owns it: the host for a host-associated name, and the scope with the USE for a use-associated
+    /// name.
     pub scope: ScopeId,
-    /// What it is.
+    /// The kind of entity.
     pub kind: SymbolKind,
-    /// Its type, declared or implicit; of a function the result's.
+    /// Its declared or implicit type. For a function, this is the type of the result.
     pub type_: Option<SymbolType>,
     /// Its shape, when it is an array. With no declaration (`declared` is `None`, not `use_associated`) the shape comes
     /// from its use on the left of an assignment.
     pub shape: Option<Shape>,
-    /// The place of its first declaration in this file; `None` for implicit and use-associated names.
+    /// The location of its first declaration in this file, or `None` for implicit and use-associated names.
     pub declared: Option<Span>,
-    /// Whether nothing declares it, and it may come from a module, include file or statement that was not found or not
-    /// understood.
+    /// Whether it is undeclared and may come from a missing module or include file, or from an unparsed statement.
     pub is_doubtful: bool,
     /// Whether it is a dummy argument.
     pub is_dummy: bool,
@@ -69,24 +69,24 @@ pub struct Symbol {
     pub is_value: bool,
     /// SAVE, or an initial value.
     pub is_saved: bool,
-    /// VOLATILE, ASYNCHRONOUS or BIND: it may change where it is not named.
+    /// VOLATILE, ASYNCHRONOUS or BIND: it may change without being named.
     pub is_volatile: bool,
-    /// Whether it stands in an EQUIVALENCE set, or is a Cray pointee.
+    /// Whether it is in an EQUIVALENCE set, or is a Cray pointee.
     pub equivalenced: bool,
-    /// The symbol of the same variable of a module that is seen here, too, under another name or from a scope around.
+    /// Another visible symbol for the same module variable, under another name or from an enclosing scope.
     pub same_as: Option<SymbolId>,
     /// The elements of a named constant that is an array of integers of rank 1.
     pub elements: Option<Arc<[i64]>>,
 }
 
 impl Symbol {
-    /// Whether it is a variable that is no array; an associate name is none.
+    /// Returns whether it is a scalar variable. An associate name does not count.
     pub fn is_scalar_variable(&self) -> bool {
         matches!(self.kind, SymbolKind::Variable) && self.shape.is_none()
     }
 }
 
-/// What a symbol is.
+/// The kind of entity that a symbol denotes.
 #[derive(Clone, Debug)]
 pub enum SymbolKind {
     /// A variable, a function's result variable included.
@@ -103,7 +103,7 @@ pub enum SymbolKind {
         /// Its interface, when it was seen.
         interface: Option<Arc<ProcedureInterface>>,
     },
-    /// R1544.
+    /// A statement function (R1544).
     StatementFunction {
         /// The statement that defines it.
         statement: StatementId,
@@ -123,7 +123,7 @@ pub enum SymbolKind {
     },
     /// The name of a module or submodule in its own scope.
     Module,
-    /// A derived type, a DEC structure; `type_` says which.
+    /// A derived type or DEC structure, identified by `type_`.
     DerivedType,
     /// A namelist group.
     Namelist,
@@ -133,17 +133,17 @@ pub enum SymbolKind {
     AssociateName {
         /// The header statement with the selector.
         statement: StatementId,
-        /// Which of the header's associations.
+        /// The index of the association in the header.
         index: u32,
-        /// The variable it stands for, when the selector is a name and nothing else.
+        /// The selector's variable, if the selector is a plain name.
         whole: Option<SymbolId>,
     },
-    /// It comes from a module, include file or statement that was not found or not understood.
+    /// A name from a missing module or include file, or from an unparsed statement.
     Unknown,
 }
 
 impl SymbolKind {
-    /// The interface of a procedure, when it was seen.
+    /// Returns the interface of a procedure, if it is known.
     pub fn interface(&self) -> Option<&Arc<ProcedureInterface>> {
         if let SymbolKind::Function { interface } | SymbolKind::Subroutine { interface } = self {
             interface.as_ref()
@@ -158,34 +158,35 @@ impl SymbolKind {
 pub struct SymbolType {
     /// Which type.
     pub base: BaseType,
-    /// Kind, when it is given and can be computed; `real*8` has 8.
+    /// The kind, if it is specified and can be computed. `real*8` has kind 8.
     pub kind: Option<i64>,
     /// Length of a CHARACTER, when it can be computed.
     pub length: Option<i64>,
 }
 
 impl SymbolType {
-    /// A type without given kind and length.
+    /// Creates a type without explicit kind and length.
     pub fn plain(base: BaseType) -> Self {
         SymbolType { base, kind: None, length: None }
     }
 
-    /// The derived type, if it is one that was found.
+    /// Returns the derived type, if its declaration was found.
     pub fn derived(&self) -> Option<TypeId> {
         if let BaseType::Derived(id) | BaseType::Class(id) = self.base { Some(id) } else { None }
     }
 
-    /// Whether it is INTEGER (or BYTE).
+    /// Returns whether it is INTEGER (or BYTE).
     pub fn is_integer(&self) -> bool {
         matches!(self.base, BaseType::Integer | BaseType::Byte)
     }
 
-    /// Whether it is REAL or DOUBLE PRECISION.
+    /// Returns whether it is REAL or DOUBLE PRECISION.
     pub fn is_real(&self) -> bool {
         matches!(self.base, BaseType::Real | BaseType::DoublePrecision)
     }
 
-    /// The bytes of a value on common machines, where kinds count bytes; `None` of CHARACTER and derived types.
+    /// Returns the size in bytes on common machines, where kinds count bytes. Returns `None` for CHARACTER and derived
+    /// types.
     pub fn bytes(&self) -> Option<i64> {
         let kind = |default: i64| self.kind.unwrap_or(default);
         match self.base {
@@ -202,13 +203,13 @@ impl SymbolType {
         }
     }
 
-    /// Whether it is CHARACTER.
+    /// Returns whether it is CHARACTER.
     pub fn is_character(&self) -> bool {
         self.base == BaseType::Character
     }
 }
 
-/// The types.
+/// A type without its parameters.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "the intrinsic ones are named after their types")]
 pub enum BaseType {
@@ -231,7 +232,7 @@ pub enum BaseType {
 }
 
 impl BaseType {
-    /// Whether it is a type of data that is never a size: character, real or complex.
+    /// Returns whether it is character, real or complex. Values of these types are never sizes.
     pub fn is_data(self) -> bool {
         match self {
             BaseType::Character
@@ -257,14 +258,15 @@ pub struct Shape {
     pub rank: u8,
     /// One entry per dimension; empty when nothing but the rank is known.
     pub bounds: Vec<Bounds>,
-    /// Whether the declaration gives the extent of a dimension but the last, constant or not, as for an explicit shape.
+    /// Whether the declaration specifies the extent of a dimension other than the last, as an explicit shape does. The
+    /// extent need not be constant.
     pub is_explicit: bool,
     /// Whether an upper bound is a constant other than a literal, such as a size that the build configures.
     pub has_named_bounds: bool,
 }
 
 impl Shape {
-    /// A shape of which only the rank is known.
+    /// Creates a shape with unknown bounds.
     pub fn of_rank(rank: usize) -> Self {
         Shape {
             rank: rank.min(usize::from(u8::MAX)) as u8,
@@ -278,13 +280,13 @@ impl Shape {
 /// Bounds of one dimension.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Bounds {
-    /// Lower bound when constant; 1 when none is given for an explicit, assumed-size or assumed shape.
+    /// The lower bound, if it is constant. It defaults to 1 for an explicit shape, an assumed size or an assumed shape.
     pub lower: Option<i64>,
     /// Upper bound when constant.
     pub upper: Option<i64>,
 }
 
-/// What other parts know of a procedure.
+/// The interface of a procedure.
 #[derive(Clone, Debug, Default)]
 pub struct ProcedureInterface {
     /// Dummy arguments in order; an alternate return has the name `*`.
@@ -302,15 +304,14 @@ pub struct ProcedureInterface {
 }
 
 impl ProcedureInterface {
-    /// Whether a procedure in C with this interface can reach nothing but its arguments: it knows no variables of
-    /// modules but those that have BIND, too, or a pointer (Fortran 2023, 18.9), unless it is given a procedure to
-    /// call.
+    /// Returns whether a C function with this interface can change only its arguments. It can reach module variables
+    /// only through BIND or a pointer (Fortran 2023, 18.9), unless it receives a procedure to call.
     pub fn changes_arguments_only(&self) -> bool {
         let is_intrinsic = |type_: SymbolType| type_.derived().is_none() && type_.base != BaseType::Unknown;
         self.is_bound && self.dummies.iter().all(|dummy| !dummy.is_procedure && dummy.type_.is_some_and(is_intrinsic))
     }
 
-    /// The dummy argument that an argument at a position is for.
+    /// Returns the dummy argument that corresponds to an actual argument.
     pub fn dummy_for(&self, argument: &Argument, position: usize, names: &NameTable) -> Option<&InterfaceDummy> {
         let dummies = self.dummies.iter().map(|dummy| dummy.name.as_str());
         self.dummies.get(argument.dummy(position, dummies, names)?)
@@ -339,8 +340,7 @@ pub struct DerivedTypeTable {
     pub name: String,
     /// The type that it extends.
     pub parent: Option<TypeId>,
-    /// Whether it may have components that were not seen: its parent was not found, or a statement in it was not
-    /// understood.
+    /// Whether it may have unseen components, because its parent was not found or it contains an unparsed statement.
     pub is_open: bool,
     /// Components in order, without inherited ones.
     pub components: Vec<TypeComponent>,
@@ -352,7 +352,7 @@ pub struct DerivedTypeTable {
     pub(super) by_name: FxHashMap<String, MemberIndex>,
 }
 
-/// Which component or type-bound procedure a name means.
+/// The index of a component or type-bound procedure.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum MemberIndex {
     /// An index into `components`.
@@ -376,7 +376,7 @@ pub struct TypeComponent {
     pub is_procedure: bool,
 }
 
-/// What one part of a reference is.
+/// The class of one part of a reference.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PartClass {
     /// A scalar variable or component.
@@ -398,15 +398,16 @@ pub enum PartClass {
     StructureConstructor,
     /// A scalar named constant.
     Constant,
-    /// It cannot be said.
+    /// Unknown.
     Unknown,
 }
 
-/// What name resolution has to report.
+/// A problem that name resolution reports.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum NameNote {
     /// F004: a module that is neither in the project nor a known external one; once per module and file.
     ModuleNotFound(String),
-    /// Modules that use each other, as `a -> b -> a`; once per ring, at a USE in its alphabetically first module.
+    /// Modules that use each other, as `a -> b -> a`. Reported once per cycle, at a USE in its alphabetically first
+    /// module.
     CircularUse(String),
 }

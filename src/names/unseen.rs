@@ -9,7 +9,7 @@ use rustc_hash::FxHashMap;
 use super::symbol::{DerivedTypeTable, MemberIndex, TypeComponent, TypeId};
 use crate::syntax::Name;
 
-/// What identifies a type whose declaration was not found.
+/// The identity of a type whose declaration was not found.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum TypeOwner {
     /// Its name.
@@ -18,36 +18,36 @@ pub enum TypeOwner {
     Variable(Name),
     /// The component that has it, by its type.
     Component(TypeId, Name),
-    /// It is what a type has beyond what was seen of it.
+    /// The unseen part of a partly known type.
     Extension(TypeId),
 }
 
 /// The derived types of a file whose declarations were not found.
 #[derive(Clone, Debug, Default)]
 pub struct UnseenTypes {
-    /// The id of the first.
+    /// The id of the first type.
     first: u32,
     tables: Vec<DerivedTypeTable>,
     by_owner: FxHashMap<TypeOwner, TypeId>,
 }
 
 impl UnseenTypes {
-    /// No types; the ids of those to come begin with this one.
+    /// Creates an empty table whose ids start at `first`.
     pub fn starting_at(first: u32) -> Self {
         UnseenTypes { first, ..UnseenTypes::default() }
     }
 
-    /// The type with this owner, if there was one.
+    /// Returns the type with this owner, if it exists.
     pub fn find(&self, owner: TypeOwner) -> Option<TypeId> {
         self.by_owner.get(&owner).copied()
     }
 
-    /// The components of a type, as far as they are known by their uses.
+    /// Returns the components of a type, as inferred from their uses.
     pub fn table(&self, id: TypeId) -> Option<&DerivedTypeTable> {
         self.tables.get(id.raw().checked_sub(self.first)? as usize)
     }
 
-    /// The type with this owner; of a new one `title` makes the name.
+    /// Returns the type with this owner, creating it with the name from `title` if necessary.
     pub fn enter(&mut self, owner: TypeOwner, title: impl FnOnce() -> String) -> TypeId {
         let next = TypeId::from_raw(self.first + self.tables.len() as u32);
         let id = *self.by_owner.entry(owner).or_insert(next);

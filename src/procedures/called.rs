@@ -9,8 +9,8 @@ use crate::syntax::visit::{Access, walk_argument, walk_indices, walk_list};
 use crate::syntax::{Argument, ExpressionKind, Intent, Part, Reference};
 
 impl<'t> EffectCollector<'t> {
-    /// A call, or an undefined macro, which may be one. It may change its arguments, those left out for which a dummy
-    /// argument with INTENT(IN) is known.
+    /// Records a call, or an undefined macro that may be one. It may change its arguments, except for known INTENT(IN)
+    /// arguments.
     pub(super) fn call(&mut self, procedure: &'t Reference) {
         // Intrinsic subroutines change nothing but their arguments.
         if self.intrinsic(procedure).is_none() {
@@ -42,14 +42,14 @@ impl<'t> EffectCollector<'t> {
         self.in_call = false;
     }
 
-    /// The scalar variable whose name an argument is, as most are.
+    /// Returns the variable of an argument that is a plain scalar name, as most are.
     fn plain_variable(&self, argument: &Argument) -> Option<SymbolId> {
         let ExpressionKind::Reference(reference) = &argument.expression()?.kind else { return None };
         let symbol = self.resolved.symbol_at(self.id, reference.as_name()?.name)?;
         self.resolved.symbol(symbol).is_scalar_variable().then(|| canonical(self.resolved, symbol))
     }
 
-    /// Notes what a call does to such a variable.
+    /// Records the effect of a call on such a variable.
     fn scalar_argument(&mut self, symbol: SymbolId, effect: ArgumentEffect) {
         if effect.changes {
             self.define_symbol(symbol, DefinitionKind::Called, effect.kills && self.is_certain);
@@ -59,7 +59,7 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// The object of a type-bound procedure or procedure component that is called: it may be passed and changed.
+    /// Records that the object of a called type-bound procedure or procedure component may be passed and changed.
     fn passed_object(&mut self, procedure: &Reference) {
         let bound = self.resolved.binding_of(self.tree, self.id, procedure);
         let is_passed = bound.as_ref().is_none_or(|bound| *bound.passed != PassedObject::Nowhere);
@@ -73,8 +73,7 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// Notes the scalars that an argument of a call uses: of a variable that only gets a value, those in its
-    /// subscripts.
+    /// Records the scalars that an argument uses. An output argument uses only the scalars in its subscripts.
     fn uses_argument(&mut self, argument: &'t Argument, effect: ArgumentEffect) {
         match argument.expression().map(|value| (value, &value.kind)) {
             Some((_, ExpressionKind::Reference(reference))) if !effect.reads => {
@@ -85,7 +84,7 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// The dummy arguments of a procedure whose body or interface was seen, each with what is done to it.
+    /// Returns the effect on each dummy argument of a procedure whose body or interface is known.
     fn dummies(&self, procedure: &Reference) -> ArgumentEffects {
         let effects = |interface: &ProcedureInterface| -> ArgumentEffects {
             let intent = |dummy: &InterfaceDummy| {
@@ -115,8 +114,8 @@ impl<'t> EffectCollector<'t> {
         self.resolved.symbol(symbol).kind.interface().map_or(Vec::new(), |interface| effects(interface))
     }
 
-    /// The intrinsic subroutine that is called. A subroutine of a compiler's library is none: a program may have one of
-    /// that name in another file.
+    /// Returns the standard intrinsic subroutine that is called. Compiler extensions do not count, because the program
+    /// may define a subroutine of that name in another file.
     fn intrinsic(&self, procedure: &Reference) -> Option<&'static Intrinsic> {
         let [part] = procedure.parts.as_slice() else { return None };
         let symbol = self.resolved.symbol_at(self.id, part.name.name)?;

@@ -23,7 +23,7 @@ pub fn effects(tree: &Tree, resolved: &Resolved, statements: &[StatementId]) -> 
     effects_knowing(tree, resolved, statements, &known)
 }
 
-/// The same, where more is known of procedures.
+/// Like [`effects`], with additional knowledge about procedures.
 pub fn effects_knowing(
     tree: &Tree,
     resolved: &Resolved,
@@ -58,8 +58,8 @@ pub fn effects_knowing(
     effects
 }
 
-/// The variables that hold what a procedure returns: the result variables of a function and of its ENTRY statements,
-/// the scalar dummy arguments of a subroutine that it may change and that are no structures.
+/// Returns the variables that hold a procedure's results. For a function, these are its result variables and those of
+/// its ENTRY statements. For a subroutine, they are the scalar dummy arguments that it may change, except structures.
 fn results(tree: &Tree, resolved: &Resolved, statements: &[StatementId]) -> Vec<SymbolId> {
     let Some(&last) = statements.last() else { return Vec::new() };
     let mut results = Vec::new();
@@ -85,27 +85,27 @@ fn results(tree: &Tree, resolved: &Resolved, statements: &[StatementId]) -> Vec<
             continue;
         };
         let name = suffix.result.unwrap_or(name);
-        // Its own statement stands in the scope around the function.
+        // The FUNCTION statement itself belongs to the enclosing scope.
         let symbol = resolved.symbol_at(last, name.name);
         results.extend(symbol.filter(|&symbol| resolved.symbol(symbol).is_result));
     }
     results
 }
 
-/// Collects effects; CALLs see [`super::called`].
+/// A collector of effects. CALL statements are handled in [`super::called`].
 pub(super) struct EffectCollector<'t> {
     pub(super) tree: &'t Tree,
     pub(super) resolved: &'t Resolved,
     pub(super) known: &'t KnownProcedures<'t>,
     pub(super) id: StatementId,
     pub(super) position: FlowPosition,
-    /// The variables that hold what the unit returns.
+    /// The variables that hold the unit's results.
     results: Vec<SymbolId>,
     /// The references to functions in the statement.
     called: Vec<&'t Part>,
-    /// Whether the statement is executed whenever control comes to it: not the action of a one-line IF.
+    /// Whether the statement is executed whenever it is reached. The action of a logical IF is not.
     pub(super) is_certain: bool,
-    /// Whether what is defined is an argument of a CALL.
+    /// Whether the defined variable is an argument of a CALL.
     pub(super) in_call: bool,
     pub(super) effects: Effects,
 }
@@ -115,14 +115,14 @@ impl<'t> StatementVisitor<'t> for EffectCollector<'t> {
         &self.tree.names
     }
 
-    /// Whether it is executed, its condition says.
+    /// Visits an action, whose execution depends on its condition.
     fn action(&mut self, action: &'t Statement) {
         let before = std::mem::replace(&mut self.is_certain, false);
         self.kind(&action.kind);
         self.is_certain = before;
     }
 
-    /// A statement that was not understood may define every name in its text, and call anything.
+    /// Records that an unparsed statement may define every name in its text and call anything.
     fn not_understood(&mut self) {
         self.effects.calls.push(self.position);
         let statement = &self.tree.statements[self.id];
@@ -138,7 +138,8 @@ impl<'t> Visitor<'t> for EffectCollector<'t> {
             Access::Assigned | Access::DoVariable => {
                 self.define_name(name.name, DefinitionKind::Other, self.is_certain)
             }
-            // The variable of FORALL, of DO CONCURRENT and of an array constructor is another one than that outside.
+            // The index of FORALL, DO CONCURRENT or an array constructor is distinct from an outer variable of that
+            // name.
             Access::Index
             | Access::Read
             | Access::Output
@@ -146,7 +147,7 @@ impl<'t> Visitor<'t> for EffectCollector<'t> {
             | Access::Bound
             | Access::Declared
             | Access::Named => {}
-            // These don't stand alone.
+            // These occur only as part of another statement.
             Access::PointerAssigned
             | Access::Nullified
             | Access::Allocated
@@ -176,7 +177,7 @@ impl<'t> Visitor<'t> for EffectCollector<'t> {
                 self.define(reference, DefinitionKind::Other, false)
             }
             Access::OutputUnit => self.output_unit(reference),
-            // It has that value, or that storage, before anything is executed.
+            // Initialisation and equivalence take effect before execution starts.
             Access::Initialized | Access::Equivalenced => {}
             Access::Read
             | Access::Output
@@ -206,8 +207,7 @@ impl<'t> Visitor<'t> for EffectCollector<'t> {
 impl<'t> EffectCollector<'t> {
     fn statement(&mut self, statement: &'t Statement) {
         self.kind(&statement.kind);
-        // What a preprocessor makes of an assignment is not known: it may define more, and what it defines is no known
-        // value.
+        // The preprocessor may change this assignment, so it may define more variables, and its value is unknown.
         if matches!(statement.kind, StatementKind::Assignment { .. }) && self.tree.hides(self.id) {
             for name in names_in_text(self.tree, statement) {
                 self.define_name(name, DefinitionKind::Unparsed, false);
@@ -222,7 +222,7 @@ impl<'t> EffectCollector<'t> {
             Kind::Assignment { target, value } if !is_statement_function(self.resolved, self.id, target) => {
                 self.assignment(target, value);
             }
-            // It executes nothing, but what it calls is called wherever it is referenced.
+            // It is not executed here, but its callees are called wherever it is referenced.
             Kind::Assignment { target: _, value } => self.expression(value, Access::Read),
             Kind::InputOutput(transfer) => self.transfer(transfer, kind),
             Kind::Return(_) => {
@@ -278,7 +278,7 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// Notes the integers that a condition uses: what they are may say where a loop stands.
+    /// Records the integers that a condition uses, because they may indicate the position in a loop.
     fn tests(&mut self, condition: &Expression) {
         walk_subexpressions(condition, &mut |inner| {
             let Some((symbol, components)) = self.scalar(inner) else { return };
@@ -288,14 +288,14 @@ impl<'t> EffectCollector<'t> {
         });
     }
 
-    /// The unit returns its results to its caller.
+    /// Records that the unit returns its results to its caller.
     fn returns(&mut self) {
         let results = std::mem::take(&mut self.results);
         results.iter().for_each(|&symbol| self.uses((symbol, Vec::new()), true));
         self.results = results;
     }
 
-    /// An input/output statement that may end otherwise than by reading all its items defines none of them for sure.
+    /// Records an input/output statement. If it may end before reading all items, it defines none of them for certain.
     fn transfer(&mut self, transfer: &'t InputOutput, kind: &'t StatementKind) {
         let keywords = transfer.control.iter().filter_map(|control| control.keyword);
         let may_end_early =
@@ -311,7 +311,7 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// R1201 io-unit of WRITE: what is no number may be an internal file.
+    /// Records the io-unit of WRITE (R1201). A unit that is not a number may be an internal file.
     fn output_unit(&mut self, unit: &Reference) {
         let symbol = unit.as_name().and_then(|name| self.resolved.symbol_at(self.id, name.name));
         let is_number = symbol
@@ -322,7 +322,8 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// Reading a namelist group may define every variable in it; one that comes by USE, any that a call may.
+    /// Records that reading a namelist group may define all its variables. For a use-associated group, it may define
+    /// every variable that a call may.
     fn namelist(&mut self, group: Name) {
         let members = namelist_symbols(self.tree, self.resolved, self.id, group);
         if members.is_empty() {
@@ -340,7 +341,8 @@ impl<'t> EffectCollector<'t> {
         });
     }
 
-    /// Notes the scalars that flow into the value of an expression; its other references go to `visit_reference`.
+    /// Records the scalars that flow into the value of an expression, and passes its other references to
+    /// `visit_reference`.
     pub(super) fn uses_value(&mut self, value: &'t Expression, visit_reference: fn(&mut Self, &'t Reference)) {
         // The statement functions that the value refers to, directly or through others.
         let mut functions: Vec<StatementId> = Vec::new();
@@ -370,13 +372,13 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// The scalar variable that an expression is.
+    /// Returns the scalar variable that an expression denotes.
     fn scalar(&self, expression: &Expression) -> Option<(SymbolId, Vec<Name>)> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         scalar_of(self.tree, self.resolved, self.id, reference)
     }
 
-    /// Notes the statement function that an expression refers to.
+    /// Records the statement function that an expression references.
     fn note_statement_function(&self, expression: &Expression, met: &mut Vec<StatementId>) {
         let ExpressionKind::Reference(reference) = &expression.kind else { return };
         let Some(first) = reference.parts.first().filter(|first| !first.lists.is_empty()) else { return };
@@ -389,21 +391,21 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// Notes that the statement uses a scalar, and whether it flows on.
+    /// Records that the statement uses a scalar, and whether its value flows on.
     pub(super) fn uses(&mut self, (symbol, components): (SymbolId, Vec<Name>), flows: bool) {
         let variable = self.effects.variables.intern(symbol, components);
         self.effects.uses.push(Use { position: self.position, variable, flows });
     }
 
-    /// Notes that it uses what an expression is, if that is a scalar.
+    /// Records the use of an expression that is a scalar variable.
     pub(super) fn uses_scalar(&mut self, expression: &Expression, flows: bool) {
         if let Some(scalar) = self.scalar(expression) {
             self.uses(scalar, flows);
         }
     }
 
-    /// A definition of the scalar that a reference is; of an array element it is none. The variable or array that it is
-    /// a part of may change in any case.
+    /// Records the definition of a referenced scalar. An array element does not count as one, but the containing
+    /// variable or array is recorded as changed in any case.
     pub(super) fn define(&mut self, target: &Reference, kind: DefinitionKind, kills: bool) {
         let first = target.parts.first().map(|part| part.name.name);
         let Some(symbol) = first.and_then(|name| self.resolved.symbol_at(self.id, name)) else { return };
@@ -419,7 +421,8 @@ impl<'t> EffectCollector<'t> {
         self.change(symbol);
     }
 
-    /// Notes that a variable may change, and with an associate name the variable that has what it stands for (19.6.7).
+    /// Records that a variable may change. For an associate name, so may the variable that contains its selector
+    /// (19.6.7).
     fn change(&mut self, symbol: SymbolId) {
         let mut changed = canonical(self.resolved, symbol);
         self.effects.changes.push((changed, self.position));
@@ -440,7 +443,7 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// A definition of the whole of a scalar variable.
+    /// Records the definition of a whole scalar variable.
     pub(super) fn define_symbol(&mut self, symbol: SymbolId, kind: DefinitionKind, kills: bool) {
         let symbol = canonical(self.resolved, symbol);
         let variable = self.effects.variables.intern(symbol, Vec::new());
@@ -448,7 +451,7 @@ impl<'t> EffectCollector<'t> {
         self.change(symbol);
     }
 
-    /// A variable handed to a function, which may change it.
+    /// Records a variable that is passed to a function, which may change it.
     fn passed(&mut self, expression: &Expression) {
         match &expression.kind {
             ExpressionKind::Reference(reference) => self.define(reference, DefinitionKind::Passed, false),
@@ -472,14 +475,14 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// Notes the function that an expression calls, apart from those in its operands and arguments.
+    /// Records the function that an expression calls, excluding calls in its operands and arguments.
     fn note_call_in(&mut self, expression: &'t Expression) {
         if let ExpressionKind::Reference(reference) = &expression.kind {
             self.note_call(reference);
         }
     }
 
-    /// Notes the function that a reference calls, apart from those that it calls inside.
+    /// Records the function that a reference calls, excluding nested calls.
     fn note_call(&mut self, reference: &'t Reference) {
         if reference.parts.iter().all(|part| part.lists.is_empty()) {
             return;
@@ -493,8 +496,8 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// Functions of the program may change their arguments and what is not local, as subroutines may; intrinsic ones
-    /// don't.
+    /// Records that functions of the program may change their arguments and non-local variables. Intrinsic functions do
+    /// not.
     fn function_calls(&mut self) {
         if self.called.is_empty() {
             return;
@@ -516,7 +519,7 @@ impl<'t> EffectCollector<'t> {
     }
 }
 
-/// Whether an expression is a dummy argument of the statement function with this left side.
+/// Returns whether an expression is a dummy argument of the statement function with this left side.
 fn is_dummy_of(target: &Reference, expression: &Expression) -> bool {
     let single = |expression: &Expression| {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };

@@ -14,7 +14,7 @@ use crate::names::{BoundProcedure, Resolved, ScopeKind, Symbol, SymbolId, Symbol
 use crate::syntax::visit::{Access, walk_references};
 use crate::syntax::{DummyArgument, Name, Part, Reference, StatementId, Subprogram, Tree, Unit, UnitId, UnitKind};
 
-/// Where a procedure is.
+/// The location of a procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ProcedureLocation<'a> {
     /// In this file.
@@ -31,7 +31,7 @@ pub enum ProcedureLocation<'a> {
 }
 
 impl ProcedureLocation<'_> {
-    /// Its unit, if it is in this file.
+    /// Returns its unit, if it is in this file.
     pub fn own_unit(self) -> Option<UnitId> {
         match self {
             ProcedureLocation::Here(unit) => Some(unit),
@@ -40,29 +40,29 @@ impl ProcedureLocation<'_> {
     }
 }
 
-/// The procedures of a file with what is known of them.
+/// The procedures of a file, with cached information about them.
 pub struct FileProcedures<'t> {
     /// The tree.
     pub tree: &'t Tree,
     /// Its names.
     pub resolved: &'t Resolved,
     own: IndexVec<UnitId, Vec<StatementId>>,
-    /// Module procedures and internal ones by their symbols in the scope around them.
+    /// The module procedures and internal procedures, keyed by their symbols in the host.
     by_symbol: FxHashMap<SymbolId, UnitId>,
-    /// External procedures and those of modules, by module and name; `None` if the file has several of that name.
+    /// The external and module procedures, keyed by module and name. `None` if the file has several of that name.
     by_name: FxHashMap<(Option<Name>, Name), Option<UnitId>>,
     /// Which functions change nothing, as far as this file shows.
     pub(super) purity: Summaries<UnitId, bool>,
-    /// The non-local scalars that each unit names, once they are asked for.
+    /// A cache of the non-local scalars that each unit names.
     pub(super) nonlocal_scalars: IndexVec<UnitId, OnceCell<NonlocalScalars>>,
-    /// The same of arrays, which are asked for only where a call flows to a computation.
+    /// A cache of the non-local arrays, which are needed only where a call flows into a computation.
     pub(super) nonlocal_arrays: IndexVec<UnitId, OnceCell<NonlocalArrays>>,
-    /// The procedures of the file that each unit may refer to, each with the position, once they are asked for.
+    /// A cache of the file's procedures that each unit may reference, each with the position of the reference.
     pub(super) callees: IndexVec<UnitId, OnceCell<Vec<(FlowPosition, UnitId)>>>,
 }
 
 impl<'t> FileProcedures<'t> {
-    /// Those of a tree.
+    /// Collects the procedures of a tree.
     pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let mut found = FileProcedures {
             tree,
@@ -92,18 +92,17 @@ impl<'t> FileProcedures<'t> {
         found
     }
 
-    /// The own statements of a unit, those of contained units left out.
+    /// Returns the statements of a unit, excluding those of contained units.
     pub fn statements(&self, unit: UnitId) -> &[StatementId] {
         &self.own[unit]
     }
 
-    /// The own statements of all units.
+    /// Returns the statements of each unit.
     pub fn all_statements(&self) -> &IndexSlice<UnitId, [Vec<StatementId>]> {
         &self.own
     }
 
-    /// The procedures that other files may refer to, each with its module (none for external ones) and name, in source
-    /// order.
+    /// Returns the procedures that other files may reference, in source order, each with its module (if any) and name.
     pub fn public_procedures(&self) -> Vec<(UnitId, Option<Name>, Name)> {
         let named = self.by_name.iter().filter_map(|(&(module, name), &unit)| Some((unit?, module, name)));
         let mut found: Vec<_> = named.collect();
@@ -111,18 +110,18 @@ impl<'t> FileProcedures<'t> {
         found
     }
 
-    /// The statement that opens a unit, if that is a function.
+    /// Returns the opening statement of a unit that is a function.
     pub fn function(&self, unit: UnitId) -> Option<&'t Subprogram> {
         self.subprogram(unit).filter(|_| self.tree.units[unit].kind == UnitKind::Function)
     }
 
-    /// The statement that opens a unit, if that is a function or a subroutine.
+    /// Returns the opening statement of a unit that is a function or subroutine.
     pub fn subprogram(&self, unit: UnitId) -> Option<&'t Subprogram> {
         self.tree.subprogram(unit).filter(|_| self.tree.units[unit].kind != UnitKind::InterfaceBody)
     }
 
-    /// The dummy arguments of the procedure of this file that a symbol stands for, in order: the name, lower case, and
-    /// whether it is an array.
+    /// Returns the dummy arguments of a procedure of this file in order, each as its lower-case name and whether it is
+    /// an array.
     pub fn dummies_of(&self, symbol: SymbolId) -> Option<Vec<(&'t str, bool)>> {
         let ProcedureLocation::Here(unit) = self.location(symbol)? else { return None };
         let (subprogram, &last) = (self.subprogram(unit)?, self.own[unit].last()?);
@@ -138,12 +137,12 @@ impl<'t> FileProcedures<'t> {
         Some(described.collect())
     }
 
-    /// The internal or module procedure of this file that a symbol of the scope around it stands for.
+    /// Returns the internal or module procedure of this file that a symbol of its host denotes.
     pub fn inner(&self, symbol: SymbolId) -> Option<UnitId> {
         self.by_symbol.get(&symbol).copied()
     }
 
-    /// Where the procedure is that a symbol stands for.
+    /// Returns the location of the procedure that a symbol denotes.
     pub fn location(&self, symbol: SymbolId) -> Option<ProcedureLocation<'_>> {
         if let Some(unit) = self.inner(symbol) {
             return Some(ProcedureLocation::Here(unit));
@@ -153,7 +152,7 @@ impl<'t> FileProcedures<'t> {
             of.kind,
             SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure
         );
-        // What stands for a dummy procedure is not known.
+        // The actual argument of a dummy procedure is unknown.
         if of.is_dummy || of.is_pointer || !is_procedure {
             return None;
         }
@@ -165,7 +164,7 @@ impl<'t> FileProcedures<'t> {
         self.location_in(origin.module, Some(origin.file), origin.name)
     }
 
-    /// The name of the external procedure that a symbol of a procedure stands for, if it is none of a module.
+    /// Returns the name of the external procedure that a symbol denotes, unless it is a module procedure.
     pub fn external_name(&self, symbol: SymbolId) -> Option<&'t str> {
         let of = self.resolved.symbol(symbol);
         let own = Some(self.tree.names.text(of.name));
@@ -184,17 +183,17 @@ impl<'t> FileProcedures<'t> {
         self.by_name.get(&(None, self.tree.names.get(name)?)).copied()
     }
 
-    /// Where an external procedure is: in this file, or a function in another one.
+    /// Returns the location of an external procedure in this file, or of an external function in another file.
     fn external(&self, name: &'t str, is_function: bool) -> Option<ProcedureLocation<'t>> {
         if let Some(unit) = self.own_external(name) {
             return unit.map(ProcedureLocation::Here);
         }
-        // What is called is no function.
+        // The target of a CALL is not a function.
         let file = self.resolved.file_of_external_function(name).filter(|_| is_function)?;
         Some(ProcedureLocation::OtherFile { file, module: None, name })
     }
 
-    /// Where a procedure of a module is, all names in lower case; the file is that of the module.
+    /// Returns the location of a module procedure. All names are in lower case, and the file is that of the module.
     pub fn location_in(&self, module: &'t str, file: Option<&'t Path>, name: &'t str) -> Option<ProcedureLocation<'t>> {
         if let (Some(of), Some(name)) = (self.tree.names.get(module), self.tree.names.get(name))
             && let Some(&unit) = self.by_name.get(&(Some(of), name))
@@ -204,13 +203,13 @@ impl<'t> FileProcedures<'t> {
         Some(ProcedureLocation::OtherFile { file: file?, module: Some(module), name })
     }
 
-    /// Where the procedure is that is bound to a type, if it is known which one it is.
+    /// Returns the location of a type-bound procedure, if the procedure is known.
     pub fn location_of_bound<'a>(&'a self, bound: &BoundProcedure<'a>) -> Option<ProcedureLocation<'a>> {
         let (module, name) = bound.procedure?;
         self.location_in(module, self.resolved.file_of_module(module), name)
     }
 
-    /// The procedures of the file that a unit refers to, each as often as it does.
+    /// Returns the file's procedures that a unit references, once per reference.
     pub fn referenced_procedures(&self, unit: UnitId) -> Vec<UnitId> {
         let mut found = Vec::new();
         for &id in &self.own[unit] {
@@ -224,8 +223,7 @@ impl<'t> FileProcedures<'t> {
         found
     }
 
-    /// The procedures of the file that a reference to a procedure may mean: by its name, as one of those behind a
-    /// generic name, or as it is bound to a type.
+    /// Returns the file's procedures that a reference may call: by name, through a generic name, or through a binding.
     pub fn candidates(&self, statement: StatementId, reference: &Reference) -> Vec<UnitId> {
         let (tree, resolved) = (self.tree, self.resolved);
         let [part] = reference.parts.as_slice() else {
@@ -245,19 +243,19 @@ impl<'t> FileProcedures<'t> {
         specifics.iter().filter_map(unit_of).collect()
     }
 
-    /// Whether a unit has internal procedures.
+    /// Returns whether a unit has internal procedures.
     pub fn has_internal(&self, unit: UnitId) -> bool {
         let is_internal = |of: &Unit| of.parent == Some(unit) && of.kind != UnitKind::InterfaceBody;
         self.tree.units.iter().any(is_internal)
     }
 
-    /// Whether a symbol is declared in a unit, or a construct of it, and may not come from a module that was not found.
+    /// Returns whether a symbol is declared in a unit or one of its constructs, and cannot come from a missing module.
     pub fn is_local(&self, unit: UnitId, of: &Symbol) -> bool {
         let ScopeKind::Unit(owner) = self.resolved.scope_kind(of.scope) else { return true };
         owner == unit && !of.use_associated && !of.is_doubtful
     }
 
-    /// The effects of a unit's own statements, where more is known of procedures than their declarations say.
+    /// Collects the effects of a unit's own statements, with additional knowledge about its callees.
     pub fn effects_knowing(&self, unit: UnitId, known: &KnownProcedures<'_>) -> Effects {
         effects_knowing(self.tree, self.resolved, &self.own[unit], known)
     }

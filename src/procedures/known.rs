@@ -5,19 +5,19 @@ use std::collections::BTreeSet;
 use crate::names::SymbolId;
 use crate::syntax::{Intent, Name};
 
-/// What a subroutine does to a scalar that it gets for an argument.
+/// The effect of a subroutine on a scalar argument.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ArgumentEffect {
-    /// Whether it may change it.
+    /// Whether the argument may change.
     pub changes: bool,
-    /// Whether it has another value afterwards for sure, or none.
+    /// Whether its old value is certainly overwritten or becomes undefined.
     pub kills: bool,
     /// Whether its value may be read.
     pub reads: bool,
 }
 
 impl ArgumentEffect {
-    /// Of a dummy argument with this intent.
+    /// Returns the effect that an intent implies.
     pub fn of_intent(intent: Option<Intent>) -> Self {
         match intent {
             Some(Intent::In) => ArgumentEffect { changes: false, kills: false, reads: true },
@@ -27,26 +27,25 @@ impl ArgumentEffect {
     }
 }
 
-/// The dummy arguments of a subroutine by their lower-case names, each with what is done to it.
+/// The effects of a subroutine on its dummy arguments, by lower-case name.
 pub type ArgumentEffects = Vec<(String, ArgumentEffect)>;
 
-/// What is known of the procedures that a unit refers to, beside what their declarations say.
+/// Knowledge about a unit's callees beyond their declarations.
 pub struct KnownProcedures<'k> {
     /// Whether a function that is not declared PURE changes nothing.
     pub changes_nothing: &'k dyn Fn(SymbolId) -> bool,
-    /// What a subroutine does to its arguments.
+    /// The effects of a subroutine on its arguments.
     pub arguments: &'k dyn Fn(SymbolId) -> Option<ArgumentEffects>,
 }
 
-/// What a procedure does with scalars of hosts, modules and COMMON blocks.
+/// The effects of a procedure on scalars of hosts, modules and COMMON blocks.
 #[derive(Debug, Default)]
 pub(super) struct NonlocalScalars {
-    /// Those that it may define, as wholes or in components.
+    /// The scalars that it may define, wholly or in part.
     pub defined: BTreeSet<SymbolId>,
-    /// Those whose values flow into something.
+    /// The scalars whose values it uses.
     pub used: BTreeSet<SymbolId>,
 }
 
-/// The arrays of hosts, modules and COMMON blocks that a procedure reads, each by its first name and the components
-/// behind that.
+/// The arrays of hosts, modules and COMMON blocks that a procedure reads, each as its base name and components.
 pub type NonlocalArrays = BTreeSet<(SymbolId, Vec<Name>)>;

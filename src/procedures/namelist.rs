@@ -3,7 +3,7 @@
 use crate::names::{Resolved, SymbolId, SymbolKind};
 use crate::syntax::{ExpressionKind, InputOutput, Name, StatementId, StatementKind, Tree};
 
-/// The namelist group that a statement reads or writes.
+/// Returns the namelist group that a statement reads or writes.
 pub fn namelist_read(tree: &Tree, resolved: &Resolved, id: StatementId, transfer: &InputOutput) -> Option<Name> {
     let named = transfer.control.iter().enumerate().find_map(|(at, control)| {
         let value = control.value.as_ref()?;
@@ -19,7 +19,7 @@ pub fn namelist_read(tree: &Tree, resolved: &Resolved, id: StatementId, transfer
     matches!(resolved.symbol(symbol).kind, SymbolKind::Namelist).then_some(named)
 }
 
-/// The variables of a namelist group of this file, in order.
+/// Returns the variables of a namelist group of this file, in order.
 pub fn namelist_symbols(tree: &Tree, resolved: &Resolved, id: StatementId, group: Name) -> Vec<SymbolId> {
     let symbol = resolved.symbol_at(id, group);
     let mut found = Vec::new();

@@ -13,14 +13,14 @@ use crate::syntax::visit::{Access, walk_references};
 use crate::syntax::{StatementId, UnitId};
 
 impl FileProcedures<'_> {
-    /// The non-local arrays that some procedures read, and all that they refer to in this file, as a statement sees
-    /// them under the same names.
+    /// Returns the non-local arrays that some procedures and their callees in this file read, as far as a statement
+    /// sees them under the same names.
     pub fn nonlocal_arrays(&self, statement: StatementId, procedures: Vec<UnitId>) -> NonlocalArrays {
         let arrays = self.with_callees(procedures).into_iter().flat_map(|unit| self.own_nonlocal_arrays(unit));
         arrays.filter_map(|(symbol, path)| Some((self.seen_as(statement, *symbol)?, path.clone()))).collect()
     }
 
-    /// The same of scalars.
+    /// Like `nonlocal_arrays`, for scalars.
     fn nonlocal_scalars(&self, statement: StatementId, procedures: Vec<UnitId>) -> NonlocalScalars {
         let mut all = NonlocalScalars::default();
         for unit in self.with_callees(procedures) {
@@ -31,7 +31,7 @@ impl FileProcedures<'_> {
         all
     }
 
-    /// Some procedures, and all of this file that they refer to, directly or not.
+    /// Returns some procedures with their direct and indirect callees in this file.
     fn with_callees(&self, mut pending: Vec<UnitId>) -> BTreeSet<UnitId> {
         let mut met: BTreeSet<UnitId> = pending.iter().copied().collect();
         while let Some(unit) = pending.pop() {
@@ -40,22 +40,22 @@ impl FileProcedures<'_> {
         met
     }
 
-    /// The variable that a statement knows by the name of a non-local one of a procedure, if it may be the same.
+    /// Returns the variable that a statement sees under the name of a procedure's non-local variable, if it may be the
+    /// same.
     fn seen_as(&self, statement: StatementId, symbol: SymbolId) -> Option<SymbolId> {
         let seen = self.resolved.symbol_at(statement, self.resolved.symbol(symbol).name)?;
         let variable = self.resolved.symbol(seen);
         (seen == symbol || variable.in_common || variable.use_associated).then(|| canonical(self.resolved, seen))
     }
 
-    /// The procedures of the file that the statement at a position of a unit may refer to.
+    /// Returns the file's procedures that the statement at a position may reference.
     pub fn callees_at(&self, unit: UnitId, position: FlowPosition) -> Vec<UnitId> {
         let callees = self.callees(unit);
         let from_there = &callees[callees.partition_point(|&(at, _)| at < position)..];
         from_there.iter().take_while(|&&(at, _)| at == position).map(|&(_, callee)| callee).collect()
     }
 
-    /// The effects of a unit, with the scalars that the procedures to which it refers define and use beside their
-    /// arguments.
+    /// Extends the effects of a unit with the non-local scalars that its callees define and use.
     pub fn with_nonlocal_effects(&self, unit: UnitId, mut effects: Effects) -> Effects {
         let mut is_sorted = true;
         for callees in self.callees(unit).chunk_by(|one, next| one.0 == next.0) {
@@ -84,7 +84,7 @@ impl FileProcedures<'_> {
         effects
     }
 
-    /// The procedures of the file that a unit may refer to, each with the position, in order.
+    /// Returns the file's procedures that a unit may reference, in order, each with the position of the reference.
     fn callees(&self, unit: UnitId) -> &[(FlowPosition, UnitId)] {
         let find = || {
             let mut found = Vec::new();
@@ -97,22 +97,22 @@ impl FileProcedures<'_> {
             }
             found
         };
-        // A procedure that is alone in its file shares variables with nothing that is seen.
+        // A procedure that is alone in its file has no callee there.
         if self.tree.units.len() > 1 { self.callees[unit].get_or_init(find) } else { &[] }
     }
 
-    /// Whether a symbol is a variable that a unit shares with others.
+    /// Returns whether a symbol is a variable that a unit shares with other units.
     fn is_nonlocal(&self, unit: UnitId, symbol: SymbolId) -> bool {
         let variable = self.resolved.symbol(symbol);
         matches!(variable.kind, SymbolKind::Variable) && (variable.in_common || !self.is_local(unit, variable))
     }
 
-    /// The non-local scalars that the statements of a unit name.
+    /// Returns the non-local scalars that the statements of a unit name.
     fn own_nonlocal_scalars(&self, unit: UnitId) -> &NonlocalScalars {
         self.nonlocal_scalars[unit].get_or_init(|| {
             let effects = self.effects(unit);
             let is_nonlocal = |symbol: &SymbolId| self.is_nonlocal(unit, *symbol);
-            // That a function may change its arguments is left out: nothing flows through that, and few do.
+            // Possible changes to function arguments are ignored: they are rare, and no value flows through them.
             let is_evident =
                 |one: &&Definition| one.kills || !matches!(one.kind, DefinitionKind::Passed | DefinitionKind::Other);
             let defined =
@@ -122,7 +122,7 @@ impl FileProcedures<'_> {
         })
     }
 
-    /// The non-local arrays that the statements of a unit read.
+    /// Returns the non-local arrays that the statements of a unit read.
     fn own_nonlocal_arrays(&self, unit: UnitId) -> &NonlocalArrays {
         self.nonlocal_arrays[unit].get_or_init(|| {
             let (tree, resolved) = (self.tree, self.resolved);

@@ -12,20 +12,20 @@ use crate::syntax::declarative;
 use crate::syntax::{Prefix, StatementId, StatementKind, Subprogram, UnitId, UnitKind};
 
 impl FileProcedures<'_> {
-    /// Whether a symbol stands for a function of this file that evidently changes nothing but its own variables. One
-    /// that refers to itself, directly or through others, counts as changing something.
+    /// Returns whether a symbol is a function of this file that evidently changes only its own variables. A directly or
+    /// indirectly recursive function does not count as pure.
     pub fn is_pure(&self, symbol: SymbolId) -> bool {
         matches!(self.location(symbol), Some(ProcedureLocation::Here(unit)) if self.is_pure_unit(unit))
     }
 
     fn is_pure_unit(&self, unit: UnitId) -> bool {
         let references = |unit| self.purity_references(unit).map_or(Dependencies::None(false), Dependencies::To);
-        // What is left to say is whether all that it refers to is pure; that was asked for before.
+        // It remains to check that all its callees are pure. Their results are already cached.
         self.purity
             .get(unit, &false, references, |_, referenced| referenced.iter().all(|&unit| self.is_pure_unit(unit)))
     }
 
-    /// The functions of the file that a function refers to, if it is pure but for theirs.
+    /// Returns the file's functions that a function references, if it is pure provided that they are.
     fn purity_references(&self, unit: UnitId) -> Option<Vec<UnitId>> {
         let subprogram = self.function(unit)?;
         let found = RefCell::new(Vec::new());
@@ -38,8 +38,8 @@ impl FileProcedures<'_> {
         self.is_without_side_effects(subprogram, unit, &effects).then(|| found.into_inner())
     }
 
-    /// Whether a function is PURE, or evidently might be: it changes nothing but what is its own, and calls nothing
-    /// that may change something.
+    /// Returns whether a function is PURE or evidently could be: it changes only its own variables and calls only
+    /// procedures without side effects.
     pub fn is_without_side_effects(&self, subprogram: &Subprogram, unit: UnitId, effects: &Effects) -> bool {
         if !self.may_be_without_side_effects(subprogram, unit) {
             return false;
@@ -54,7 +54,7 @@ impl FileProcedures<'_> {
         effects.calls.is_empty() && effects.changes.iter().all(|&(symbol, _)| is_own(symbol))
     }
 
-    /// Whether the statements of a function by themselves leave it possible that it has no side effects.
+    /// Returns whether a function's own statements, ignoring its callees, are free of side effects.
     pub fn may_be_without_side_effects(&self, subprogram: &Subprogram, unit: UnitId) -> bool {
         let kind = |id: &StatementId| &self.tree.statements[*id].kind;
         let statements = self.statements(unit);
@@ -63,7 +63,7 @@ impl FileProcedures<'_> {
             && (subprogram.is_pure() || statements.iter().all(|id| changes_named_variables_only(kind(id))))
     }
 
-    /// The effects of the internal procedures: those whose host is no module.
+    /// Returns the effects of the internal procedures, whose hosts are not modules.
     pub fn internal_effects(&self) -> BTreeMap<UnitId, Effects> {
         let is_internal = |unit: &UnitId| {
             let of = &self.tree.units[*unit];
@@ -75,7 +75,7 @@ impl FileProcedures<'_> {
         internal.map(|unit| (unit, self.effects(unit))).collect()
     }
 
-    /// The effects of a unit's own statements.
+    /// Returns the effects of a unit's own statements.
     pub fn effects(&self, unit: UnitId) -> Effects {
         self.effects_knowing(
             unit,
@@ -83,7 +83,7 @@ impl FileProcedures<'_> {
         )
     }
 
-    /// The variables of their hosts that internal procedures with these effects may change.
+    /// Returns the host variables that internal procedures with these effects may change.
     pub fn changed_by_internal(&self, internal: &BTreeMap<UnitId, Effects>) -> BTreeSet<SymbolId> {
         let of_host = |unit: UnitId, symbol: SymbolId| {
             let scope = self.resolved.scope_kind(self.resolved.symbol(symbol).scope);
@@ -97,12 +97,12 @@ impl FileProcedures<'_> {
     }
 }
 
-/// Whether a statement, the action of a one-line IF, WHERE or FORALL included, changes at most variables that its
-/// effects name. One that stops the program changes nothing.
+/// Returns whether a statement changes at most the variables that its effects name. This includes the action of a
+/// one-line IF, WHERE or FORALL. A statement that stops the program changes nothing.
 fn changes_named_variables_only(kind: &StatementKind) -> bool {
     use StatementKind as Kind;
     match kind {
-        // Files, other images, what a pointer points to, and whatever was not understood.
+        // These affect files, other images or pointer targets, or could not be parsed.
         Kind::InputOutput(_)
         | Kind::ImageControl { .. }
         | Kind::Critical(_)
@@ -146,7 +146,7 @@ fn changes_named_variables_only(kind: &StatementKind) -> bool {
         | Kind::Associate(_)
         | Kind::Block
         | Kind::End { .. } => true,
-        // Not executed. A second way in, ENTRY, is asked for before.
+        // These are not executed. ENTRY has been checked before.
         declarative!() => true,
     }
 }

@@ -5,22 +5,20 @@ use std::hash::Hash;
 
 use rustc_hash::FxHashMap;
 
-/// What a summary is made of.
+/// The dependencies of a summary.
 pub enum Dependencies<K, V> {
-    /// The summaries of these, and what the procedure does itself.
+    /// It depends on the summaries of these keys and on the procedure's own statements.
     To(Vec<K>),
-    /// Nothing else: this is it.
+    /// It has no dependencies, and this is its value.
     None(V),
 }
 
-/// The summaries of some keys, procedures as a rule: each is made when it is asked for, of the summaries of what it
-/// references.
+/// Lazily computed summaries of keys, which are usually procedures.
 ///
-/// The law: the summary of a key is made once, after those of all that it references, and is remembered whatever it is;
-/// the keys of a ring, which reference each other directly or through others, get the conservative summary, and what
-/// references them is made of that. So a summary depends on the references alone, not on who asks first, and no chain
-/// of references is too long: the search for what has to be summarised first (strongly connected components after
-/// Tarjan 1972) does not recurse.
+/// Each summary is computed once, after the summaries of all keys that it references, and is always cached. The keys of
+/// a cycle get the conservative summary, and keys that reference them build on that. A summary therefore depends only
+/// on the references, not on the order of requests. The search for strongly connected components (Tarjan 1972) is
+/// iterative, so chains of any length work.
 #[derive(Debug)]
 pub struct Summaries<K, V> {
     known: RefCell<FxHashMap<K, V>>,
@@ -32,23 +30,23 @@ impl<K, V> Default for Summaries<K, V> {
     }
 }
 
-/// A key that is being looked at.
+/// A key on the current search path.
 struct PendingKey<K> {
     key: K,
     references: Vec<K>,
-    /// How many of the references have been looked at.
+    /// The number of references visited so far.
     seen: usize,
-    /// Its place among the open keys.
+    /// Its index among the open keys.
     place: usize,
-    /// The first place that it leads back to: its own if it leads to none before it.
+    /// The lowest index that is reachable from it (Tarjan's lowlink).
     first: usize,
-    /// Whether it leads back to itself.
+    /// Whether it is in a cycle.
     is_in_ring: bool,
 }
 
 impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
-    /// The summary of a key. `references` gives all that the summary may depend on; `summarise` makes it of the key and
-    /// these, and may ask for their summaries, which are known by then.
+    /// Returns the summary of a key. `references` returns all keys on which a summary may depend. `summarise` computes
+    /// the summary from the key and these, and may request their summaries, which are known by then.
     pub fn get(
         &self,
         key: K,
@@ -60,8 +58,7 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
             return known;
         }
         let mut path: Vec<PendingKey<K>> = Vec::new();
-        // The keys that may still turn out to be in one ring with a key of the path, in the order in which they were
-        // met.
+        // The keys that may still be in a cycle with a key on the path, in the order of discovery.
         let mut open: Vec<K> = Vec::new();
         let mut places: FxHashMap<K, usize> = FxHashMap::default();
         let mut next = Some(key);
@@ -97,7 +94,7 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
                 }
                 continue;
             }
-            // All that leads back to this key stands behind it.
+            // All keys that lead back to this key come after it.
             let ring = open.split_off(done.place);
             for &key in &ring {
                 places.remove(&key);
@@ -126,8 +123,7 @@ mod tests {
 
     use super::*;
 
-    /// Asks for summaries of a graph, given by the references of each key: the number of ways from a key to an end,
-    /// none in a ring.
+    /// Requests summaries for a graph. A key's summary is its number of paths to a leaf, or `None` in a cycle.
     fn ways(graph: &[Vec<usize>], asked: &[usize]) -> (Vec<Option<u64>>, usize) {
         let summaries = Summaries::default();
         let made = Cell::new(0);
@@ -166,7 +162,7 @@ mod tests {
 
     #[test]
     fn what_is_in_a_ring_is_conservative_whoever_asks_first() {
-        // 1, 2, 3 and 4 are in one ring, of two loops; 5 references itself; 0 leads there, 6 is led to.
+        // 1, 2, 3 and 4 form one component with two cycles. 5 references itself. 0 leads to both, and 6 is a leaf.
         let graph = vec![vec![1, 5, 6], vec![2], vec![3, 4], vec![1, 6], vec![2], vec![5], vec![]];
         let expected = vec![Some(1), None, None, None, None, None, Some(1)];
         for first in 0..graph.len() {

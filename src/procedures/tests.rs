@@ -15,7 +15,7 @@ struct Case {
     position: FlowPosition,
 }
 
-/// A subroutine of these declarations and a statement, which stands on line `line`, counted from 0 behind the heading.
+/// Builds a subroutine from these lines. The statement under test is at index `line`, counted from 0 after the heading.
 fn case(lines: &[&str], line: usize) -> Case {
     let text = format!("subroutine s(a, b, n, i, x, ok, text)\n{}\nend\n", lines.join("\n"));
     let tree = nesting::parse(prescan("case.F90", text.into_bytes(), &PrescanOptions::default()));
@@ -39,7 +39,7 @@ impl Case {
         names
     }
 
-    /// The scalars that the statement defines for sure.
+    /// The scalars that the statement certainly defines.
     fn kills(&self) -> Vec<&str> {
         let here = self.effects.definitions.iter().filter(|one| one.position == self.position && one.kills);
         here.map(|one| self.name(self.effects.variables.symbol(one.variable))).collect()
@@ -50,7 +50,7 @@ impl Case {
     }
 }
 
-/// The effects of one statement among usual declarations.
+/// Checks the effects of one statement, with a standard set of declarations.
 #[track_caller]
 fn check(statement: &str, changes: &[&str], kills: &[&str], calls: bool) {
     let declarations =

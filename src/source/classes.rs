@@ -1,11 +1,11 @@
 //! Classification of the bytes in statement text.
 
-/// What a byte is, outside constants.
+/// The class of a byte outside constants.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ByteClass {
-    /// Stands for itself.
+    /// An ordinary byte.
     Plain,
-    /// Stands for itself, or begins a Hollerith constant.
+    /// An ordinary byte, or the start of a Hollerith constant.
     LetterH,
     Blank,
     Quote,
@@ -32,7 +32,7 @@ const CLASSES: [ByteClass; 256] = {
     classes
 };
 
-/// The lower-case byte of those that stand for themselves whatever is before them; 0 of all others.
+/// Maps each byte that is ordinary in every context to its lower case, and all other bytes to 0.
 pub(super) const PLAIN: [u8; 256] = {
     let mut plain = [0; 256];
     let mut at = 0;
@@ -45,24 +45,24 @@ pub(super) const PLAIN: [u8; 256] = {
     plain
 };
 
-/// What a byte is, outside constants.
+/// Classifies a byte outside constants.
 pub(super) fn class(byte: u8) -> ByteClass {
     CLASSES[byte as usize]
 }
 
-/// Whether a byte separates like a blank: blank, tab, form feed, a stray carriage return, NUL, the end mark of CP/M.
+/// Returns whether a byte counts as a blank: space, tab, form feed, a stray carriage return, NUL, or the CP/M end mark.
 pub(super) fn is_blank(byte: u8) -> bool {
     class(byte) == ByteClass::Blank
 }
 
-/// Index of the first byte that is no blank.
+/// Returns the index of the first byte that is not a blank.
 pub(super) fn first_nonblank(text: &[u8]) -> Option<usize> {
     let spaces = indentation(text);
     text[spaces..].iter().position(|&byte| !is_blank(byte)).map(|at| spaces + at)
 }
 
-/// How many bytes at the beginning of a text are known to be spaces by a look at eight at a time; near the end of the
-/// text more may follow. Much of Fortran is indentation, and who skips blanks begins behind these.
+/// Counts leading spaces, eight bytes at a time. Near the end of the text, more spaces may follow. Much Fortran source
+/// is indentation, so this speeds up skipping blanks.
 #[inline]
 pub fn indentation(text: &[u8]) -> usize {
     let (words, _) = text.as_chunks::<8>();
@@ -75,7 +75,7 @@ pub fn indentation(text: &[u8]) -> usize {
     8 * words.len()
 }
 
-/// The text without the blanks at its end.
+/// Removes trailing blanks.
 pub(super) fn trim_end(text: &[u8]) -> &[u8] {
     let end = text.iter().rposition(|&byte| !is_blank(byte)).map_or(0, |last| last + 1);
     &text[..end]

@@ -1,12 +1,12 @@
 //! Recognises the comment lines that are directives or conditional compilation.
 
-/// What stands before the rest of a directive line, behind the comment sign, in lower case.
+/// The sentinels that follow the comment character in a directive line, in lower case.
 const DIRECTIVE_PREFIXES: [&[u8]; 19] = [
     b"$omp", b"$acc", b"$omx", b"$ompx", b"$acx", b"$pgi", b"$dir", b"$sgi", b"$par", b"dir$", b"dec$", b"gcc$",
     b"ms$", b"pgi$", b"nec$", b"amd$", b"cray$", b"ibm*", b"$dvm",
 ];
 
-/// Whether a comment, given from its sign on, is a directive line (`!$omp`, `c$acc`, `!dir$`, …).
+/// Returns whether a comment is a directive line (`!$omp`, `c$acc`, `!dir$`, …). It includes its comment character.
 pub(super) fn is_directive(comment: &[u8]) -> bool {
     let Some(rest) = comment.get(1..) else { return false };
     if !rest.iter().take(5).any(|&byte| byte == b'$' || byte == b'*') {
@@ -18,8 +18,8 @@ pub(super) fn is_directive(comment: &[u8]) -> bool {
     })
 }
 
-/// Whether a comment, given from its sign on, is a line of conditional compilation: `!$` and a blank, or in fixed form
-/// what can stand in columns 3 to 6.
+/// Returns whether a comment is a conditional compilation line: `!$` followed by a blank or, in fixed form, by valid
+/// columns 3 to 6. It includes its comment character.
 pub fn is_conditional_line(comment: &[u8]) -> bool {
     comment.get(1) == Some(&b'$') && matches!(comment.get(2), None | Some(b' ' | b'\t' | b'&' | b'0'..=b'9'))
 }

@@ -12,7 +12,7 @@ use super::lookback::{hollerith_length, include_name, is_record_sign, label_valu
 use super::prescanned::{Comment, Directive, LogicalStatement, SourceForm, is_name_byte};
 use super::span::Span;
 
-/// Where the bytes of a text came from.
+/// The source offsets of the bytes of a text.
 #[derive(Clone, Copy)]
 pub(super) enum TextOrigin<'a> {
     /// Byte `i` is the source byte at this offset plus `i`.
@@ -24,7 +24,7 @@ pub(super) enum TextOrigin<'a> {
 }
 
 impl<'a> TextOrigin<'a> {
-    /// The origin of the text from byte `at` on.
+    /// Returns the origin of the text from byte `at` on.
     pub fn from(self, at: usize) -> TextOrigin<'a> {
         match self {
             TextOrigin::Sequential(base) => TextOrigin::Sequential(base + at as u32),
@@ -33,7 +33,7 @@ impl<'a> TextOrigin<'a> {
         }
     }
 
-    /// The source offset of byte `at`.
+    /// Returns the source offset of byte `at`.
     pub fn source_offset(self, at: usize) -> u32 {
         match self {
             TextOrigin::Sequential(base) => base + at as u32,
@@ -43,29 +43,29 @@ impl<'a> TextOrigin<'a> {
     }
 }
 
-/// What the next byte of statement text belongs to.
+/// The lexical context of the next byte of statement text.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum LexicalContext {
     /// Anything outside constants.
     Code,
     /// A character constant with this delimiter.
     Quoted(u8),
-    /// A Hollerith constant of which so many bytes are missing.
+    /// A Hollerith constant with this number of bytes remaining.
     Hollerith(u32),
 }
 
-/// Why [`Cooker::cook`] came back.
+/// The reason why [`Cooker::cook`] returned.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum CookingEnd {
     /// The text is used up.
     End,
     /// A comment starts at this index.
     Comment(usize),
-    /// The continuation sign of free form stands at this index.
+    /// The `&` of free form is at this index.
     Ampersand(usize),
 }
 
-/// So many bytes of a line are copied in one go: most lines, but not those of a hundred thousand statements.
+/// The maximum number of bytes that are copied at once. It covers most lines, but bounds the cost of huge ones.
 const CHUNK: usize = 1024;
 
 /// The cooked text so far, and the state of the statement that is being built.
@@ -75,33 +75,33 @@ pub(super) struct Cooker {
     pub statements: Vec<LogicalStatement>,
     pub comments: Vec<Comment>,
     pub directives: Vec<Directive>,
-    /// The files that INCLUDE lines asked for since this was last emptied, with the place of the line.
+    /// The files that INCLUDE lines have requested since this was last emptied, each with the span of its line.
     pub includes: Vec<(Vec<u8>, Span)>,
-    /// The openings of character constants that nothing closed.
+    /// The opening quotes of unterminated character constants.
     pub unterminated: Vec<Span>,
     pub context: LexicalContext,
-    /// Whether blanks were skipped behind the last cooked byte.
+    /// Whether blanks were skipped after the last cooked byte.
     pub pending_blank: bool,
-    /// Whether fypp makes some of the text of the statement at hand, and of those that begin on the line at hand.
+    /// Whether fypp generates part of the current statement, and of the statements that begin on the current line.
     pub hides: bool,
     pub line_hides: bool,
-    /// Whether the text at hand is another end of the statement before it, which is left out.
+    /// Whether the current text is an alternative ending of the previous statement, which is dropped.
     pub is_fragment: bool,
     /// Whether text of the statement is still pending (a macro call whose arguments go on in the next line).
     pub awaiting: bool,
     keep_blanks: bool,
     start: usize,
     label: Option<(u32, Span)>,
-    /// Length of `cooked` behind the last closing quote, to tell a doubled quote from a new constant.
+    /// The length of `cooked` after the last closing quote. It distinguishes a doubled quote from a new constant.
     closed_at: usize,
-    /// Index in `cooked` of the opening quote of the constant at hand.
+    /// The index in `cooked` of the current constant's opening quote.
     opened_at: usize,
     position: u32,
     from_macro: bool,
 }
 
 impl Cooker {
-    /// A cooker with nothing in it; `size` is that of the source.
+    /// Creates an empty cooker for a source of `size` bytes.
     pub fn new(form: SourceForm, size: usize) -> Self {
         Cooker {
             cooked: Vec::with_capacity(size.min(1 << 24)),
@@ -127,44 +127,44 @@ impl Cooker {
         }
     }
 
-    /// Goes on in another form, with the next statement.
+    /// Switches to another source form, starting with the next statement.
     pub fn change_form(&mut self, form: SourceForm) {
         self.keep_blanks = form == SourceForm::Free;
     }
 
-    /// Whether a statement has begun that is not finished.
+    /// Returns whether a statement is in progress.
     pub fn is_open(&self) -> bool {
         self.cooked.len() > self.start || self.label.is_some() || self.awaiting
     }
 
-    /// Whether the statement at hand is an INCLUDE line, which nothing continues.
+    /// Returns whether the current statement is an INCLUDE line, which cannot be continued.
     pub fn is_include_line(&self) -> bool {
         self.context == LexicalContext::Code
             && self.cooked.get(self.start..).is_some_and(|text| include_name(text).is_some())
     }
 
-    /// Whether the last byte closes a character constant with this quote. One that goes on with the same quote in the
-    /// next line is a doubled one.
+    /// Returns whether the last byte closes a character constant with this quote. If the next line continues with the
+    /// same quote, the two are a doubled quote.
     pub fn is_closed_by(&self, quote: u8) -> bool {
         self.closed_at == self.cooked.len() && !self.pending_blank && self.cooked.last() == Some(&quote)
     }
 
-    /// Number of statements that have begun.
+    /// Returns the number of statements that have begun.
     pub fn started(&self) -> u32 {
         self.statements.len() as u32 + u32::from(self.is_open())
     }
 
-    /// Gives the statement that is about to begin its label.
+    /// Sets the label of the next statement.
     pub fn set_label(&mut self, label: u32, span: Span) {
         self.label = Some((label, span));
     }
 
-    /// Notes that the next statement is the first of its line.
+    /// Records that the next statement is the first on its line.
     pub fn begin_line(&mut self) {
         self.position = 0;
     }
 
-    /// Appends statement text. Comes back at the first comment or continuation sign.
+    /// Appends statement text up to the first comment or continuation character.
     pub fn cook(&mut self, text: &[u8], origin: TextOrigin) -> CookingEnd {
         let mut at = 0;
         while at < text.len() {
@@ -205,7 +205,7 @@ impl Cooker {
         CookingEnd::End
     }
 
-    /// Appends the text that a macro use became. Its last byte gets the origin of the last byte of the use.
+    /// Appends the expansion of a macro use. Its last byte gets the origin of the last byte of the use.
     pub fn cook_macro(&mut self, text: &[u8], used: Span) -> CookingEnd {
         let before = self.cooked.len();
         let stop = self.cook(text, TextOrigin::Macro(used.start));
@@ -217,8 +217,7 @@ impl Cooker {
         stop
     }
 
-    /// Appends blanks in a constant that goes on behind the end of a short line of fixed form. Text that waits comes
-    /// first.
+    /// Pads a constant that continues after the end of a short fixed-form line. Pending text is cooked first.
     pub fn pad(&mut self, columns: u32, origin: u32) {
         let count = match self.context {
             _ if self.awaiting => 0,
@@ -235,7 +234,7 @@ impl Cooker {
         }
     }
 
-    /// Ends the statement at hand.
+    /// Ends the current statement.
     pub fn finish(&mut self) {
         let quoted = matches!(self.context, LexicalContext::Quoted(_));
         let from_macro = std::mem::take(&mut self.from_macro);
@@ -291,7 +290,7 @@ impl Cooker {
         self.start = end;
     }
 
-    /// Takes the statement at hand back, as if it had never begun.
+    /// Discards the current statement.
     fn discard(&mut self) {
         self.cooked.truncate(self.start);
         self.origins.truncate(self.start);
@@ -304,7 +303,7 @@ impl Cooker {
         }
     }
 
-    /// Copies code up to the next sign that means something here; gives back its index.
+    /// Copies code up to the next special character and returns its index.
     fn code(&mut self, text: &[u8], from: usize, origin: TextOrigin) -> usize {
         let mut at = first_nonblank(&text[from..]).map_or(text.len(), |blanks| from + blanks);
         self.pending_blank |= at > from;
@@ -334,7 +333,7 @@ impl Cooker {
         }
     }
 
-    /// Copies code up to the next sign that means something here, or to an `h` behind a digit; gives back its index.
+    /// Copies code up to the next special character, or to an `h` after a digit, and returns its index.
     fn words(&mut self, text: &[u8], from: usize, origin: impl Fn(usize) -> u32) -> usize {
         let mut at = from;
         loop {
@@ -346,15 +345,15 @@ impl Cooker {
         }
     }
 
-    /// The same up to the end of a chunk at most: room is made for all of it beforehand, though a statement may end
-    /// soon.
+    /// Like `words`, for at most one chunk. Space is reserved for the whole chunk, although the statement may end
+    /// sooner.
     fn words_of_chunk(&mut self, text: &[u8], from: usize, origin: &impl Fn(usize) -> u32) -> usize {
         let begin = self.cooked.len();
         let (mut last, mut last_origin) = match begin > self.start {
             true => (self.cooked[begin - 1], self.origins[begin - 1]),
             false => (b' ', 0),
         };
-        // Room for everything; and one blank may wait that was skipped in an earlier line.
+        // Reserve space for everything, plus one pending blank from an earlier line.
         let room = text.len() - from + 1;
         self.cooked.resize(begin + room, 0);
         self.origins.resize(begin + room, 0);
@@ -379,7 +378,7 @@ impl Cooker {
             }
             (cooked[to], origins[to]) = (byte.to_ascii_lowercase(), origin(at));
             (at, to) = (at + 1, to + 1);
-            // What follows and stands for itself is copied without a look at what is before it.
+            // The ordinary bytes that follow are copied without checking their context.
             let run = at;
             for ((&byte, cooked), source) in text[at..].iter().zip(&mut cooked[to..]).zip(&mut origins[to..]) {
                 if PLAIN[usize::from(byte)] == 0 {
@@ -397,8 +396,8 @@ impl Cooker {
         at
     }
 
-    /// Keeps, in fixed form, the blank that alone tells where the count of a Hollerith constant begins: `F8.3 4HABCD`,
-    /// `STOP 3HEND`. The text is that in front of the `h`, and has been cooked.
+    /// Preserves, in fixed form, the blank that marks the start of a Hollerith count: `F8.3 4HABCD`, `STOP 3HEND`.
+    /// `text` is the already cooked text before the `h`.
     fn keep_blank_before_count(&mut self, text: &[u8], origin: TextOrigin) {
         let text = trim_end(text);
         let digits = text.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
@@ -418,7 +417,7 @@ impl Cooker {
         from + digits
     }
 
-    /// Copies bytes as they are.
+    /// Copies bytes unchanged.
     fn copy(&mut self, bytes: &[u8], from: usize, origin: TextOrigin) {
         self.cooked.extend_from_slice(bytes);
         self.copy_origins(bytes.len(), from, origin);
@@ -443,12 +442,12 @@ impl Cooker {
         self.origins.push(origin);
     }
 
-    /// Appends the one blank that stands for the blanks between the last byte and the next, which is at `next`.
+    /// Appends one blank for the blanks between the last byte and the byte at `next`.
     fn push_blank(&mut self, next: u32) {
         self.push(b' ', self.origins.last().map_or(next, |&last| blank_between(last, next)));
     }
 
-    /// A quote in code: opens a constant, or is the second of a doubled quote.
+    /// Handles a quote in code, which opens a constant or completes a doubled quote.
     fn quote(&mut self, quote: u8, origin: u32) {
         let adjoins_constant = self.closed_at == self.cooked.len();
         let doubled = adjoins_constant && !self.pending_blank && self.cooked.last() == Some(&quote);
@@ -468,8 +467,8 @@ impl Cooker {
         self.context = LexicalContext::Quoted(quote);
     }
 
-    /// Copies a character constant up to its closing quote, and gives back the index behind that or behind the text;
-    /// `Err` is the place of the ampersand that continues it.
+    /// Copies a character constant up to its closing quote, and returns the index after the quote or the end of the
+    /// text. The error is the index of an ampersand that continues the constant.
     fn quoted(&mut self, text: &[u8], from: usize, origin: TextOrigin, quote: u8) -> Result<usize, usize> {
         if let Some(length) = memchr::memchr(quote, &text[from..]) {
             let behind = from + length + 1;
@@ -485,7 +484,7 @@ impl Cooker {
     }
 }
 
-/// The origin of a blank that is kept behind the byte from `last`, in front of that from `next`.
+/// Returns the origin of a blank that is preserved between the bytes from `last` and `next`.
 fn blank_between(last: u32, next: u32) -> u32 {
     (last + 1).min(next)
 }

@@ -4,8 +4,8 @@ use std::fmt::Write;
 
 use super::prescanned::Prescanned;
 
-/// One statement on each line: `line:column`, its label (or `-`), and its cooked text. Bytes that are not UTF-8 show as
-/// replacement characters; statements of included files have the file's name before the position.
+/// Prints one statement per line: `line:column`, its label (or `-`), and its cooked text. Invalid UTF-8 is shown as
+/// replacement characters. A statement of an included file has the file's name before its position.
 pub fn dump(prescanned: &Prescanned) -> String {
     let mut out = String::new();
     for statement in &prescanned.statements {

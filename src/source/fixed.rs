@@ -8,7 +8,7 @@ use super::lookback::label_value;
 use super::prescan::Prescanner;
 use super::span::Span;
 
-/// What the columns of a line say that it is. Indices are into the line.
+/// The classification of a fixed-form line by its columns. Indices are into the line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Card {
     /// Nothing but blanks.
@@ -21,7 +21,7 @@ pub(super) enum Card {
     Continuation { text: usize, text_end: usize },
 }
 
-/// Reads the columns of a line. `line_length` is the number of columns that count.
+/// Classifies a line by its columns. `line_length` is the number of significant columns.
 pub(super) fn read_card(line: &[u8], line_length: Option<u32>) -> Card {
     let limit = line_length.map_or(usize::MAX, |length| length as usize);
     let text_end = line.len().min(limit);
@@ -50,7 +50,7 @@ pub(super) fn read_card(line: &[u8], line_length: Option<u32>) -> Card {
     }
     match line.get(at) {
         Some(b'\t') => {
-            // The tab leads to column 7, from where on the columns count.
+            // The tab advances to column 7, and columns are counted from there.
             let tab_end = line.len().min(limit.saturating_add(at + 1).saturating_sub(6));
             match line.get(at + 1) {
                 Some(b'1'..=b'9' | b'&') if !has_label => {
@@ -63,20 +63,20 @@ pub(super) fn read_card(line: &[u8], line_length: Option<u32>) -> Card {
         Some(b'0') => initial(line, 5, 6, text_end),
         Some(&byte) if is_blank(byte) => initial(line, 5, 6, text_end),
         Some(_) if has_label => initial(line, 5, 5, text_end),
-        // An INCLUDE line is no statement, and so may begin in any column.
+        // An INCLUDE line is not a statement, so it may begin in any column.
         Some(b'i' | b'I') if is_include_line(&line[5..]) => initial(line, 5, 5, text_end),
         Some(_) => Card::Continuation { text: 6, text_end: text_end.max(6) },
     }
 }
 
-/// Whether a text begins with INCLUDE and a quote.
+/// Returns whether a text begins with INCLUDE and a quote.
 fn is_include_line(text: &[u8]) -> bool {
     let (word, rest) = text.split_at(text.len().min(b"include".len()));
     let name = first_nonblank(rest).map(|at| rest[at]);
     word.eq_ignore_ascii_case(b"include") && matches!(name, Some(b'\'' | b'"'))
 }
 
-/// An initial line, unless there is nothing on it but blanks or a comment.
+/// Returns an initial line, unless it contains only blanks or a comment.
 fn initial(line: &[u8], field_end: usize, text: usize, text_end: usize) -> Card {
     let text_end = text_end.max(text);
     let no_label = line[..field_end].iter().all(|&byte| is_blank(byte));
@@ -88,7 +88,7 @@ fn initial(line: &[u8], field_end: usize, text: usize, text_end: usize) -> Card 
 }
 
 impl Prescanner<'_> {
-    /// Takes in one line of fixed form; `offset` is that of its first byte.
+    /// Processes one fixed-form line. `offset` is the offset of its first byte.
     pub(super) fn fixed_line(&mut self, line: &[u8], offset: u32) {
         let mut card = read_card(line, self.options.fixed_line_length);
         let unmasked;
@@ -129,8 +129,8 @@ impl Prescanner<'_> {
         self.fixed_text(line, &code[..text_end.min(code.len())], text, columns, offset);
     }
 
-    /// Takes in the statement text of a line whose code, from the column `text` on, is `code`; of what a backslash
-    /// joins to it so many columns count as it leaves.
+    /// Processes the statement text `code`, which starts at column `text`. A line that a backslash joins to it gets the
+    /// remaining columns.
     pub(super) fn fixed_text(&mut self, line: &[u8], code: &[u8], text: usize, columns: usize, offset: u32) {
         let (code, is_spliced) = self.splice(code);
         let stop = self.feed(code.get(text..).unwrap_or_default(), offset + text as u32);
@@ -148,7 +148,7 @@ impl Prescanner<'_> {
         self.comments_seen = self.cooker.comments.len();
     }
 
-    /// Ends the statement at hand. Blanks that an editor cut off behind a Hollerith constant come back.
+    /// Ends the current statement, restoring trailing blanks of a Hollerith constant that an editor has removed.
     pub(super) fn finish_fixed_statement(&mut self) {
         if let LexicalContext::Hollerith(_) = self.cooker.context {
             let (columns, origin) = self.short_line;
@@ -157,7 +157,7 @@ impl Prescanner<'_> {
         self.finish_statement();
     }
 
-    /// Reads the label field, in which blanks mean nothing.
+    /// Reads the label field, in which blanks are ignored.
     fn read_label(&mut self, field: &[u8], offset: u32) {
         let mut digits = [0; 5];
         let mut count = 0;
@@ -177,7 +177,7 @@ impl Prescanner<'_> {
         }
     }
 
-    /// Statement text of a line whose bytes lie in the source one behind the other.
+    /// Cooks statement text whose bytes are contiguous in the source.
     pub(super) fn cook_line(&mut self, text: &[u8], offset: u32) -> CookingEnd {
         self.cooker.cook(text, TextOrigin::Sequential(offset))
     }

@@ -16,12 +16,12 @@ use super::classes::{first_nonblank, trim_end};
 use super::prescanned::SourceForm;
 use super::span::line_end;
 
-/// So many lines that are not comments are enough to judge by.
+/// The maximum number of non-comment lines that are sampled.
 const SAMPLE_LINES: u32 = 400;
-/// The sample ends behind so many bytes, whatever it holds.
+/// The maximum size of the sample in bytes.
 const SAMPLE_BYTES: usize = 1 << 20;
 
-/// The form that the extension of a file name stands for, if it stands for one.
+/// Returns the form that a file's extension implies, if any.
 pub fn form_of_extension(path: &Path) -> Option<SourceForm> {
     let extension = path.extension()?.to_str()?.to_ascii_lowercase();
     match extension.as_str() {
@@ -31,8 +31,7 @@ pub fn form_of_extension(path: &Path) -> Option<SourceForm> {
     }
 }
 
-/// Whether the content of a file allows to read it in this form although it is not the one that it was read in first,
-/// and whether there is a line that demands it.
+/// Returns whether a file's content allows this alternative form, and whether some line requires it.
 pub fn may_be_in(form: SourceForm, bytes: &[u8]) -> (bool, bool) {
     let evidence = FormEvidence::gather(bytes, usize::MAX, |_, _| false);
     let (in_favour, against) = match form {
@@ -73,7 +72,7 @@ pub fn is_written_for_both_forms(bytes: &[u8]) -> bool {
     })
 }
 
-/// The form in which a file should be read first.
+/// Returns the form in which a file should be read first.
 pub fn guess_form(path: &Path, bytes: &[u8]) -> SourceForm {
     let suggested = form_of_extension(path);
     if let Some(form) = suggested
@@ -81,7 +80,7 @@ pub fn guess_form(path: &Path, bytes: &[u8]) -> SourceForm {
     {
         return form;
     }
-    // The sample ends where the rest of it can't change the verdict. A line speaks at most twice for a form.
+    // Sampling stops when the rest cannot change the verdict. Each line counts at most twice for a form.
     let is_decided = |FormEvidence { fixed, free }, lines: u32| {
         let rest = 2 * (SAMPLE_LINES - lines);
         FormEvidence { fixed: fixed + rest, free }.verdict(suggested)
@@ -90,8 +89,8 @@ pub fn guess_form(path: &Path, bytes: &[u8]) -> SourceForm {
     FormEvidence::gather(bytes, SAMPLE_BYTES, is_decided).verdict(suggested)
 }
 
-/// Whether some line of the sample may speak against a form, whatever stands around it. In most files none does, and to
-/// see that takes a fraction of the time that it takes to weigh them.
+/// Returns whether any sampled line, taken alone, may contradict a form. In most files none does, and this test is much
+/// faster than weighing the lines.
 fn may_contradict(form: SourceForm, bytes: &[u8]) -> bool {
     let sample = &bytes[..bytes.len().min(SAMPLE_BYTES)];
     let (mut start, mut code_lines) = (0, 0);
@@ -101,7 +100,7 @@ fn may_contradict(form: SourceForm, bytes: &[u8]) -> bool {
             continue;
         };
         let contradicts = match form {
-            // A comment of C would lengthen the sample.
+            // A C comment would lengthen the sample.
             _ if line[first] == b'/' => true,
             SourceForm::Free if first == 0 => is_no_statement(trim_end(line)),
             SourceForm::Free => first == 5 && !line[5].is_ascii_alphabetic(),
@@ -116,7 +115,7 @@ fn may_contradict(form: SourceForm, bytes: &[u8]) -> bool {
     false
 }
 
-/// Lines that speak for one form and against the other.
+/// The numbers of lines that support each form and contradict the other.
 #[derive(Clone, Copy, Default, Debug, PartialEq, Eq)]
 struct FormEvidence {
     fixed: u32,
@@ -124,7 +123,7 @@ struct FormEvidence {
 }
 
 impl FormEvidence {
-    /// The form of a file with this evidence, whose extension perhaps suggests one.
+    /// Chooses the form from this evidence and the form that the extension suggests, if any.
     fn verdict(self, suggested: Option<SourceForm>) -> SourceForm {
         match suggested {
             Some(SourceForm::Fixed) if self.free > 2 * self.fixed => SourceForm::Free,
@@ -135,25 +134,27 @@ impl FormEvidence {
         }
     }
 
-    /// What at most so many bytes say, until that is enough behind some number of lines of code.
+    /// Gathers evidence from at most `size` bytes. Stops when `is_enough` accepts the evidence and the number of code
+    /// lines.
     fn gather(bytes: &[u8], size: usize, is_enough: impl Fn(FormEvidence, u32) -> bool) -> FormEvidence {
         let line_end = line_end(bytes);
         let bytes = &bytes[..bytes.len().min(size)];
         let mut evidence = FormEvidence::default();
         let mut code_lines = 0;
         let mut position = 0;
-        // Whether the last line that is no comment in free form ended in `&`: then anything may begin the next.
+        // Whether the last line that is not a free-form comment ended in `&`. The next line may then begin with
+        // anything.
         let mut continued = false;
-        // Whether the last line ends in a sign that something must follow.
+        // Whether the last line ends in a character that needs something after it.
         let mut unfinished = false;
-        // Whether C comments may end, as far as it is known.
+        // Whether the rest of the text may still contain the end of a C comment.
         let mut c_comments = true;
         while position < bytes.len() && !is_enough(evidence, code_lines) {
             let end = memchr::memchr(line_end, &bytes[position..]).map_or(bytes.len(), |length| position + length);
             let line = trim_end(&bytes[position..end]);
             position = end + 1;
             let Some(first) = first_nonblank(line) else { continue };
-            // A comment of C, in a preprocessed file, says nothing.
+            // A C comment in a preprocessed file is not evidence.
             if c_comments && line[first..].starts_with(b"/*") && memmem::find(&line[first..], b"*/").is_none() {
                 let rest = bytes.get(position..).unwrap_or_default();
                 if let Some(length) = memmem::find(rest, b"*/") {
@@ -180,7 +181,7 @@ impl FormEvidence {
         evidence
     }
 
-    /// Judges a line that does not continue a line of free form.
+    /// Weighs a line that does not continue a free-form line.
     fn weigh(&mut self, line: &[u8], first: usize, unfinished: bool) {
         if first == 0 && is_comment_in_fixed_form(line) {
             self.fixed += u32::from(is_no_statement(line));
@@ -200,7 +201,7 @@ fn is_comment_in_fixed_form(line: &[u8]) -> bool {
     matches!(line.first(), Some(b'c' | b'C' | b'*' | b'd' | b'D' | b'!'))
 }
 
-/// Whether a line with a comment sign in column 1 can't be a statement of free form.
+/// Returns whether a line with a comment character in column 1 cannot be a free-form statement.
 fn is_no_statement(line: &[u8]) -> bool {
     match line {
         [b'*', ..] | [b'c' | b'C'] => true,
@@ -221,14 +222,13 @@ fn begins_with_two_names(text: &[u8]) -> bool {
     length > 0 && matches!(text[length..], [b' ', next, ..] if next.is_ascii_alphabetic())
 }
 
-/// Whether the text is digits, a blank and a letter: a labelled statement of free form, rather than a continuation
-/// sign.
+/// Returns whether the text is digits, a blank and a letter. That is a labelled free-form statement, not a continuation
+/// mark.
 fn is_labelled_statement(text: &[u8]) -> bool {
     matches!(text, [b'0'..=b'9', b' ', next, ..] if next.is_ascii_alphabetic())
 }
 
-/// Whether a line goes on in the next by the rules of free form: whether its last character before a comment is an
-/// ampersand.
+/// Returns whether a line is continued in free form: its last character before any comment is an ampersand.
 fn ends_in_ampersand(line: &[u8]) -> bool {
     if memchr::memchr(b'&', line).is_none() {
         return false;
@@ -249,7 +249,7 @@ fn ends_in_ampersand(line: &[u8]) -> bool {
     last == b'&'
 }
 
-/// Whether text begins as a Fortran statement does: with a keyword, or a name that something is assigned to.
+/// Returns whether text begins like a Fortran statement: with a keyword, or with the target of an assignment.
 fn begins_like_statement(text: &[u8]) -> bool {
     let length = text.iter().take_while(|byte| byte.is_ascii_alphanumeric() || **byte == b'_').count();
     if KEYWORDS.iter().any(|keyword| keyword.eq_ignore_ascii_case(&text[..length])) {

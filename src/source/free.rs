@@ -5,7 +5,7 @@ use super::cook::{CookingEnd, LexicalContext};
 use super::prescan::{Continuation, Prescanner};
 
 impl Prescanner<'_> {
-    /// Takes in one line of free form; `offset` is that of its first byte.
+    /// Processes one free-form line. `offset` is the offset of its first byte.
     pub(super) fn free_line(&mut self, line: &[u8], offset: u32) {
         let whole = line;
         let line = trim_end(line);
@@ -37,9 +37,8 @@ impl Prescanner<'_> {
             self.cooker.begin_line();
         }
         let text = &line[start.min(line.len())..];
-        // A line with nothing but `&`, or `&` and a comment, is not standard (clause 6.3.2.4). Compilers let it end the
-        // statement; where the next line begins with `&`, it stands between the parts of the statement as a comment
-        // does.
+        // A line with only `&`, or `&` and a comment, is not standard (clause 6.3.2.4). Compilers let it end the
+        // statement. If the next line begins with `&`, they skip it like a comment line.
         if continuing && !self.in_constant() && first_nonblank(text).is_none_or(|at| text[at] == b'!') {
             if let Some(at) = first_nonblank(text) {
                 self.trailing_comment(whole, start + at, offset);
@@ -52,7 +51,7 @@ impl Prescanner<'_> {
         self.free_text(whole, start, offset);
     }
 
-    /// Takes in the statement text of a line from a column on.
+    /// Processes the statement text of a line from a column on.
     pub(super) fn free_text(&mut self, whole: &[u8], start: usize, offset: u32) {
         let line = trim_end(whole);
         let text = line.get(start..).unwrap_or_default();

@@ -5,19 +5,19 @@
 
 use super::prescanned::is_name_byte;
 
-/// The value of a statement label; more digits than five saturate.
+/// Returns the value of a statement label. More than five digits saturate.
 pub(super) fn label_value(digits: &[u8]) -> u32 {
     digits.iter().fold(0, |value: u32, digit| (value * 10 + u32::from(digit - b'0')).min(99_999))
 }
 
-/// The file name, if the cooked text is an INCLUDE line.
+/// Returns the file name, if the cooked text is an INCLUDE line.
 pub(super) fn include_name(text: &[u8]) -> Option<&[u8]> {
     let (quote, rest) = text.strip_prefix(b"include")?.split_first()?;
     let name = rest.strip_suffix(std::slice::from_ref(quote))?;
     (matches!(quote, b'\'' | b'"') && !name.is_empty() && !name.contains(quote)).then_some(name)
 }
 
-/// Whether an apostrophe is the DEC sign before a record number, as in `read(10'irec)`.
+/// Returns whether an apostrophe is the DEC marker before a record number, as in `read(10'irec)`.
 pub(super) fn is_record_sign(quote: u8, before: &[u8]) -> bool {
     if quote != b'\'' || !before.last().is_some_and(|&byte| is_name_byte(byte)) {
         return false;
@@ -27,10 +27,10 @@ pub(super) fn is_record_sign(quote: u8, before: &[u8]) -> bool {
     [&b"read("[..], b"write(", b"rewrite(", b"find(", b"delete("].iter().any(|keyword| head.ends_with(keyword))
 }
 
-/// The length of the Hollerith constant whose `h` follows the given statement text, if it is one.
+/// Returns the length of the Hollerith constant whose `h` follows this statement text, if there is one.
 ///
-/// Digits before an `h` mean one unless they end a name (`x2h`), a type's length (`real*8 heap`), a statement label
-/// (`do 10 h = 1, 5`, which ends in a letter and digits too) or a real number.
+/// Digits before an `h` start a Hollerith constant unless they end a name (`x2h`), a type's length (`real*8 heap`), a
+/// statement label (`do 10 h = 1, 5`, which also ends in a letter and digits) or a real number.
 pub fn hollerith_length(text: &[u8]) -> Option<u32> {
     let digits = text.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
     let (before, digits) = text.split_at(text.len() - digits);
@@ -48,17 +48,17 @@ pub fn hollerith_length(text: &[u8]) -> Option<u32> {
     (possible && length > 0).then_some(length)
 }
 
-/// Whether the statement text in front of a `*` ends with a type, so that a length follows. Words with which a
-/// statement begins are no factor and no repeat count, whichever they are: a macro may name the type.
+/// Returns whether the statement text before a `*` ends with a type, so that a length follows. Any words at the start
+/// of a statement count as a type, because a macro may name it.
 fn ends_with_type(text: &[u8]) -> bool {
     const KEYWORDS: [&[u8]; 6] = [b"integer", b"real", b"complex", b"logical", b"character", b"byte"];
     KEYWORDS.iter().any(|keyword| text.ends_with(keyword))
         || text.iter().rev().all(|&byte| is_name_byte(byte) || byte == b' ')
 }
 
-/// Whether the count of a Hollerith constant may follow a statement text with nothing but a blank between them: behind
-/// a number in a FORMAT, and behind a keyword that takes a message or a format. Without the blank the digits go on the
-/// number, or on a name such as `stop24h`.
+/// Returns whether a Hollerith count may follow this statement text after only a blank. That is possible after a number
+/// in a FORMAT, and after a keyword that takes a message or a format. Without the blank, the digits continue the number
+/// or a name such as `stop24h`.
 pub(super) fn may_precede_count(text: &[u8]) -> bool {
     let is_keyword = |keyword: &&[u8]| text.strip_suffix(*keyword).is_some_and(|head| matches!(head, [] | [.., b')']));
     text.starts_with(b"format(") && text.last().is_some_and(u8::is_ascii_digit)

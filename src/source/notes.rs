@@ -3,7 +3,7 @@
 use super::prescanned::{IncludeObstacle, SourceNote};
 use super::span::Span;
 
-/// So many notes of one kind are kept; the rest is counted.
+/// The maximum number of notes of one kind. Further notes are only counted.
 const LIMIT: u32 = 20;
 
 /// The notes so far.
@@ -11,12 +11,12 @@ const LIMIT: u32 = 20;
 pub(super) struct Notes {
     kept: Vec<(Span, SourceNote)>,
     counts: [u32; 5],
-    /// Place of the first note of each kind that was not kept.
+    /// The span of the first dropped note of each kind.
     first_dropped: [Span; 5],
 }
 
 impl Notes {
-    /// Adds a note, or counts it when there are many of its kind already.
+    /// Adds a note, or only counts it if its kind has reached the limit.
     pub fn add(&mut self, span: Span, note: SourceNote) {
         let Some(kind) = kind(&note) else { return self.kept.push((span, note)) };
         self.counts[kind] += 1;
@@ -27,7 +27,7 @@ impl Notes {
         }
     }
 
-    /// All notes, by kind at most so many and one that counts the others.
+    /// Returns the notes, plus one note per kind that counts the dropped ones.
     pub fn finish(mut self) -> Vec<(Span, SourceNote)> {
         for (kind, &count) in self.counts.iter().enumerate() {
             if count > LIMIT {

@@ -26,7 +26,7 @@ use super::preprocess::Preprocessor;
 use super::prescanned::{Comment, Directive, IncludeObstacle, Prescanned, SourceForm, SourceNote};
 use super::span::{SourceTexts, Span, line_end};
 
-/// How the source form of a file is found.
+/// The way in which the source form of a file is chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum FormChoice {
     /// By extension and content.
@@ -41,7 +41,7 @@ pub enum FormChoice {
 /// Reads the bytes of an included file.
 pub type ReadFile = Arc<dyn Fn(&Path) -> io::Result<Vec<u8>> + Send + Sync>;
 
-/// Whether a file that is there may be included.
+/// A predicate for whether an existing file may be included.
 pub type MayInclude = Arc<dyn Fn(&Path) -> bool + Send + Sync>;
 
 /// An included file that was found in the project, and not on the search path.
@@ -56,22 +56,22 @@ pub struct HeaderChoice {
 /// Looks in the project for an included file of the given name.
 pub type FindHeader = Arc<dyn Fn(&str) -> Option<HeaderChoice> + Send + Sync>;
 
-/// How a file is read.
+/// The options for reading a file.
 #[derive(Clone)]
 pub struct PrescanOptions {
     /// How the source form is found.
     pub form: FormChoice,
-    /// Number of columns that count in fixed form (72, 80, 132); `None` when all do.
+    /// The number of significant columns in fixed form (72, 80, 132), or `None` for all.
     pub fixed_line_length: Option<u32>,
-    /// Where included files are looked for, behind the directory of the including file (`-I`).
+    /// The directories that are searched for included files, after that of the including file (`-I`).
     pub include_directories: Vec<PathBuf>,
     /// Macros that are defined from the start, as `NAME` or `NAME=VALUE` (`-D`).
     pub defines: Vec<String>,
-    /// Macros that are defined outside of the file and stand for types.
+    /// Macros that are defined outside the file and expand to types.
     pub types: Vec<String>,
     /// How included files are read.
     pub read: ReadFile,
-    /// Which of them are.
+    /// Which files may be included.
     pub may_include: MayInclude,
     /// The search for included files that are in none of the directories.
     pub find_header: FindHeader,
@@ -95,9 +95,9 @@ impl Default for PrescanOptions {
     }
 }
 
-/// Turns the bytes of a file, and of what it includes, into logical statements.
+/// Turns the bytes of a file and of its included files into logical statements.
 ///
-/// Never fails; [`Prescanned::notes`] says what could not be understood. A file of more than 4 GiB is cut off there.
+/// This never fails: [`Prescanned::notes`] lists the problems. A file of more than 4 GiB is truncated.
 pub fn prescan(path: impl Into<PathBuf>, bytes: Vec<u8>, options: &PrescanOptions) -> Prescanned {
     let path = path.into();
     let mut bytes = bytes;
@@ -125,7 +125,7 @@ pub(super) struct OpenedText {
     pub base: u32,
 }
 
-/// How far a text has been read.
+/// The reading position in a text.
 pub(super) struct ScanFrame {
     /// Index in [`Prescanner::texts`].
     pub text: usize,
@@ -134,28 +134,28 @@ pub(super) struct ScanFrame {
     pub position: usize,
     /// Number of the line at `position`, from 1.
     pub line: u32,
-    /// What ends a line: a line feed, or in files without any a carriage return.
+    /// The byte that ends a line: a line feed or, in files without any, a carriage return.
     line_end: u8,
-    /// The form that it is in: that of the text that includes it, unless its lines rule that out.
+    /// Its source form. This is the form of the including text, unless its lines rule that out.
     form: SourceForm,
-    /// Whether an INCLUDE line opened it: then a statement can't reach across its ends.
+    /// Whether an INCLUDE line opened it. A statement then cannot cross its boundaries.
     pub by_include_line: bool,
-    /// Whether its end was dealt with; it stays on the stack while what its last line includes is read.
+    /// Whether its end has been processed. It stays on the stack while a file that its last line includes is read.
     is_left: bool,
     /// Number of conditionals that were open before it.
     pub conditionals_before: usize,
-    /// Whether a C comment that began in a directive or header goes on.
+    /// Whether a C comment that began in a directive or header is still open.
     pub in_c_comment: bool,
-    /// Whether a backslash has joined the line to come to a comment.
+    /// Whether a backslash has joined the next line to a comment.
     comment_goes_on: bool,
-    /// Whether C comments begin in it, perhaps.
+    /// Whether it may contain C comments.
     pub has_c_comments: bool,
-    /// Whether it is known that no C comment ends behind `position`, so that nobody looks again.
+    /// Whether it is known that no C comment ends after `position`. This avoids repeated searches.
     pub no_c_comment_ends: bool,
 }
 
 impl ScanFrame {
-    /// The next line without its end, and its offset.
+    /// Returns the next line without its terminator, and its offset.
     pub fn next_line<'b>(&mut self, bytes: &'b [u8]) -> (&'b [u8], u32) {
         let start = self.position;
         let rest = bytes.get(start..).unwrap_or_default();
@@ -166,7 +166,8 @@ impl ScanFrame {
         (line.strip_suffix(b"\r").unwrap_or(line), self.base + start as u32)
     }
 
-    /// Begins a C comment that goes on behind the line at hand, if one ends there at all; says whether it does.
+    /// Opens a C comment that continues after the current line, provided that it ends somewhere. Returns whether it
+    /// does.
     pub fn begin_c_comment(&mut self, bytes: &[u8]) -> bool {
         let rest = bytes.get(self.position..).unwrap_or_default();
         self.in_c_comment = !self.no_c_comment_ends && memchr::memmem::find(rest, b"*/").is_some();
@@ -178,39 +179,39 @@ impl ScanFrame {
 /// Whether a line of free form belongs to the statement of the line before.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Continuation {
-    /// It begins another one.
+    /// It begins a new statement.
     None,
-    /// It does: the line before ended in `&`.
+    /// It continues the statement, because the previous line ended in `&`.
     Certain,
-    /// If it begins with `&`: the line before had nothing but that.
+    /// It continues the statement if it begins with `&`, because the previous line contained only `&`.
     WithAmpersand,
 }
 
 /// The state of one run.
 pub(super) struct Prescanner<'o> {
     pub options: &'o PrescanOptions,
-    /// The form of the text at hand.
+    /// The form of the current text.
     pub form: SourceForm,
-    /// That of the named file.
+    /// The form of the named file.
     root_form: SourceForm,
     pub cooker: Cooker,
     pub notes: Notes,
     pub preprocessor: Preprocessor,
     pub texts: Vec<OpenedText>,
     pub frames: Vec<ScanFrame>,
-    /// Texts that were read already, by path, or why they are not included.
+    /// A cache of included texts by path, or the reasons why they are not included.
     pub known_texts: HashMap<PathBuf, Result<Rc<Vec<u8>>, IncludeObstacle>>,
-    /// The files that `#include` lines asked for, with the place of the line.
+    /// The files that `#include` lines have requested, each with the span of its line.
     pub included_by_directive: Vec<(Vec<u8>, Span)>,
-    /// Number of conditionals that were open before the text at hand.
+    /// The number of conditionals that were open before the current text.
     pub conditionals_before: usize,
     /// Number of bytes included so far.
     pub included_bytes: usize,
-    /// Free form: whether the next line belongs to the statement at hand.
+    /// In free form, whether the next line continues the current statement.
     pub continuation: Continuation,
-    /// Number of comments up to the last line of code; those behind it may turn out to lie inside of its statement.
+    /// The number of comments up to the last line of code. Later ones may turn out to lie inside its statement.
     pub comments_seen: usize,
-    /// A backslash has joined the line to come to the last one, and so many of its columns count.
+    /// The number of significant columns of the next line, if a backslash has joined it to the last one.
     pub spliced: Option<usize>,
     /// Fixed form: the columns that the last line of code lacks, and the offset of its last byte.
     pub short_line: (u32, u32),
@@ -238,12 +239,12 @@ impl<'o> Prescanner<'o> {
         }
     }
 
-    /// Puts a text on the stack. The caller has made sure that it fits into the offset space.
+    /// Pushes a text on the stack. The caller has checked that it fits into the offset space.
     pub(super) fn open(&mut self, path: PathBuf, bytes: Vec<u8>) {
         self.open_shared(path, Rc::new(bytes), false);
     }
 
-    /// As [`Prescanner::open`], for bytes that others hold too.
+    /// Like [`Prescanner::open`], for shared bytes.
     pub(super) fn open_shared(&mut self, path: PathBuf, bytes: Rc<Vec<u8>>, by_include_line: bool) {
         let base = self.texts.last().map_or(0, |last| last.base + last.bytes.len() as u32 + 1);
         let byte_order_mark = if bytes.starts_with(b"\xef\xbb\xbf") { 3 } else { 0 };
@@ -295,7 +296,7 @@ impl<'o> Prescanner<'o> {
         }
     }
 
-    /// Goes on in a text that is in another form, perhaps: a statement can't reach from one form into the other.
+    /// Switches to the form of the next text. A statement cannot continue from one form into the other.
     fn change_form(&mut self, form: SourceForm) {
         if form != self.form {
             self.flush_awaiting();
@@ -309,11 +310,11 @@ impl<'o> Prescanner<'o> {
         !self.cooker.includes.is_empty() || !self.included_by_directive.is_empty()
     }
 
-    /// Takes in the next line of a text.
+    /// Processes the next line of a text.
     fn line(&mut self, bytes: &[u8], frame: &mut ScanFrame) {
         let (line, offset) = frame.next_line(bytes);
         let Some(line) = self.behind_c_comment(line, frame) else { return };
-        // What an INCLUDE line brings in has not been through the preprocessor.
+        // Text from an INCLUDE line is not preprocessed.
         let ends_in_backslash = self.splice(&line).1 && !self.preprocessor.is_fypp && !frame.by_include_line;
         if std::mem::take(&mut frame.comment_goes_on) && self.is_lost_in_comment(&line, offset) {
             frame.comment_goes_on = ends_in_backslash;
@@ -337,7 +338,7 @@ impl<'o> Prescanner<'o> {
         frame.comment_goes_on = ends_in_backslash && self.cooker.comments.len() > comments;
     }
 
-    /// What is due at the end of a text.
+    /// Finishes a text.
     fn leave(&mut self, frame: &ScanFrame) {
         self.close_conditionals(frame);
         if frame.by_include_line || self.frames.is_empty() {
@@ -346,7 +347,7 @@ impl<'o> Prescanner<'o> {
         }
     }
 
-    /// Ends the statement at hand and notes what is wrong with it.
+    /// Ends the current statement and records its problems.
     pub(super) fn finish_statement(&mut self) {
         self.flush_awaiting();
         self.cooker.finish();
@@ -357,7 +358,7 @@ impl<'o> Prescanner<'o> {
         }
     }
 
-    /// Statement text of one line, up to a trailing comment or continuation sign.
+    /// Processes the statement text of one line, up to a trailing comment or continuation character.
     pub(super) fn feed(&mut self, text: &[u8], offset: u32) -> CookingEnd {
         if self.cooker.awaiting || self.preprocessor.uses_macro(text) {
             return self.feed_expanded(text, offset);
@@ -365,7 +366,7 @@ impl<'o> Prescanner<'o> {
         self.cook_line(text, offset)
     }
 
-    /// A comment line, or directive line, whose sign is at `sign`.
+    /// Records a comment or directive line whose comment character is at `sign`.
     pub(super) fn comment_line(&mut self, line: &[u8], sign: usize, offset: u32) {
         let span = Span::new(offset + sign as u32, offset + line.len() as u32);
         let statements_before = self.cooker.started();
@@ -379,14 +380,14 @@ impl<'o> Prescanner<'o> {
         }
     }
 
-    /// A comment behind code.
+    /// Records a comment after code.
     pub(super) fn trailing_comment(&mut self, line: &[u8], sign: usize, offset: u32) {
         let span = Span::new(offset + sign as u32, offset + line.len() as u32);
         let statements_before = self.cooker.started();
         self.cooker.comments.push(Comment { span, statements_before, own_line: false });
     }
 
-    /// A continuation line has come: the comments behind the line that it continues lie inside of a statement.
+    /// Records, at a continuation line, that the comments since the continued line lie inside a statement.
     pub(super) fn comments_lie_inside(&mut self) {
         for comment in self.cooker.comments.iter_mut().skip(self.comments_seen) {
             comment.own_line = false;
@@ -394,7 +395,8 @@ impl<'o> Prescanner<'o> {
         self.comments_seen = self.cooker.comments.len();
     }
 
-    /// Whether a comment, given from its sign on, is code that is compiled with OpenMP only, and that is asked for.
+    /// Returns whether a comment is OpenMP conditional code and such code is enabled. It includes its comment
+    /// character.
     pub(super) fn is_conditional_code(&self, comment: &[u8]) -> bool {
         self.options.configuration.has_openmp && is_conditional_line(comment)
     }

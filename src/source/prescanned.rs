@@ -28,12 +28,12 @@ pub enum SourceForm {
     Free,
 }
 
-/// A byte that can be part of a name or a number in some dialect: letter, digit, `_`, `$`, `@`.
+/// Returns whether a byte can be part of a name or number in some dialect: a letter, a digit, `_`, `$` or `@`.
 pub fn is_name_byte(byte: u8) -> bool {
     NAME_BYTES[byte as usize]
 }
 
-/// [`is_name_byte`] as a table: names are most of what is read, and each is read more than once.
+/// [`is_name_byte`] as a table, because names make up most of the input and each is scanned several times.
 const NAME_BYTES: [bool; 256] = {
     let mut table = [false; 256];
     let mut byte = 0;
@@ -49,8 +49,8 @@ const NAME_BYTES: [bool; 256] = {
 pub struct LogicalStatement {
     /// First byte in [`Prescanned::cooked`].
     pub start: u32,
-    /// Byte behind the last in [`Prescanned::cooked`]. Never equal to `start`: empty statements aren't kept, except
-    /// that a label without a statement is.
+    /// The byte after the last in [`Prescanned::cooked`]. Empty statements are dropped, so this differs from `start`
+    /// except for a label without a statement.
     pub end: u32,
     /// Statement label, 0 to 99999 (more digits saturate); `None` when there is none.
     pub label: Option<u32>,
@@ -62,22 +62,23 @@ pub struct LogicalStatement {
     pub shares_line: bool,
     /// Whether some of its text came out of a macro expansion.
     pub from_macro: bool,
-    /// Whether fypp makes some of its text: then it is not known what it does.
+    /// Whether fypp generates part of its text, so that its effect is unknown.
     pub hides: bool,
 }
 
-/// A comment on a line of its own, or behind code.
+/// A comment on a line of its own, or after code.
 #[derive(Clone, Copy, Debug)]
 pub struct Comment {
     /// From the comment sign (`!`, or the `c`, `*`, `d` of column 1) to the end of the line, without the line end.
     pub span: Span,
     /// Number of statements of [`Prescanned::statements`] that *start* before it.
     pub statements_before: u32,
-    /// Whether nothing but blanks stands before it on its line and it is not between the lines of one statement.
+    /// Whether only blanks precede it on its line, and it is not between the lines of one statement.
     pub own_line: bool,
 }
 
-/// A directive line (`!$omp …`, `!$acc …`, `!dir$ …`, `!gcc$ …`, …): kept apart from comments, not interpreted.
+/// A directive line (`!$omp …`, `!$acc …`, `!dir$ …`, `!gcc$ …`, …). It is stored separately from comments, but not
+/// interpreted here.
 #[derive(Clone, Debug)]
 pub struct Directive {
     /// From the sign to the end of the line.
@@ -88,23 +89,23 @@ pub struct Directive {
     pub expansion: Option<Vec<u8>>,
 }
 
-/// Why a file is not included.
+/// The reason why a file is not included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum IncludeObstacle {
     /// It is not on the search path.
     NotFound,
-    /// It lies where no source may be read.
+    /// It lies outside the directories from which source may be read.
     OutOfBounds,
-    /// It is the including file, or includes that.
+    /// It includes itself, directly or indirectly.
     IncludesItself,
-    /// A bound on what one file includes is reached.
+    /// The limit on the files that one file includes is reached.
     TooManyIncluded,
     /// The budget of included text is used up.
     TooMuchText,
 }
 
 impl IncludeObstacle {
-    /// What is to be said of the file.
+    /// Returns the reason as text for a message.
     pub fn text(self) -> &'static str {
         match self {
             IncludeObstacle::NotFound => "not found",
@@ -118,14 +119,14 @@ impl IncludeObstacle {
     }
 }
 
-/// Something the prescanner or the preprocessor has to say.
+/// A problem that the prescanner or the preprocessor reports.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SourceNote {
     /// F003: an `include` line or `#include` whose file is not included.
     NotIncluded {
         /// The file as written.
         file: String,
-        /// Why.
+        /// The reason.
         obstacle: IncludeObstacle,
     },
     /// F008: the project has several different files of an included name. The note is at the start of the one used.
@@ -142,44 +143,42 @@ pub enum SourceNote {
     },
     /// F005: fixed-form lines are longer than the 72 columns of the standard.
     LineLengthGuessed {
-        /// So many columns count.
+        /// The number of significant columns.
         columns: u32,
     },
-    /// F001: text that can't be made into a statement at all (unterminated character constant, bytes that belong to no
-    /// statement), with a sentence that says why.
+    /// F001: text that cannot form a statement, such as an unterminated character constant or stray bytes.
     NotUnderstood {
-        /// One sentence.
+        /// The explanation, as one sentence.
         reason: String,
     },
     /// F006: `#if` without `#endif`, `#else` without `#if`.
     UnbalancedConditional {
-        /// One sentence.
+        /// The explanation, as one sentence.
         reason: String,
     },
-    /// `#error` reached, a macro that can't be expanded, a malformed directive: one sentence.
+    /// An active `#error`, a macro that cannot be expanded, or a malformed directive.
     Preprocessor {
-        /// One sentence.
+        /// The explanation, as one sentence.
         reason: String,
     },
 }
 
-/// What the prescanner gives back.
+/// The result of prescanning a file.
 #[derive(Clone, Debug)]
 pub struct Prescanned {
     /// All texts of the translation unit, the named file first.
     pub texts: SourceTexts,
     /// The form in which the named file was read.
     pub form: SourceForm,
-    /// Whether the named file goes through the preprocessor: its name says so (`.F90`, `.fpp`), or a line begins with
-    /// `#`.
+    /// Whether the named file is preprocessed, judging by its name (`.F90`, `.fpp`) or by a line that begins with `#`.
     pub is_preprocessed: bool,
-    /// Whether it is one for fypp, of which every branch is read.
+    /// Whether it is fypp input, in which case every branch is read.
     pub is_fypp: bool,
-    /// Number of columns that count if it is in fixed form; `None` when all do.
+    /// The number of significant columns in fixed form, or `None` for all.
     pub columns: Option<u32>,
-    /// Macros that are defined outside of the file and stand for types, in lower case.
+    /// Macros that are defined outside the file and expand to types, in lower case.
     pub types: Vec<String>,
-    /// The cooked text of all statements, one behind the other.
+    /// The concatenated cooked text of all statements.
     pub cooked: Vec<u8>,
     /// For each byte of `cooked`, the source offset it came from. In text out of a macro every byte has the offset of
     /// the first byte of the use, but the last byte has that of the last byte of the use.
@@ -194,13 +193,13 @@ pub struct Prescanned {
     pub inactive: Vec<Span>,
     /// Every include line whose file could not be read, with the name of the file. The notes have each file only once.
     pub missing_includes: Vec<(Span, String)>,
-    /// Findings, each with its place.
+    /// The problems, each with its span.
     pub notes: Vec<(Span, SourceNote)>,
 }
 
 impl Prescanned {
-    /// The bytes of a part of a statement that the prescanner kept, as they stand in the source, without what continues
-    /// lines; `None` where the source can't be followed from line to line (a macro).
+    /// Returns the source bytes of a part of a statement, without continuation syntax. Returns `None` if the source
+    /// cannot be traced from line to line, as in a macro.
     pub fn part_of(&self, statement: &LogicalStatement, span: Span) -> Option<Vec<u8>> {
         let bytes = self.texts.bytes(span);
         if memchr::memchr2(b'\n', b'\r', bytes).is_none() {
@@ -219,13 +218,13 @@ impl Prescanned {
         !self.texts.in_root(span) && ambiguous.any(|(start, _)| path(*start) == path(span))
     }
 
-    /// The cooked text of a statement.
+    /// Returns the cooked text of a statement.
     pub fn text(&self, statement: &LogicalStatement) -> &[u8] {
         &self.cooked[statement.start as usize..statement.end as usize]
     }
 
-    /// The source span of a cooked range `from..to` (byte offsets in [`Prescanned::cooked`]); an empty range is the
-    /// place of its first byte. Of what lies in several files it is the part in the file where it begins.
+    /// Returns the source span of the range `from..to` of [`Prescanned::cooked`]. An empty range maps to the position
+    /// of its first byte. A range that covers several files is cut to the file in which it begins.
     pub fn span(&self, from: u32, to: u32) -> Span {
         let start = self.origins.get(from as usize).copied().unwrap_or_default();
         if to <= from {

@@ -14,24 +14,23 @@ use std::sync::OnceLock;
 pub struct Span {
     /// Offset of the first byte.
     pub start: u32,
-    /// Offset behind the last byte.
+    /// Offset after the last byte.
     pub end: u32,
 }
 
 impl Span {
-    /// The span from `start` to `end`.
+    /// Creates the span from `start` to `end`.
     pub fn new(start: u32, end: u32) -> Self {
         Span { start, end }
     }
 
-    /// Whether the other span lies inside this one.
+    /// Returns whether the other span lies inside this one.
     pub fn encloses(self, other: Span) -> bool {
         self.start <= other.start && other.end <= self.end
     }
 }
 
-/// A position as a person counts it: both from 1, the column in characters (a byte that is not valid UTF-8 counts as
-/// one character, a tab as one).
+/// A line and column, both counted from 1. Columns count characters; a tab and an invalid UTF-8 byte each count as one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct LineColumn {
     /// Line, from 1.
@@ -49,16 +48,16 @@ pub struct SourceText {
     pub bytes: Vec<u8>,
     /// Offset of the first byte in the unit's offset space.
     pub base: u32,
-    /// Offsets (from the start of this text) of the first byte of each line, once a line is asked for.
+    /// The offset of the first byte of each line within this text, computed on first use.
     line_starts: OnceLock<Vec<u32>>,
-    /// Whether every byte is a character, once a column is asked for: then none need be counted, however long a line.
+    /// Whether the text is ASCII, computed on first use. Columns then need no counting, however long a line is.
     is_ascii: OnceLock<bool>,
     /// The last byte of a line end.
     line_end: u8,
 }
 
-/// The byte that ends a line of a text: LF, before which a CR belongs to the line end too; where no LF is, as in files
-/// of the first Macintoshes, CR. (A CR between lines that end with LF is a blank.)
+/// Returns the byte that ends the lines of a text. This is LF (optionally after CR), or CR if the text has no LF, as on
+/// the classic Macintosh. In a text with LF, a lone CR is a blank.
 pub fn line_end(text: &[u8]) -> u8 {
     let has_line_feed = memchr::memchr(b'\n', text).is_some();
     if !has_line_feed && memchr::memchr(b'\r', text).is_some() { b'\r' } else { b'\n' }
@@ -81,46 +80,46 @@ impl SourceText {
         self.line_starts.get_or_init(|| std::iter::once(0).chain(behind_ends()).collect())
     }
 
-    /// Number of lines; a last line without a newline counts.
+    /// Returns the number of lines. A last line without a newline counts.
     pub fn line_count(&self) -> u32 {
         let last = *self.line_starts().last().unwrap_or(&0);
         self.line_starts().len() as u32 - u32::from(last as usize == self.bytes.len())
     }
 
-    /// Bytes of a line (from 1), without its line end.
+    /// Returns the bytes of a line (counted from 1), without its terminator.
     pub fn line(&self, line: u32) -> &[u8] {
         let text = &self.bytes[self.line_start(line) as usize..self.line_start(line.max(1).saturating_add(1)) as usize];
         let text = text.strip_suffix(&[self.line_end]).unwrap_or(text);
         text.strip_suffix(b"\r").unwrap_or(text)
     }
 
-    /// Offset, from the start of this text, of the first byte of a line (from 1; behind the last line: the end).
+    /// Returns the offset within this text of a line (counted from 1), or the end of the text after the last line.
     pub fn line_start(&self, line: u32) -> u32 {
         self.line_starts().get(line.saturating_sub(1) as usize).copied().unwrap_or(self.bytes.len() as u32)
     }
 
-    /// The line, from 1, of a byte of this text.
+    /// Returns the line, counted from 1, of a byte of this text.
     pub fn line_at(&self, local: u32) -> u32 {
         self.line_starts().partition_point(|&start| start <= local).max(1) as u32
     }
 
-    /// Line and column of a byte of this text.
+    /// Returns the line and column of a byte of this text.
     pub fn line_column(&self, local: u32) -> LineColumn {
         let line = self.line_at(local);
         let start = self.line_start(line) as usize;
         let end = (local as usize).min(self.bytes.len());
         let before = &self.bytes[start..end];
-        // A byte order mark is no character of the text.
+        // A byte order mark does not count as a character.
         let before = if start == 0 { before.strip_prefix(BYTE_ORDER_MARK).unwrap_or(before) } else { before };
         let is_ascii = *self.is_ascii.get_or_init(|| self.bytes.is_ascii());
         LineColumn { line, column: if is_ascii { before.len() as u32 } else { character_count(before) } + 1 }
     }
 }
 
-/// UTF-8's mark at the beginning of a file.
+/// The UTF-8 byte order mark.
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
-/// Number of characters of bytes that may or may not be UTF-8: each maximal invalid sequence counts as one.
+/// Counts the characters in bytes that need not be UTF-8. Each maximal invalid sequence counts as one.
 fn character_count(bytes: &[u8]) -> u32 {
     if bytes.is_ascii() {
         return bytes.len() as u32;
@@ -135,7 +134,7 @@ pub struct SourceTexts {
 }
 
 impl SourceTexts {
-    /// The texts of a unit that so far is one file.
+    /// Creates a translation unit from its named file.
     pub fn new(path: impl Into<PathBuf>, bytes: Vec<u8>) -> Self {
         SourceTexts { texts: vec![SourceText::new(path.into(), bytes, 0)] }
     }
@@ -170,33 +169,33 @@ impl SourceTexts {
         }
     }
 
-    /// The named file.
+    /// Returns the named file.
     pub fn root(&self) -> &SourceText {
         &self.texts[0]
     }
 
-    /// All texts, the named file first.
+    /// Returns all texts, the named file first.
     pub fn all(&self) -> &[SourceText] {
         &self.texts
     }
 
-    /// The first text of a file.
+    /// Returns the first text of a file.
     pub fn of_path(&self, path: &Path) -> Option<&SourceText> {
         self.texts.iter().find(|text| text.path == path)
     }
 
-    /// The text in which an offset lies.
+    /// Returns the text that contains an offset.
     pub fn text_at(&self, offset: u32) -> &SourceText {
         &self.texts[self.index_at(offset)]
     }
 
-    /// The index of that text among all.
+    /// Returns the index of the text that contains an offset.
     pub fn index_at(&self, offset: u32) -> usize {
         self.texts.partition_point(|text| text.base <= offset).max(1) - 1
     }
 
-    /// A span that ends where the last of these offsets in the text is in which it begins. (A statement may go on in an
-    /// included text, and end there.)
+    /// Cuts a span at the last of these offsets that is in the text in which the span begins. (A statement may continue
+    /// in an included text and end there.)
     pub(super) fn within_text(&self, span: Span, offsets: &[u32]) -> Span {
         if self.texts.len() == 1 {
             return span;
@@ -209,12 +208,12 @@ impl SourceTexts {
         }
     }
 
-    /// Whether a span lies in the named file (not in an included one).
+    /// Returns whether a span lies in the named file, not in an included one.
     pub fn in_root(&self, span: Span) -> bool {
         span.start as usize <= self.root().bytes.len()
     }
 
-    /// The original bytes under a span.
+    /// Returns the original bytes of a span.
     pub fn bytes(&self, span: Span) -> &[u8] {
         let text = self.text_at(span.start);
         let from = ((span.start - text.base) as usize).min(text.bytes.len());
@@ -222,7 +221,7 @@ impl SourceTexts {
         &text.bytes[from..to]
     }
 
-    /// Path, first and last position (the end is behind the last character) of a span.
+    /// Returns the path, start and exclusive end of a span.
     pub fn locate(&self, span: Span) -> (&Path, LineColumn, LineColumn) {
         let text = self.text_at(span.start);
         let end = span.end.max(span.start) - text.base;

@@ -22,34 +22,34 @@ use crate::diagnostics::paths;
 const EXTENSIONS: [&str; 13] =
     ["f", "for", "ftn", "f77", "fpp", "f90", "f95", "f03", "f08", "f18", "f23", "fypp", "pf"];
 
-/// Directories that hold what was built, not what was written.
+/// The names of directories that hold build output.
 const BUILD_DIRECTORIES: [&str; 3] = ["build", "_build", "target"];
 
-/// Why a file that a symbolic link leads to is not read.
+/// The reason why the target of a symbolic link is not read.
 const LINK_OUT_OF_BOUNDS: &str =
     "it is a symbolic link to a file outside the input paths, the -I directories and the project";
 
-/// What was found.
+/// The result of file discovery.
 #[derive(Debug, Default)]
 pub struct DiscoveredFiles {
     /// The files, sorted by path, each once.
     pub files: Vec<PathBuf>,
-    /// Paths that are missing or can't be read, each with what the system said.
+    /// The paths that are missing or unreadable, each with the system's error message.
     pub unreadable: Vec<(PathBuf, String)>,
-    /// Directories and Fortran files that were passed over in directories, each with the reason.
+    /// The directories and Fortran files that were skipped, each with the reason.
     pub passed_over: Vec<(PathBuf, PassedOver)>,
 }
 
-/// Why something in a directory is passed over.
+/// The reason why a directory entry is skipped.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum PassedOver {
     /// Its name begins with a dot.
     Hidden,
-    /// By its name, a build system fills it.
+    /// Its name is that of a build directory.
     BuildDirectory,
-    /// A glob says so.
+    /// An exclusion glob matches it.
     Excluded,
-    /// The run writes there.
+    /// It is the output directory of this run.
     Output,
     /// It is a symbolic link to a missing file, such as one in a submodule that is not checked out.
     DanglingLink,
@@ -67,23 +67,23 @@ impl fmt::Display for PassedOver {
     }
 }
 
-/// What to pass over in directories, in addition to what is always passed over.
+/// The entries to skip in directories, in addition to the defaults.
 #[derive(Debug)]
 pub struct Exclusions {
     /// Globs without a slash: they match the name of a file or directory at any depth.
     names: GlobSet,
     /// Globs with a slash: they match the path below the directory that was named, or the whole path.
     paths: GlobSet,
-    /// Those of the configuration file match the path below its directory.
+    /// The globs of the configuration file, which match the path below its directory.
     below: (PathBuf, GlobSet),
-    /// A directory by itself: where this run writes.
+    /// The output directory of this run.
     output: Option<PathBuf>,
-    /// Where symbolic links may lead.
+    /// The directories into which symbolic links may lead.
     roots: SourceRoots,
 }
 
 impl Exclusions {
-    /// Reads the globs: those that were typed, and those that count from a directory.
+    /// Compiles the globs from the command line and the globs that are relative to a directory.
     pub fn new(
         typed: &[String],
         below: &(PathBuf, Vec<String>),
@@ -100,7 +100,7 @@ impl Exclusions {
             let (glob, is_path) = glob(text).with_context(|| format!("exclude '{text}'"))?;
             if is_path { &mut paths_below } else { &mut names }.add(glob);
         }
-        // Each glob alone is right; together they can be more than the matcher takes.
+        // Each glob is valid, but together they can exceed the matcher's size limit.
         let key = if below.1.is_empty() { "--exclude" } else { "exclude" };
         let build = |globs: &GlobSetBuilder| globs.build().with_context(|| format!("{key}: too many globs"));
         let below = (below.0.clone(), build(&paths_below)?);
@@ -108,7 +108,7 @@ impl Exclusions {
         Ok(Exclusions { names: build(&names)?, paths: build(&paths)?, below, output, roots })
     }
 
-    /// Why an entry of a directory is passed over, if it is.
+    /// Returns the reason why a directory entry is skipped, if it is.
     fn reason(&self, entry: &DirEntry, root: &Path) -> Option<PassedOver> {
         let is_output = || self.output.is_some() && fs::canonicalize(entry.path()).ok() == self.output;
         passed_over_name(&entry.file_name().to_string_lossy(), entry.file_type().is_dir())
@@ -125,7 +125,7 @@ impl Exclusions {
             || self.is_excluded_below(path)
     }
 
-    /// Whether a file below a directory would not be found there, if it were there.
+    /// Returns whether discovery from `root` would skip a file at this path, whether or not it exists.
     pub fn passes_over(&self, root: &Path, below: &Path) -> bool {
         let mut path = root.to_path_buf();
         let names: Vec<_> = below.iter().collect();
@@ -135,7 +135,7 @@ impl Exclusions {
         })
     }
 
-    /// Whether a file that was come upon otherwise is among the paths given or below one of them, and not left out.
+    /// Returns whether a file is at or below one of the named paths and is not excluded.
     pub fn leave(&self, given: &[PathBuf], file: &Path) -> bool {
         let file = paths::resolved(file);
         let is_below = |path: &PathBuf| match file.strip_prefix(paths::resolved(path)) {
@@ -152,7 +152,7 @@ impl Exclusions {
     }
 }
 
-/// A glob, and whether it is for paths and not for names.
+/// Compiles a glob, and returns whether it matches paths rather than names.
 fn glob(text: &str) -> Result<(Glob, bool), globset::Error> {
     let pattern = text.trim_end_matches('/');
     let is_path = pattern.contains('/');
@@ -189,7 +189,7 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
     found
 }
 
-/// The files of the projects that the paths of a run belong to, but for those that were given.
+/// Returns the other files of the projects to which the named paths belong.
 pub fn rest_of_projects(given: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
     let mut real = RealPaths::default();
     let given: HashSet<PathBuf> = given.iter().map(|path| real.real_path(path)).collect();
@@ -211,14 +211,14 @@ pub(super) fn files_of_any_kind(root: &Path, exclusions: &Exclusions) -> Vec<Pat
     entries.filter(is_readable).map(DirEntry::into_path).collect()
 }
 
-/// Resolves the symbolic links of paths, those of each directory once.
+/// A resolver of symbolic links, with a cache for each directory.
 #[derive(Debug, Default)]
 pub(super) struct RealPaths {
     directories: HashMap<PathBuf, PathBuf>,
 }
 
 impl RealPaths {
-    /// The path without symbolic links; itself where there is no such file.
+    /// Resolves the symbolic links in a path. A path that does not exist is returned unchanged.
     pub(super) fn real_path(&mut self, path: &Path) -> PathBuf {
         let is_link = fs::symlink_metadata(path).map_or(true, |metadata| metadata.is_symlink());
         let resolved = |path: &Path| fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
@@ -246,7 +246,7 @@ fn search(root: &Path, exclusions: &Exclusions, found: &mut DiscoveredFiles) {
         match entry {
             Ok(entry) if entry.file_type().is_file() && is_fortran(entry.path()) => found.files.push(entry.into_path()),
             Ok(_) => {}
-            // A symbolic link to a directory above it: everything there is found without it.
+            // A symbolic link to an ancestor directory adds no files.
             Err(error) if error.loop_ancestor().is_some() => {}
             Err(error) => {
                 let path = error.path().unwrap_or(root).to_path_buf();
@@ -265,7 +265,7 @@ fn search(root: &Path, exclusions: &Exclusions, found: &mut DiscoveredFiles) {
     found.passed_over.append(&mut passed_over);
 }
 
-/// What the system said, without its number.
+/// Returns the system's error message without its error number.
 pub fn reason(error: &io::Error) -> String {
     let text = error.to_string();
     match text.split_once(" (os error") {
@@ -282,7 +282,7 @@ fn passed_over_name(name: &str, is_directory: bool) -> Option<PassedOver> {
     }
 }
 
-/// Whether the name ends like that of a Fortran file.
+/// Returns whether a path has a Fortran extension.
 pub fn is_fortran(path: &Path) -> bool {
     let extension = path.extension().and_then(|extension| extension.to_str()).unwrap_or_default();
     EXTENSIONS.iter().any(|known| known.eq_ignore_ascii_case(extension))

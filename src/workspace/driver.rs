@@ -14,7 +14,7 @@ use super::{FileView, ModuleSearch, Project, SourceOptions, discovery};
 use crate::names::ModuleSummary;
 use crate::names::external::external_module;
 
-/// Stack of a thread: deeply nested expressions are parsed by recursion.
+/// The stack size of a thread. Deeply nested expressions are parsed recursively.
 const STACK_BYTES: usize = 64 << 20;
 
 /// The threads of a run.
@@ -34,17 +34,17 @@ pub enum OtherFiles<'f> {
     Always(&'f dyn Fn() -> Vec<PathBuf>),
 }
 
-/// What kept a file from being looked at.
+/// The reason why a file could not be analysed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum FileFailure {
-    /// It is missing or can't be read: what the system said.
+    /// It is missing or unreadable. Holds the system's error message.
     Unreadable(String),
     /// An internal error, which is to be reported.
     Internal,
 }
 
 impl FileFailure {
-    /// The sentence about a file.
+    /// Formats the message for a file.
     pub fn message(&self, path: &Path) -> String {
         match self {
             FileFailure::Unreadable(reason) => format!("cannot read '{}': {reason}", path.display()),
@@ -56,31 +56,31 @@ impl FileFailure {
 }
 
 impl Driver {
-    /// So many threads, or as many as there are cores.
+    /// Starts this number of threads, or one per core.
     ///
     /// # Errors
     ///
-    /// When the system does not give them.
+    /// When the system cannot start them.
     pub fn new(threads: Option<u16>) -> anyhow::Result<Self> {
         let builder = rayon::ThreadPoolBuilder::new().num_threads(threads.map_or(0, usize::from));
-        // The error says the same as its source, which would be printed behind it.
+        // The error has the same text as its source, which would be printed after it.
         let not_started = |error| anyhow!("the threads could not be started: {error}");
         let threads = builder.stack_size(STACK_BYTES).build().map_err(not_started)?;
         Ok(Driver { threads })
     }
 
-    /// How many threads keep all cores busy where some wait for what others find out of the files that they ask for.
+    /// Returns a thread count that keeps all cores busy while some threads wait for the summaries of other files.
     pub fn with_spare_thread() -> Option<u16> {
         u16::try_from(std::thread::available_parallelism().ok()?.get() + 1).ok()
     }
 
-    /// Does some work on one of the threads, whose stack is large.
+    /// Runs work on one of the threads, which have large stacks.
     pub fn install<R: Send>(&self, work: impl FnOnce() -> R + Send) -> R {
         self.threads.install(work)
     }
 
-    /// Works on all items in parallel, and takes each result on the calling thread, which must be none of the driver's,
-    /// in the order of the items. Where `take` breaks no further item is begun, and what it broke with is given back.
+    /// Processes all items in parallel, and passes the results to `take` in item order on the calling thread, which
+    /// must not be one of the driver's. If `take` breaks, no further item is started and its value is returned.
     pub fn each<T: Sync, R: Send, B: Send>(
         &self,
         items: &[T],
@@ -90,7 +90,7 @@ impl Driver {
         in_order(&self.threads, items, work, take)
     }
 
-    /// Works on all items in parallel: the results, in the order of the items.
+    /// Processes all items in parallel and returns the results in item order.
     pub fn map<T: Sync, R: Send>(&self, items: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
         let mut results = Vec::with_capacity(items.len());
         self.each(items, work, |result| {
@@ -134,8 +134,8 @@ impl Driver {
         let found = self.map(&other_paths, |path| search.look(path));
         declarations.extend(found.iter().map(|file| file.declarations));
         let found: Vec<Vec<ModuleSummary>> = found.into_iter().map(|file| file.modules).collect();
-        // External functions are those of the files given: among the other files there may be several programs.
-        // A module of the files given hides its namesakes, so that the user can choose among them.
+        // External functions are taken only from the named files, because the other files may hold several programs. A
+        // module in the named files hides its namesakes, so that the user can choose among them.
         let given: HashSet<String> = modules.iter().map(|module| module.name.clone()).collect();
         let is_hidden = |module: &ModuleSummary| !module.name.is_empty() && given.contains(&module.name);
         let mut is_visible = found.iter().map(|modules| !modules.iter().any(is_hidden));
@@ -145,8 +145,7 @@ impl Driver {
         Project::new(paths, modules, options).with_inclusions(inclusions).with_rest(other_paths, declarations)
     }
 
-    /// Works on files of a project as [`Driver::each`] does. An internal error in one file doesn't keep the others from
-    /// being looked at.
+    /// Processes files of a project as [`Driver::each`] does. An internal error in one file does not affect the others.
     pub fn each_file<T: Sync, R: Send, B: Send>(
         &self,
         project: &Project,
@@ -183,7 +182,7 @@ fn digest_of_bodies(modules: &[ModuleSummary]) -> u128 {
     digest(&(copies, functions().map(|function| function.has_side_effects).collect::<Vec<_>>()))
 }
 
-/// Whether modules with some of these names are neither among these nor known ones.
+/// Returns whether any of these module names is neither among `modules` nor a known external module.
 fn lacks_modules(modules: &[ModuleSummary], mut names: HashSet<String>) -> bool {
     modules.iter().for_each(|module| {
         names.remove(&module.name);

@@ -13,7 +13,7 @@ use std::process::{Command, Stdio};
 
 use crate::source::{Prescanned, SourceNote, SourceTexts, Span, line_end};
 
-/// More text is nobody's source.
+/// The maximum size of an expanded text.
 const MAX_BYTES: usize = 1 << 30;
 
 /// A program and its arguments.
@@ -27,18 +27,18 @@ impl Display for ExpansionCommand {
 }
 
 impl ExpansionCommand {
-    /// The words of a text between blanks; there is no shell. `None` if there are none.
+    /// Splits a text at blanks, without using a shell. Returns `None` if it has no words.
     pub fn new(text: &str) -> Option<Self> {
         let words: Vec<String> = text.split_whitespace().map(str::to_owned).collect();
         (!words.is_empty()).then_some(ExpansionCommand(words))
     }
 
-    /// The command as it is typed.
+    /// Returns the command as it is typed.
     fn text(&self) -> String {
         self.0.join(" ")
     }
 
-    /// Expands the text of a file; else a sentence that says why not.
+    /// Expands the text of a file. The error is a message for the user.
     pub(super) fn expand(&self, path: &Path, text: &[u8]) -> Result<ExpandedText, String> {
         let called = self.text();
         let failed = |why: String| format!("'{called}' could not expand this file, so it is read unexpanded: {why}");
@@ -64,15 +64,15 @@ impl ExpansionCommand {
         let mut child = command.spawn()?;
         let input = child.stdin.take();
         std::thread::scope(|scope| {
-            // By another thread, as a command may print before it has read all. One that does not read is its own
-            // matter.
+            // Another thread writes the input, because a command may print before it has read everything. It need not
+            // read at all.
             scope.spawn(move || input.map(|mut input| input.write_all(text)));
             child.wait_with_output()
         })
     }
 }
 
-/// An expanded text, and where its lines come from.
+/// An expanded text with the origin of each line.
 #[derive(Debug)]
 pub(super) struct ExpandedText {
     /// The text.
@@ -86,25 +86,25 @@ pub(super) struct ExpandedText {
 struct ExpandedLine {
     /// Offset in the expanded text.
     start: u32,
-    /// The line of the file that it is, or comes from.
+    /// The line of the file from which it comes.
     original: Span,
     /// Offset of the first character of that line.
     first: u32,
     /// Whether it is that line, byte for byte.
     is_same: bool,
-    /// Whether it is the first that comes from there.
+    /// Whether it is the first line with this origin.
     is_first: bool,
-    /// Whether it is the only one.
+    /// Whether it is the only line with this origin.
     is_only: bool,
 }
 
 impl ExpandedText {
-    /// Reads the markers; `None` if there are none and the text is another one.
+    /// Reads the line markers. Returns `None` if there are none and the text differs from the original.
     fn new(original: &[u8], text: Vec<u8>) -> Option<ExpandedText> {
         let originals = lines(original);
         let mut expanded = Vec::new();
         let mut uses: HashMap<u32, usize> = HashMap::new();
-        // The file that the first marker names is the one that the command was given.
+        // The first marker names the command's input file.
         let mut root: Option<Vec<u8>> = None;
         let (mut number, mut in_root) = (1, true);
         for span in lines(&text) {
@@ -113,7 +113,7 @@ impl ExpandedText {
             if let Some((at, file)) = marker(line) {
                 is_marker = true;
                 in_root = root.get_or_insert_with(|| file.to_vec()) == file;
-                // Text out of another file lies where that was included.
+                // Text from another file is attributed to the line that includes it.
                 number = if in_root { at.max(1) } else { number };
             }
             let place = number.min(originals.len() as u32);
@@ -145,7 +145,7 @@ impl ExpandedText {
         Some(ExpandedText { text, original: original.to_vec(), lines })
     }
 
-    /// What was made of the expanded text, with its places in the file.
+    /// Maps the spans of a prescanned expansion back to the original file.
     pub fn in_file(&self, mut source: Prescanned) -> Prescanned {
         let mut texts = SourceTexts::new(&source.texts.root().path, self.original.clone());
         for text in source.texts.all().iter().skip(1) {
@@ -178,7 +178,7 @@ impl ExpandedText {
         source
     }
 
-    /// The line of an offset, unless that lies in an included text.
+    /// Returns the line of an offset, unless it lies in an included text.
     fn line(&self, offset: u32) -> Option<&ExpandedLine> {
         (offset as usize <= self.text.len()).then(|| &self.lines[self.index(offset)])
     }
@@ -187,7 +187,7 @@ impl ExpandedText {
         self.lines.partition_point(|line| line.start <= offset).max(1) - 1
     }
 
-    /// Whether all lines of a span are what they are in the file, and there once.
+    /// Returns whether all lines of a span are unchanged and occur only once.
     fn keeps(&self, span: Span) -> bool {
         if span.start as usize > self.text.len() {
             return true;
@@ -200,7 +200,7 @@ impl ExpandedText {
         match self.line(offset) {
             Some(line) if line.is_same && line.is_only => self.exactly(line, offset),
             Some(line) => line.first,
-            // The texts behind the file move with its length.
+            // The offsets of the texts after the file shift with its length.
             None => offset - self.text.len() as u32 + self.original.len() as u32,
         }
     }
@@ -227,12 +227,12 @@ impl ExpandedText {
     }
 }
 
-/// The note that a file could not be expanded.
+/// Builds the note that a file could not be expanded.
 pub(super) fn not_expanded(reason: String) -> (Span, SourceNote) {
     (Span::default(), SourceNote::Preprocessor { reason })
 }
 
-/// The lines of a text, without their ends.
+/// Returns the lines of a text, without their terminators.
 fn lines(text: &[u8]) -> Vec<Span> {
     let end = line_end(text);
     let mut start = 0;
@@ -248,7 +248,7 @@ fn slice(text: &[u8], span: Span) -> &[u8] {
     text[span.start as usize..span.end as usize].trim_ascii_end()
 }
 
-/// The line and the file that a marker names.
+/// Returns the line number and file of a marker.
 fn marker(line: &[u8]) -> Option<(u32, &[u8])> {
     let rest = line.strip_prefix(b"#")?;
     let rest = rest.strip_prefix(b"line").unwrap_or(rest).trim_ascii_start();

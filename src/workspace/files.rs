@@ -10,20 +10,20 @@ use rustc_hash::FxHashSet;
 
 use crate::source::prescan::ReadFile;
 
-/// Larger files are no sources, nor anything else that people write.
+/// The maximum size of a file that is read.
 const MAX_BYTES: u64 = 256 << 20;
 
-/// Opens a file of the disk to be read, if it is one: a device or a pipe may have no end, or never a beginning.
+/// Opens a regular file for reading. A device or a pipe is rejected, because it may block or never end.
 ///
 /// # Errors
 ///
-/// When it is none, or the system says so.
+/// When it is not a regular file, or cannot be opened.
 pub fn open(path: &Path) -> io::Result<File> {
     open_with_length(path).map(|(file, _)| file)
 }
 
 fn open_with_length(path: &Path) -> io::Result<(File, u64)> {
-    // Before it is opened, as to open a pipe waits for whoever writes to it.
+    // Check before opening, because opening a pipe blocks until it has a writer.
     let metadata = std::fs::metadata(path)?;
     if metadata.is_file() {
         return Ok((File::open(path)?, metadata.len()));
@@ -31,38 +31,38 @@ fn open_with_length(path: &Path) -> io::Result<(File, u64)> {
     Err(io::Error::new(io::ErrorKind::InvalidInput, "not a regular file"))
 }
 
-/// The bytes of a file of the disk.
+/// Reads a regular file.
 ///
 /// # Errors
 ///
-/// When it is none, is larger than any source, or can't be read.
+/// When it is not a regular file, is too large, or cannot be read.
 pub fn read(path: &Path) -> io::Result<Vec<u8>> {
-    // A file of a system such as `/proc` says that it is empty, and may keep its reader waiting for ever.
+    // A file under `/proc` or similar reports a length of 0, and reading it may block for ever.
     match open_with_length(path)? {
         (_, 0) => Ok(Vec::new()),
         (file, length) => read_within_limit(file, length),
     }
 }
 
-/// The same of what a person names as an option, which may well be `/dev/null` or a pipe.
+/// Reads a file that the user names in an option, which may be `/dev/null` or a pipe.
 ///
 /// # Errors
 ///
-/// When it is larger than any source, or can't be read.
+/// When it is too large or cannot be read.
 pub fn read_named(path: &Path) -> io::Result<Vec<u8>> {
     read_within_limit(File::open(path)?, 0)
 }
 
-/// The text of a file of the disk.
+/// Reads a regular file as text.
 ///
 /// # Errors
 ///
-/// As [`read`], and when it is not in UTF-8.
+/// As for [`read`], and when it is not valid UTF-8.
 pub fn read_text(path: &Path) -> io::Result<String> {
     String::from_utf8(read(path)?).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
-/// The bytes of a file, which are expected to be so many.
+/// Reads a file of the expected length, up to the size limit.
 fn read_within_limit(file: File, length: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::with_capacity(length.min(MAX_BYTES) as usize);
     file.take(MAX_BYTES + 1).read_to_end(&mut bytes)?;
@@ -77,14 +77,14 @@ fn check_length(length: u64) -> io::Result<()> {
     Ok(())
 }
 
-/// A writer for what is to be [`read`] again: it fails with [`io::ErrorKind::FileTooLarge`] rather than take more.
+/// A writer that fails with [`io::ErrorKind::FileTooLarge`] rather than write more than [`read`] accepts.
 pub struct LimitedWriter<W> {
     to: W,
     written: u64,
 }
 
 impl<W> LimitedWriter<W> {
-    /// One that has written nothing yet.
+    /// Wraps a writer.
     pub fn new(to: W) -> Self {
         LimitedWriter { to, written: 0 }
     }
@@ -108,20 +108,18 @@ impl<W: Write> Write for LimitedWriter<W> {
 pub struct Files(ReadFile);
 
 impl Files {
-    /// Files that are read in some way.
+    /// Creates a file source from a function.
     pub fn new(read: impl Fn(&Path) -> io::Result<Vec<u8>> + Send + Sync + 'static) -> Self {
         Files(Arc::new(read))
     }
 
-    /// The same files, but those that `overlay` has a text for have that text: what an editor has not saved yet, or
-    /// standard input.
+    /// Adds an overlay whose texts replace those of the files, for unsaved editor buffers or standard input.
     #[must_use]
     pub fn with_overlay(self, overlay: impl Fn(&Path) -> Option<Vec<u8>> + Send + Sync + 'static) -> Self {
         Files::new(move |path| overlay(path).map_or_else(|| self.read(path), Ok))
     }
 
-    /// The same files; for one that is not there it is not looked again. For the time of a run: a file that comes into
-    /// being meanwhile is not found.
+    /// Adds a cache of missing files. Use it for one run only: a file that is created later is not found.
     #[must_use]
     pub fn remembering_what_is_missing(self) -> Self {
         let missing: Mutex<FxHashSet<PathBuf>> = Mutex::default();
@@ -138,16 +136,16 @@ impl Files {
         })
     }
 
-    /// The bytes of a file.
+    /// Reads a file.
     ///
     /// # Errors
     ///
-    /// When there is none, or it can't be read.
+    /// When it is missing or cannot be read.
     pub fn read(&self, path: &Path) -> io::Result<Vec<u8>> {
         (self.0)(path)
     }
 
-    /// The same as a plain function.
+    /// Returns the reader as a plain function.
     pub(super) fn function(&self) -> ReadFile {
         self.0.clone()
     }

@@ -9,36 +9,36 @@ use super::expansion::ExpansionCommand;
 use crate::diagnostics::paths;
 use crate::source::prescan::FormChoice;
 
-/// Columns of a fixed-form line that count.
+/// The number of significant columns of a fixed-form line.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum FixedLineLength {
-    /// 72, or 132 for a file that is clearly better understood so.
+    /// 72, or 132 for a file that clearly parses better with it.
     #[default]
     Auto,
-    /// So many.
+    /// This number of columns.
     Columns(u32),
-    /// All.
+    /// All columns.
     Unlimited,
 }
 
-/// What is different for the files that match a glob.
+/// Options that override the defaults for the files that match a glob.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct SpecialFiles {
     /// A glob: with a slash it matches the path below the base, without one the name of a file at any depth.
     pub glob: String,
-    /// The source form, if it is another one.
+    /// The source form, if it is overridden.
     pub form: Option<FormChoice>,
-    /// The columns of a fixed-form line that count, if they are others.
+    /// The fixed-form line length, if it is overridden.
     pub fixed_line_length: Option<FixedLineLength>,
-    /// Macros, defined outside of the files, that stand for types.
+    /// Macros that are defined outside the files and expand to types.
     pub types: Vec<String>,
     /// Macros that are defined from the start, as `NAME` or `NAME=VALUE`.
     pub defines: Vec<String>,
-    /// What expands them before they are read.
+    /// The command that expands the files before they are read.
     pub expansion: Option<ExpansionCommand>,
 }
 
-/// All of it in one line, without what depends on the machine.
+/// Formats all options on one line, without machine-dependent parts.
 impl Display for SpecialFiles {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let SpecialFiles { glob, form, fixed_line_length, types, defines, expansion } = self;
@@ -51,7 +51,7 @@ impl Display for SpecialFiles {
     }
 }
 
-/// What is different for one file; of lists, what is added.
+/// The overrides for one file. Lists hold only the additions.
 #[derive(Debug, Default)]
 #[allow(missing_docs, reason = "the fields of SpecialFiles")]
 pub struct SpecialFile<'f> {
@@ -71,8 +71,8 @@ pub struct FileForms {
 }
 
 impl FileForms {
-    /// Globs count from `base`, an absolute path; of several that match a file, the later wins, and lists are added up.
-    /// The error is that of the first glob that isn't one, with its number.
+    /// Compiles the globs, which are relative to the absolute path `base`. If several match a file, the later one wins
+    /// and lists are concatenated. The error is the first invalid glob, with its index.
     pub fn new(base: PathBuf, special: Vec<SpecialFiles>) -> Result<Self, (usize, globset::Error)> {
         let mut globs = GlobSetBuilder::new();
         for (number, files) in special.iter().enumerate() {
@@ -83,12 +83,12 @@ impl FileForms {
         Ok(FileForms { base, globs, special })
     }
 
-    /// What is different for which files, in order.
+    /// Returns the overrides in order.
     pub fn special(&self) -> &[SpecialFiles] {
         &self.special
     }
 
-    /// What is different for a file.
+    /// Returns the overrides for a file.
     pub fn special_file(&self, path: &Path) -> SpecialFile<'_> {
         let mut file = SpecialFile::default();
         if self.special.is_empty() {

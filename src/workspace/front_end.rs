@@ -7,12 +7,12 @@ use crate::names::{NameNote, Resolved};
 use crate::source::{SourceForm, SourceNote, Span};
 use crate::syntax::Tree;
 
-/// Findings of one rule that one file may give; the rest are counted in one more.
+/// The maximum number of findings of one rule in one file. One more finding counts the rest.
 const MAX_OF_A_RULE: usize = 20;
 /// The number of other candidates that a finding about an ambiguous include file names.
 const MAX_RIVALS: usize = 3;
 
-/// All findings of source, syntax and names for one file, rule by rule, each in order of place.
+/// Returns the findings of prescanning, parsing and name resolution, grouped by rule and in source order.
 pub fn findings(tree: &Tree, resolved: &Resolved) -> Vec<Finding> {
     let mut found: Vec<UnplacedFinding> = Vec::new();
     for (span, note) in &tree.source.notes {
@@ -37,7 +37,7 @@ pub fn findings(tree: &Tree, resolved: &Resolved) -> Vec<Finding> {
     summarised(tree, found)
 }
 
-/// A finding before its place is looked up.
+/// A finding whose location has not been resolved yet.
 struct UnplacedFinding {
     rule: &'static Rule,
     span: Span,
@@ -101,7 +101,7 @@ fn ambiguous_include(name: &str, used: &Path, rivals: &[PathBuf], span: Span) ->
     UnplacedFinding { help: Some(help), ..UnplacedFinding::new(&rules::AMBIGUOUS_INCLUDE, span, message) }
 }
 
-/// Not more than a screenful for one cause: the first findings of each rule, and how many more there are.
+/// Returns the first findings of each rule, and one finding that counts the rest.
 fn summarised(tree: &Tree, found: Vec<UnplacedFinding>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for rule in rules::ALL {

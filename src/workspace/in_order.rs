@@ -6,21 +6,19 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 
-/// Items per thread that may be under way or wait until their results are taken: enough to keep all threads busy behind
-/// an item that takes long, few enough that results don't pile up.
+/// The maximum number of items per thread that are in progress or waiting to be taken. It keeps all threads busy during
+/// a slow item without letting results pile up.
 const ITEMS_PER_THREAD: usize = 64;
 
-/// Results that are waited for together, fewer than may wait: to wake a thread for each would cost more than to read
-/// some files.
+/// The number of results that are awaited together. Waking a thread for each would cost more than reading some files.
 const RESULTS_AT_ONCE: usize = 16;
 
-/// Lets the threads work on all items, and takes each result on the calling thread, which must be none of them, in the
-/// order of the items and soon after it is there. Where `take` breaks no further item is begun, and what it broke with
-/// is given back.
+/// Processes all items on the threads, and passes the results to `take` in item order as they become ready. The calling
+/// thread must not be one of the workers. If `take` breaks, no further item is started and its value is returned.
 ///
 /// # Panics
 ///
-/// When `work` does, once the results before are taken.
+/// When `work` panics, after the earlier results have been taken.
 pub fn in_order<T: Sync, R: Send, B: Send>(
     threads: &rayon::ThreadPool,
     items: &[T],
@@ -36,7 +34,7 @@ pub fn in_order<T: Sync, R: Send, B: Send>(
     };
     threads.in_place_scope(|scope| {
         (0..thread_count).for_each(|_| scope.spawn(|_| serve()));
-        // However this ends, the threads must not wait for room any more.
+        // However this ends, the workers must stop waiting for room.
         let _stop = StopGuard(&queue);
         for _ in items {
             match queue.next() {
@@ -52,29 +50,29 @@ pub fn in_order<T: Sync, R: Send, B: Send>(
     })
 }
 
-/// What passes between the threads that work and the one that takes.
+/// The queue between the workers and the consumer.
 struct ResultQueue<R> {
     state: Mutex<OrderState<R>>,
-    /// A result is there.
+    /// Signals that a result is ready.
     ready: Condvar,
-    /// A result was taken.
+    /// Signals that a result was taken.
     room: Condvar,
     items: usize,
     most: usize,
 }
 
 struct OrderState<R> {
-    /// So many results were taken.
+    /// The number of results taken.
     taken: usize,
-    /// The results from that of item `taken` on; `None` while it is under way.
+    /// The results from item `taken` on. An item in progress has `None`.
     results: VecDeque<Option<thread::Result<R>>>,
-    /// So many threads wait for room.
+    /// The number of threads that wait for room.
     waiting: usize,
     stopped: bool,
 }
 
 impl<R> OrderState<R> {
-    /// So many items were begun.
+    /// Returns the number of items that have been started.
     fn begun(&self) -> usize {
         self.taken + self.results.len()
     }
@@ -90,7 +88,7 @@ impl<R> ResultQueue<R> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The number of the next item to be worked on, once there is room for its result.
+    /// Waits for room and returns the index of the next item to process.
     fn begin(&self) -> Option<usize> {
         let mut state = self.state();
         while !state.stopped && state.results.len() >= self.most {
@@ -118,7 +116,7 @@ impl<R> ResultQueue<R> {
         }
     }
 
-    /// The result of the next item, once it is there; there must be one.
+    /// Waits for the result of the next item, which must exist.
     fn next(&self) -> thread::Result<R> {
         let mut state = self.state();
         loop {

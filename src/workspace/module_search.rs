@@ -18,16 +18,15 @@ use crate::names::{self, ModuleSummary};
 use crate::source::{BranchScope, Configuration, Prescanned, paths_of_included};
 use crate::syntax::{StatementKind, Tree};
 
-/// What a file has to do with modules.
+/// The module dependencies of a file.
 #[derive(Debug, Default)]
 pub struct FileModules {
     /// Those that it has, and its external functions. If further configurations change any of them, the
     /// [merged](ModuleSummary::is_merged) summaries follow.
     pub modules: Vec<ModuleSummary>,
-    /// The names of those that it uses, as far as they can be determined by a look at its text and at what that
-    /// includes.
+    /// The names of the modules that it uses, according to a quick scan of its text and included files.
     pub used: HashSet<String>,
-    /// The files that it includes, directly or not, as far as they can be determined that way.
+    /// The files that it includes directly or indirectly, according to the same scan.
     pub included: HashSet<PathBuf>,
     /// A hash of the statements from which `modules` were derived. It ignores most executable statements.
     pub declarations: u128,
@@ -39,22 +38,22 @@ struct IncludingSource<'s> {
     include_path: Vec<PathBuf>,
 }
 
-/// Looks for the modules of a project's files; what it learns of included files it keeps.
+/// A search for the modules of a project's files, with a cache of included files.
 pub struct ModuleSearch<'o> {
     options: &'o SourceOptions,
-    /// The beginnings of the statements of included files, by path; `None` of those that can't be read or may not be.
+    /// The statement openings of included files, by path. `None` if a file cannot or may not be read.
     included: Mutex<HashMap<PathBuf, Option<Arc<Openings>>>>,
-    /// Whether an included file may bring the word MODULE.
+    /// Whether each included file may contain the word MODULE.
     may_bring: Mutex<HashMap<PathBuf, bool>>,
 }
 
 impl<'o> ModuleSearch<'o> {
-    /// A search that has not looked at any file.
+    /// Creates a search with empty caches.
     pub fn new(options: &'o SourceOptions) -> Self {
         ModuleSearch { options, included: Mutex::default(), may_bring: Mutex::default() }
     }
 
-    /// The modules of a file and those that it uses; none of a file that can't be read.
+    /// Returns the modules that a file defines and uses. An unreadable file has none.
     pub fn look(&self, path: &Path) -> FileModules {
         let Ok(bytes) = self.options.files.read(path) else { return FileModules::default() };
         let openings = Openings::from_text(&bytes);
@@ -110,7 +109,8 @@ impl<'o> ModuleSearch<'o> {
         IncludingSource { path, include_path: self.options.include_path(path) }
     }
 
-    /// Notes the modules that a text uses, and what it includes; `seen` are the included files that were looked at.
+    /// Records the modules that a text uses and the files that it includes. `seen` holds the included files visited so
+    /// far.
     fn note_used(
         &self,
         source: &IncludingSource<'_>,
@@ -129,7 +129,7 @@ impl<'o> ModuleSearch<'o> {
         }
     }
 
-    /// The file that one includes by this name, with the beginnings of its statements.
+    /// Returns the file that is included under this name, with its statement openings.
     fn openings_of_included(
         &self,
         source: &IncludingSource<'_>,
@@ -151,16 +151,16 @@ impl<'o> ModuleSearch<'o> {
         })
     }
 
-    /// Whether a file has a module, a submodule or an external function, perhaps.
+    /// Returns whether a file may define a module, a submodule or an external function.
     fn may_export(&self, path: &Path, bytes: &[u8], openings: &Openings) -> bool {
-        // What a command makes of a file is known only then.
+        // The output of an expansion command is known only after running it.
         self.options.forms.special_file(path).expansion.is_some()
             || openings.module
             || openings.function
             || (openings.is_preprocessed && self.may_get_module(path, bytes, openings))
     }
 
-    /// Whether a preprocessed file gets a module from an included file or a macro.
+    /// Returns whether a preprocessed file may get a module from an included file or a macro.
     fn may_get_module(&self, path: &Path, bytes: &[u8], openings: &Openings) -> bool {
         let defined = || self.options.defines.iter().any(|define| holds_word(define.as_bytes(), b"mod"));
         let included = || self.may_include_it(&self.source(path), path, &openings.included, &mut HashSet::new());
@@ -174,7 +174,7 @@ impl<'o> ModuleSearch<'o> {
         has_module(&primary) || further().iter().any(|configuration| has_module(&prescan(configuration)))
     }
 
-    /// Whether the included files may bring the word MODULE; `seen` are those that are looked at already.
+    /// Returns whether the included files may contain the word MODULE. `seen` holds the files visited so far.
     fn may_include_it(
         &self,
         source: &IncludingSource<'_>,
@@ -185,7 +185,7 @@ impl<'o> ModuleSearch<'o> {
         included.iter().any(|name| name.as_ref().is_none_or(|name| self.may_bring_it(source, path, name, seen)))
     }
 
-    /// Whether the file that one includes by this name may bring it.
+    /// Returns whether the file that is included under this name may contain the word MODULE.
     fn may_bring_it(
         &self,
         source: &IncludingSource<'_>,
@@ -198,7 +198,7 @@ impl<'o> ModuleSearch<'o> {
         if let Some(&may_bring) = known().get(&path) {
             return may_bring;
         }
-        // Files that include each other are not told apart.
+        // Files that include each other are conservatively assumed to contain it.
         let may_bring = !seen.insert(path.clone())
             || openings.module
             || openings.pastes
@@ -222,7 +222,7 @@ mod tests {
     use super::*;
     use crate::workspace::Files;
 
-    /// Whether the first of some files, each a path with its text, may be known to others.
+    /// Returns whether the first of some files, each a path with its text, may export something.
     fn may_be_known(files: &'static [(&str, &str)], defines: &[&str]) -> bool {
         let read = |path: &Path| match files.iter().find(|(of, _)| path == Path::new(of)) {
             Some((_, text)) => Ok(text.as_bytes().to_vec()),

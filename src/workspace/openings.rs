@@ -11,7 +11,7 @@ const FUNCTION: &[u8] = b"function";
 const INCLUDE: &[u8] = b"include";
 const USE: &[u8] = b"use";
 
-/// Which statements a text may have, judged by the beginnings of its statements and by what directives hold.
+/// The statements that a text may contain, judging by the first words of its statements and by its directives.
 #[derive(Debug, Default)]
 pub struct Openings {
     /// MODULE or SUBMODULE.
@@ -20,8 +20,7 @@ pub struct Openings {
     pub function: bool,
     /// Whether there are directives.
     pub is_preprocessed: bool,
-    /// The names of the files that are included, by `#include` and by INCLUDE lines; `None` where a macro stands for
-    /// the name.
+    /// The names in `#include` directives and INCLUDE lines. `None` if a macro provides the name.
     pub included: Vec<Option<String>>,
     /// The modules that USE statements name, and the ancestors of submodules, in lower case, each as often as it is
     /// named.
@@ -31,7 +30,7 @@ pub struct Openings {
 }
 
 impl Openings {
-    /// Those of a text.
+    /// Scans a text.
     pub fn from_text(text: &[u8]) -> Openings {
         let mut openings = Openings::default();
         let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
@@ -51,7 +50,7 @@ impl Openings {
         openings
     }
 
-    /// Notes what a statement may be that begins here, perhaps behind a label.
+    /// Records the kinds of statement that may begin here, possibly after a label.
     fn note(&mut self, text: &[u8]) {
         if let [] | [b'*' | b'!', ..] = text {
             return;
@@ -82,7 +81,7 @@ impl Openings {
         }
     }
 
-    /// Notes a file that is included, if `text` says so.
+    /// Records an included file, if `text` names one.
     fn include(&mut self, text: &[u8], by_directive: bool) {
         if !begins_with(text, INCLUDE) {
             return;
@@ -100,8 +99,8 @@ impl Openings {
     }
 }
 
-/// With what a FUNCTION statement (R1530) may begin, by the first letter: prefixes (R1527), and types (R703), those of
-/// extensions included; and SUBMODULE.
+/// Returns the words with this first letter that can begin a FUNCTION statement (R1530): prefixes (R1527) and types
+/// (R703), including extensions. SUBMODULE is listed too.
 fn prefixes(first: u8) -> &'static [&'static [u8]] {
     match first {
         b'a' => &[b"attributes"],
@@ -122,7 +121,7 @@ fn prefixes(first: u8) -> &'static [&'static [u8]] {
     }
 }
 
-/// The module that a USE statement names (R1409), from what stands behind its first word.
+/// Returns the module that a USE statement names (R1409). `text` is the text after the keyword.
 fn used_module(text: &[u8]) -> Option<String> {
     match text.first()? {
         byte if is_name_byte(*byte) => None,
@@ -133,7 +132,7 @@ fn used_module(text: &[u8]) -> Option<String> {
     }
 }
 
-/// The name with which a text begins, in lower case.
+/// Returns the name at the start of a text, in lower case.
 fn name_at(text: &[u8]) -> Option<String> {
     let text = text.trim_ascii_start();
     let length = text.iter().position(|&byte| !is_name_byte(byte)).unwrap_or(text.len());
@@ -145,13 +144,13 @@ fn begins_with(text: &[u8], word: &[u8]) -> bool {
     text.get(..word.len()).is_some_and(|start| start.eq_ignore_ascii_case(word))
 }
 
-/// Whether a text holds a lower-case word in any case.
+/// Returns whether a text contains a lower-case word, ignoring case.
 pub fn holds_word(text: &[u8], word: &[u8]) -> bool {
     let first = word[0];
     memchr::memchr2_iter(first, first.to_ascii_uppercase(), text).any(|at| begins_with(&text[at..], word))
 }
 
-/// Whether macros of a text paste words together.
+/// Returns whether the macros of a text paste words together.
 fn pastes(text: &[u8]) -> bool {
     memmem::find(text, b"##").is_some() || memmem::find(text, b"/**/").is_some()
 }

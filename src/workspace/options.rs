@@ -19,9 +19,9 @@ pub const DEFAULT_MAX_CONFIGURATIONS: usize = 8;
 pub struct SourceOptions {
     /// The source form; [`FormChoice::Auto`] determines it from extension and content.
     pub form: FormChoice,
-    /// Columns of a fixed-form line that count.
+    /// The number of significant columns of a fixed-form line.
     pub fixed_line_length: FixedLineLength,
-    /// The files for which one of these two is another.
+    /// The per-file overrides.
     pub forms: FileForms,
     /// Where INCLUDE lines and `#include` look, after the directory of the including file.
     pub include_directories: Vec<PathBuf>,
@@ -35,9 +35,9 @@ pub struct SourceOptions {
     pub headers: HeaderSearch,
     /// The maximum number of further configurations of a file; 0 analyses only the primary one.
     pub max_configurations: usize,
-    /// Where included files may lie.
+    /// The directories from which files may be included.
     pub roots: SourceRoots,
-    /// Where the bytes of files come from.
+    /// The source of file contents.
     pub files: Files,
 }
 

@@ -12,39 +12,39 @@ use super::{FileView, Project};
 /// Gives the files that a file may ask for.
 pub type FileDependencies<'f> = &'f (dyn Fn(&FileView<'_>) -> Vec<PathBuf> + Sync);
 
-/// A ring, by a number that says nothing. Most are a file alone.
+/// The id of a strongly connected component of the file dependency graph. Most components are a single file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SccId(usize);
 
-/// The rings that are known.
+/// The strongly connected components found so far.
 #[derive(Debug, Default)]
 pub struct Order(Mutex<HashMap<PathBuf, SccId>>);
 
-/// The way from the file that was asked for to the one that is looked at.
+/// The path of the depth-first search.
 #[derive(Default)]
 struct SearchPath {
-    /// The numbers of open files: where they stand in the list of these.
+    /// The index of each file in `open`.
     numbers: HashMap<PathBuf, usize>,
-    /// Files whose ring is not closed, as they were come to.
+    /// The files whose component is not complete, in the order of discovery.
     open: Vec<PathBuf>,
 }
 
-/// What is looked at, and how.
+/// The parameters of a search.
 struct Exploration<'e> {
     project: &'e Project,
     asks: FileDependencies<'e>,
-    /// Is given each file that is a ring alone, after all that it needs.
+    /// Receives each file that is a component by itself, after all its dependencies.
     alone: &'e dyn Fn(&FileView<'_>, SccId),
 }
 
 impl Order {
-    /// The ring of a file that was come to.
+    /// Returns the component of a file that has been visited.
     pub fn ring_of(&self, file: &Path) -> Option<SccId> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).get(file).copied()
     }
 
-    /// Finds the rings of a file, whose view may be there already, and of all that it needs. Those that are alone in
-    /// theirs are handed on, each after what it needs, unless another thread has come to them.
+    /// Finds the components of a file and of all its dependencies. The file's view may exist already. Each single-file
+    /// component is passed on after its dependencies, unless another thread has reached it first.
     pub fn explore(
         &self,
         project: &Project,
@@ -56,7 +56,7 @@ impl Order {
         self.visit(&Exploration { project, asks, alone }, file, view, &mut SearchPath::default());
     }
 
-    /// The least number of a file that is open and that this one needs; `None` if its ring is closed.
+    /// Returns the lowest index of an open file on which this one depends, or `None` if its component is complete.
     fn visit(
         &self,
         exploration: &Exploration<'_>,
@@ -92,7 +92,7 @@ impl Order {
         None
     }
 
-    /// Closes a ring, if no other thread has done so.
+    /// Completes a component, unless another thread has done so.
     fn close(&self, files: Vec<PathBuf>) -> Option<SccId> {
         let mut rings = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let ring = SccId(rings.len());

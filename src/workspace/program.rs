@@ -15,9 +15,9 @@ use crate::diagnostics::paths;
 /// A file of a program.
 #[derive(Clone, Debug)]
 pub struct SourceFile {
-    /// Where it is read.
+    /// The path from which it is read.
     pub path: PathBuf,
-    /// What it is called in a comparison: its path from the root of the program, with slashes.
+    /// Its name in a comparison: its path from the root of the program, with forward slashes.
     pub name: String,
 }
 
@@ -28,20 +28,20 @@ pub struct Program {
     pub files: Vec<SourceFile>,
     /// How they are read.
     pub options: SourceOptions,
-    /// For a revision: what is otherwise in the work tree.
+    /// For a revision, the files that differ in the work tree.
     different: Option<Arc<DifferentFiles>>,
     /// The directories in which included files are looked for, each with its name.
     roots: Vec<PathBuf>,
 }
 
 impl Program {
-    /// A program whose files are called as they lie below the directory of a file.
+    /// Creates a program whose files are named relative to the directory of `file`.
     pub fn beside(files: Vec<PathBuf>, options: &SourceOptions, file: &Path) -> Self {
         let directory = file.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
         Program::below(files, options, &paths::resolved(directory))
     }
 
-    /// A program whose files are called as they lie below a directory.
+    /// Creates a program whose files are named relative to a directory.
     fn below(files: Vec<PathBuf>, options: &SourceOptions, directory: &Path) -> Self {
         let real = directory.canonicalize().unwrap_or_else(|_| directory.to_path_buf());
         let name = |path: &Path| {
@@ -52,12 +52,12 @@ impl Program {
         Program { files, options: options.clone(), different: None, roots: Vec::new() }
     }
 
-    /// The paths of its files.
+    /// Returns the paths of its files.
     pub fn paths(&self) -> Vec<PathBuf> {
         self.files.iter().map(|file| file.path.clone()).collect()
     }
 
-    /// Whether a file of this program has these bytes, which a program that it is compared with has in its place.
+    /// Returns whether a file of this program has the same bytes as its counterpart in the compared program.
     pub fn is_same_file(&self, file: &SourceFile, bytes: &[u8]) -> bool {
         match &self.different {
             Some(different) => !different.contains_key(&file.path),
@@ -65,8 +65,8 @@ impl Program {
         }
     }
 
-    /// The names, without extension and in lower case, of files that are no Fortran sources and not the same in another
-    /// program: what includes them is another text.
+    /// Returns the stems, in lower case, of the non-Fortran files that differ in another program. A file that includes
+    /// one of them has changed too.
     pub fn changed_includes(&self, other: &Program) -> Vec<String> {
         let stem = |path: &Path| path.file_stem().map(|stem| stem.to_string_lossy().to_lowercase());
         let is_other = |path: &Path| !discovery::is_fortran(path);
@@ -97,21 +97,21 @@ impl Program {
     }
 }
 
-/// A program as it was, and as it is.
+/// The old and new versions of a program.
 #[derive(Debug)]
 pub struct Versions {
-    /// As it was.
+    /// The old version.
     pub before: Program,
-    /// As it is.
+    /// The new version.
     pub now: Program,
 }
 
-/// The program at these paths, and the version of it in another directory: each path is looked for below that; a single
-/// one that is not there is the directory itself.
+/// Pairs the program at these paths with its version in another directory. Each path is looked up below that directory.
+/// A single path that is not found there corresponds to the directory itself.
 ///
 /// # Errors
 ///
-/// When none of the paths is there, or no file.
+/// When none of the paths exists there, or no file is found.
 pub fn with_directory(
     base: &Path,
     named: &[PathBuf],
@@ -164,8 +164,8 @@ pub fn with_directory(
     })
 }
 
-/// The program of some files, which were found at these paths, and the version of it in a revision of the repository
-/// that holds the first path.
+/// Pairs the files that were found at these paths with their version in a revision of the repository that contains the
+/// first path.
 ///
 /// # Errors
 ///
@@ -182,7 +182,7 @@ pub fn with_revision(
     Ok(Versions { before: of_revision(revision, named, options, exclusions), now })
 }
 
-/// The program of a revision: what is the same is read from the work tree.
+/// Creates the program of a revision. Unchanged files are read from the work tree.
 fn of_revision(revision: Revision, named: &[PathBuf], options: &SourceOptions, exclusions: &Exclusions) -> Program {
     let name = |path: &Path| paths::text(path.strip_prefix(&revision.root).unwrap_or(path));
     let sources = revision.sources(named, exclusions);

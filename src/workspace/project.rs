@@ -36,18 +36,18 @@ pub struct Project {
     other_paths: Vec<PathBuf>,
     /// A hash of the paths of all files and of their declarations.
     declarations_digest: u128,
-    /// The same paths, links resolved, once that was asked for.
+    /// The same paths with links resolved, computed on first use.
     real_paths: OnceLock<HashSet<PathBuf>>,
-    /// Resolves symbolic links for [`Project::includers`], which is asked of every file.
+    /// Resolves symbolic links for [`Project::includers`], which is called for every file.
     resolver: Mutex<RealPaths>,
     inclusions: Vec<(PathBuf, HashSet<PathBuf>)>,
-    /// For each included file, links resolved, the files that include it, once that was asked for.
+    /// The files that include each included file (with links resolved), computed on first use.
     includers: OnceLock<HashMap<PathBuf, Vec<PathBuf>>>,
 }
 
 impl Project {
-    /// Indexes the modules of all files. Files that can't be read are passed over here; reading them again for analysis
-    /// reports them.
+    /// Indexes the modules of all files. Unreadable files are skipped here, and are reported when they are read for
+    /// analysis.
     pub fn load(paths: &[PathBuf], options: SourceOptions) -> Project {
         let search = ModuleSearch::new(&options);
         let by_file: Vec<FileModules> = paths.par_iter().with_max_len(1).map(|path| search.look(path)).collect();
@@ -60,7 +60,7 @@ impl Project {
         Project::new(paths, modules, options).with_inclusions(inclusions)
     }
 
-    /// The project of these files with their modules, which a [`ModuleSearch`] gave, in the order of the files.
+    /// Creates the project of these files from the modules that a [`ModuleSearch`] found, in file order.
     pub fn new(paths: &[PathBuf], modules: Vec<ModuleSummary>, mut options: SourceOptions) -> Project {
         options.files = options.files.remembering_what_is_missing();
         let (merged, primary): (Vec<_>, Vec<_>) = modules.into_iter().partition(|module| module.is_merged);
@@ -85,7 +85,7 @@ impl Project {
         }
     }
 
-    /// The same, where it is known what files include, in the order of their paths.
+    /// Adds the included files of each file, in path order.
     #[must_use]
     pub fn with_inclusions(mut self, inclusions: Vec<(PathBuf, HashSet<PathBuf>)>) -> Project {
         self.inclusions = inclusions;
@@ -104,7 +104,7 @@ impl Project {
         self.declarations_digest
     }
 
-    /// The same, where only these of the included files are its own.
+    /// Restricts the included files that belong to the project.
     #[must_use]
     pub fn owning(mut self, is_own: impl Fn(&Path) -> bool) -> Project {
         let mut known: HashMap<PathBuf, bool> = HashMap::new();
@@ -114,7 +114,7 @@ impl Project {
         self
     }
 
-    /// The files of the project that include one that is its own, in the order of their paths.
+    /// Returns the files that include one of the project's own included files, in path order.
     pub fn includers(&self, included: &Path) -> &[PathBuf] {
         let index = || {
             let mut real_paths: HashMap<&Path, Option<PathBuf>> = HashMap::new();
@@ -135,12 +135,12 @@ impl Project {
         includers.get(&real).map_or(&[], Vec::as_slice)
     }
 
-    /// The options it was loaded with.
+    /// Returns the options with which it was loaded.
     pub fn options(&self) -> &SourceOptions {
         &self.options
     }
 
-    /// Its files.
+    /// Returns its files.
     pub fn paths(&self) -> &[PathBuf] {
         &self.paths
     }
@@ -150,7 +150,7 @@ impl Project {
         self.paths.iter().chain(&self.other_paths).map(PathBuf::as_path)
     }
 
-    /// The modules of its files.
+    /// Returns the modules of its files.
     pub fn index(&self) -> &ModuleIndex {
         &self.index
     }
@@ -189,24 +189,24 @@ impl Project {
         })
     }
 
-    /// Whether a file is one of the project's.
+    /// Returns whether a file belongs to the project.
     pub fn is_given(&self, path: &Path) -> bool {
         let real = |path: &Path| path.canonicalize().ok();
         let real_paths = || self.paths.iter().filter_map(|path| real(path)).collect();
         real(path).is_some_and(|path| self.real_paths.get_or_init(real_paths).contains(&path))
     }
 
-    /// What a file declares; executable statements may be left out.
+    /// Parses the declarations of a file. Executable statements may be omitted.
     ///
     /// # Errors
     ///
-    /// When it can't be read.
+    /// When it cannot be read.
     pub fn declarations(&self, path: &Path) -> io::Result<Tree> {
         Ok(reading::parse_declarations(path, &self.options.files.read(path)?, &self.options))
     }
 
-    /// Depends on the statements of a text of a file only, not on its comments. It is read in the layout in which the
-    /// first text was, and `__LINE__` is what it is defined to be.
+    /// Hashes the statements of one version of a file, ignoring comments. The text is read in the layout of `first`,
+    /// and `line` overrides the value of `__LINE__`.
     pub(super) fn fingerprint(
         &self,
         first: &Prescanned,
@@ -223,7 +223,7 @@ impl Project {
         fingerprint(&prescan_like(first, configuration, path, bytes, &options))
     }
 
-    /// The same project where a file has another text.
+    /// Returns a copy of the project in which one file has a different text.
     pub(super) fn with_text(&self, path: &Path, text: &[u8]) -> Project {
         let (path, text) = (path.to_path_buf(), text.to_vec());
         let overlay = move |asked: &Path| (asked == path).then(|| text.clone());

@@ -16,11 +16,11 @@ use crate::source::prescan::{FormChoice, PrescanOptions, prescan};
 use crate::source::{BranchModel, Configuration, Prescanned, SourceForm, SourceNote, Span};
 use crate::syntax::{ConstructKind, StatementKind, Tree, nesting};
 
-/// The columns of a fixed-form line that count when nothing is said.
+/// The default number of significant columns of a fixed-form line.
 const STANDARD_COLUMNS: u32 = 72;
 /// Columns of a label.
 const LABEL_FIELD: usize = 5;
-/// And in sources that are compiled with long lines.
+/// The number of significant columns in sources that are compiled with long lines.
 const EXTENDED_COLUMNS: u32 = 132;
 
 /// How the lines of a file are laid out.
@@ -41,7 +41,7 @@ pub(super) fn parse_in(path: &Path, bytes: &[u8], options: &SourceOptions, confi
     reading.parse_from(reading.first_prescan())
 }
 
-/// Parses what a file declares, and leaves executable statements out where the layout is clear without them.
+/// Parses the declarations of a file. Executable statements are omitted if the layout is clear without them.
 pub fn parse_declarations(path: &Path, bytes: &[u8], options: &SourceOptions) -> Tree {
     parse_declarations_in(path, bytes, options, &Configuration::default())
 }
@@ -63,7 +63,7 @@ pub(super) fn parse_declarations_in(
     if may_be_in_other_form(&tree) { reading.parse_from(tree.source) } else { tree }
 }
 
-/// What the prescanner makes of a file in the layout in which it is tried first.
+/// Prescans a file in the layout that is tried first.
 pub(super) fn first_prescan(
     path: &Path,
     bytes: &[u8],
@@ -73,7 +73,7 @@ pub(super) fn first_prescan(
     PendingFile::new(path, bytes, options, configuration).first_prescan()
 }
 
-/// What the prescanner makes of another text of a file, in the layout in which the first one was read.
+/// Prescans another version of a file in the layout of the first.
 pub(super) fn prescan_like(
     first: &Prescanned,
     configuration: &Configuration,
@@ -104,9 +104,9 @@ struct PendingFile<'f> {
     special: SpecialFile<'f>,
     /// The macros that the build defines.
     build_defines: &'f [String],
-    /// The expanded text, if a command of the user's expands the file, or why it can't be.
+    /// The result of the user's expansion command, if one applies to the file.
     expansion: Option<Result<ExpandedText, String>>,
-    /// The form and the line length that were asked for.
+    /// The requested form and line length.
     form: FormChoice,
     length: FixedLineLength,
 }
@@ -125,7 +125,7 @@ impl<'f> PendingFile<'f> {
         PendingFile { path, bytes, options, configuration, special, build_defines, expansion, form, length }
     }
 
-    /// The text that is read.
+    /// Returns the text to read.
     fn text(&self) -> &[u8] {
         match &self.expansion {
             Some(Ok(expansion)) => &expansion.text,
@@ -133,7 +133,7 @@ impl<'f> PendingFile<'f> {
         }
     }
 
-    /// The layout in which the file is tried first.
+    /// Returns the layout that is tried first.
     fn first_layout(&self) -> LineLayout {
         let columns = match self.length {
             FixedLineLength::Auto => Some(STANDARD_COLUMNS),
@@ -191,7 +191,7 @@ impl<'f> PendingFile<'f> {
         is_better.then(|| with_note(free, self.path, layout))
     }
 
-    /// Parses the file, which was read in the layout in which it is tried first, and if need be in others.
+    /// Parses a file that was prescanned in the first layout, trying other layouts if necessary.
     fn parse_from(&self, source: Prescanned) -> Tree {
         let tree = nesting::parse(source);
         let failed = failures(&tree);
@@ -215,7 +215,7 @@ impl<'f> PendingFile<'f> {
     }
 }
 
-/// The tree with notes that say in which layout it was read, as far as that is not what its name suggests.
+/// Adds notes about the layout to a tree, if it differs from the one that the file's name suggests.
 fn with_note(mut tree: Tree, path: &Path, layout: LineLayout) -> Tree {
     let used = tree.source.form;
     let notes = &mut tree.source.notes;
@@ -229,11 +229,12 @@ fn with_note(mut tree: Tree, path: &Path, layout: LineLayout) -> Tree {
     tree
 }
 
-/// In a form that no line demands, so many statements more must be understood: one slip is no evidence.
+/// The number of additional statements that must parse in a form that no line requires. One typing error is not
+/// evidence.
 const FAILURES_WITHOUT_EVIDENCE: usize = 3;
 
-/// Whether a file may be read as `other` rather than as `tree`: if that is in another form, what its lines show allows
-/// it, and no loop or END gets lost and no text behind column 72 becomes code.
+/// Returns whether the parse `other` may replace `tree`. For a change of form, the lines must allow it, no loop or END
+/// may be lost, and no text after column 72 may become code.
 fn may_replace(bytes: &[u8], other: &Tree, tree: &Tree) -> bool {
     let form = other.source.form;
     if form == tree.source.form {
@@ -241,10 +242,11 @@ fn may_replace(bytes: &[u8], other: &Tree, tree: &Tree) -> bool {
     }
     let loops = |tree: &Tree| tree.constructs.iter().filter(|construct| construct.kind == ConstructKind::Do).count();
     let (allowed, demanded) = may_be_in(form, bytes);
-    // A complete parse is evidence for free form. It is none for fixed form, which ignores blanks and so accepts slips.
+    // A complete parse is evidence for free form, but not for fixed form, which ignores blanks and so accepts typing
+    // errors.
     let is_complete = form == SourceForm::Free && failures(other) == 0;
     let demanded = demanded || is_complete && has_statement_in_column_six(bytes);
-    // Without its blanks almost anything passes for the use of an undefined macro, so that is no evidence.
+    // Without its blanks, almost anything looks like the use of an undefined macro, so that is not evidence.
     let macros =
         |tree: &Tree| tree.statements.iter().filter(|one| matches!(one.kind, StatementKind::MacroStatement(_))).count();
     let guessed = macros(other).saturating_sub(macros(tree));
@@ -255,15 +257,15 @@ fn may_replace(bytes: &[u8], other: &Tree, tree: &Tree) -> bool {
         && other.unbalanced.len() <= tree.unbalanced.len()
 }
 
-/// Whether some line that is not plainly a comment of fixed form goes beyond the standard's 72 columns. A tab in the
-/// label field leads to column 7.
+/// Returns whether a line other than a plain fixed-form comment exceeds 72 columns. A tab in the label field advances
+/// to column 7.
 fn has_long_lines(bytes: &[u8]) -> bool {
     let columns = |line: &[u8]| match line.iter().take(LABEL_FIELD).position(|&byte| byte == b'\t') {
         Some(tab) => line.len() + LABEL_FIELD - tab,
         None => line.len(),
     };
     let is_comment = |line: &[u8]| matches!(line.first(), Some(b'c' | b'C' | b'*' | b'!' | b'#'));
-    // Up to a comment sign that stands in no character constant.
+    // The code ends at a comment character outside character constants.
     let code = |line: &[u8]| match memchr::memchr3(b'!', b'\'', b'"', line) {
         Some(at) if line[at] == b'!' => at,
         _ => line.len(),
@@ -274,7 +276,7 @@ fn has_long_lines(bytes: &[u8]) -> bool {
     bytes.split(|&byte| matches!(byte, b'\n' | b'\r')).any(|line| line.len() > shortest && is_long(line))
 }
 
-/// The other layouts that are possible for a file.
+/// Returns the other possible layouts of a file.
 fn alternatives(bytes: &[u8], tree: &Tree, form: FormChoice, length: FixedLineLength) -> Vec<LineLayout> {
     let is_fixed = tree.source.form == SourceForm::Fixed;
     let may_be_wide = length == FixedLineLength::Auto && has_long_lines(bytes);
@@ -300,7 +302,7 @@ fn may_be_in_other_form(tree: &Tree) -> bool {
     spans.any(|span| texts.in_root(span) || !has_own_statements)
 }
 
-/// Number of statements that were not understood, those included that are not even statements.
+/// Counts the statements that could not be parsed, including text that does not form a statement.
 fn failures(tree: &Tree) -> usize {
     let notes = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::NotUnderstood { .. })).count();
     tree.not_understood().count() + notes
@@ -336,19 +338,19 @@ mod tests {
     fn the_form_follows_evidence_and_loses_nothing() {
         let form =
             |name: &str, text: &str| parse(Path::new(name), text.as_bytes(), &SourceOptions::default()).source.form;
-        // One slip is no reason for another form, whatever it would make of it.
+        // One typing error is not a reason to change the form, even if the other form accepts it.
         assert_eq!(form("a.f90", "      real x y\n      x = 1\n      end\n"), SourceForm::Free);
         assert_eq!(form("a.F90", "subroutine s(u)\nCHECK(call helper(u), ierr)\nend\n"), SourceForm::Free);
-        // Several statements that make sense only without blanks are one.
+        // Several statements that parse only without blanks are a reason.
         let blanks = "      CALL S UB(X)\n      CALL S UB(Y)\n      A B = 1\n      END\n";
         assert_eq!(form("a.f90", blanks), SourceForm::Fixed);
         // But not if loops would become comments.
         let loops = "do i = 1, 2\n      CALL S UB(X)\n      CALL S UB(Y)\n      A B = 1\nend do\n      end\n";
         assert_eq!(form("a.f90", loops), SourceForm::Free);
-        // An ampersand in a comment says nothing of what the line goes on with.
+        // An ampersand in a comment does not affect how the line is continued.
         let comment = "      integer &\n     & x, &! here & there\n     & y\n      x = 1\n      end\n";
         assert_eq!(form("a.f90", comment), SourceForm::Free);
-        // Nor if text behind column 72 would become code.
+        // Nor if text after column 72 would become code.
         let beyond = format!("      CALL S(X{:60})\n", "").repeat(3) + "      END\n";
         assert_eq!(form("a.f", &beyond), SourceForm::Fixed);
     }

@@ -16,15 +16,15 @@ use super::git::{GitQuery, Repository, path_from_bytes};
 use super::{Files, SourceOptions, files};
 use crate::diagnostics::paths;
 
-/// Larger files are no sources.
+/// The maximum size of a source file.
 const MAX_BYTES: u64 = 64 << 20;
-/// Larger files are not included anywhere.
+/// The maximum size of an included file.
 pub(super) const MAX_INCLUDE: u64 = 4 << 20;
 
 /// For each file that differs in the work tree, its bytes in the revision, or `None` if it was added since.
 pub(super) type DifferentFiles = HashMap<PathBuf, Option<Vec<u8>>>;
 
-/// What a revision holds.
+/// The contents of a revision.
 #[derive(Debug)]
 pub struct Revision {
     /// The root of the work tree.
@@ -54,7 +54,7 @@ impl Revision {
         self.files.iter().filter(is_wanted).cloned().collect()
     }
 
-    /// Returns those of [`Revision::sources`] that no longer exist in the work tree.
+    /// Returns the files of [`Revision::sources`] that no longer exist in the work tree.
     pub fn removed_sources(&self, named: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
         let mut sources = self.sources(named, exclusions);
         sources.retain(|file| self.different.contains_key(file) && !file.exists());
@@ -87,7 +87,7 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
         tree.with_context(|| format!("this clone lacks a part of '{name}' (a partial clone?): fetch it first"))?;
     let entries: HashMap<PathBuf, Blob> = tree.split(|&byte| byte == 0).filter_map(blob).collect();
     let all: HashSet<PathBuf> = tree.split(|&byte| byte == 0).filter_map(entry).map(|(path, _)| path).collect();
-    // What was added since is not there in the revision.
+    // Files that were added later do not exist in the revision.
     let tracked = repository.output(GitQuery::Index)?;
     let tracked = tracked.split(|&byte| byte == 0).filter(|path| !path.is_empty()).map(path_from_bytes);
     let mut different: DifferentFiles =
@@ -118,13 +118,13 @@ struct Blob {
     size: u64,
 }
 
-/// An entry of `git ls-tree -l -z`: its path, and what stands before that.
+/// Splits an entry of `git ls-tree -l -z` into its path and the fields before it.
 fn entry(entry: &[u8]) -> Option<(PathBuf, &str)> {
     let at = entry.iter().position(|&byte| byte == b'\t')?;
     Some((path_from_bytes(&entry[at + 1..]), std::str::from_utf8(&entry[..at]).ok()?))
 }
 
-/// The file that an entry is; links and submodules are none.
+/// Returns the regular file of an entry, or `None` for a link or submodule.
 fn blob(text: &[u8]) -> Option<(PathBuf, Blob)> {
     let (path, head) = entry(text)?;
     let mut parts = head.split_ascii_whitespace();
@@ -148,7 +148,7 @@ fn commit(repository: &Repository, name: &str) -> anyhow::Result<String> {
     bail!("'{name}' is not a revision of the repository in '{}'{advice}", repository.root().display())
 }
 
-/// Hands on the contents of blobs, each with its path.
+/// Passes the contents of blobs to a callback, each with its path.
 fn blobs(
     repository: &Repository,
     name: &str,

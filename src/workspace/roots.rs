@@ -11,24 +11,24 @@ use std::sync::Arc;
 use crate::diagnostics::paths::{self, project, real};
 use crate::source::prescan::MayInclude;
 
-/// Some directories; by default all.
+/// The directories from which sources may be read. The default allows all.
 #[derive(Clone, Debug, Default)]
 pub struct SourceRoots(Option<Arc<Directories>>);
 
 #[derive(Clone, Debug)]
 struct Directories {
-    /// Directories whose links may lead astray, without symbolic links in their paths.
+    /// The directories whose symbolic links are not trusted, with links resolved.
     real: Vec<PathBuf>,
-    /// Those of them that are the projects of the paths given.
+    /// The subset that are the projects of the named paths.
     projects: Vec<PathBuf>,
-    /// Directories that were named and lie outside of these: the system's, whose links are right (`/usr/include/mpif.h`
-    /// is one on some systems), from the root directory on.
+    /// Other named directories, as absolute paths. These are system directories, whose links are trusted
+    /// (`/usr/include/mpif.h` is a link on some systems).
     trusted: Vec<PathBuf>,
 }
 
 impl SourceRoots {
-    /// Those of a run: directories that were given, directories of files that were given, the projects of both, and
-    /// other directories that were named.
+    /// Creates the roots of a run: the named directories, the directories of the named files, the projects of both, and
+    /// the directories in `named`.
     pub fn new(given: &[PathBuf], named: impl Iterator<Item = PathBuf>) -> SourceRoots {
         let (mut roots, mut projects): (Vec<PathBuf>, Vec<PathBuf>) = (Vec::new(), Vec::new());
         for path in given {
@@ -53,32 +53,32 @@ impl SourceRoots {
         SourceRoots(Some(Arc::new(Directories { real: roots, projects, trusted })))
     }
 
-    /// The same and another directory.
+    /// Adds a directory.
     #[must_use]
     pub fn with_directory(mut self, directory: &Path) -> SourceRoots {
         self.0.iter_mut().for_each(|directories| Arc::make_mut(directories).real.push(real(directory)));
         self
     }
 
-    /// The directories of the projects that the paths given belong to.
+    /// Returns the directories of the projects to which the named paths belong.
     pub fn projects(&self) -> &[PathBuf] {
         self.0.as_ref().map_or(&[], |directories| &directories.projects)
     }
 
-    /// Whether a file lies in one of them, links resolved.
+    /// Returns whether a file lies under one of the roots, after resolving links.
     pub fn enclose(&self, path: &Path) -> bool {
         let Some(directories) = &self.0 else { return true };
         let resolved = paths::resolved(path);
         directories.trusted.iter().any(|root| resolved.starts_with(root)) || self.enclose_real(&real(path))
     }
 
-    /// Whether a file whose path has no symbolic links lies in one of them.
+    /// Returns whether a path without symbolic links lies under one of the roots.
     pub fn enclose_real(&self, path: &Path) -> bool {
         let Some(directories) = &self.0 else { return true };
         directories.real.iter().any(|root| path.starts_with(root))
     }
 
-    /// Whether they enclose a file, as a plain function.
+    /// Returns `enclose` as a plain function.
     pub(super) fn function(&self) -> MayInclude {
         let roots = self.clone();
         Arc::new(move |path| roots.enclose(path))

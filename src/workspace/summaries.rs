@@ -14,10 +14,10 @@ use super::{FileView, Project};
 use crate::limits;
 use crate::source::Configuration;
 
-/// Through so many files summaries are followed that are made of summaries of other files.
+/// The maximum depth of cross-file summary lookups.
 const MAX_SUMMARY_DEPTH: u8 = 3;
 
-/// A table that several threads fill. Two of them may make the same entry at a time; the entries are equal then.
+/// A table that several threads fill. Two threads may compute the same entry at once, with equal results.
 #[derive(Debug)]
 struct SharedTable<K, T>(Mutex<HashMap<K, Option<Arc<T>>>>);
 
@@ -37,7 +37,7 @@ impl<K: Eq + Hash, T> SharedTable<K, T> {
     }
 }
 
-/// What is known of files, each looked at once; `None` of one that can't be read.
+/// A cache with one value per file. An unreadable file has `None`.
 #[derive(Debug)]
 pub struct PerFile<T>(SharedTable<PathBuf, T>);
 
@@ -48,7 +48,7 @@ impl<T> Default for PerFile<T> {
 }
 
 impl<T> PerFile<T> {
-    /// What is known of a file, or what is found out of it now.
+    /// Returns the value for a file, computing it if necessary.
     pub fn get(&self, file: &Path, find_out: impl FnOnce(&Path) -> Option<T>) -> Option<Arc<T>> {
         let key = file.to_path_buf();
         self.0.get(&key).unwrap_or_else(|| {
@@ -59,26 +59,26 @@ impl<T> PerFile<T> {
     }
 }
 
-/// The summaries of files, which may be made of summaries of others: by file, and the number of further files that
-/// might be asked for it. So what is known of a file does not depend on who asks first, whatever files need each other.
+/// The summaries of files, which may depend on the summaries of other files. They are keyed by file and by the
+/// remaining lookup depth, so that a summary never depends on the order of requests, even in cycles.
 #[derive(Debug)]
 pub struct FileSummaries<S> {
     limited: SharedTable<(PathBuf, u8), Limited<S>>,
-    /// Those made of all that there is to know of others, each made once: who needs it while it is made waits for it.
+    /// The summaries without a depth limit. Each is computed once, and other threads wait for it.
     whole: Mutex<HashMap<PathBuf, Arc<OnceLock<StampedSummary<S>>>>>,
     order: Order,
 }
 
-/// A summary that is made of those of others through a few files.
+/// A summary that was computed with a depth limit.
 #[derive(Debug)]
 struct Limited<S> {
-    /// `None` of a file that can't be read.
+    /// The summary, or `None` if the file cannot be read.
     summary: Option<Arc<S>>,
-    /// Through how many further files it was followed; `None` if there were more than might be asked.
+    /// The lookup depth that it needed, or `None` if it reached the limit.
     depth: Option<u8>,
 }
 
-/// A summary with the bytes that it was made of, as a number.
+/// A summary with a hash of the bytes from which it was computed.
 type StampedSummary<S> = Option<(u64, Arc<S>)>;
 
 impl<S> Default for FileSummaries<S> {
@@ -87,14 +87,14 @@ impl<S> Default for FileSummaries<S> {
     }
 }
 
-/// Makes the summary of a file.
+/// A function that computes the summary of a file.
 pub type Summarise<'f, S> = dyn Fn(&FileView<'_>, &SummaryLookup<'_, S>) -> S + Sync + 'f;
 
-/// The summaries of a project's files, as one of them sees them.
+/// The summaries of a project's files, as one file sees them.
 ///
-/// Where it is known which files a file may ask for ([`FileDependencies`]), each is looked at once, after those:
-/// chains need no limit. Files that need each other in a ring see each other's summaries through a few files, as all
-/// files do where it is not known whom they ask.
+/// If the dependencies of files are known ([`FileDependencies`]), each file is analysed once, after its dependencies,
+/// and chains need no limit. Files in a cycle see each other's summaries up to a depth limit, as all files do if the
+/// dependencies are unknown.
 pub struct SummaryLookup<'s, S> {
     project: &'s Project,
     known: &'s FileSummaries<S>,
@@ -102,16 +102,16 @@ pub struct SummaryLookup<'s, S> {
     asks: Option<FileDependencies<'s>>,
     /// The configuration of the file that asks; `None` stands for the primary one.
     configuration: Option<&'s Configuration>,
-    /// The ring of the file that asks, once it is looked at.
+    /// The component of the requesting file, once it is known.
     ring: Option<SccId>,
-    /// Further files that may be asked, of those in a ring with the one that asks.
+    /// The remaining lookup depth within the requesting file's cycle.
     files: u8,
-    /// Through how many files that were asked they lead; `None` if there are more than may be asked.
+    /// The lookup depth used so far, or `None` if the limit was reached.
     depth: Cell<Option<u8>>,
 }
 
 impl<'s, S> SummaryLookup<'s, S> {
-    /// The summaries as a file sees them that is analysed.
+    /// Creates the lookup for a file under analysis.
     pub fn new(
         project: &'s Project,
         known: &'s FileSummaries<S>,
@@ -155,7 +155,7 @@ impl<'s, S> SummaryLookup<'s, S> {
         if self.ring == Some(ring) { self.limited(file) } else { self.whole(file, ring, None).map(|(_, found)| found) }
     }
 
-    /// The summary of the file that is analysed.
+    /// Returns the summary of the file under analysis.
     pub fn of_view(&self, view: &FileView<'_>) -> Arc<S> {
         if !view.configuration().is_primary() {
             // No other file uses this summary, so it is not stored and cannot be part of a cycle.
@@ -173,20 +173,20 @@ impl<'s, S> SummaryLookup<'s, S> {
             {
                 return found;
             }
-            // Another text than others know it by.
+            // This text differs from the one that other files see.
             asks(view).iter().for_each(|file| self.explore(asks, file, None));
         }
         Arc::new((self.summarise)(view, &self.inner(ring, MAX_SUMMARY_DEPTH)))
     }
 
-    /// Looks at all that a file needs that is in no ring with others, and at itself.
+    /// Summarises a file and all its dependencies that are not in a cycle.
     fn explore(&self, asks: FileDependencies<'_>, file: &Path, view: Option<&FileView<'_>>) {
         self.known.order.explore(self.project, asks, file, view, &|view, ring| {
             self.whole(view.path(), ring, Some(view));
         });
     }
 
-    /// The summary that is made of all that there is to know of others.
+    /// Returns the summary without a depth limit.
     fn whole(&self, file: &Path, ring: SccId, view: Option<&FileView<'_>>) -> StampedSummary<S> {
         let cell = {
             let mut whole = self.known.whole.lock().unwrap_or_else(PoisonError::into_inner);
@@ -203,7 +203,7 @@ impl<'s, S> SummaryLookup<'s, S> {
         found.clone()
     }
 
-    /// The summary that is made of those of others through a few files.
+    /// Returns the summary with a depth limit.
     fn limited(&self, file: &Path) -> Option<Arc<S>> {
         let Some(files) = self.files.checked_sub(1) else {
             limits::report!(MAX_SUMMARY_DEPTH);
@@ -217,13 +217,13 @@ impl<'s, S> SummaryLookup<'s, S> {
         known.summary.clone()
     }
 
-    /// Makes the summary of a file for which so many further ones may be asked.
+    /// Computes the summary of a file with a remaining lookup depth of `files`.
     fn find_out(&self, file: &Path, files: u8) -> Arc<Limited<S>> {
         let inner = self.inner(self.ring, files);
         let summary = self.project.read(file).ok().map(|view| Arc::new((self.summarise)(&view, &inner)));
         let depth = inner.depth.get();
         let found = Arc::new(Limited { summary, depth });
-        // It is the same wherever as many may be asked as were needed.
+        // The result is the same for every limit that is at least the depth used.
         let alike = depth.map_or(files..files + 1, |depth| depth..MAX_SUMMARY_DEPTH);
         self.known.limited.extend(alike.map(|files| ((file.to_path_buf(), files), Some(found.clone()))));
         found

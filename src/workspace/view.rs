@@ -51,17 +51,17 @@ impl Project {
 }
 
 impl<'p> FileView<'p> {
-    /// The project whose modules it sees.
+    /// Returns the project whose modules it sees.
     pub fn project(&self) -> &'p Project {
         self.project
     }
 
-    /// The file as it was named or found.
+    /// Returns the path as it was named or found.
     pub fn path(&self) -> &Path {
         &self.data.path
     }
 
-    /// Its bytes.
+    /// Returns its bytes.
     pub fn bytes(&self) -> &[u8] {
         &self.data.bytes
     }
@@ -71,7 +71,7 @@ impl<'p> FileView<'p> {
         &self.data.configuration
     }
 
-    /// Its syntax tree, in the layout in which it is understood best.
+    /// Returns its syntax tree, in the layout that parses best.
     pub fn tree(&self) -> &Tree {
         let parse = || reading::parse_in(self.path(), self.bytes(), self.project.options(), self.configuration());
         self.data.tree.get_or_init(|| tracing::debug_span!("parse").in_scope(parse))
@@ -86,7 +86,7 @@ impl<'p> FileView<'p> {
         differs.then(|| self.in_configuration(Configuration { has_openmp: true, ..self.configuration().clone() }))
     }
 
-    /// What its names mean.
+    /// Returns its resolved names.
     pub fn names(&self) -> &Resolved {
         self.data.names.get_or_init(|| {
             let (tree, index) = (self.tree(), self.project.index_in(self.configuration()));
@@ -94,7 +94,7 @@ impl<'p> FileView<'p> {
         })
     }
 
-    /// Its text and those that it includes.
+    /// Returns its text and the included texts.
     pub fn texts(&self) -> &SourceTexts {
         &self.tree().source.texts
     }
@@ -171,12 +171,12 @@ impl<'p> FileView<'p> {
         count
     }
 
-    /// The statements that were not understood, each with the reason.
+    /// Returns the statements that could not be parsed, each with the reason.
     pub fn not_understood(&self) -> Vec<(Span, String)> {
         self.tree().not_understood().map(|(span, reason)| (span, reason.to_owned())).collect()
     }
 
-    /// The findings of source, syntax and names, rule by rule, each in order of place.
+    /// Returns the findings of prescanning, parsing and name resolution, grouped by rule and in source order.
     pub fn front_end_findings(&self) -> Vec<Finding> {
         front_end::findings(self.tree(), self.names())
     }

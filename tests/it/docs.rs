@@ -165,22 +165,9 @@ const DIALECT: [(&str, &str); 18] = [
     ("where it stands", "its location"),
 ];
 
-/// The folders of `src` in which only the module headers have been rewritten. This list may only shrink.
-const NOT_YET_REWRITTEN: &[&str] = &[
-    "analysis/inputs",
-    "analysis/shapes",
-    "cli",
-    "engines/backward",
-    "engines/forward",
-    "names",
-    "source",
-    "workspace",
-];
-
 /// A run of comment lines, reduced to lower-case words with a blank on each side.
 struct CommentBlock {
     line: usize,
-    is_header: bool,
     words: String,
 }
 
@@ -190,11 +177,11 @@ fn comment_blocks(source: &str) -> Vec<CommentBlock> {
     let mut blocks = Vec::new();
     for run in lines.chunk_by(|(_, one), (_, next)| kind(one) == kind(next)) {
         let (line, first) = run[0];
-        let (is_comment, is_header) = kind(first);
+        let (is_comment, _) = kind(first);
         if is_comment {
             let words = run.iter().flat_map(|(_, text)| text.split(|c: char| !c.is_alphanumeric() && c != '_'));
             let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
-            blocks.push(CommentBlock { line, is_header, words: format!(" {} ", words.join(" ").to_lowercase()) });
+            blocks.push(CommentBlock { line, words: format!(" {} ", words.join(" ").to_lowercase()) });
         }
     }
     blocks
@@ -209,20 +196,14 @@ fn comments_use_standard_terms() {
     let source = root().join("src");
     let files = walkdir::WalkDir::new(&source).sort_by_file_name().into_iter().map(|entry| entry.unwrap().into_path());
     let mut faults = Vec::new();
-    let mut needless = NOT_YET_REWRITTEN.to_vec();
     for file in files.filter(|file| file.extension().is_some_and(|extension| extension == "rs")) {
-        let exempt = NOT_YET_REWRITTEN.iter().find(|folder| file.starts_with(source.join(folder)));
         for block in comment_blocks(&std::fs::read_to_string(&file).unwrap()) {
             for (phrase, better) in dialect_in(&block) {
-                match exempt {
-                    Some(folder) if !block.is_header => needless.retain(|other| other != folder),
-                    _ => faults.push(format!("{}:{}: '{phrase}' (try '{better}')", file.display(), block.line)),
-                }
+                faults.push(format!("{}:{}: '{phrase}' (try '{better}')", file.display(), block.line));
             }
         }
     }
     assert!(faults.is_empty(), "rewrite these sentences in plain English:\n{}", faults.join("\n"));
-    assert!(needless.is_empty(), "remove {needless:?} from NOT_YET_REWRITTEN");
 }
 
 #[test]

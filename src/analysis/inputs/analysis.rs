@@ -20,23 +20,23 @@ use crate::program::calls::{ExternalProcedures, ProgramCalls};
 use crate::syntax::Tree;
 use crate::workspace::{FileView, SummaryLookup};
 
-/// What `inputs` can be asked.
+/// The options of `inputs`.
 #[derive(Clone, Debug, Default)]
 pub struct InputOptions {
-    /// What counts as a failure.
+    /// The statements and calls that count as a failure.
     pub failures: FailureOptions,
-    /// Whether conditions of which a part is not known are part of a plan.
+    /// Whether a plan includes conditions that are partly unknown.
     pub approximate: bool,
 }
 
-/// What a file reads.
+/// The result of `inputs` for a file.
 #[derive(Debug)]
 pub struct InputsOutcome {
     /// The plans of its main programs.
     pub plans: Vec<Plan>,
 }
 
-/// Finds what programs assume of the data that they read.
+/// Infers the input that programs expect.
 #[derive(Debug)]
 pub struct Inputs {
     options: InputOptions,

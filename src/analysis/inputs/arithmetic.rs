@@ -14,7 +14,7 @@ pub enum Data {
     Array(Vec<Option<Value>>),
 }
 
-/// What a function makes of each element.
+/// Applies a function to each element.
 pub fn each(data: Data, function: &impl Fn(&Value) -> Option<Value>) -> Data {
     match data {
         Data::Scalar(value) => Data::Scalar(value.as_ref().and_then(function)),
@@ -22,7 +22,7 @@ pub fn each(data: Data, function: &impl Fn(&Value) -> Option<Value>) -> Data {
     }
 }
 
-/// What a function makes of each pair of elements.
+/// Applies a function to each pair of elements.
 pub fn both(left: Data, right: Data, function: &impl Fn(&Value, &Value) -> Option<Value>) -> Data {
     let pair = |left: &Option<Value>, right: &Option<Value>| function(left.as_ref()?, right.as_ref()?);
     match (left, right) {
@@ -36,7 +36,7 @@ pub fn both(left: Data, right: Data, function: &impl Fn(&Value, &Value) -> Optio
     }
 }
 
-/// The kind of the result of an operation on a real and something else.
+/// Returns the kind of the result of an operation with a real operand.
 fn real_kind(left: &Value, right: &Value) -> u8 {
     let kind = |value: &Value| match value {
         Value::Real(_, kind) | Value::Complex(_, _, kind) => *kind,
@@ -45,7 +45,7 @@ fn real_kind(left: &Value, right: &Value) -> u8 {
     kind(left).max(kind(right))
 }
 
-/// A number as a real of a kind.
+/// Converts a number to a real of a kind.
 pub fn as_real(value: &Value, kind: u8) -> Option<f64> {
     match *value {
         Value::Integer(value) => Some(if kind == 4 { f64::from(value as f32) } else { value as f64 }),
@@ -54,19 +54,19 @@ pub fn as_real(value: &Value, kind: u8) -> Option<f64> {
     }
 }
 
-/// A real result, rounded to its kind.
+/// Rounds a real result to its kind.
 pub fn rounded(value: f64, kind: u8) -> Value {
     Value::Real(if kind == 4 { f64::from(value as f32) } else { value }, kind)
 }
 
-/// The order of two texts, the shorter one padded with blanks.
+/// Compares two strings, padding the shorter one with blanks.
 fn text_order(left: &[u8], right: &[u8]) -> Ordering {
     let length = left.len().max(right.len());
     let padded = |text: &'_ [u8], at: usize| text.get(at).copied().unwrap_or(b' ');
     (0..length).map(|at| padded(left, at).cmp(&padded(right, at))).find(|it| it.is_ne()).unwrap_or(Ordering::Equal)
 }
 
-/// An operation on two values; nothing where the result is not known exactly.
+/// Applies an operator to two values. Returns `None` if the result is not known exactly.
 pub fn operation(operator: DataOperator, left: &Value, right: &Value) -> Option<Value> {
     if let (Value::Integer(left), Value::Integer(right)) = (left, right)
         && let Some(value) = integer_operation(operator, *left, *right)
@@ -108,8 +108,8 @@ pub fn operation(operator: DataOperator, left: &Value, right: &Value) -> Option<
     Some(Value::Logical(truth))
 }
 
-/// Arithmetic on integers; the outer option: whether it is arithmetic. A result that default integers don't hold is not
-/// known, as the kind of the operands is not.
+/// Applies an arithmetic operator to integers. The outer `None` means that the operator is not arithmetic. A result
+/// outside the default integer range is unknown, because the operands' kind is unknown.
 fn integer_operation(operator: DataOperator, left: i128, right: i128) -> Option<Option<Value>> {
     let value = match operator {
         DataOperator::Add => left.checked_add(right),
@@ -123,7 +123,7 @@ fn integer_operation(operator: DataOperator, left: i128, right: i128) -> Option<
     Some(value.filter(is_representable).map(Value::Integer))
 }
 
-/// Arithmetic on reals; nothing for comparisons. Powers are not exact.
+/// Applies an arithmetic operator to reals. Returns `None` for comparisons, and for powers, which are not exact.
 fn real_operation(operator: DataOperator, left: f64, right: f64, kind: u8) -> Option<Value> {
     let value = match operator {
         DataOperator::Add => left + right,
@@ -132,7 +132,7 @@ fn real_operation(operator: DataOperator, left: f64, right: f64, kind: u8) -> Op
         DataOperator::Divide => left / right,
         _ => return None,
     };
-    // Operands of kind 4 have at most 24 digits: rounding twice gives what rounding once does.
+    // Operands of kind 4 have at most 24 binary digits, so rounding twice equals rounding once.
     Some(rounded(value, kind))
 }
 

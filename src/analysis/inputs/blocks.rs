@@ -15,20 +15,20 @@ pub struct CommonBlocks(BTreeMap<UnitId, Vec<CommonBlock>>);
 pub struct CommonBlock {
     /// Its name; empty for blank COMMON.
     pub name: String,
-    /// Types and shapes of its variables in order, and whether one is EQUIVALENCE.
+    /// The types and shapes of its variables in order, and whether any is in an EQUIVALENCE.
     pub layout: String,
     members: Vec<SymbolId>,
 }
 
 impl CommonBlock {
-    /// The place of a variable among those of the block.
+    /// Returns the position of a variable in the block.
     pub fn place(&self, symbol: SymbolId) -> Option<usize> {
         self.members.iter().position(|member| *member == symbol)
     }
 }
 
 impl CommonBlocks {
-    /// Those of a file. A block goes on from statement to statement.
+    /// Collects the blocks of a file. Several statements can continue one block.
     pub fn new(tree: &Tree, resolved: &Resolved) -> Self {
         let mut found: BTreeMap<UnitId, Vec<CommonBlock>> = BTreeMap::new();
         for (id, statement) in tree.statements.iter_enumerated() {
@@ -53,7 +53,7 @@ impl CommonBlocks {
                 let shape = of.shape.as_ref();
                 let is_bounded = |bounds: &Bounds| bounds.lower.is_some() && bounds.upper.is_some();
                 let is_known = is_plain && shape.is_none_or(|shape| shape.bounds.iter().all(is_bounded));
-                // What is not known is like nothing else.
+                // An unknown layout must not equal any other.
                 let alone = if is_known { String::new() } else { format!("{} {member:?}", path.display()) };
                 let _ = write!(block.layout, "{:?} {shape:?} {alone};", of.type_);
             }
@@ -61,7 +61,7 @@ impl CommonBlocks {
         CommonBlocks(found)
     }
 
-    /// Those of a unit.
+    /// Returns the blocks of a unit.
     pub fn of_unit(&self, unit: UnitId) -> &[CommonBlock] {
         self.0.get(&unit).map_or(&[], Vec::as_slice)
     }

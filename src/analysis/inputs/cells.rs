@@ -5,40 +5,40 @@ use super::expression::{DataVariable, DataVariableId};
 use super::value::Value;
 use crate::limits;
 
-/// The most elements of an array that are kept.
+/// The maximum number of elements that are stored for an array.
 const MAX_ELEMENTS: usize = 1 << 24;
 
-/// Where a value was read.
+/// The location from which a value was read.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct ReadOrigin {
-    /// The how manieth value read it is.
+    /// Its sequence number among the values read.
     pub order: u64,
-    /// Of which of the data files.
+    /// The index of the data file.
     pub file: u32,
-    /// Where it stands there.
+    /// Its position in that file.
     pub place: DataPosition,
 }
 
-/// What is known of a scalar or an element.
+/// The state of a scalar or an element.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Cell {
     /// Its value, if it is known.
     pub value: Option<Value>,
     /// Where it was read, if it was.
     pub origin: Option<ReadOrigin>,
-    /// Whether it broke a condition: then it is not known what should stand there.
+    /// Whether it violated a condition. The intended value is then unknown.
     pub is_broken: bool,
 }
 
-/// What is known of a variable.
+/// The state of a variable.
 #[derive(Clone, Debug)]
 enum Storage {
     Scalar(Cell),
-    /// The elements in array element order, those behind the last one left out.
+    /// The elements in array element order, up to the last one that was defined.
     Array(Vec<Cell>),
 }
 
-/// What is known of all variables.
+/// The state of all variables.
 #[derive(Clone, Debug)]
 pub struct Store {
     storage: Vec<Storage>,
@@ -47,7 +47,7 @@ pub struct Store {
 }
 
 impl Store {
-    /// Nothing is known of the variables.
+    /// Creates a store in which all values are unknown.
     pub fn new(variables: &[DataVariable]) -> Self {
         let storage = |variable: &DataVariable| {
             if variable.bounds.is_empty() { Storage::Scalar(Cell::default()) } else { Storage::Array(Vec::new()) }
@@ -58,12 +58,12 @@ impl Store {
         }
     }
 
-    /// The bounds of the dimensions of a variable.
+    /// Returns the bounds of a variable.
     pub fn bounds(&self, variable: DataVariableId) -> &[[Option<i64>; 2]] {
         self.bounds.get(variable.index()).map_or(&[], Vec::as_slice)
     }
 
-    /// Gives an array its bounds; nothing is known of its elements then.
+    /// Sets the bounds of an array and forgets its elements.
     pub fn allocate(&mut self, variable: DataVariableId, bounds: Vec<[Option<i64>; 2]>) {
         self.forget(variable);
         if let Some(there) = self.bounds.get_mut(variable.index()).filter(|there| there.len() == bounds.len()) {
@@ -71,7 +71,7 @@ impl Store {
         }
     }
 
-    /// The scalar or element that was read at a place.
+    /// Returns the scalar or element that was read from a location.
     pub fn find(&mut self, variable: DataVariableId, origin: ReadOrigin) -> Option<&mut Cell> {
         let cells = match self.storage.get_mut(variable.index())? {
             Storage::Scalar(cell) => std::slice::from_mut(cell),
@@ -80,7 +80,7 @@ impl Store {
         cells.iter_mut().find(|cell| cell.origin == Some(origin))
     }
 
-    /// An element, by its number in array element order. What was never defined is not known.
+    /// Returns an element by its index in array element order, or `None` if it was never defined.
     pub fn element(&self, variable: DataVariableId, number: usize) -> Option<&Cell> {
         match self.storage.get(variable.index())? {
             Storage::Array(cells) => cells.get(number),
@@ -88,7 +88,7 @@ impl Store {
         }
     }
 
-    /// A scalar or an element to be changed; `None` for one that is too far behind.
+    /// Returns a scalar or element for modification, or `None` if its index exceeds the limit.
     pub fn cell_mut(&mut self, variable: DataVariableId, number: usize) -> Option<&mut Cell> {
         match self.storage.get_mut(variable.index())? {
             Storage::Scalar(cell) => Some(cell),
@@ -104,7 +104,7 @@ impl Store {
         }
     }
 
-    /// Forgets what is known of a variable.
+    /// Forgets the value of a variable.
     pub fn forget(&mut self, variable: DataVariableId) {
         match self.storage.get_mut(variable.index()) {
             Some(Storage::Scalar(cell)) => *cell = Cell::default(),
@@ -114,7 +114,7 @@ impl Store {
     }
 }
 
-/// The number in array element order of an element, if the subscripts lie in the bounds.
+/// Returns an element's index in array element order, if the subscripts are within the bounds.
 pub fn element_number(bounds: &[[Option<i64>; 2]], subscripts: &[i128]) -> Option<usize> {
     if bounds.len() != subscripts.len() {
         return None;

@@ -21,20 +21,20 @@ use super::reads::variable_of;
 use super::value::{DataType, Value};
 use crate::limits;
 
-/// How steps end.
+/// The way in which a sequence of steps ends.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Go {
-    /// What follows is next.
+    /// Continue with the next step.
     On,
-    /// So many repetitions are left, and then one more is not.
+    /// Leave this number of enclosing repetitions.
     Exit(usize),
-    /// So many repetitions around the next round begins.
+    /// Start the next iteration of the repetition that is this many levels out.
     Cycle(usize),
-    /// The plan has come to its end.
+    /// The plan has ended.
     End,
-    /// It is not known how it goes on in what is around.
+    /// The rest of the enclosing steps cannot be checked.
     Abort,
-    /// It is not known how it goes on at all.
+    /// Nothing further can be checked.
     Lost,
 }
 
@@ -46,32 +46,32 @@ pub(super) struct OpenDataFile<'d> {
     pub(super) formatted: FormattedReader,
     /// Whether anything was read.
     pub(super) is_used: bool,
-    /// The same, however often it began anew.
+    /// Whether anything was read, including before a rewind.
     pub(super) was_read: bool,
-    /// Whether it is not known any more how far it is read.
+    /// Whether the position in the file is unknown.
     pub(super) is_lost: bool,
-    /// Whether the program may have written it, or have another one in its place: then no REWIND helps.
+    /// Whether the program may have written or replaced the file, so that REWIND does not restore a known state.
     is_changed: bool,
-    /// Whether its end was met and caught.
+    /// Whether its end was reached and handled.
     pub(super) is_ended: bool,
-    /// Whether the last thing done to it was to read whole records.
+    /// Whether the last operation on it read whole records.
     pub(super) is_behind_record: bool,
-    /// How often it went back, and to which line the last time.
+    /// The number of backspaces, and the line that the last one returned to.
     backspaces: (usize, u32),
-    /// The furthest line from which it went back: those in front of that were read.
+    /// The furthest line from which it moved back. All earlier lines have been read.
     furthest: u32,
     pub(super) decimal_comma: bool,
     pub(super) blank_zero: bool,
 }
 
 impl OpenDataFile<'_> {
-    /// Notes how far it may have been read, before it goes back.
+    /// Records the furthest position before moving back.
     fn note_furthest(&mut self) {
         let may_be_at_end = self.is_lost || self.cursor.peek().is_none();
         self.furthest = if may_be_at_end { u32::MAX } else { self.furthest.max(self.cursor.place().line) };
     }
 
-    /// Goes back by one record. That is known behind a READ; who does it without end gets nowhere.
+    /// Moves back by one record. The result is known only after a READ, and the number of repeats is limited.
     fn go_back(&mut self) {
         self.note_furthest();
         let is_possible = std::mem::take(&mut self.is_behind_record) && !self.is_ended && self.cursor.back();
@@ -81,24 +81,24 @@ impl OpenDataFile<'_> {
     }
 }
 
-/// What came of checking data against a plan.
+/// The result of checking data against a plan.
 #[derive(Debug, Default)]
 pub struct CheckedData {
-    /// What is wrong.
+    /// The faults in the data.
     pub facts: Vec<DataFault>,
     /// Files that can't be read, and why.
     pub unreadable: Vec<(PathBuf, String)>,
-    /// Files of which the program may read more than was checked, with the first line that was not.
+    /// The files from which the program may read more than was checked, each with the first unchecked line.
     pub unchecked: Vec<(PathBuf, u32)>,
 }
 
-/// The bits of the order of values that count the elements of a variable of a namelist group.
+/// The number of bits in a value's sequence number that count the elements of a namelist variable.
 pub(super) const GROUP_BITS: u32 = 24;
-/// The most times that a file goes back to one record.
+/// The maximum number of backspaces to one record.
 const MAX_BACKSPACES: usize = 1000;
-/// The most rounds in a row of a repetition without a count that get no further in the files than an earlier one.
+/// The maximum number of consecutive iterations of an uncounted repetition that make no progress in the files.
 const MAX_IDLE_ROUNDS: usize = 1000;
-/// The most facts that are reported.
+/// The maximum number of faults that are reported.
 pub(super) const MAX_FACTS: usize = 1000;
 
 /// Checks data files against a plan.
@@ -181,13 +181,13 @@ pub(super) struct Checker<'p, 'd> {
     pub(super) order: u64,
     facts: Vec<DataFault>,
     pub(super) formats: FxHashMap<&'p str, Rc<FormatSteps>>,
-    /// The format of the READ that is followed.
+    /// The format of the current READ.
     pub(super) format: Option<Rc<FormatSteps>>,
-    /// How many repetitions are around the step that is followed.
+    /// The number of repetitions around the current step.
     repetitions: usize,
-    /// The conditions that were taken to hold, though that is not known.
+    /// The unknown conditions that were assumed to hold.
     guessed: Vec<&'p DataExpression>,
-    /// Whether the program may not have come this way.
+    /// Whether the program may not take this path.
     is_guessing: bool,
 }
 
@@ -196,14 +196,14 @@ impl<'p> Checker<'p, '_> {
         DataEvaluator { variables: &self.plan.variables, cells: &self.cells, counts_broken, bound: None }
     }
 
-    /// Follows the outermost steps: where one is given up the next is tried without what that one read. Gives whether
-    /// the end was met.
+    /// Executes the outermost steps. If one is abandoned, the next is tried without the values that it would have read.
+    /// Returns whether the end was reached.
     fn outermost(&mut self, steps: &'p [Step]) -> bool {
         for (index, step) in steps.iter().enumerate() {
             match self.step(step) {
                 Go::On => {}
                 Go::Abort => {
-                    // The check is of a run that begins to read the files. Whether that reads on is not known.
+                    // The check assumes a run that starts reading the files. Whether that run continues is unknown.
                     self.is_guessing |= self.has_begun() && may_leave(step, 0);
                     self.give_up(step);
                 }
@@ -222,7 +222,7 @@ impl<'p> Checker<'p, '_> {
         for step in steps {
             match self.step(step) {
                 Go::On => {}
-                // Whatever it does, what follows it comes next. In rounds nothing would bring that to an end.
+                // Whatever the step does, the next one follows. Inside a repetition, continuing might never terminate.
                 Go::Abort if self.repetitions == 0 && !may_leave(step, 0) => self.give_up(step),
                 go => return go,
             }
@@ -293,7 +293,7 @@ impl<'p> Checker<'p, '_> {
     fn rewind(&mut self, file: usize) {
         let Some((_, file)) = &mut self.files[file] else { return };
         file.note_furthest();
-        // What was found in it would be found again.
+        // Faults that were already found would be reported again.
         file.is_lost &= file.is_changed || !self.facts.is_empty();
         if !file.is_used {
             return;
@@ -331,8 +331,8 @@ impl<'p> Checker<'p, '_> {
         Go::On
     }
 
-    /// Whether a branch is taken though it is not known to be the program's way: it begins to read a file that is to be
-    /// checked, or has the condition of one that did.
+    /// Returns whether to take a branch whose condition is unknown. That is done if it starts reading a file under
+    /// check, or has the same condition as a branch that did.
     fn guesses(&mut self, branch: &'p Branch) -> bool {
         let is_again = self.guessed.contains(&&branch.when) && !branch.when.has_unknown();
         let is_first = !is_again
@@ -344,17 +344,17 @@ impl<'p> Checker<'p, '_> {
         is_again || is_first
     }
 
-    /// Whether anything of the files that are checked was read.
+    /// Returns whether anything has been read from the files under check.
     fn has_begun(&self) -> bool {
         self.files.iter().flatten().any(|(_, file)| file.was_read)
     }
 
-    /// Whether a file is one of those that are checked, and certainly nothing of it was read.
+    /// Returns whether a file is under check and certainly unread.
     fn is_untouched(&self, file: usize) -> bool {
         matches!(&self.files[file], Some((_, file)) if !file.is_lost && !file.was_read)
     }
 
-    /// Whether a step may begin to read one of the files that are checked.
+    /// Returns whether a step may start reading a file under check.
     fn reads_given(&self, step: &Step) -> bool {
         matches!(step, Step::Read(read) if self.is_untouched(read.file))
             || step.parts().into_iter().flatten().any(|step| self.reads_given(step))
@@ -395,7 +395,7 @@ impl<'p> Checker<'p, '_> {
                 Go::Cycle(level) => return Go::Cycle(level - 1),
                 go @ (Go::End | Go::Abort | Go::Lost) => return go,
             }
-            // Rounds without a count come to no end if they read nothing, or nothing new.
+            // An uncounted repetition never ends if it reads nothing new.
             if rounds.is_none() {
                 let lines: u64 = self.files.iter().flatten().map(|(_, file)| u64::from(file.cursor.place().line)).sum();
                 (most_lines, idle_rounds) = if lines > most_lines { (lines, 0) } else { (most_lines, idle_rounds + 1) };
@@ -406,7 +406,7 @@ impl<'p> Checker<'p, '_> {
         }
     }
 
-    /// Forgets what a step would have done.
+    /// Forgets everything that a step might have changed.
     fn give_up(&mut self, step: &'p Step) {
         match step {
             Step::Read(read) => {
@@ -430,12 +430,12 @@ impl<'p> Checker<'p, '_> {
             Step::Either(branches) => {
                 branches.iter().flat_map(|branch| &branch.of).for_each(|step| self.give_up(step));
             }
-            // At the beginning of a file it does not matter whether these happen.
+            // At the start of a file these have no effect.
             Step::Rewind(file) | Step::Reopen(file) if self.is_untouched(*file) => {}
             Step::Rewind(file) | Step::Back(file) => self.lose(*file),
             Step::Move(file) | Step::Reopen(file) => self.lose_for_good(*file),
             Step::Lost(_) if self.plan.is_approximate && !self.has_begun() => self.is_guessing = true,
-            // What is not followed may read any of them.
+            // Unmodelled code may read any of the files.
             Step::Lost(_) => (0..self.files.len()).for_each(|file| self.lose_for_good(file)),
             Step::Exit(..) | Step::Cycle(..) => {}
         }
@@ -494,7 +494,7 @@ impl<'p> Checker<'p, '_> {
         }
     }
 
-    /// What is left over in the files.
+    /// Reports unread data at the end of the files.
     fn left_over(&mut self) {
         for index in 0..self.files.len() {
             let Some((data, file)) = &mut self.files[index] else { continue };
@@ -535,12 +535,12 @@ impl<'p> Checker<'p, '_> {
     }
 }
 
-/// Whether steps go back in a file.
+/// Returns whether steps move back in a file.
 fn goes_back(steps: &[Step]) -> bool {
     steps.iter().any(|step| matches!(step, Step::Back(_)) || step.parts().into_iter().any(goes_back))
 }
 
-/// Whether a step may jump out of more than so many repetitions and blocks around it, or end the program.
+/// Returns whether a step may end the program, or leave more than `around` enclosing repetitions and blocks.
 fn may_leave(step: &Step, around: usize) -> bool {
     let inside = around + usize::from(matches!(step, Step::Repeat(_) | Step::Block(_)));
     match step {
@@ -549,7 +549,7 @@ fn may_leave(step: &Step, around: usize) -> bool {
     }
 }
 
-/// Whether a step reads, or may transfer control.
+/// Returns whether a step reads or may transfer control.
 fn may_read(step: &Step) -> bool {
     match step {
         Step::Set(..) | Step::Allocate(..) | Step::Forget(_) => false,
@@ -567,7 +567,7 @@ fn may_read(step: &Step) -> bool {
     }
 }
 
-/// A value as a variable of a type holds it.
+/// Converts a value to the type of a variable.
 fn converted(value: &Value, to: DataType) -> Option<Value> {
     Some(match (to, value) {
         (DataType::Integer(kind), Value::Integer(_) | Value::Real(..)) => integer_of_kind(value, kind)?,

@@ -16,17 +16,17 @@ use super::plan::*;
 use super::reads::variable_of;
 use super::value::{DataType, Value};
 
-/// What is read into: a variable, the number of the element if it is known, the type.
+/// The target of an input item: its variable, its element index if known, and its type.
 type ReadTarget = (Option<DataVariableId>, Option<usize>, DataType);
 
 impl<'p> Checker<'p, '_> {
-    /// Follows a READ.
+    /// Executes a READ.
     pub(super) fn read(&mut self, read: &'p ReadStep) -> Go {
         self.order += 1;
         if let PlannedForm::Other(_) = &read.form {
             self.lose(read.file);
             self.forget_items(read);
-            // Whether its end was met is not known.
+            // It is unknown whether the end of the file was reached.
             return if read.end.is_none() && read.error.is_none() { self.steps(&read.then) } else { Go::Abort };
         }
         let Some((_, file)) = &mut self.files[read.file] else { return Go::Abort };
@@ -84,7 +84,7 @@ impl<'p> Checker<'p, '_> {
         Go::Abort
     }
 
-    /// What a READ is for, in words.
+    /// Describes the items that a READ expects.
     fn wanted(&self, read: &ReadStep) -> String {
         match (&read.form, read.items.first()) {
             (PlannedForm::Namelist(group, _), _) => format!("the namelist group '{group}'"),
@@ -260,7 +260,7 @@ impl<'p> Checker<'p, '_> {
         }
     }
 
-    /// Reports a bad value; true when the program catches it and goes on.
+    /// Reports a bad value. Returns true if the program handles the error and continues.
     fn bad(
         &mut self,
         read: &'p ReadStep,
@@ -402,10 +402,10 @@ impl<'p> Checker<'p, '_> {
         Some(NamelistVariable { name, data_type: variable.data_type?, bounds, dimensions })
     }
 
-    /// Checks the values against the conditions behind a READ.
+    /// Checks the values against the conditions after a READ.
     fn needs(&mut self, read: &'p ReadStep) {
         for need in &read.needs {
-            // Several elements of an array may break a condition: each is reported.
+            // Several elements of an array may violate a condition, and each is reported.
             for _ in 0..if need.is_approximate { 1 } else { MAX_FACTS } {
                 let evaluator = self.evaluator(false);
                 if evaluator.truth(&need.condition) != Some(false) {
@@ -431,7 +431,8 @@ impl<'p> Checker<'p, '_> {
         }
     }
 
-    /// The text of the value of a condition that was read at a place; unless `is_kept` it counts as broken.
+    /// Returns the text of the value in a condition that was read from `origin`. Marks it as invalid unless `is_kept`
+    /// is set.
     fn broken(&mut self, condition: &DataExpression, origin: ReadOrigin, is_kept: bool) -> String {
         let mut variables = Vec::new();
         condition.variables(&mut |variable| variables.push(variable));
@@ -445,7 +446,7 @@ impl<'p> Checker<'p, '_> {
     }
 }
 
-/// How a READ ended.
+/// The outcome of a READ.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Ended {
     /// With values, or with bad ones that were reported.
@@ -454,7 +455,7 @@ enum Ended {
     End,
     /// With a bad value that the program catches.
     Failed,
-    /// It is not known what it takes.
+    /// The amount of data that it consumes is unknown.
     Unknown,
 }
 
@@ -462,7 +463,7 @@ fn unknown_field() -> Field {
     Field { value: None, place: DataPosition { line: 1, column: 1 }, loss: None }
 }
 
-/// A text in which some characters, from the first to the last, are replaced, if both are known.
+/// Replaces the characters `first` to `last` of a string, if both the string and the new part are known.
 fn with_part(old: Option<&Value>, of: DataType, (first, last): (usize, usize), part: Option<&Value>) -> Option<Value> {
     let (DataType::Character(Some(length)), Some(Value::Character(old)), Some(Value::Character(part))) =
         (of, old, part)
@@ -476,7 +477,7 @@ fn with_part(old: Option<&Value>, of: DataType, (first, last): (usize, usize), p
     Some(Value::text(&text))
 }
 
-/// The name of a group that is nearest to what stands there.
+/// Returns the group's variable name that is most similar to `found`.
 fn nearest(found: &str, variables: &[NamelistVariable]) -> Option<String> {
     let names = variables.iter().flat_map(|it| {
         let root = it.name.split('%').next().unwrap_or_default();

@@ -22,14 +22,14 @@ pub struct CodeLine {
 /// A node of the graph of a procedure, by its index.
 pub type CodeNodeId = usize;
 
-/// Who knows a variable.
+/// The owner of a variable.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Owner {
     /// A unit, by the lines in which it begins and its file.
     Unit(String),
     /// A module, by name.
     Module(String),
-    /// A COMMON block, by name; the path begins with the place in it.
+    /// A COMMON block, by name. The variable's path begins with its position in the block.
     Common(String),
     /// The procedure's caller: the dummy argument at this position.
     Dummy(usize),
@@ -38,17 +38,17 @@ pub enum Owner {
 /// A variable of a procedure.
 #[derive(Clone, PartialEq, Debug)]
 pub struct CodeVariable {
-    /// What it is.
+    /// Its name, type and bounds.
     pub variable: DataVariable,
-    /// Who knows it.
+    /// Its owner.
     pub owner: Owner,
-    /// Its name there: that of a dummy argument is left out, only the components follow.
+    /// Its name in its owner. For a dummy argument, this holds only the components.
     pub path: String,
-    /// Whether a call of an unknown procedure may change it: it is no local variable.
+    /// Whether it is non-local, so that an unknown procedure may change it.
     pub is_shared: bool,
     /// The value that it has when the program begins, if that is known.
     pub initial: Option<DataExpression>,
-    /// The file of its module, if it has it by USE.
+    /// The file of its module, if it is use-associated.
     pub module_file: Option<Box<str>>,
 }
 
@@ -57,7 +57,7 @@ pub struct CodeVariable {
 pub struct FileCode {
     /// The file.
     pub path: String,
-    /// They, in source order.
+    /// The procedures, in source order.
     pub procedures: Vec<ProcedureCode>,
     /// The procedures of modules of this file that submodules define, by module and name.
     pub separate: Vec<(String, String)>,
@@ -65,18 +65,18 @@ pub struct FileCode {
     pub modules: FxHashMap<String, Module>,
 }
 
-/// What a module declares that its users can't see by names alone.
+/// The details of a module's declarations that name resolution does not provide.
 #[derive(Clone, Debug, Default)]
 pub struct Module {
     /// The values that its variables have when the program begins, by name.
     pub initial: FxHashMap<String, DataExpression>,
-    /// Its namelist groups by name, as far as all their variables are known.
+    /// Its namelist groups by name, if all their variables are known.
     pub groups: FxHashMap<String, Vec<GroupVariable>>,
-    /// The variables of these.
+    /// The variables of these groups.
     pub variables: Vec<CodeVariable>,
 }
 
-/// A namelist group that a unit has by USE.
+/// A use-associated namelist group.
 #[derive(Clone, PartialEq, Debug)]
 pub struct UsedGroup {
     /// The file of the module that declares it.
@@ -102,13 +102,13 @@ pub struct ProcedureCode {
     pub is_external: bool,
     /// The file.
     pub path: String,
-    /// The file and those that it includes, as often as it does.
+    /// The file and its included files, once per inclusion.
     pub paths: Arc<[String]>,
     /// Its variables.
     pub variables: Vec<CodeVariable>,
     /// Its COMMON blocks: the name of each, and how it is laid out.
     pub blocks: Vec<(String, String)>,
-    /// How many dummy arguments it has.
+    /// The number of dummy arguments.
     pub dummies: usize,
     /// The result of a function, if that is a scalar of an intrinsic type.
     pub result: Option<DataVariableId>,
@@ -116,51 +116,51 @@ pub struct ProcedureCode {
     pub entries: Vec<String>,
     /// The graph.
     pub nodes: Vec<CodeNode>,
-    /// Where it begins.
+    /// The entry node.
     pub entry: CodeNodeId,
 }
 
-/// A statement, and what follows it.
+/// A statement and its successors.
 #[derive(Clone, PartialEq, Debug)]
 pub struct CodeNode {
-    /// Where it stands.
+    /// Its source line.
     pub site: CodeLine,
-    /// What it does.
+    /// Its operation.
     pub kind: NodeKind,
 }
 
-/// What a node does.
+/// The operation of a node.
 #[derive(Clone, PartialEq, Debug)]
 pub enum NodeKind {
-    /// Nothing.
+    /// Does nothing.
     Pass(CodeNodeId),
-    /// Gives a value to a variable, an element, a section or a whole array.
+    /// Assigns to a variable, an element, a section or a whole array.
     Assign(DataExpression, DataExpression, CodeNodeId),
-    /// Gives an array its bounds.
+    /// Sets the bounds of an array.
     Allocate(DataVariableId, Vec<[DataExpression; 2]>, CodeNodeId),
     /// May change variables.
     Forget(Vec<DataVariableId>, CodeNodeId),
-    /// Goes one way or the other.
+    /// Branches on a condition.
     Branch(DataExpression, CodeNodeId, CodeNodeId),
     /// Begins a DO loop.
     Do(DoLoop),
-    /// Ends a round of the loop that begins there.
+    /// Ends an iteration of the loop that begins at this node.
     Again(CodeNodeId),
     /// Reads.
     Read(Box<ReadStatement>),
     /// Connects a unit to a file.
     Open(Box<Open>),
-    /// Goes back in a file, or leaves it: what is known of how far it was read is lost, or it begins anew.
+    /// Repositions or closes a file.
     Position(DataExpression, Positioning, CodeNodeId),
     /// Calls a procedure.
     Call(Box<Invocation>),
-    /// Ends the program with a failure, and what it says.
+    /// Ends the program with a failure and a message.
     Fail(String),
     /// Ends the program.
     Stop,
     /// Ends the procedure.
     Return,
-    /// Something that is not followed: nothing is known of what comes.
+    /// Unmodelled code. Everything after it is unknown.
     Lost,
 }
 
@@ -171,26 +171,26 @@ pub struct DoLoop {
     pub variable: DataVariableId,
     /// Its first value.
     pub lower: DataExpression,
-    /// The last that it may have.
+    /// Its limit.
     pub upper: DataExpression,
-    /// What is added to it; `None` if that is no constant.
+    /// Its step, or `None` if that is not a constant.
     pub step: Option<i64>,
-    /// Where a round begins.
+    /// The first node of the body.
     pub body: CodeNodeId,
-    /// What follows the loop.
+    /// The node after the loop.
     pub after: CodeNodeId,
 }
 
-/// What REWIND, BACKSPACE and CLOSE do.
+/// The effect of REWIND, BACKSPACE or CLOSE.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Positioning {
-    /// The file begins anew.
+    /// The file returns to its start.
     Rewind,
-    /// It goes back by one record.
+    /// The file moves back by one record.
     Back,
-    /// It is not known where it is.
+    /// The position becomes unknown.
     Unknown,
-    /// The unit is not connected any more.
+    /// The unit is disconnected.
     Close,
 }
 
@@ -199,36 +199,36 @@ pub enum Positioning {
 pub struct ReadStatement {
     /// The unit: an integer, or `None` for standard input.
     pub unit: Option<DataExpression>,
-    /// How it reads.
+    /// The form of the input.
     pub form: ReadForm,
-    /// What it reads.
+    /// The input items.
     pub items: Vec<InputItem>,
-    /// Whether `,` is the decimal sign, if the statement says so.
+    /// Whether `,` is the decimal symbol, if the statement specifies that.
     pub decimal_comma: Option<bool>,
-    /// What follows.
+    /// The next node.
     pub next: CodeNodeId,
-    /// What follows at the end of the file, if the program catches that.
+    /// The next node at the end of the file, if the program handles that.
     pub end: Option<CodeNodeId>,
-    /// What follows a value that can't be read, if the program catches that.
+    /// The next node after an invalid value, if the program handles that.
     pub error: Option<CodeNodeId>,
 }
 
-/// How a READ reads.
+/// The form of a READ's input.
 #[derive(Clone, PartialEq, Debug)]
 pub enum ReadForm {
     /// List-directed.
     List,
-    /// By a format, its text with brackets.
+    /// Formatted. Holds the format text, including its parentheses.
     Formatted(String),
     /// A namelist group and its variables.
     Namelist(String, Vec<GroupVariable>),
-    /// A namelist group of a module; it becomes one with its variables where the program is put together.
+    /// A namelist group of a module. Its variables are filled in when the program is inlined.
     UsedNamelist(UsedGroup),
-    /// Not followed, and why: without a format, from a direct-access file, without advancing.
+    /// Unmodelled, with the reason: unformatted, direct access or non-advancing.
     Other(&'static str),
 }
 
-/// A namelist group of which not all variables are known.
+/// A namelist group with unknown variables.
 pub const UNKNOWN_GROUP: ReadForm = ReadForm::Other("a namelist group");
 
 /// A variable of a namelist group.
@@ -242,7 +242,7 @@ pub struct GroupVariable {
     pub dimensions: Vec<usize>,
 }
 
-/// What a READ gives a value to.
+/// An input item of a READ.
 #[derive(Clone, PartialEq, Debug)]
 pub enum InputItem {
     /// A variable, an element, a section.
@@ -253,19 +253,19 @@ pub enum InputItem {
         variable: DataVariableId,
         /// Its first value.
         lower: DataExpression,
-        /// The last that it may have.
+        /// Its limit.
         upper: DataExpression,
-        /// What is added to it.
+        /// Its step.
         step: DataExpression,
-        /// The items of a round.
+        /// The items of each iteration.
         items: Vec<InputItem>,
     },
-    /// Something of which it is not known what it takes from the file, as it is written.
+    /// An item that consumes an unknown amount of data. Holds its source text.
     Unknown(String),
 }
 
 impl InputItem {
-    /// Whether it is not known what it takes from the file.
+    /// Returns whether the item consumes an unknown amount of data.
     pub fn has_unknown(&self) -> bool {
         match self {
             InputItem::Reference(..) => false,
@@ -280,11 +280,11 @@ impl InputItem {
 pub struct Open {
     /// The unit.
     pub unit: Option<DataExpression>,
-    /// The variable that NEWUNIT gives a unit to.
+    /// The variable of NEWUNIT=.
     pub new_unit: Option<DataVariableId>,
     /// The file, if one is named.
     pub file: Option<DataExpression>,
-    /// How that is written.
+    /// The source text of the file name.
     pub file_text: Option<String>,
     /// STATUS='SCRATCH'.
     pub is_scratch: bool,
@@ -292,22 +292,22 @@ pub struct Open {
     pub decimal_comma: bool,
     /// BLANK='ZERO'.
     pub blank_zero: bool,
-    /// Whether it is a text that is read from its beginning.
+    /// Whether it opens a text file at its start.
     pub is_text: bool,
-    /// What follows.
+    /// The next node.
     pub next: CodeNodeId,
 }
 
-/// How a statement has to do with a procedure.
+/// The way in which a statement refers to a procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CallKind {
     /// A call that may be inlined.
     Call,
     /// A call that is not inlined: of a function inside an expression, of an ENTRY, or of one of several procedures.
     Reference,
-    /// It is only named, so that others can call it.
+    /// The procedure is only named, so that others can call it.
     Passed,
-    /// What is called is a dummy procedure or a pointer: one of those that are named somewhere.
+    /// A call of a dummy procedure or a pointer, which may be any procedure that is named somewhere.
     Indirect,
 }
 
@@ -325,38 +325,38 @@ pub struct Invocation {
     pub file: String,
     /// Its module.
     pub module: Option<String>,
-    /// Its name; for one of this file its key; empty where it is not known what is called.
+    /// Its name, or its key if it is in this file. Empty if the callee is unknown.
     pub name: String,
     /// Its name as the call writes it, unless that is an intrinsic procedure's.
     pub written: String,
-    /// What is passed, by position.
+    /// The actual arguments, by position.
     pub arguments: Vec<ActualArgument>,
-    /// Whether it is, by position, and all others.
+    /// The presence of each argument by position, and of all further arguments.
     pub presence: (Vec<Presence>, Presence),
-    /// What it may change if it is not followed.
+    /// The variables that it may change if it is not inlined.
     pub changes: Vec<DataVariableId>,
-    /// Those of them of which it is given a part, or that are not given as an argument by themselves.
+    /// The subset that is passed only in part, or not passed as an argument of its own.
     pub parts: Vec<DataVariableId>,
     /// The variable that is assigned the result of a function.
     pub result: Option<DataVariableId>,
-    /// The text that it is given, if one is.
+    /// The string that is passed to it, if any.
     pub message: String,
-    /// Whether it is followed.
+    /// The kind of reference.
     pub kind: CallKind,
-    /// What follows.
+    /// The next node.
     pub next: CodeNodeId,
 }
 
 /// Whether an argument is present.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Presence {
-    /// It is given.
+    /// It is present.
     Given,
-    /// It is left out.
+    /// It is omitted.
     Absent,
-    /// It is as present as the dummy argument at this position of the procedure that calls.
+    /// It is present if the caller's dummy argument at this position is.
     As(usize),
-    /// That is not known.
+    /// Its presence is unknown.
     Unknown,
 }
 
@@ -371,7 +371,7 @@ pub enum ActualArgument {
     None,
 }
 
-/// The nodes that may follow a node.
+/// Returns the successors of a node.
 pub fn successors(kind: &NodeKind) -> SmallVec<[CodeNodeId; 3]> {
     match kind {
         NodeKind::Pass(next)
@@ -389,7 +389,7 @@ pub fn successors(kind: &NodeKind) -> SmallVec<[CodeNodeId; 3]> {
     }
 }
 
-/// The nodes of a graph that can be reached from one, each behind those that it is reached from where there is no loop.
+/// Returns the nodes that are reachable from `entry`, in topological order apart from loops.
 pub fn in_order(nodes: &[CodeNode], entry: CodeNodeId) -> Vec<CodeNodeId> {
     let mut is_met = vec![false; nodes.len()];
     let mut order = Vec::new();

@@ -25,57 +25,57 @@ use super::simplify::simplified;
 use super::types;
 use crate::limits;
 
-/// How often conditions go around loops.
+/// The maximum number of passes that propagate conditions around loops.
 const PASSES: usize = 3;
-/// A condition with more nodes is left out.
+/// The maximum number of nodes in a condition. Larger ones are dropped.
 const MAX_SIZE: usize = 200;
 
-/// A condition behind a READ, and what fails when it does not hold.
+/// A condition that must hold after a READ, and the failure that occurs otherwise.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DataCondition {
     /// The condition.
     pub condition: DataExpression,
-    /// What fails.
+    /// The line of the failure.
     pub site: CodeLine,
-    /// What that says.
+    /// The message of the failure.
     pub message: String,
-    /// Whether what is not known was left out: it may hold all the same.
+    /// Whether unknown parts were dropped, so that the full condition may still hold.
     pub is_approximate: bool,
 }
 
-/// The conditions behind each READ.
+/// The conditions after each READ.
 pub type Needs = FxHashMap<CodeNodeId, Vec<DataCondition>>;
 
-/// A program with what its conditions depend on.
+/// A program with the control-flow information that its conditions need.
 pub struct Flow<'p> {
     /// The program.
     pub program: &'p InlinedProgram,
-    /// The nodes that can be reached, each behind those that it is reached from where there is no loop.
+    /// The reachable nodes, in topological order apart from loops.
     pub order: Vec<CodeNodeId>,
-    /// Where each of these stands in that order.
+    /// The position of each node in that order.
     pub position: Vec<usize>,
-    /// The nodes from which all ways lead to a failure, without a READ.
+    /// The nodes from which every path leads to a failure without a READ.
     pub is_dead: Vec<bool>,
-    /// The nodes from which nothing is read any more.
+    /// The nodes after which nothing is read.
     pub is_end: Vec<bool>,
-    /// The nodes in front of each.
+    /// The predecessors of each node.
     pub predecessors: Vec<Vec<CodeNodeId>>,
     /// The DO loops by their heads.
     loops: FxHashMap<CodeNodeId, Rounds>,
 }
 
-/// The rounds of a DO loop.
+/// The properties of a DO loop's body.
 struct Rounds {
-    /// Whether the nodes that lead to the next one read, or move a file.
+    /// Whether the body reads or repositions a file.
     reads: bool,
-    /// The variables that they may change.
+    /// The variables that the body may change.
     changed: FxHashSet<DataVariableId>,
-    /// Whether the loop may be left from them, but for a failure.
+    /// Whether the body may leave the loop other than by a failure.
     may_be_left: bool,
 }
 
 impl<'p> Flow<'p> {
-    /// The flow of a program.
+    /// Analyses the control flow of a program.
     pub fn new(program: &'p InlinedProgram) -> Self {
         let order = program.order();
         let mut predecessors = vec![Vec::new(); program.nodes.len()];
@@ -119,7 +119,7 @@ impl<'p> Flow<'p> {
         }
     }
 
-    /// The nodes from which some can be reached, without passing one.
+    /// Returns the nodes from which `targets` can be reached without passing `without`.
     pub fn reaching(&self, targets: &[CodeNodeId], without: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
         let mut found = FxHashSet::default();
         let mut pending = targets.to_vec();
@@ -131,19 +131,20 @@ impl<'p> Flow<'p> {
         found
     }
 
-    /// The nodes whose conditions are made of that of one: those in front of it, and the ends of their rounds.
+    /// Returns the nodes whose conditions depend on that of `node`: its predecessors, and the ends of their loop
+    /// bodies.
     fn depending(&self, node: CodeNodeId) -> impl Iterator<Item = CodeNodeId> {
         self.predecessors[node].iter().flat_map(|&before| self.ends_of_rounds(before).chain([before]))
     }
 
-    /// The nodes that lead back to the head of a DO loop.
+    /// Returns the nodes that lead back to the head of a DO loop.
     fn ends_of_rounds(&self, head: CodeNodeId) -> impl Iterator<Item = CodeNodeId> {
         let is_again =
             move |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::Again(to) if to == head);
         self.predecessors[head].iter().copied().filter(is_again)
     }
 
-    /// The rounds of a DO loop.
+    /// Analyses the body of a DO loop.
     fn rounds(&self, head: CodeNodeId) -> Rounds {
         let again: Vec<CodeNodeId> = self.ends_of_rounds(head).collect();
         let nodes = self.reaching(&again, Some(head));
@@ -155,17 +156,17 @@ impl<'p> Flow<'p> {
         Rounds { reads: self.has_reads(&nodes), changed: self.changed(&nodes), may_be_left }
     }
 
-    /// Whether the rounds of a DO loop read, or move a file.
+    /// Returns whether the body of a DO loop reads or repositions a file.
     pub fn reads_in_rounds(&self, head: CodeNodeId) -> bool {
         self.loops.get(&head).is_some_and(|rounds| rounds.reads)
     }
 
-    /// The variables that nodes may change.
+    /// Returns the variables that nodes may change.
     pub fn changed(&self, nodes: &FxHashSet<CodeNodeId>) -> FxHashSet<DataVariableId> {
         nodes.iter().flat_map(|&node| reads::changed(&self.program.nodes[node].kind)).collect()
     }
 
-    /// Whether one of the nodes reads, or moves a file.
+    /// Returns whether any of the nodes reads or repositions a file.
     pub fn has_reads(&self, nodes: &FxHashSet<CodeNodeId>) -> bool {
         nodes.iter().any(|&node| {
             matches!(
@@ -175,7 +176,7 @@ impl<'p> Flow<'p> {
         })
     }
 
-    /// The failing places, each with its nodes; one that says several things is several.
+    /// Returns the failure sites with their nodes. A line with several messages counts as several sites.
     fn failures(&self) -> Vec<(CodeLine, Vec<CodeNodeId>)> {
         let mut found: Vec<(CodeLine, Vec<CodeNodeId>)> = Vec::new();
         let mut known: FxHashMap<(CodeLine, &str), usize> = FxHashMap::default();
@@ -191,7 +192,7 @@ impl<'p> Flow<'p> {
         found
     }
 
-    /// The nodes that can be reached from a READ, READs included.
+    /// Returns the READs and the nodes that are reachable from them.
     fn behind_reads(&self) -> FixedBitSet {
         let mut found = FixedBitSet::with_capacity(self.program.nodes.len());
         let is_read = |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::Read(_));
@@ -204,7 +205,7 @@ impl<'p> Flow<'p> {
         found
     }
 
-    /// The conditions behind all READs; `approximate`: also those of which a part is not known.
+    /// Returns the conditions after all READs. With `approximate`, partly unknown conditions are included.
     pub fn needs(&self, approximate: bool) -> Needs {
         let mut needs = Needs::default();
         let behind_reads = self.behind_reads();
@@ -232,28 +233,28 @@ impl<'p> Flow<'p> {
             }
         }
         for of_read in needs.values_mut() {
-            // The simplest first: a value that breaks one is not known for the others.
+            // The simplest conditions come first, because a value that violates one becomes unknown for the others.
             of_read.sort_by_key(|need| (need.is_approximate, variable_count(&need.condition), need.site));
         }
         needs
     }
 }
 
-/// The conditions for one failing place.
+/// The backward propagation of conditions from one failure site.
 struct FailurePropagation<'f, 'p> {
     flow: &'f Flow<'p>,
     targets: &'f [CodeNodeId],
-    /// The conditions in front of nodes; of most there is none.
+    /// The conditions before nodes. Most nodes have none.
     conditions: FxHashMap<CodeNodeId, Rc<DataExpression>>,
-    /// What stays behind READs.
+    /// The conditions that are attached to READs.
     kept: BTreeMap<CodeNodeId, Vec<DataExpression>>,
-    /// The condition of what is not looked at.
+    /// The condition of nodes that are not visited.
     nothing: Rc<DataExpression>,
 }
 
 impl<'f, 'p> FailurePropagation<'f, 'p> {
-    /// What stays behind READs. Only nodes in front of one whose condition has changed are looked at, the last first,
-    /// so the work ends where the condition does.
+    /// Returns the conditions that are attached to READs. Only the predecessors of changed nodes are visited, last
+    /// first, so the work stops where the condition does.
     fn conditions(
         flow: &'f Flow<'p>,
         targets: &'f [CodeNodeId],
@@ -282,7 +283,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         backward.kept
     }
 
-    /// Finds the condition in front of a node; whether it is another one than before.
+    /// Recomputes the condition before a node, and returns whether it changed.
     fn update(&mut self, node: CodeNodeId, approximate: bool) -> bool {
         let mut condition = self.before(node);
         let is_new = Rc::strong_count(&condition) == 1;
@@ -294,12 +295,12 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         has_changed
     }
 
-    /// The condition in front of a node, as far as it is known.
+    /// Returns the current condition before a node.
     fn condition_before(&self, node: CodeNodeId) -> Rc<DataExpression> {
         Rc::clone(self.conditions.get(&node).unwrap_or(&self.nothing))
     }
 
-    /// The condition in front of a node, with nothing known of some variables.
+    /// Returns the condition before a node, with some variables made unknown.
     fn without(&self, node: CodeNodeId, is_one: &impl Fn(DataVariableId) -> bool) -> Rc<DataExpression> {
         let condition = self.condition_before(node);
         if condition.mentions(is_one) { Rc::new(condition.without(is_one)) } else { condition }
@@ -364,7 +365,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
             return first;
         }
         if !self.flow.is_dead[then] && !self.flow.is_dead[otherwise] {
-            // What both ways need, is needed whichever is taken.
+            // A conjunct that both branches need is needed unconditionally.
             let [first, second] = [first, second].map(|of| Rc::unwrap_or_clone(of).conjuncts());
             let of_first = first
                 .iter()
@@ -372,7 +373,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
             let of_second = second.iter().filter(|it| !first.contains(it)).map(|it| guarded(|| condition.clone(), it));
             return Rc::new(of_first.chain(of_second).fold(DataExpression::logical(true), DataExpression::and));
         }
-        // What is behind a failure of another place is never reached, and needs no guard on the way past it.
+        // Code after another site's failure is unreachable, so the path that avoids it needs no guard.
         let first = match self.flow.is_dead[otherwise] {
             true if second.is_logical(true) => return first,
             true => first.as_ref().clone(),
@@ -385,7 +386,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         Rc::new(first.and(second))
     }
 
-    /// In front of a loop.
+    /// Returns the condition before a loop.
     fn loop_of(&self, head: CodeNodeId, of: &DoLoop) -> DataExpression {
         let is_own = |it: DataVariableId| it == of.variable;
         if of.lower.mentions(&is_own) || of.upper.mentions(&is_own) {
@@ -415,7 +416,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         body.and(after)
     }
 
-    /// At the end of a round of a loop that reads.
+    /// Returns the condition at the end of an iteration of a loop that reads.
     fn next_round(&self, head: CodeNodeId) -> DataExpression {
         let NodeKind::Do(of) = &self.flow.program.nodes[head].kind else { return DataExpression::logical(true) };
         let rounds = self.flow.loops.get(&head).filter(|rounds| rounds.reads);
@@ -440,7 +441,8 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         guarded(|| runs().not(), &body).and(guarded(runs, &after))
     }
 
-    /// In front of a READ: what it gives no value to, if it can't go on without having read.
+    /// Returns the condition before a READ: the conjuncts on variables that it does not define, provided that it cannot
+    /// continue without reading.
     fn read(&mut self, node: CodeNodeId, read: &ReadStatement) -> DataExpression {
         self.kept.remove(&node);
         let defined = reads::defined(read);
@@ -457,14 +459,14 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
     }
 }
 
-/// Whether a condition holds whatever its variables are, as where it tests a default value.
+/// Returns whether a condition holds for all values, as when it tests a default value.
 fn always_holds(condition: &DataExpression) -> bool {
     DataEvaluator { variables: &[], cells: &Store::new(&[]), counts_broken: true, bound: None }
         .truth(&condition.without(&|_| true))
         == Some(true)
 }
 
-/// How many variables a condition mentions.
+/// Counts the variables in a condition.
 fn variable_count(condition: &DataExpression) -> usize {
     let mut found = FxHashSet::default();
     condition.variables(&mut |variable| {
@@ -473,7 +475,7 @@ fn variable_count(condition: &DataExpression) -> usize {
     found.len()
 }
 
-/// A condition unless a guard holds, conjunct by conjunct.
+/// Builds "guard or condition", conjunct by conjunct.
 fn guarded(guard: impl FnOnce() -> DataExpression, condition: &DataExpression) -> DataExpression {
     if condition.is_logical(true) {
         return condition.clone();
@@ -486,7 +488,7 @@ fn guarded(guard: impl FnOnce() -> DataExpression, condition: &DataExpression) -
     parts.fold(DataExpression::logical(true), |all, part| all.and(guard.clone().or(part)))
 }
 
-/// A condition for every value of the variable of a loop, conjunct by conjunct.
+/// Quantifies a condition over the values of a loop variable, conjunct by conjunct.
 fn every(of: &DoLoop, step: i64, condition: DataExpression) -> DataExpression {
     let parts = condition.conjuncts().into_iter();
     parts.fold(DataExpression::logical(true), |all, condition| {
@@ -500,7 +502,7 @@ fn every(of: &DoLoop, step: i64, condition: DataExpression) -> DataExpression {
     })
 }
 
-/// A condition without the alternatives and conjuncts of which nothing is known; `None` if nothing is left.
+/// Drops the unknown alternatives and conjuncts of a condition. Returns `None` if nothing remains.
 fn known_part(condition: &DataExpression) -> Option<DataExpression> {
     match condition {
         DataExpression::Or(parts) => parts.iter().filter_map(known_part).reduce(DataExpression::or),
@@ -516,7 +518,7 @@ fn known_part(condition: &DataExpression) -> Option<DataExpression> {
     }
 }
 
-/// Whether a condition can be known to be true, or false, for some values.
+/// Returns whether a condition can evaluate to `truth` for some values.
 fn can_be(condition: &DataExpression, truth: bool) -> bool {
     match condition {
         DataExpression::Constant(super::value::Value::Logical(value)) => *value == truth,

@@ -9,32 +9,32 @@ use super::code::{CodeNodeId, NodeKind};
 use super::expression::{DataExpression, DataVariableId};
 use super::program::InlinedProgram;
 
-/// A unit.
+/// An input/output unit.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum IoUnit {
-    /// One with a number.
+    /// A unit with a known number.
     Number(i128),
-    /// The one that a node gave to a variable: by NEWUNIT, or a number that is not known.
+    /// The unit that a node assigned to a variable, by NEWUNIT or as an unknown number.
     Given(CodeNodeId, DataVariableId),
 }
 
 impl IoUnit {
-    /// Unit 5; `*` is the same until an OPEN connects it to another file, and then, too.
+    /// Unit 5, which is the same as `*` even after an OPEN connects it to another file.
     pub const STANDARD_INPUT: IoUnit = IoUnit::Number(5);
 }
 
-/// What a unit is connected by.
+/// The origin of a unit's connection.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum ConnectionSource {
     /// No OPEN so far.
     Never,
     /// This OPEN.
     Open(CodeNodeId),
-    /// Nothing since a CLOSE.
+    /// The unit was closed.
     Closed,
 }
 
-/// The names of files of a program's OPEN statements.
+/// The file names in a program's OPEN statements.
 #[derive(Debug, Default)]
 pub struct FileNames {
     of: Vec<DataExpression>,
@@ -43,7 +43,7 @@ pub struct FileNames {
 }
 
 impl FileNames {
-    /// Those of a program.
+    /// Collects the file names of a program.
     pub fn new(program: &InlinedProgram) -> Self {
         let mut names = FileNames::default();
         for (node, of) in program.nodes.iter().enumerate() {
@@ -60,7 +60,7 @@ impl FileNames {
     }
 }
 
-/// The OPENs of a name so far, with the value that it has.
+/// The OPENs that have used a file name with its current value.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 struct Opened {
     nodes: BTreeSet<CodeNodeId>,
@@ -68,7 +68,7 @@ struct Opened {
     has_changed: bool,
 }
 
-/// What all units are connected by.
+/// The connections of all units.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Connections {
     units: Rc<BTreeMap<IoUnit, Rc<BTreeSet<ConnectionSource>>>>,
@@ -76,7 +76,7 @@ pub struct Connections {
 }
 
 impl Connections {
-    /// What a unit may be connected by.
+    /// Returns the possible origins of a unit's connection.
     pub fn sources(&self, unit: IoUnit) -> Rc<BTreeSet<ConnectionSource>> {
         self.units.get(&unit).cloned().unwrap_or_else(|| Rc::new([ConnectionSource::Never].into()))
     }
@@ -86,14 +86,14 @@ impl Connections {
         Rc::make_mut(&mut self.units).insert(unit, Rc::new([source].into()));
     }
 
-    /// Nothing has connected a unit.
+    /// Resets a unit to never connected.
     pub fn forget(&mut self, unit: IoUnit) {
         if self.units.contains_key(&unit) {
             Rc::make_mut(&mut self.units).remove(&unit);
         }
     }
 
-    /// Connects a unit by an OPEN; `is_constant`: its FILE= is.
+    /// Connects a unit by an OPEN. `is_constant` says whether its FILE= is a constant.
     pub fn open(&mut self, unit: IoUnit, node: CodeNodeId, is_constant: bool, names: &FileNames) {
         self.connect(unit, ConnectionSource::Open(node));
         let Some(&name) = names.by_node.get(&node).filter(|_| !is_constant) else { return };
@@ -104,7 +104,7 @@ impl Connections {
         opened.nodes.insert(node);
     }
 
-    /// A variable may have changed.
+    /// Records that a variable may have changed.
     pub fn change(&mut self, variable: DataVariableId, names: &FileNames) {
         for name in names.by_variable.get(&variable).into_iter().flatten() {
             if self.opened.get(name).is_some_and(|opened| !opened.has_changed) {
@@ -113,7 +113,7 @@ impl Connections {
         }
     }
 
-    /// The earlier OPENs of the name of an OPEN, if it has not changed since.
+    /// Returns the earlier OPENs with the same file name as this one, if the name has not changed since.
     pub fn earlier(&self, node: CodeNodeId, names: &FileNames) -> Option<BTreeSet<CodeNodeId>> {
         match self.opened.get(names.by_node.get(&node)?) {
             None => Some(BTreeSet::new()),
@@ -121,7 +121,7 @@ impl Connections {
         }
     }
 
-    /// What is so on one of two ways.
+    /// Merges the connections of two paths.
     pub fn merge(&self, other: &Connections) -> Connections {
         let mut merged = self.clone();
         if self.units != other.units {

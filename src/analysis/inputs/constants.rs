@@ -20,25 +20,25 @@ use super::reads;
 use super::renaming::renamed_by;
 use super::value::Value;
 
-/// The values of scalars that are the same on every way.
+/// The values of scalars that are constant on every path.
 pub type ConstantValues = FxHashMap<DataVariableId, Value>;
 
-/// How often a node is looked at.
+/// The maximum number of visits to a node.
 const MAX_VISITS: usize = 60;
 
-/// What is known in front of a node.
+/// The state before a node.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct ConstantState {
     /// The values of scalars.
     pub values: Rc<ConstantValues>,
-    /// The variables that hold what a node gave to one of them.
+    /// The variables that hold the value which a node assigned to a variable.
     symbols: Rc<FxHashMap<DataVariableId, (CodeNodeId, DataVariableId)>>,
-    /// What the units are connected to.
+    /// The connections of the units.
     pub connections: Connections,
 }
 
 impl ConstantState {
-    /// The unit that an expression means, if that is known; none is standard input.
+    /// Returns the unit that an expression denotes, if it is known. No expression means standard input.
     pub fn unit(&self, program: &InlinedProgram, unit: Option<&DataExpression>) -> Option<IoUnit> {
         let Some(unit) = unit else { return Some(IoUnit::STANDARD_INPUT) };
         if let DataExpression::Variable(variable) = unit
@@ -52,7 +52,7 @@ impl ConstantState {
         }
     }
 
-    /// What is known on both of two ways.
+    /// Merges the states of two paths.
     fn merge(&self, other: &ConstantState) -> ConstantState {
         ConstantState {
             values: common(&self.values, &other.values),
@@ -71,20 +71,20 @@ impl ConstantState {
         self.connections.change(variable, names);
     }
 
-    /// A variable gets a value at a node that is not known: it is one of its own.
+    /// Records that a node assigns an unknown value to a variable, which gets an identity of its own.
     fn give(&mut self, node: CodeNodeId, variable: DataVariableId, flow: &ConstantFlow<'_>) {
         self.forget(variable, flow.names);
         if !flow.units[variable.index()] || !flow.is_followed(variable) {
             return;
         }
-        // What the node gave before is another value.
+        // An earlier execution of the node assigned a different value.
         Rc::make_mut(&mut self.symbols).retain(|_, symbol| *symbol != (node, variable));
         self.connections.forget(IoUnit::Given(node, variable));
         Rc::make_mut(&mut self.symbols).insert(variable, (node, variable));
     }
 }
 
-/// What two tables have in common.
+/// Returns the entries that two maps share.
 fn common<V: Clone + PartialEq>(
     one: &Rc<FxHashMap<DataVariableId, V>>,
     other: &Rc<FxHashMap<DataVariableId, V>>,
@@ -96,13 +96,13 @@ fn common<V: Clone + PartialEq>(
     Rc::new(one.iter().filter(is_common).map(|(key, value)| (*key, value.clone())).collect())
 }
 
-/// What flows through a program.
+/// The constant propagation over a program.
 struct ConstantFlow<'p> {
     program: &'p InlinedProgram,
     names: &'p FileNames,
-    /// The variables that are followed.
+    /// The variables that are tracked.
     interesting: Vec<bool>,
-    /// Those of them that units depend on.
+    /// The subset on which unit numbers depend.
     units: Vec<bool>,
 }
 
@@ -111,7 +111,7 @@ impl ConstantFlow<'_> {
         self.interesting[variable.index()] && !self.program.variables[variable.index()].is_opaque
     }
 
-    /// What is known behind a node.
+    /// Returns the state after a node.
     fn behind(&self, node: CodeNodeId, mut state: ConstantState) -> ConstantState {
         match &self.program.nodes[node].kind {
             NodeKind::Assign(DataExpression::Variable(target), of, _) => self.assign(node, *target, of, &mut state),
@@ -172,7 +172,7 @@ impl ConstantFlow<'_> {
     }
 }
 
-/// The constant that FILE= is.
+/// Returns the value of FILE=, if it is a constant.
 pub fn value_of_name(program: &InlinedProgram, open: &Open, state: &ConstantState) -> Option<String> {
     match value(program, open.file.as_ref()?, &state.values)? {
         Value::Character(text) => Some(String::from_utf8_lossy(&text).into_owned()),
@@ -180,14 +180,14 @@ pub fn value_of_name(program: &InlinedProgram, open: &Open, state: &ConstantStat
     }
 }
 
-/// What is known in front of each node.
+/// Computes the state before each node.
 pub fn states(graph: &Flow<'_>, names: &FileNames) -> Vec<Option<ConstantState>> {
     let Flow { program, order, position: place, .. } = graph;
     let flow = ConstantFlow { program, names, interesting: interesting(graph, true), units: interesting(graph, false) };
     let mut before: Vec<Option<ConstantState>> = vec![None; program.nodes.len()];
     let mut behind = before.clone();
     let mut pending = BTreeSet::from([place[program.entry]]);
-    // Pass by pass: going back at once would look at all that follows a loop for each of its rounds.
+    // Work in passes: following a back edge at once would revisit all code after a loop for each iteration.
     for _ in 0..MAX_VISITS {
         let mut next_pass = BTreeSet::new();
         while let Some(index) = pending.pop_first() {
@@ -216,7 +216,8 @@ pub fn states(graph: &Flow<'_>, names: &FileNames) -> Vec<Option<ConstantState>>
     before
 }
 
-/// The variables that units depend on; `with_values`: also names of files, and bounds of loops that read.
+/// Returns the variables on which units depend. With `with_values`, also includes those of file names and of the bounds
+/// of loops that read.
 fn interesting(graph: &Flow<'_>, with_values: bool) -> Vec<bool> {
     let program = graph.program;
     let mut found = vec![false; program.variables.len()];
@@ -255,7 +256,8 @@ fn interesting(graph: &Flow<'_>, with_values: bool) -> Vec<bool> {
     found
 }
 
-/// Evaluates an expression with the values that are known. It gets variables of its own: a program has thousands.
+/// Evaluates an expression with the known values. It uses a small table of its own, because a program has thousands of
+/// variables.
 pub fn evaluated<R>(
     program: &InlinedProgram,
     expression: &DataExpression,
@@ -278,7 +280,7 @@ pub fn evaluated<R>(
     )
 }
 
-/// The value of an expression, if it is constant.
+/// Returns the value of an expression, if it is constant.
 pub fn value(program: &InlinedProgram, expression: &DataExpression, known: &ConstantValues) -> Option<Value> {
     if let DataExpression::Constant(value) = expression {
         return Some(value.clone());

@@ -14,7 +14,7 @@ use super::types::type_of;
 use super::value::{DataType, Value};
 use crate::limits;
 
-/// The most elements that a condition is evaluated for.
+/// The maximum number of elements for which a condition is evaluated.
 const MAX_ELEMENTS: i128 = 1 << 22;
 
 /// Evaluates expressions.
@@ -22,11 +22,11 @@ const MAX_ELEMENTS: i128 = 1 << 22;
 pub struct DataEvaluator<'c> {
     /// The variables.
     pub variables: &'c [DataVariable],
-    /// What is known of them.
+    /// Their values.
     pub cells: &'c Store,
-    /// Whether a value that broke a condition counts; else it is unknown.
+    /// Whether a value that violated a condition is used. Otherwise it is unknown.
     pub counts_broken: bool,
-    /// The variables of the quantifiers around.
+    /// The variables of the enclosing quantifiers.
     pub bound: Option<&'c BoundVariable<'c>>,
 }
 
@@ -39,7 +39,7 @@ pub struct BoundVariable<'b> {
 }
 
 impl<'c> DataEvaluator<'c> {
-    /// The same where a variable has a value.
+    /// Returns an evaluator with one more bound variable.
     fn with_bound<'b>(&self, bound: &'b BoundVariable<'b>) -> DataEvaluator<'b>
     where
         'c: 'b,
@@ -52,7 +52,7 @@ impl<'c> DataEvaluator<'c> {
         }
     }
 
-    /// The value of a variable that a quantifier gives it.
+    /// Returns the value of a variable that a quantifier binds.
     fn bound_value(&self, variable: DataVariableId) -> Option<i64> {
         let mut bound = self.bound;
         while let Some(one) = bound {
@@ -64,7 +64,7 @@ impl<'c> DataEvaluator<'c> {
         None
     }
 
-    /// The truth of a condition, if it is known.
+    /// Evaluates a condition, if its value is known.
     pub fn truth(&self, condition: &DataExpression) -> Option<bool> {
         match condition {
             DataExpression::And(parts) => self.connected(parts, false),
@@ -89,7 +89,7 @@ impl<'c> DataEvaluator<'c> {
         }
     }
 
-    /// The values of the variable of a quantifier.
+    /// Returns the values of a quantifier's variable.
     fn range(
         &self,
         lower: &DataExpression,
@@ -103,7 +103,7 @@ impl<'c> DataEvaluator<'c> {
         Some((0..count).map(move |round| lower + round * step))
     }
 
-    /// A conjunction (`decides` false) or a disjunction (true).
+    /// Evaluates a conjunction (`decides` is false) or a disjunction (true).
     fn connected(&self, parts: &[DataExpression], decides: bool) -> Option<bool> {
         let mut result = Some(!decides);
         for part in parts {
@@ -116,7 +116,7 @@ impl<'c> DataEvaluator<'c> {
         result
     }
 
-    /// The value of a scalar expression, if it is known.
+    /// Evaluates a scalar expression, if its value is known.
     pub fn scalar(&self, expression: &DataExpression) -> Option<Value> {
         match self.data(expression) {
             Data::Scalar(value) => value,
@@ -124,7 +124,7 @@ impl<'c> DataEvaluator<'c> {
         }
     }
 
-    /// The value of an integer expression, if it is known.
+    /// Evaluates an integer expression, if its value is known.
     pub fn integer(&self, expression: &DataExpression) -> Option<i128> {
         match self.scalar(expression)? {
             Value::Integer(value) => Some(value),
@@ -136,19 +136,19 @@ impl<'c> DataEvaluator<'c> {
         self.variables.get(variable.index())
     }
 
-    /// An element, by its number.
+    /// Returns an element by its index.
     fn element(&self, variable: DataVariableId, number: usize) -> Option<Value> {
         let cell = self.cells.element(variable, number)?;
         if cell.is_broken && !self.counts_broken { None } else { cell.value.clone() }
     }
 
-    /// The number of the element with these subscripts, if they are known.
+    /// Returns the index of the element with these subscripts, if they are known.
     pub fn element_of(&self, variable: DataVariableId, subscripts: &[DataExpression]) -> Option<usize> {
         let subscripts: Option<SmallVec<[i128; 4]>> = subscripts.iter().map(|it| self.integer(it)).collect();
         element_number(self.cells.bounds(variable), &subscripts?)
     }
 
-    /// The numbers of the elements that a reference means, if they are known.
+    /// Returns the indices of the elements that a reference denotes, if they are known.
     pub fn element_numbers(&self, reference: &DataExpression) -> Option<Vec<usize>> {
         match reference {
             DataExpression::Variable(variable) => {
@@ -202,7 +202,7 @@ impl<'c> DataEvaluator<'c> {
         indices.iter().map(|index| element_number(of, index)).collect()
     }
 
-    /// The value of an expression.
+    /// Evaluates an expression of any rank.
     pub fn data(&self, expression: &DataExpression) -> Data {
         match expression {
             DataExpression::Constant(value) => Data::Scalar(Some(value.clone())),
@@ -241,7 +241,7 @@ impl<'c> DataEvaluator<'c> {
                     Some(DataType::Integer(kind @ (1 | 2))) => kind,
                     _ => 16,
                 };
-                // What short integers do beyond their range is left to the compiler.
+                // The overflow of short integers depends on the compiler.
                 let is_representable = |value: &Value| match value {
                     Value::Integer(value) => DataType::integer_of_kind(*value, kind) == *value,
                     _ => true,
@@ -274,11 +274,11 @@ impl<'c> DataEvaluator<'c> {
             Some(to) => usize::try_from(self.integer(to)?.max(0)).ok()?,
             None => text.len(),
         };
-        // Behind its last character that is no blank a text has blanks.
+        // A string is blank after its last stored character.
         Some(Value::text(text.get(from..to.min(text.len())).unwrap_or_default()))
     }
 
-    /// The value read last among those that make a condition false.
+    /// Returns the most recently read of the values that make a condition false.
     pub fn witness(&self, condition: &DataExpression) -> Option<ReadOrigin> {
         match condition {
             // One part that is false is enough.
@@ -299,7 +299,7 @@ impl<'c> DataEvaluator<'c> {
         }
     }
 
-    /// The value read last among those of the first element that is false.
+    /// Returns the most recently read value in the first false element of a mask.
     fn element_witness(&self, mask: &DataExpression) -> Option<ReadOrigin> {
         let Data::Array(elements) = self.data(mask) else { return self.last_origin(mask) };
         let broken = elements.iter().position(|it| *it == Some(Value::Logical(false)))?;
@@ -314,7 +314,7 @@ impl<'c> DataEvaluator<'c> {
         self.last_origin(&single)
     }
 
-    /// The subscripts of an element.
+    /// Returns the subscripts of an element.
     fn subscripts(&self, variable: DataVariableId, number: usize) -> Option<Vec<DataExpression>> {
         let mut left = i64::try_from(number).ok()?;
         let mut subscripts = Vec::new();
@@ -331,7 +331,7 @@ impl<'c> DataEvaluator<'c> {
         (!subscripts.is_empty()).then_some(subscripts)
     }
 
-    /// The value read last among those that an expression mentions.
+    /// Returns the most recently read value that an expression mentions.
     fn last_origin(&self, expression: &DataExpression) -> Option<ReadOrigin> {
         let own = match expression {
             DataExpression::Variable(variable)
@@ -352,7 +352,7 @@ impl<'c> DataEvaluator<'c> {
     }
 }
 
-/// How often a loop runs.
+/// Returns the trip count of a loop.
 pub fn trip_count(lower: i128, upper: i128, step: i128) -> Option<i128> {
     let distance = upper.checked_sub(lower)?.checked_add(step)?;
     distance.checked_div(step).map(|count| count.max(0))

@@ -21,7 +21,7 @@ impl DataVariableId {
     }
 }
 
-/// What is known of a variable.
+/// The declaration of a variable.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DataVariable {
@@ -33,7 +33,8 @@ pub struct DataVariable {
     /// The bounds of its dimensions; empty for a scalar.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub bounds: Vec<[Option<i64>; 2]>,
-    /// Whether it may change without being named (a pointer, storage that is shared): its value is never known.
+    /// Whether it may change without being named, as through a pointer or shared storage. Its value is then never
+    /// known.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_opaque: bool,
 }
@@ -51,7 +52,7 @@ pub enum DataExpression {
     Element(DataVariableId, Vec<DataExpression>),
     /// A section of an array.
     Section(DataVariableId, Vec<DataSubscript>),
-    /// Characters of a text, from one to another position.
+    /// A substring, from one position to another.
     Substring(Box<DataExpression>, Box<DataExpression>, Option<Box<DataExpression>>),
     /// `.not.`
     Not(Box<DataExpression>),
@@ -74,14 +75,14 @@ pub enum DataExpression {
         variable: DataVariableId,
         /// Its first value.
         lower: Box<DataExpression>,
-        /// The last that it may have.
+        /// Its limit.
         upper: Box<DataExpression>,
-        /// What is added to it.
+        /// Its step.
         step: i64,
-        /// What must be true.
+        /// The condition that must hold.
         condition: Box<DataExpression>,
     },
-    /// A value of which nothing is known.
+    /// An unknown value.
     Unknown,
 }
 
@@ -92,11 +93,11 @@ pub enum DataExpression {
 pub enum DataSubscript {
     /// One index.
     Index(DataExpression),
-    /// From one index to another; the bound of the array where one is left out.
+    /// A range of indices. An omitted bound is that of the array.
     Range(Option<DataExpression>, Option<DataExpression>, Option<DataExpression>),
 }
 
-/// The operators on two values that are no connectives.
+/// The binary operators other than the logical connectives.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[allow(missing_docs, reason = "each is named after its operator")]
@@ -130,7 +131,7 @@ pub enum DataOperator {
 }
 
 impl DataOperator {
-    /// The comparison that is true where this one is false, unless an operand is a NaN.
+    /// Returns the opposite comparison, which is the negation unless an operand is a NaN.
     pub fn opposite(self) -> Option<DataOperator> {
         Some(match self {
             DataOperator::Equal => DataOperator::NotEqual,
@@ -151,7 +152,7 @@ impl DataOperator {
         })
     }
 
-    /// How it is written.
+    /// Returns its Fortran spelling.
     pub fn text(self) -> &'static str {
         match self {
             DataOperator::Add => "+",
@@ -172,22 +173,22 @@ impl DataOperator {
 }
 
 impl DataExpression {
-    /// The integer constant.
+    /// Builds an integer constant.
     pub fn integer(value: i64) -> Self {
         DataExpression::Constant(Value::Integer(value.into()))
     }
 
-    /// The logical constant.
+    /// Builds a logical constant.
     pub fn logical(value: bool) -> Self {
         DataExpression::Constant(Value::Logical(value))
     }
 
-    /// Whether it is the logical constant.
+    /// Returns whether it is this logical constant.
     pub fn is_logical(&self, value: bool) -> bool {
         *self == DataExpression::Constant(Value::Logical(value))
     }
 
-    /// Two values and an operator; of two small integers what comes of them.
+    /// Builds a binary operation, folding it if both operands are small integers.
     pub fn binary(operator: DataOperator, left: DataExpression, right: DataExpression) -> Self {
         if let (DataExpression::Constant(Value::Integer(one)), DataExpression::Constant(Value::Integer(other))) =
             (&left, &right)
@@ -198,19 +199,19 @@ impl DataExpression {
         DataExpression::Binary(operator, Box::new(left), Box::new(right))
     }
 
-    /// The conjunction of two conditions.
+    /// Builds the conjunction of two conditions.
     pub fn and(self, other: DataExpression) -> Self {
         Self::joined(self, other, true)
     }
 
-    /// The disjunction of two conditions.
+    /// Builds the disjunction of two conditions.
     pub fn or(self, other: DataExpression) -> Self {
         Self::joined(self, other, false)
     }
 
-    /// A conjunction, else a disjunction, with what is neutral or repeated left out.
+    /// Builds a conjunction or disjunction without neutral or repeated operands.
     fn joined(one: DataExpression, other: DataExpression, is_and: bool) -> Self {
-        // What was joined before need not be compared with itself.
+        // Operands that were joined earlier need not be compared with each other again.
         let (mut parts, others) = match (one, other) {
             (DataExpression::And(parts), other) if is_and => (parts, vec![other]),
             (DataExpression::Or(parts), other) if !is_and => (parts, vec![other]),
@@ -243,7 +244,7 @@ impl DataExpression {
         }
     }
 
-    /// The negation. It goes through connectives, and to a comparison where no NaN can be compared.
+    /// Builds the negation. It is pushed through connectives, and into comparisons that cannot involve a NaN.
     #[allow(clippy::should_implement_trait, reason = "it is a condition's negation, not the operator `!`")]
     pub fn not(self) -> Self {
         match self {
@@ -264,7 +265,7 @@ impl DataExpression {
         }
     }
 
-    /// Whether another condition is its negation.
+    /// Returns whether another condition is its negation.
     fn negates(&self, other: &DataExpression) -> bool {
         match (self, other) {
             (DataExpression::Constant(_), DataExpression::Constant(_)) => self.clone().not() == *other,
@@ -287,7 +288,7 @@ impl DataExpression {
         }
     }
 
-    /// The conditions that it is the conjunction of.
+    /// Splits it into its conjuncts.
     pub fn conjuncts(self) -> Vec<DataExpression> {
         match self {
             DataExpression::And(parts) => parts,
@@ -296,7 +297,7 @@ impl DataExpression {
         }
     }
 
-    /// Visits the expressions that it is made of, in order.
+    /// Visits its direct subexpressions, in order.
     pub fn each_part<'e>(&'e self, visit: &mut dyn FnMut(&'e DataExpression)) {
         match self {
             DataExpression::Constant(_) | DataExpression::Variable(_) | DataExpression::Unknown => {}
@@ -326,7 +327,7 @@ impl DataExpression {
         }
     }
 
-    /// The variable that it names itself.
+    /// Returns the variable that this node itself names.
     fn own_variable(&self) -> Option<DataVariableId> {
         match self {
             DataExpression::Variable(variable)
@@ -345,7 +346,7 @@ impl DataExpression {
         self.each_part(&mut |part| part.variables(each));
     }
 
-    /// Whether something holds of a node of it.
+    /// Returns whether any of its nodes satisfies a predicate.
     fn any_node(&self, test: &dyn Fn(&DataExpression) -> bool) -> bool {
         let mut found = test(self);
         if !found {
@@ -354,25 +355,24 @@ impl DataExpression {
         found
     }
 
-    /// Whether it mentions one of the variables.
+    /// Returns whether it mentions one of the variables.
     pub fn mentions(&self, is_one: &dyn Fn(DataVariableId) -> bool) -> bool {
         self.any_node(&|node| node.own_variable().is_some_and(is_one))
     }
 
-    /// Whether a part of it is unknown.
+    /// Returns whether a part of it is unknown.
     pub fn has_unknown(&self) -> bool {
         self.any_node(&|node| matches!(node, DataExpression::Unknown))
     }
 
-    /// How many nodes it has.
+    /// Returns its number of nodes.
     pub fn size(&self) -> usize {
         let mut size = 1;
         self.each_part(&mut |part| size += part.size());
         size
     }
 
-    /// The same expression with other things in the place of variables: `replace` gives what a node becomes, and `None`
-    /// where its parts are to be looked at.
+    /// Rewrites the expression. `replace` returns the replacement for a node, or `None` to descend into its parts.
     pub fn replaced(&self, replace: &impl Fn(&DataExpression) -> Option<DataExpression>) -> DataExpression {
         if let Some(other) = replace(self) {
             return other;
@@ -411,17 +411,17 @@ impl DataExpression {
         }
     }
 
-    /// The same with an expression in the place of a scalar variable.
+    /// Substitutes an expression for a scalar variable.
     pub fn with_value(&self, variable: DataVariableId, value: &DataExpression) -> DataExpression {
         self.replaced(&|part| match part {
             DataExpression::Variable(it) if *it == variable => Some(value.clone()),
-            // Inside, the variable is another one.
+            // The quantifier binds a different variable of that name.
             DataExpression::All { variable: bound, .. } if *bound == variable => Some(part.clone()),
             _ => None,
         })
     }
 
-    /// The same with nothing known of some variables.
+    /// Replaces some variables by unknown values.
     pub fn without(&self, is_one: &impl Fn(DataVariableId) -> bool) -> DataExpression {
         self.replaced(&|part| match part {
             DataExpression::Variable(it) | DataExpression::Element(it, _) | DataExpression::Section(it, _)
@@ -434,7 +434,7 @@ impl DataExpression {
     }
 }
 
-/// A sum, difference or comparison of integers, if default integers hold it.
+/// Folds a sum, difference or comparison of integers within the default integer range.
 fn of_integers(operator: DataOperator, one: i128, other: i128) -> Option<Value> {
     let number = |value: i128| i32::try_from(value).ok().map(|value| Value::Integer(value.into()));
     match operator {

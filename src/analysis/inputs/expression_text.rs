@@ -3,8 +3,7 @@
 use super::expression::{DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId};
 use crate::engines::backward::BindingStrength;
 
-/// The text of an expression. A comparison that is negated because a NaN decides it otherwise is written as its
-/// opposite if `is_loose`.
+/// Formats an expression. With `is_loose`, a negated comparison is written as its opposite, ignoring NaNs.
 pub fn text(expression: &DataExpression, variables: &[DataVariable], is_loose: bool) -> String {
     Printer { variables, is_loose }.text(expression, BindingStrength::Equivalence)
 }
@@ -111,7 +110,7 @@ impl Printer<'_> {
             BindingStrength::Product => BindingStrength::Power,
             _ => BindingStrength::Primary,
         };
-        // Sums and products go on to the left, powers to neither side.
+        // Sums and products associate to the left. Powers are always parenthesised.
         let first = if matches!(strength, BindingStrength::Sum | BindingStrength::Product) { strength } else { above };
         let (left, right) = (self.text(left, first), self.text(right, above));
         (format!("{left}{space}{}{space}{right}", operator.text()), strength)
@@ -132,7 +131,7 @@ impl Printer<'_> {
     }
 }
 
-/// A name with subscripts. Of an array of structures they stand behind the structure's name.
+/// Formats a name with subscripts. For an array of structures, they follow the structure's name.
 fn subscripted(name: &str, subscripts: &[String]) -> String {
     let list = subscripts.join(", ");
     match name.split_once("()") {

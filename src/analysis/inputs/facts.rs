@@ -14,46 +14,46 @@ pub struct DataPath {
     pub file: usize,
     /// The path.
     pub path: PathBuf,
-    /// The text, where it is not that of the file.
+    /// The text, if it differs from the file's contents.
     pub text: Option<Arc<str>>,
 }
 
-/// What is wrong with a data file.
+/// A fault in a data file.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DataFault {
     /// The index of the data file.
     pub data: usize,
-    /// Where.
+    /// The position of the fault.
     pub place: DataPosition,
-    /// What stands there.
+    /// The text at that position.
     pub found: String,
-    /// What it is.
+    /// The kind of fault.
     pub kind: FactKind,
     /// The READ.
     pub read: PlanSite,
-    /// What fails.
+    /// The resulting failure of the program.
     pub failure: Option<FailurePoint>,
-    /// What the program does about it.
+    /// The program's reaction.
     pub catches: Catches,
-    /// Whether it depends on something that is not known.
+    /// Whether it depends on an unknown value.
     pub is_approximate: bool,
 }
 
-/// What a program does about a READ that fails.
+/// The reaction of a program to a failed READ.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Catches {
     /// It fails.
     Not,
-    /// It goes on.
+    /// It continues.
     GoesOn,
     /// It ends without a failure.
     Ends,
-    /// It may fail, or go on.
+    /// It may fail or continue.
     Perhaps,
 }
 
 impl Catches {
-    /// By what follows.
+    /// Classifies the handler of a READ.
     pub(super) fn new(caught: Option<&Caught>) -> Self {
         match caught {
             Some(Caught::Perhaps(_)) => Catches::Perhaps,
@@ -66,16 +66,16 @@ impl Catches {
     }
 }
 
-/// What may be wrong with data.
+/// A kind of fault in data.
 #[derive(Clone, PartialEq, Debug)]
 pub enum FactKind {
-    /// I001: no value of the type of a variable.
+    /// I001: not a valid value for the variable's type.
     NotAValue(String, Option<DataType>),
     /// I002: a condition on a variable does not hold.
     Breaks(String),
-    /// I003: a variable, or a namelist group, is still to come.
+    /// I003: the data ends before a variable or namelist group.
     EndsEarly(String),
-    /// I004.
+    /// I004: data remains unread.
     LeftOver,
     /// I005: the group, and the nearest name.
     UnknownName(String, Option<String>),

@@ -19,14 +19,14 @@ use super::program::InlinedProgram;
 pub struct DataFiles {
     /// The files.
     pub files: Vec<PlanFile>,
-    /// Which of them are texts that are read from their beginning.
+    /// Which of them are text files that are read from the start.
     is_text: Vec<bool>,
     of_read: FxHashMap<CodeNodeId, usize>,
     steps: FxHashMap<CodeNodeId, Vec<Step>>,
 }
 
 impl DataFiles {
-    /// Those of a program.
+    /// Finds the files of a program.
     pub fn new(flow: &Flow<'_>, states: &[Option<ConstantState>], names: &FileNames) -> Self {
         let mut search = FileSearch {
             flow,
@@ -42,23 +42,23 @@ impl DataFiles {
         search.files()
     }
 
-    /// The file that a READ reads, if it is known.
+    /// Returns the file that a READ reads, if it is known.
     pub fn of_read(&self, node: CodeNodeId) -> Option<usize> {
         self.of_read.get(&node).copied()
     }
 
-    /// Whether a file is a text that is read from its beginning.
+    /// Returns whether a file is a text file that is read from the start.
     pub fn is_text(&self, file: usize) -> bool {
         self.is_text.get(file).is_some_and(|it| *it)
     }
 
-    /// What an OPEN, or a statement that positions, does to files that are read.
+    /// Returns the effects of an OPEN or a positioning statement on the input files.
     pub fn steps(&self, node: CodeNodeId) -> &[Step] {
         self.steps.get(&node).map_or(&[], Vec::as_slice)
     }
 }
 
-/// What a READ may be of: an OPEN, or the file that a unit has without one.
+/// A connection that a READ may use: an OPEN, or the preconnected file of a unit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Connection {
     Open(CodeNodeId),
@@ -71,11 +71,11 @@ struct FileSearch<'s, 'p> {
     states: &'s [Option<ConstantState>],
     names: &'s FileNames,
     connections: Vec<Connection>,
-    /// For each connection another one of the same file, or itself.
+    /// A union-find structure over the connections to the same file.
     joined: Vec<usize>,
-    /// The same where only OPENs with the same name are of one file.
+    /// A union-find structure that joins only OPENs with the same name.
     same_name: Vec<usize>,
-    /// READs with a connection that they are of.
+    /// The READs, each with a connection that it uses.
     reads: Vec<(CodeNodeId, usize)>,
 }
 
@@ -97,7 +97,7 @@ impl FileSearch<'_, '_> {
         self.joined.len() - 1
     }
 
-    /// The connection that stands for all of the same file.
+    /// Returns the representative of a connection's file.
     fn root(&self, mut of: usize) -> usize {
         while self.joined[of] != of {
             of = self.joined[of];
@@ -118,7 +118,7 @@ impl FileSearch<'_, '_> {
         }
     }
 
-    /// OPENs that one READ may be of are of one file.
+    /// Joins the OPENs that one READ may use.
     fn join_read(&mut self) {
         let program = self.flow.program;
         for &node in &self.flow.order {
@@ -130,8 +130,8 @@ impl FileSearch<'_, '_> {
                 sources.iter().filter_map(|it| if let ConnectionSource::Open(open) = it { Some(*open) } else { None });
             let opens: Vec<usize> = opens.map(|open| self.index(Connection::Open(open))).collect();
             let of = match (opens.first(), unit) {
-                // Standard input, or a file that is opened in its place (`prog -in file`): it is the program's input
-                // either way, unless standard input is read as well.
+                // Standard input, or a file that replaces it (`prog -in file`), is the program's input either way,
+                // unless standard input is read as well.
                 (Some(&first), IoUnit::STANDARD_INPUT) if opens.len() < sources.len() => {
                     let default = self.find(Connection::Default(unit));
                     if default.is_some_and(|default| self.root(default) != self.root(first)) {
@@ -156,7 +156,7 @@ impl FileSearch<'_, '_> {
         self.flow.order.iter().filter_map(open).collect()
     }
 
-    /// OPENs of one unit with the same name are of one file.
+    /// Joins the OPENs of one unit with the same name.
     fn join_named(&mut self) {
         let mut known: BTreeMap<(Option<i128>, Option<String>), usize> = BTreeMap::new();
         let program = self.flow.program;
@@ -189,7 +189,7 @@ impl FileSearch<'_, '_> {
         self.same_name = (0..self.joined.len()).map(|index| self.root(index)).collect();
     }
 
-    /// The files that are read.
+    /// Returns the files that are read.
     fn files(mut self) -> DataFiles {
         let mut files = DataFiles::default();
         let mut of_root: BTreeMap<usize, usize> = BTreeMap::new();
@@ -243,7 +243,7 @@ impl FileSearch<'_, '_> {
         files
     }
 
-    /// What an OPEN does to its file; `is_one`: all OPENs of it have the same name.
+    /// Returns the effect of an OPEN on its file. `is_one` says whether all its OPENs have the same name.
     fn opened(
         &self,
         node: CodeNodeId,
@@ -264,14 +264,14 @@ impl FileSearch<'_, '_> {
             return Some(Step::Reopen);
         }
         if before.iter().any(is_still) {
-            // The same file again: it stays where it is, if it is still connected.
+            // Reopening a file that is still connected does not change its position.
             let is_sure = before.iter().all(|it| is_still(it) || *it == ConnectionSource::Never);
             return if is_sure { None } else { Some(Step::Move) };
         }
         Some(Step::Rewind)
     }
 
-    /// What REWIND, BACKSPACE, ENDFILE and WRITE do to files.
+    /// Determines the effects of REWIND, BACKSPACE, ENDFILE and WRITE on files.
     fn position(
         &self,
         files: &mut DataFiles,

@@ -7,7 +7,7 @@ use super::value::DataType;
 use crate::diagnostics::{Finding, Location, Severity};
 use crate::source::LineColumn;
 
-/// The findings for what is wrong with data files.
+/// Converts the faults in data files to findings.
 pub fn findings(plan: &Plan, data: &[DataPath], facts: &[DataFault]) -> Vec<Finding> {
     facts.iter().filter_map(|fact| Some(finding(plan, data.get(fact.data)?, fact))).collect()
 }
@@ -79,7 +79,7 @@ fn finding(plan: &Plan, data: &DataPath, fact: &DataFault) -> Finding {
     finding
 }
 
-/// A value as a message quotes it.
+/// Quotes a value for a message.
 fn quoted(found: &str) -> String {
     if found.starts_with('\'') { found.to_owned() } else { format!("'{found}'") }
 }
@@ -94,7 +94,7 @@ fn type_name(of: DataType) -> &'static str {
     }
 }
 
-/// `file:line` of a source.
+/// Formats a source location as `file:line`.
 pub fn place(plan: &Plan, site: PlanSite) -> String {
     let source = plan.sources.get(site.source as usize).map_or("?", String::as_str);
     format!("{source}:{}", site.line)

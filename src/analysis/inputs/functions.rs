@@ -4,7 +4,7 @@ use super::arithmetic::{Data, as_real, both, each, operation, rounded};
 use super::expression::DataOperator;
 use super::value::{DataType, Value};
 
-/// The value of a function, by its lower-case name.
+/// Evaluates an intrinsic function, given by its lower-case name.
 pub fn call(name: &str, arguments: Vec<Data>) -> Data {
     match (name, arguments.as_slice()) {
         ("all" | "any", [mask]) => Data::Scalar(quantified(mask, name == "any")),
@@ -85,7 +85,7 @@ fn reduced(name: &str, of: &Data) -> Option<Value> {
     Some(result)
 }
 
-/// The larger or the smaller of two numbers; nothing with a NaN.
+/// Returns the larger or smaller of two numbers, or `None` if one is a NaN.
 fn extreme(one: &Value, other: &Value, is_max: bool) -> Option<Value> {
     let is_nan = |value: &Value| matches!(value, Value::Real(value, _) if value.is_nan());
     if is_nan(one) || is_nan(other) {
@@ -113,7 +113,7 @@ fn binary(name: &str, one: &Value, other: &Value) -> Option<Value> {
         }
         ("scan", Value::Character(text), Value::Character(set)) => {
             let found = text.iter().position(|byte| set.contains(byte));
-            // Blanks at the end of the text are not kept.
+            // Trailing blanks of the string are not stored.
             (!set.contains(&b' ')).then(|| Value::Integer(found.map_or(0, |at| at as i128 + 1)))
         }
         ("verify", Value::Character(text), Value::Character(set)) => {
@@ -151,7 +151,7 @@ fn unary(name: &str, value: &Value) -> Option<Value> {
     })
 }
 
-/// A number as a real of a kind.
+/// Converts a number to a real of a kind.
 fn real(value: &Value, kind: u8) -> Option<Value> {
     if kind != 4 && kind != 8 {
         return None;
@@ -160,7 +160,7 @@ fn real(value: &Value, kind: u8) -> Option<Value> {
     Some(rounded(value, kind))
 }
 
-/// A number as an integer of a kind: of an integer the last bits, of a real nothing that the kind does not hold.
+/// Converts a number to an integer of a kind. An integer wraps around, and a real that does not fit yields `None`.
 pub fn integer_of_kind(value: &Value, kind: u8) -> Option<Value> {
     if !matches!(kind, 1 | 2 | 4 | 8) {
         return None;
@@ -172,7 +172,7 @@ pub fn integer_of_kind(value: &Value, kind: u8) -> Option<Value> {
     (DataType::integer_of_kind(value, kind) == value).then_some(Value::Integer(value))
 }
 
-/// A real without a fraction as an integer, if default integers hold it.
+/// Converts a whole real to an integer, if it is within the default integer range.
 fn integer(value: f64) -> Option<Value> {
     (value.abs() < 2_147_483_648.0).then_some(Value::Integer(value as i128))
 }

@@ -26,7 +26,7 @@ use crate::syntax::{
 };
 use crate::workspace::FileView;
 
-/// The code of a file; `failures`: what ends a program beside what the language says.
+/// Lowers a file. `failures` specifies what ends a program in addition to the language's own statements.
 pub fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: &FailureOptions) -> FileCode {
     let (tree, resolved) = (view.tree(), view.names());
     let calls = FileCalls::new(view, program);
@@ -51,7 +51,7 @@ pub fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: &Failur
     code
 }
 
-/// The ENTRYs of a file by their names, with the units that they stand in.
+/// Returns the ENTRY statements of a file by name, with the units that contain them.
 fn entries(tree: &Tree) -> FxHashMap<Name, UnitId> {
     let mut found = FxHashMap::default();
     for (id, statement) in tree.statements.iter_enumerated() {
@@ -62,7 +62,7 @@ fn entries(tree: &Tree) -> FxHashMap<Name, UnitId> {
     found
 }
 
-/// The procedures of modules that submodules define: interface bodies with MODULE.
+/// Returns the module procedures that submodules define: the interface bodies with MODULE.
 fn separate(tree: &Tree) -> Vec<(String, String)> {
     let text = |name| tree.names.text(name).to_owned();
     let separate = |(id, unit): (UnitId, &Unit)| {
@@ -81,7 +81,7 @@ pub(super) struct Enclosing {
     pub(super) after: CodeNodeId,
 }
 
-/// What the units of a file share: initial values, COMMON blocks, ENTRYs.
+/// The data that the units of a file share: initial values, COMMON blocks and ENTRY statements.
 type OfFile<'t> = (&'t InitialValues<'t>, &'t CommonBlocks, &'t FxHashMap<Name, UnitId>);
 
 /// Lowers one unit.
@@ -98,9 +98,9 @@ pub struct Lower<'t> {
     pub(super) calls: &'t FileCalls<'t>,
     labels: FxHashMap<u32, CodeNodeId>,
     pub(super) enclosing: Vec<Enclosing>,
-    /// What nodes forget, by symbols: their variables may be met later.
+    /// The symbols that nodes forget. Their variables may be created later.
     pub(super) forgotten: Vec<(CodeNodeId, Vec<SymbolId>)>,
-    /// What calls are given as a whole.
+    /// The symbols that each call receives as a whole.
     pub(super) wholes: FxHashMap<CodeNodeId, Vec<SymbolId>>,
     /// The ENTRYs of the file.
     pub(super) entries: &'t FxHashMap<Name, UnitId>,
@@ -155,22 +155,22 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// The tree.
+    /// Returns the syntax tree.
     pub fn tree(&self) -> &'t Tree {
         self.lowering.tree
     }
 
-    /// The names.
+    /// Returns the resolved names.
     pub fn resolved(&self) -> &'t Resolved {
         self.lowering.resolved
     }
 
-    /// The text of a name.
+    /// Returns the text of a name.
     pub fn text(&self, name: Name) -> &'t str {
         self.tree().names.text(name)
     }
 
-    /// The own statements of the unit.
+    /// Returns the unit's own statements.
     pub fn statements(&self) -> &'t [StatementId] {
         self.own
     }
@@ -181,7 +181,7 @@ impl<'t> Lower<'t> {
         self.nodes.len() - 1
     }
 
-    /// Where a statement stands.
+    /// Returns the line of a statement.
     pub fn site(&self, id: StatementId) -> CodeLine {
         let (texts, span) = (&self.tree().source.texts, self.tree().statements[id].span);
         let file = u32::try_from(texts.index_at(span.start)).unwrap_or(0);
@@ -193,7 +193,7 @@ impl<'t> Lower<'t> {
         let is_main = self.lowering.dummies.is_empty() && self.is_main();
         let finish = self.add(end, if is_main { NodeKind::Stop } else { NodeKind::Return });
         let first = self.sequence(0, self.own.len(), finish);
-        // Components of what has INTENT(OUT) get their default values anew (8.5.10).
+        // The components of an INTENT(OUT) argument are reset to their default values (8.5.10).
         let is_reset = |symbol: &SymbolId| {
             let of = self.resolved().symbol(*symbol);
             of.intent == Some(Intent::Out) && of.type_.is_some_and(|type_| type_.derived().is_some())
@@ -227,7 +227,7 @@ impl<'t> Lower<'t> {
         unit.is_some_and(|unit| self.tree().units[unit].kind == UnitKind::MainProgram)
     }
 
-    /// The last statement of a main program, in no construct, is its normal end.
+    /// Treats the last statement of a main program, outside any construct, as its normal end.
     fn last_stop(&mut self) {
         let tree = self.tree();
         let is_last = |id: &&StatementId| !matches!(tree.statements[**id].kind, StatementKind::End { .. });
@@ -242,7 +242,7 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// A STOP with a text where no other normal end can be reached is the normal end: the last one.
+    /// Treats the last STOP with a message as the normal end, if no other normal end is reachable.
     fn normal_stop(&mut self) {
         let mut reached = vec![false; self.nodes.len()];
         let mut pending = vec![self.entry];
@@ -260,8 +260,8 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// Local variables that keep their values, but that nothing outside of the unit can change: those of a main
-    /// program, and those that the unit itself never changes.
+    /// Marks the saved local variables that nothing outside the unit can change: the variables of a main program, and
+    /// those that the unit never changes.
     fn keep_local(&mut self, unit: UnitId) {
         let is_main = self.tree().units[unit].kind == UnitKind::MainProgram;
         let may_change = !is_main && self.procedures.has_internal(unit);
@@ -275,7 +275,7 @@ impl<'t> Lower<'t> {
     }
 
     fn procedure(mut self, unit: UnitId, path: &str, paths: Arc<[String]>) -> ProcedureCode {
-        // What a pointer may change is not known to callers either.
+        // Callers cannot track changes through a pointer either.
         let targets = self.lowering.dummies.keys().copied().filter(|&dummy| self.resolved().symbol(dummy).is_target);
         targets.collect::<Vec<_>>().into_iter().for_each(|dummy| self.lowering.represent(dummy));
         self.keep_local(unit);
@@ -310,7 +310,7 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// The node that stands for a label.
+    /// Returns the node for a label.
     pub fn label(&mut self, label: u32) -> CodeNodeId {
         if let Some(&node) = self.labels.get(&label) {
             return node;
@@ -327,7 +327,7 @@ impl<'t> Lower<'t> {
         stands
     }
 
-    /// Own statements from one index up to another, and what follows them.
+    /// Lowers the unit's statements from one index up to another, followed by `next`.
     pub(super) fn sequence(&mut self, from: usize, to: usize, next: CodeNodeId) -> CodeNodeId {
         let mut elements = Vec::new();
         let mut at = from;
@@ -355,17 +355,17 @@ impl<'t> Lower<'t> {
         next
     }
 
-    /// The construct that a statement opens: the outermost one.
+    /// Returns the outermost construct that a statement opens.
     fn opened(&self, id: StatementId, innermost: Option<&'t Construct>) -> Option<&'t Construct> {
         innermost.filter(|construct| construct.headers.first() == Some(&id))
     }
 
-    /// The index among the own statements.
+    /// Returns a statement's index among the unit's own statements.
     pub(super) fn index(&self, id: StatementId) -> usize {
         self.own.partition_point(|&other| other < id)
     }
 
-    /// The symbols that may change at positions.
+    /// Returns the symbols that may change between two positions.
     pub(super) fn changed(&self, from: FlowPosition, to: FlowPosition) -> Vec<SymbolId> {
         let changes = self.effects.changes.iter().filter(|(_, position)| (from..to).contains(position));
         changes.map(|&(symbol, _)| symbol).collect()
@@ -386,7 +386,7 @@ impl<'t> Lower<'t> {
         self.forget_symbols(self.site(self.own[at]), symbols, next)
     }
 
-    /// Forgets what a statement may change, but for a symbol.
+    /// Forgets the variables that a statement may change, except one symbol.
     pub fn forget(
         &mut self,
         id: StatementId,
@@ -399,7 +399,7 @@ impl<'t> Lower<'t> {
         self.forget_symbols(self.site(id), symbols, next)
     }
 
-    /// Gives a whole array that has no declared bounds some that are not known.
+    /// Assigns unknown bounds to a whole array that has no declared bounds.
     pub(super) fn reallocate(&mut self, id: StatementId, array: &Reference, next: CodeNodeId) -> CodeNodeId {
         let DataExpression::Variable(variable) = self.lowering.reference(id, array) else { return next };
         let bounds = &self.lowering.variables[variable.index()].variable.bounds;
@@ -490,7 +490,7 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// What follows an ALLOCATE: it is taken to succeed.
+    /// Returns the successor of an ALLOCATE, which is assumed to succeed.
     fn succeeds(&mut self, id: StatementId, options: &[(Identifier, Syntax)], next: CodeNodeId) -> CodeNodeId {
         let status = options.iter().find(|(name, _)| self.text(name.name) == "stat");
         let Some((_, Syntax { kind: ExpressionKind::Reference(status), .. })) = status else { return next };
@@ -544,7 +544,7 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// The text of a character literal.
+    /// Returns the text of a character literal.
     pub fn literal_text(&self, expression: &Syntax) -> Option<String> {
         let ExpressionKind::Literal(literal) = &expression.kind else { return None };
         if literal.kind != LiteralKind::Character {
@@ -553,7 +553,7 @@ impl<'t> Lower<'t> {
         character(self.text(literal.text)).map(|text| String::from_utf8_lossy(&text).into_owned())
     }
 
-    /// What a transfer statement other than READ and OPEN does.
+    /// Returns the effect on the file position of a statement other than READ and OPEN.
     pub fn position(&mut self, operation: IoOperation) -> Option<Positioning> {
         match operation {
             IoOperation::Rewind => Some(Positioning::Rewind),

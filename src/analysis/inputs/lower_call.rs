@@ -164,7 +164,7 @@ impl<'t> Lower<'t> {
         node
     }
 
-    /// MPI_BCAST: it is taken to succeed.
+    /// Lowers MPI_BCAST, which is assumed to succeed.
     fn broadcast(&mut self, id: StatementId, items: &[SyntaxArgument], next: CodeNodeId) -> CodeNodeId {
         let is_status = |(position, item): &(usize, &SyntaxArgument)| match item.keyword {
             Some(keyword) => self.text(keyword.name) == "ierror",
@@ -174,7 +174,7 @@ impl<'t> Lower<'t> {
         self.set_status(id, status, 0, next)
     }
 
-    /// What is passed, by position.
+    /// Lowers the actual arguments, by position.
     fn arguments(&mut self, call: &CallSite<'t>) -> (Vec<ActualArgument>, (Vec<Presence>, Presence)) {
         let id = call.statement;
         let (mut arguments, mut presence, mut others) = (Vec::new(), Vec::new(), Presence::Absent);
@@ -189,7 +189,7 @@ impl<'t> Lower<'t> {
             }
             arguments[index] =
                 match call.interface.and_then(|interface| interface.dummies.get(index)).zip(item.expression()) {
-                    // What has VALUE is a copy: nothing is given back.
+                    // A VALUE argument is a copy, so nothing is copied back.
                     Some((dummy, value)) if dummy.properties.value => match self.lowering.expression(id, value) {
                         DataExpression::Element(..) => ActualArgument::Value(DataExpression::Unknown),
                         value => ActualArgument::Value(value),
@@ -204,7 +204,7 @@ impl<'t> Lower<'t> {
         (arguments, (presence, others))
     }
 
-    /// Whether an argument is present: one that is a pointer or allocatable may be none.
+    /// Returns whether an argument is present. A pointer or allocatable may count as absent.
     fn presence(&self, id: StatementId, value: Option<&Expression>) -> Presence {
         let Some(value) = value else { return Presence::Unknown };
         let ExpressionKind::Reference(reference) = &value.kind else { return Presence::Given };
@@ -219,7 +219,7 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// The condition under which a call ends the program by the value of an argument, if that is given.
+    /// Returns the condition on an argument under which a call ends the program, if one is configured.
     fn fatal_argument(&mut self, call: &CallSite<'t>, only_if: &FatalArgument) -> Option<DataExpression> {
         let id = call.statement;
         let dummies = call.interface.map_or(&[][..], |interface| &interface.dummies);
@@ -250,7 +250,7 @@ impl<'t> Lower<'t> {
         {
             let path: String =
                 reference.parts[1..].iter().map(|part| format!("%{}", self.text(part.name.name))).collect();
-            // Its own variable comes to be known, if it has one.
+            // This creates its variable, if it has one.
             self.lowering.reference(id, reference);
             let (owner, own) = self.lowering.owner(symbol);
             return ActualArgument::Variable(owner, format!("{own}{path}"));

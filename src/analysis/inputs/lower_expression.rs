@@ -15,7 +15,7 @@ use crate::syntax::{
     LiteralKind, Name, Operations, Reference, StatementId, Tree, UnaryOperator,
 };
 
-/// How many components deep structures are taken apart.
+/// The maximum depth to which structures are split into components.
 const MAX_DEPTH: usize = 6;
 
 /// The maximum number of nodes in a declared value. Each constant in a chain can double the size of the previous one.
@@ -40,14 +40,15 @@ pub struct Lowering<'t> {
     by_name: FxHashMap<(SymbolId, String), DataVariableId>,
     /// The symbols that variables belong to.
     pub roots: Vec<SymbolId>,
-    /// The declared values that were lowered. An entry is `None` meanwhile, because a value may ask for its own shape.
+    /// A cache of lowered declared values. An entry is `None` during lowering, because a value may refer to its own
+    /// shape.
     declared_values: FxHashMap<SymbolId, Option<DataExpression>>,
-    /// The last upper bounds of dummy arguments of explicit shape: what they are given may be longer.
+    /// The last upper bounds of explicit-shape dummy arguments, whose actual arguments may be longer.
     ends: FxHashMap<SymbolId, (StatementId, &'t Syntax)>,
 }
 
 impl<'t> Lowering<'t> {
-    /// The lowering of a unit.
+    /// Starts lowering a unit.
     pub fn new(
         tree: &'t Tree,
         resolved: &'t Resolved,
@@ -71,7 +72,7 @@ impl<'t> Lowering<'t> {
         }
     }
 
-    /// Notes where the dummy arrays end that a statement declares.
+    /// Records the last upper bounds of the dummy arrays that a statement declares.
     pub fn note_bounds(&mut self, id: StatementId) {
         for (entity, spec) in self.tree.statements[id].kind.shapes() {
             if let Some(DimensionSpec::Explicit(_, upper)) = spec.dimensions.last()
@@ -87,7 +88,7 @@ impl<'t> Lowering<'t> {
         self.tree.names.text(name)
     }
 
-    /// Who knows the variables of a symbol, and what it is called there.
+    /// Returns the owner of a symbol's variables, and the symbol's name there.
     pub fn owner(&self, symbol: SymbolId) -> (Owner, String) {
         let of = self.resolved.symbol(symbol);
         if let Some(&position) = self.dummies.get(&symbol) {
@@ -110,13 +111,13 @@ impl<'t> Lowering<'t> {
         }
     }
 
-    /// The module that declares a symbol.
+    /// Returns the module that declares a symbol.
     fn module_of(&self, of: &Symbol) -> Option<String> {
         let crate::names::ScopeKind::Unit(unit) = self.resolved.scope_kind(of.scope) else { return None };
         Some(self.text(self.tree.module_name(unit)?).to_owned())
     }
 
-    /// The variable of a symbol and the components behind it.
+    /// Returns the variable for a symbol and a path of components.
     pub fn variable(
         &mut self,
         symbol: SymbolId,
@@ -131,7 +132,7 @@ impl<'t> Lowering<'t> {
         let of = self.resolved.symbol(symbol);
         let (owner, own) = self.owner(symbol);
         let data_type = type_.and_then(data_type);
-        // What may change without being named is never known.
+        // A variable that may change without being named is never known.
         let is_opaque = of.equivalenced
             || (of.in_common && !matches!(owner, Owner::Common(_)))
             || of.is_pointer
@@ -163,7 +164,7 @@ impl<'t> Lowering<'t> {
         id
     }
 
-    /// The value that a declaration of this file gives to a variable or a named constant, and the statement.
+    /// Returns the initial value that this file declares for a variable or named constant, and its statement.
     fn declared_value(&self, symbol: SymbolId) -> Option<(StatementId, &'t Syntax)> {
         self.initial.of_variable(symbol).or_else(|| match self.owner(symbol) {
             (Owner::Module(module), name) => self.initial.of_module(&module, &name),
@@ -171,7 +172,7 @@ impl<'t> Lowering<'t> {
         })
     }
 
-    /// The declared value as an expression, unless it is made of itself or is too large.
+    /// Lowers a declared value, unless it refers to itself or is too large.
     fn value_of_declaration(&mut self, symbol: SymbolId) -> Option<DataExpression> {
         if let Some(known) = self.declared_values.get(&symbol) {
             return known.clone();
@@ -184,7 +185,7 @@ impl<'t> Lowering<'t> {
         value
     }
 
-    /// The value that a variable has when the program begins, if its declaration says so.
+    /// Returns the initial value of a variable, if its declaration specifies one.
     pub fn initial_value(&mut self, symbol: SymbolId) -> Option<DataExpression> {
         let value = self.value_of_declaration(symbol)?;
         let mut is_constant = !value.has_unknown();
@@ -196,14 +197,14 @@ impl<'t> Lowering<'t> {
         self.key == format!("{:?}", of.scope)
     }
 
-    /// The variables of a symbol that are known so far.
+    /// Returns the variables of a symbol that have been created so far.
     pub fn variables_of(&self, symbol: SymbolId) -> Vec<DataVariableId> {
         let of_root = self.roots.iter().enumerate().filter(|(_, root)| **root == symbol);
         of_root.map(|(index, _)| DataVariableId(index as u32)).collect()
     }
 
-    /// Gives a symbol that is changed a variable, though the unit may not mention it otherwise: others may, or its
-    /// components.
+    /// Creates a variable for a changed symbol that the unit may not otherwise mention. Other units may mention it or
+    /// its components.
     pub fn represent(&mut self, symbol: SymbolId) {
         let of = self.resolved.symbol(symbol);
         if !matches!(of.kind, SymbolKind::Variable) {
@@ -218,7 +219,7 @@ impl<'t> Lowering<'t> {
         }
     }
 
-    /// An expression of a statement.
+    /// Lowers an expression of a statement.
     pub fn expression(&mut self, at: StatementId, expression: &Syntax) -> DataExpression {
         match &expression.kind {
             ExpressionKind::Literal(literal) => self.literal(at, literal),
@@ -270,7 +271,7 @@ impl<'t> Lowering<'t> {
         }
     }
 
-    /// A real constant of kind 4 or 8.
+    /// Converts a real constant of kind 4 or 8.
     fn real(&self, at: StatementId, text: &str) -> Option<Value> {
         let (digits, kind) = match text.split_once('_') {
             None if text.contains(['d', 'D']) => (text, 8),
@@ -323,7 +324,7 @@ impl<'t> Lowering<'t> {
         result
     }
 
-    /// A designator or a function reference.
+    /// Lowers a designator or a function reference.
     pub fn reference(&mut self, at: StatementId, reference: &Reference) -> DataExpression {
         let first = &reference.parts[0];
         let Some(symbol) = self.resolved.symbol_at(at, first.name.name) else {
@@ -350,7 +351,7 @@ impl<'t> Lowering<'t> {
             }
             SymbolKind::Parameter(_) => {}
             SymbolKind::Intrinsic => return self.intrinsic(at, reference),
-            // `z%re` is no variable of its own.
+            // `z%re` is not a separate variable.
             _ if reference.parts.len() > 1 && of.type_.is_some_and(|type_| type_.base.is_data()) => {
                 return DataExpression::Unknown;
             }
@@ -401,7 +402,7 @@ impl<'t> Lowering<'t> {
         if bounds.len() != subscripts.len() {
             return DataExpression::Unknown;
         }
-        // The bound is taken out meanwhile, as it may ask about the array itself.
+        // The bound is removed while it is lowered, because it may refer to the array itself.
         if let ([_], Some(DataSubscript::Range(_, upper @ None, _))) =
             (reference.parts.as_slice(), subscripts.last_mut())
             && let Some((id, end)) = self.ends.remove(&symbol)
@@ -456,7 +457,7 @@ impl<'t> Lowering<'t> {
         Some(subscripts)
     }
 
-    /// A reference to an intrinsic function.
+    /// Lowers a reference to an intrinsic function.
     fn intrinsic(&mut self, at: StatementId, reference: &Reference) -> DataExpression {
         if let Some(value) = self.constant(at, reference) {
             return DataExpression::integer(value);
@@ -467,7 +468,7 @@ impl<'t> Lowering<'t> {
         for argument in &list.items {
             let Some(value) = argument.expression() else { return DataExpression::Unknown };
             let keyword = argument.keyword.map(|keyword| self.text(keyword.name));
-            // Texts are kept without the blanks at their ends, which count in what is searched for.
+            // Strings are stored without trailing blanks, but these matter in a search pattern.
             if self.tree.ends_with_blank(value) || !matches!(keyword, None | Some("kind" | "mask" | "a")) {
                 return DataExpression::Unknown;
             }
@@ -476,15 +477,15 @@ impl<'t> Lowering<'t> {
         DataExpression::Call(self.text(part.name.name).to_owned(), arguments)
     }
 
-    /// The value of an intrinsic function whose arguments are constant.
+    /// Evaluates an intrinsic function whose arguments are constant.
     fn constant(&self, at: StatementId, reference: &Reference) -> Option<i64> {
         let span = reference.parts[0].name.span;
         let expression = Syntax { kind: ExpressionKind::Reference(reference.clone()), span };
         self.resolved.constant(self.tree, at, &expression)
     }
 
-    /// The scalars and arrays of intrinsic types that a variable or component is made of, each with its path, in order;
-    /// `None` where not all are known.
+    /// Splits a variable or component into its scalars and arrays of intrinsic type, in order, each with its path.
+    /// Returns `None` if some are unknown.
     pub fn leaves(&mut self, symbol: SymbolId) -> Option<Vec<Leaf>> {
         let of = self.resolved.symbol(symbol);
         let bounds: Vec<Bounds> = of.shape.as_ref().map_or(Vec::new(), |shape| shape_bounds(shape).collect());
@@ -523,7 +524,7 @@ impl<'t> Lowering<'t> {
         Some(())
     }
 
-    /// The type of a structure that a reference means.
+    /// Returns the type of a reference to a structure.
     pub fn structure(&self, at: StatementId, reference: &Reference) -> Option<TypeId> {
         match self.resolved.type_of(self.tree, at, reference)?.base {
             BaseType::Derived(id) | BaseType::Class(id) => Some(id),
@@ -535,7 +536,7 @@ impl<'t> Lowering<'t> {
 /// A scalar or array of an intrinsic type that is part of a variable.
 #[derive(Clone, Debug)]
 pub struct Leaf {
-    /// The components behind the variable's name.
+    /// The components after the variable's name.
     pub path: String,
     /// Its type.
     pub type_: Option<SymbolType>,
@@ -545,7 +546,7 @@ pub struct Leaf {
     pub dimensions: Vec<usize>,
 }
 
-/// The bounds of the dimensions of a shape; unknown ones where only the rank is known.
+/// Returns the bounds of a shape. They are unknown if only the rank is known.
 fn shape_bounds(shape: &Shape) -> impl Iterator<Item = Bounds> + '_ {
     (0..usize::from(shape.rank))
         .map(|index| shape.bounds.get(index).copied().unwrap_or(Bounds { lower: None, upper: None }))
@@ -559,7 +560,7 @@ fn negated(of: DataExpression) -> DataExpression {
     }
 }
 
-/// The intrinsic type with its kind.
+/// Converts an intrinsic type with its kind.
 pub fn data_type(type_: SymbolType) -> Option<DataType> {
     let kind = |default: u8| match type_.kind {
         None => Some(default),
@@ -578,7 +579,7 @@ pub fn data_type(type_: SymbolType) -> Option<DataType> {
     })
 }
 
-/// The characters of a literal.
+/// Returns the characters of a literal.
 pub fn character(text: &str) -> Option<Vec<u8>> {
     let start = text.find(['\'', '"'])?;
     let quote = text[start..].chars().next()?;

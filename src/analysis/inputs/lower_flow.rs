@@ -7,11 +7,11 @@ use super::value::{DataType, Value};
 use crate::limits;
 use crate::syntax::{CaseRange, Construct, ConstructKind, DoControl, Name, StatementId, StatementKind};
 
-/// How deep constructs are followed.
+/// The maximum nesting depth of constructs that are modelled.
 const MAX_DEPTH: usize = 100;
 
 impl<'t> Lower<'t> {
-    /// A construct, from one index of the own statements up to another.
+    /// Lowers a construct, from one index of the unit's statements up to another.
     pub(super) fn construct(
         &mut self,
         construct: &'t Construct,
@@ -54,7 +54,7 @@ impl<'t> Lower<'t> {
         node
     }
 
-    /// Whether the nodes from one on do nothing but change variables, and lead nowhere but to another one.
+    /// Returns whether the nodes from `start` only change variables and always lead to `next`.
     fn is_silent(&self, start: CodeNodeId, next: CodeNodeId) -> bool {
         self.nodes[start..].iter().all(|node| {
             let changes = match &node.kind {
@@ -78,7 +78,7 @@ impl<'t> Lower<'t> {
         })
     }
 
-    /// The label of the END statement of a construct leads behind it.
+    /// Makes the label of a construct's END statement lead to the code after it.
     fn end_label(&mut self, construct: &Construct, next: CodeNodeId) -> CodeNodeId {
         construct.end.map_or(next, |end| self.define_label(end, next))
     }
@@ -119,7 +119,7 @@ impl<'t> Lower<'t> {
             DoControl::While(condition) => {
                 let condition = NodeKind::Branch(self.lowering.expression(id, condition), body, next);
                 let branch = self.add(site, condition.clone());
-                // What the condition calls is called in each round.
+                // The functions in the condition are called in each iteration.
                 match self.referenced(id, branch) {
                     first if first == branch => condition,
                     first => NodeKind::Pass(first),
@@ -135,7 +135,7 @@ impl<'t> Lower<'t> {
                     if self.is_silent(start, next) {
                         return self.forget_range(at, end, next);
                     }
-                    // How often it is done is not known.
+                    // The trip count is unknown.
                     let symbol = self.resolved().symbol_at(id, variable.parts[0].name.name);
                     let branch = self.add(site, NodeKind::Branch(DataExpression::Unknown, body, next));
                     let first = self.forget_symbols(site, symbol.into_iter().collect(), branch);
@@ -214,7 +214,7 @@ impl<'t> Lower<'t> {
         })
     }
 
-    /// Where CYCLE or EXIT leads.
+    /// Returns the target of CYCLE or EXIT.
     pub(super) fn jump(&mut self, name: Option<Name>, is_cycle: bool, next: CodeNodeId) -> CodeNodeId {
         let found = self.enclosing.iter().rev().find(|it| match name {
             Some(name) => it.name == Some(name),

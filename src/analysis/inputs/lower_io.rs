@@ -27,7 +27,7 @@ impl<'t> Control<'t> {
     }
 }
 
-/// A format that is no constant.
+/// A format that is not a constant.
 const UNKNOWN_FORMAT: ReadForm = ReadForm::Other("a format");
 /// The value of IOSTAT at the end of a file.
 const END_OF_FILE: i64 = -1;
@@ -51,7 +51,7 @@ impl<'t> Lower<'t> {
         control
     }
 
-    /// An input or output statement.
+    /// Lowers an input or output statement.
     pub fn input_output(
         &mut self,
         id: StatementId,
@@ -83,7 +83,7 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// Gives a value to the variable that gets a status, IOSTAT for one, if there is one.
+    /// Assigns the status variable, such as IOSTAT, if there is one.
     pub(super) fn set_status(
         &mut self,
         id: StatementId,
@@ -103,19 +103,19 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// What follows a statement other than READ: it is taken to succeed.
+    /// Returns the successor of a statement other than READ, which is assumed to succeed.
     fn succeeded(&mut self, id: StatementId, control: &Control<'t>, next: CodeNodeId) -> CodeNodeId {
         self.set_status(id, control.get("iostat"), 0, next)
     }
 
-    /// The label of `err=` or `end=`.
+    /// Returns the node of the label in `err=` or `end=`.
     fn branch(&mut self, control: &Control<'t>, keyword: &str) -> Option<CodeNodeId> {
         let ExpressionKind::Literal(literal) = &control.get(keyword)?.kind else { return None };
         let LiteralKind::Integer(Some(label)) = literal.kind else { return None };
         u32::try_from(label).ok().map(|label| self.label(label))
     }
 
-    /// Whether a unit is a text.
+    /// Returns whether a unit is an internal file.
     fn is_internal(&self, id: StatementId, unit: &Syntax) -> bool {
         let ExpressionKind::Reference(reference) = &unit.kind else { return false };
         let type_ = self.resolved().type_of(self.tree(), id, reference);
@@ -168,7 +168,7 @@ impl<'t> Lower<'t> {
         let error =
             error.or(has_status.then_some(next)).map(|error| self.set_status(id, control.get("iostat"), ERROR, error));
         let decimal_comma = self.text_of(control.get("decimal")).map(|mode| mode == "comma");
-        // What it gives no value to by its items: variables that are not represented.
+        // The items do not cover variables that are not represented.
         let after = match form {
             UNKNOWN_GROUP => {
                 let ok = self.refer(id, Default::default(), CallKind::Reference, ok);
@@ -181,7 +181,7 @@ impl<'t> Lower<'t> {
         self.add(site, NodeKind::Read(Box::new(read)))
     }
 
-    /// A READ from a text: what it reads is not known, nor whether it fails.
+    /// Lowers a READ from an internal file. Both its values and its success are unknown.
     fn read_internal(
         &mut self,
         id: StatementId,
@@ -196,7 +196,7 @@ impl<'t> Lower<'t> {
                 after = self.add(site, NodeKind::Branch(DataExpression::Unknown, label, after));
             }
         }
-        // Which variables of other modules it gives values to is not known here.
+        // The variables of other modules that it defines are not known here.
         if matches!(self.form(id, control.format), ReadForm::UsedNamelist(_)) {
             after = self.refer(id, Default::default(), CallKind::Reference, after);
         }
@@ -232,7 +232,7 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// The text of a FORMAT statement of the unit.
+    /// Returns the text of a FORMAT statement of the unit.
     fn format_of(&self, label: i64) -> Option<String> {
         let label = u32::try_from(label).ok()?;
         let statements = self.statements().iter().map(|&id| &self.tree().statements[id]);
@@ -242,7 +242,7 @@ impl<'t> Lower<'t> {
         found.map(|text| format!("({})", self.text(text)))
     }
 
-    /// The variables of an item of an input list.
+    /// Collects the variables of an input item.
     fn add_symbols(&self, id: StatementId, item: &Syntax, found: &mut Vec<SymbolId>) {
         match &item.kind {
             ExpressionKind::Reference(of) => found.extend(self.resolved().symbol_at(id, of.parts[0].name.name)),
@@ -254,7 +254,7 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// The items that an expression of an input list means.
+    /// Lowers an expression of an input list to items.
     fn items(&mut self, id: StatementId, item: &'t Syntax) -> Vec<InputItem> {
         match &item.kind {
             ExpressionKind::Reference(reference) => {
@@ -277,7 +277,7 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// The items that a designator means; `None` where that is not known.
+    /// Lowers a designator to items, or returns `None` if they are unknown.
     fn reference_items(&mut self, id: StatementId, reference: &'t Reference) -> Option<Vec<InputItem>> {
         if self.lowering.structure(id, reference).is_some() {
             let name = reference.as_name();
@@ -304,7 +304,7 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// FILE= of an OPEN. Texts that are joined have no value here, but can be compared with each other.
+    /// Lowers FILE= of an OPEN. Concatenations have no value here, but can be compared with each other.
     fn name_of_file(&mut self, id: StatementId, name: &'t Syntax) -> DataExpression {
         let ExpressionKind::Binary(operations) = &name.kind else { return self.lowering.expression(id, name) };
         let is_joined = |(operator, _): &(BinaryOperator, Syntax)| matches!(operator, BinaryOperator::Concatenate);
@@ -315,7 +315,7 @@ impl<'t> Lower<'t> {
         DataExpression::Call("//".to_owned(), parts.map(|part| self.lowering.expression(id, part)).collect())
     }
 
-    /// An expression as it is written.
+    /// Returns the source text of an expression.
     fn written(&self, expression: &Syntax) -> String {
         let text = String::from_utf8_lossy(self.tree().source.texts.bytes(expression.span)).into_owned();
         text.split('&').map(str::trim).collect::<Vec<_>>().concat()
@@ -358,7 +358,7 @@ impl<'t> Lower<'t> {
     }
 }
 
-/// The length of a part of a text whose positions are constant.
+/// Returns the length of a substring whose bounds are constant.
 fn substring_length(place: &DataExpression) -> Option<u32> {
     let DataExpression::Substring(_, from, to) = place else { return None };
     match (from.as_ref(), to.as_deref()?) {

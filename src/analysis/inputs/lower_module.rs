@@ -7,7 +7,7 @@ use crate::procedures::namelist_symbols;
 use crate::syntax::{Name, StatementId, StatementKind};
 
 impl Lower<'_> {
-    /// What the module that is lowered declares.
+    /// Returns the declarations of the module that is being lowered.
     pub(super) fn module(mut self) -> Module {
         let mut module = Module::default();
         for &id in self.own {
@@ -30,7 +30,7 @@ impl Lower<'_> {
         Module { variables: self.lowering.variables, ..module }
     }
 
-    /// How a statement reads by the name of a namelist group.
+    /// Returns the form of a READ that names a namelist group.
     pub(super) fn namelist(&mut self, id: StatementId, name: Name) -> ReadForm {
         if let Some(variables) = self.group(id, name) {
             return ReadForm::Namelist(self.text(name).to_owned(), variables);
@@ -43,13 +43,13 @@ impl Lower<'_> {
         ReadForm::UsedNamelist(UsedGroup { file, module, name: origin.name.to_owned() })
     }
 
-    /// The variables of a namelist group that the scope of a statement declares, or a host.
+    /// Returns the variables of a namelist group that a statement's scope or its host declares.
     fn group(&mut self, id: StatementId, name: Name) -> Option<Vec<GroupVariable>> {
         let mut variables = Vec::new();
         for symbol in namelist_symbols(self.tree(), self.resolved(), id, name) {
             for Leaf { path, type_, bounds, dimensions } in self.lowering.leaves(symbol)? {
                 let variable = self.lowering.variable(symbol, &path, type_, &bounds);
-                // Data has a variable that USE renames under its first name, as gfortran reads it.
+                // In the data, a variable that USE renames has its original name, as gfortran reads it.
                 let origin = self.resolved().origin(self.tree(), symbol);
                 let name = format!(
                     "{}{}",

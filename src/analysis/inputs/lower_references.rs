@@ -63,7 +63,7 @@ impl<'t> Lower<'t> {
         call.candidates().into_iter().filter_map(target).collect()
     }
 
-    /// A node for a procedure that is not followed.
+    /// Adds a node for a procedure that is not inlined.
     pub(super) fn refer(
         &mut self,
         id: StatementId,

@@ -8,13 +8,13 @@ use super::plan::Plan;
 /// A file that a plan reads: its index, its unit and its name, where it has these.
 pub type NamedFile<'p> = (usize, &'p str, &'p str);
 
-/// The files that a plan reads.
+/// Returns the files that a plan reads.
 pub fn files(plan: &Plan) -> Vec<NamedFile<'_>> {
     let files = plan.files.iter().enumerate();
     files.map(|(index, file)| (index, file.unit.as_str(), file.name.as_deref().unwrap_or(""))).collect()
 }
 
-/// The name of a file of a plan, and the path, in `NAME=FILE`; no name in `FILE`.
+/// Splits `NAME=FILE` into the name of a plan's file and a path. `FILE` alone has no name.
 pub fn split(typed: &str) -> (Option<&str>, &str) {
     match typed.split_once('=').filter(|(name, _)| !name.contains('/')) {
         Some((name, path)) => (Some(name), path),
@@ -22,8 +22,8 @@ pub fn split(typed: &str) -> (Option<&str>, &str) {
     }
 }
 
-/// The file of a plan that a data file stands for: that of the unit or name that is given, that of its own name, or the
-/// only one.
+/// Matches a data file to a file of the plan: by the unit or name that the user specified, by its own name, or as the
+/// only file.
 pub fn data_path(plan: &Plan, name: Option<&str>, path: PathBuf) -> Option<DataPath> {
     let files = files(plan);
     let is_named = |it: &&NamedFile<'_>| match name {

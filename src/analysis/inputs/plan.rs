@@ -13,19 +13,19 @@ use super::value::DataType;
 pub struct Plan {
     /// The name of the program; empty if it has none.
     pub program: String,
-    /// The source files that places count.
+    /// The source files to which sites refer.
     pub sources: Vec<String>,
     /// The files that it reads.
     pub files: Vec<PlanFile>,
     /// The variables.
     pub variables: Vec<DataVariable>,
-    /// What it does, in order.
+    /// Its steps, in order.
     pub steps: Vec<Step>,
     /// The procedures that it calls and that are not among the files.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_given: Vec<String>,
-    /// Whether it was made with `--approximate`: a check takes the way to a READ also where that is not known to be
-    /// the program's.
+    /// Whether it was built with `--approximate`. A check then takes a branch to a READ even if its condition is
+    /// unknown.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_approximate: bool,
 }
@@ -35,15 +35,15 @@ pub struct Plan {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct PlanFile {
-    /// The unit; `*` is standard input, and empty a unit that NEWUNIT or a search for a free one gives.
+    /// The unit. `*` is standard input. It is empty for a unit from NEWUNIT or from a search for a free unit.
     pub unit: String,
     /// The file that OPEN names, if it is a constant.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// FILE= of the OPEN as it is written, if it is no constant.
+    /// The source text of FILE=, if it is not a constant.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expression: Option<String>,
-    /// Whether it is connected with STATUS='SCRATCH': what is read, the program wrote.
+    /// Whether it is connected with STATUS='SCRATCH', so that the program reads only its own output.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_scratch: bool,
     /// Whether it is connected with DECIMAL='COMMA'.
@@ -54,7 +54,7 @@ pub struct PlanFile {
     pub blank_zero: bool,
 }
 
-/// A place in a source file.
+/// A location in a source file.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PlanSite {
@@ -64,13 +64,13 @@ pub struct PlanSite {
     pub line: u32,
 }
 
-/// Something that fails.
+/// A failure of the program.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct FailurePoint {
-    /// Where.
+    /// Its location.
     pub at: PlanSite,
-    /// What it says.
+    /// Its message.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub message: String,
 }
@@ -88,13 +88,14 @@ pub enum Step {
     Allocate(DataVariableId, Vec<[DataExpression; 2]>),
     /// Variables may be changed.
     Forget(Vec<DataVariableId>),
-    /// Rounds.
+    /// A repetition.
     Repeat(Repeat),
-    /// Steps that may be left to go on behind them.
+    /// Steps that can be left early, to continue after them.
     Block(Vec<Step>),
-    /// When the condition holds, so many repetitions and blocks around are left; 0 leaves all that is read.
+    /// If the condition holds, leaves this number of enclosing repetitions and blocks. 0 ends all reading.
     Exit(DataExpression, usize),
-    /// When the condition holds, the next round of the repetition that is so many around begins; blocks count.
+    /// If the condition holds, starts the next iteration of the repetition that is this many levels out. Blocks count
+    /// as levels.
     Cycle(DataExpression, usize),
     /// The first branch whose condition holds.
     Either(Vec<Branch>),
@@ -102,16 +103,17 @@ pub enum Step {
     Rewind(usize),
     /// A file goes back by one record.
     Back(usize),
-    /// It is not known how far a file is read from here on.
+    /// The position in a file becomes unknown.
     Move(usize),
-    /// The unit of a file is connected, perhaps to another one: if it was read before, it is not known what follows.
+    /// The unit of a file is reconnected, possibly to another file. If it was read before, its further content is
+    /// unknown.
     Reopen(usize),
-    /// What follows is not known, because of the statement at this place.
+    /// Everything after this point is unknown, because of the statement at this site.
     Lost(PlanSite),
 }
 
 impl Step {
-    /// Whether nothing follows it.
+    /// Returns whether control never reaches the next step.
     pub(super) fn is_jump(&self) -> bool {
         match self {
             Step::Exit(when, _) | Step::Cycle(when, _) => when.is_logical(true),
@@ -120,7 +122,7 @@ impl Step {
         }
     }
 
-    /// The steps that are part of it.
+    /// Returns the nested steps.
     pub fn parts(&self) -> Vec<&[Step]> {
         match self {
             Step::Read(read) => {
@@ -143,7 +145,7 @@ impl Step {
         }
     }
 
-    /// The steps that are part of it, to be changed.
+    /// Returns the nested steps for modification.
     pub fn parts_mut(&mut self) -> Vec<&mut Vec<Step>> {
         match self {
             Step::Read(read) => {
@@ -167,18 +169,18 @@ impl Step {
     }
 }
 
-/// Repetition.
+/// A repetition.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Repeat {
-    /// The rounds; absent for one that ends otherwise.
+    /// The iteration count. It is absent if the repetition ends in another way.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub count: Option<Count>,
-    /// What is done in each.
+    /// The steps of each iteration.
     pub of: Vec<Step>,
 }
 
-/// The rounds of a DO loop.
+/// The iterations of a DO loop.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Count {
@@ -186,9 +188,9 @@ pub struct Count {
     pub variable: DataVariableId,
     /// Its first value.
     pub lower: DataExpression,
-    /// The last that it may have.
+    /// Its limit.
     pub upper: DataExpression,
-    /// What is added to it.
+    /// Its step.
     pub step: i64,
 }
 
@@ -196,9 +198,9 @@ pub struct Count {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Branch {
-    /// When it is taken.
+    /// Its condition.
     pub when: DataExpression,
-    /// What is done.
+    /// Its steps.
     pub of: Vec<Step>,
 }
 
@@ -207,47 +209,47 @@ pub struct Branch {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ReadStep {
-    /// Where it stands.
+    /// Its location.
     pub at: PlanSite,
     /// The index of its file in `files`.
     pub file: usize,
-    /// How it reads.
+    /// The form of the input.
     pub form: PlannedForm,
     /// DECIMAL= of the statement.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub decimal_comma: Option<bool>,
-    /// What it reads.
+    /// The input items.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub items: Vec<PlanItem>,
-    /// What must be true behind it.
+    /// The conditions that must hold after it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub needs: Vec<PlanNeed>,
-    /// What happens at the end of the file, if the program catches it.
+    /// The handler for the end of the file, if the program has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub end: Option<Caught>,
-    /// What happens when a value can't be read, if the program catches it.
+    /// The handler for an invalid value, if the program has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub error: Option<Caught>,
-    /// What is done only when neither happened.
+    /// The steps that run only if the READ succeeds.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub then: Vec<Step>,
 }
 
-/// What a program does about a READ that fails.
+/// The reaction of a program to a failed READ.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum Caught {
     /// It fails.
     Fails(FailurePoint),
-    /// It goes on.
+    /// It continues with these steps.
     Steps(Vec<Step>),
-    /// It goes on, or fails: that depends on something that is not known.
+    /// It continues or fails, depending on an unknown value.
     Perhaps(Vec<Step>),
 }
 
 impl Caught {
-    /// What it does, unless it fails for sure.
+    /// Returns its steps, unless it certainly fails.
     pub fn steps(&self) -> Option<&[Step]> {
         match self {
             Caught::Fails(_) => None,
@@ -255,7 +257,7 @@ impl Caught {
         }
     }
 
-    /// The same.
+    /// Returns its steps for modification.
     pub fn steps_mut(&mut self) -> Option<&mut Vec<Step>> {
         match self {
             Caught::Fails(_) => None,
@@ -264,7 +266,7 @@ impl Caught {
     }
 }
 
-/// How a READ reads.
+/// The form of a READ's input.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -275,7 +277,7 @@ pub enum PlannedForm {
     Format(String),
     /// A namelist group.
     Namelist(String, Vec<PlanGroupVariable>),
-    /// In a way that is not followed, and which: the values that it reads are not known.
+    /// Unmodelled, with the reason. The values that it reads are unknown.
     Other(String),
 }
 
@@ -291,7 +293,7 @@ pub struct PlanGroupVariable {
     pub dimensions: Vec<usize>,
 }
 
-/// What a READ gives a value to.
+/// An input item of a READ.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -300,21 +302,21 @@ pub enum PlanItem {
     Value(DataExpression, DataType),
     /// An implied DO: variable, first, last, step, items.
     Loop(DataVariableId, DataExpression, DataExpression, DataExpression, Vec<PlanItem>),
-    /// Something of which it is not known what it takes, as it is written.
+    /// An item that consumes an unknown amount of data. Holds its source text.
     Unknown(String),
 }
 
-/// A condition behind a READ.
+/// A condition that must hold after a READ.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PlanNeed {
     /// The condition in Fortran.
     pub text: String,
-    /// The same as a tree.
+    /// The condition as a tree.
     pub condition: DataExpression,
-    /// What fails when it does not hold.
+    /// The failure that occurs if it does not hold.
     pub failure: FailurePoint,
-    /// Whether what is not known was left out: the program may go on all the same.
+    /// Whether unknown parts were dropped, so that the program may continue anyway.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_approximate: bool,
 }

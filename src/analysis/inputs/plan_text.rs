@@ -11,7 +11,7 @@ use super::plan::*;
 use super::reads::variable_of;
 use super::value::Value;
 
-/// The text of a plan, file by file.
+/// Formats a plan, file by file.
 pub fn plan_text(plan: &Plan) -> String {
     let mut out = String::new();
     for (index, file) in plan.files.iter().enumerate() {
@@ -45,7 +45,7 @@ pub fn plan_text(plan: &Plan) -> String {
     out
 }
 
-/// The most procedures that are named.
+/// The maximum number of procedures that are named.
 const MAX_NAMED: usize = 8;
 
 /// Names the procedures that are called and are not among the files.
@@ -58,12 +58,13 @@ fn not_given(plan: &Plan, out: &mut String) {
     let _ = writeln!(out, "  procedures without source: {}{more}", names[..count.min(MAX_NAMED)].join(", "));
 }
 
-/// Whether one of steps, or of their parts, is so.
+/// Returns whether any step, including nested ones, satisfies a predicate.
 fn any(steps: &[Step], is_so: &dyn Fn(&Step) -> bool) -> bool {
     steps.iter().any(|step| is_so(step) || step.parts().into_iter().any(|steps| any(steps, is_so)))
 }
 
-/// More conditions in a row under which the program ends, none of which is on what the file holds, are only counted.
+/// The maximum number of consecutive end conditions that are shown if none depends on the file's content. Longer runs
+/// are only counted.
 const MAX_ENDS: usize = 2;
 
 /// Adds the variables that are read from a file.
@@ -89,12 +90,12 @@ fn add_item(item: &PlanItem, found: &mut FxHashSet<DataVariableId>) {
     }
 }
 
-/// Whether a program is known to read nothing.
+/// Returns whether a program is known to read nothing.
 pub fn reads_nothing(plan: &Plan) -> bool {
     !any(&plan.steps, &|step| matches!(step, Step::Read(_) | Step::Lost(_)))
 }
 
-/// Whether it is known all the way what a program reads.
+/// Returns whether a program's input is known completely.
 pub fn is_known(plan: &Plan) -> bool {
     !has_lost(&plan.steps)
 }
@@ -103,14 +104,14 @@ fn has_lost(steps: &[Step]) -> bool {
     first_lost(steps).is_some()
 }
 
-/// The first place of steps behind which nothing is known.
+/// Returns the first site after which the input is unknown.
 fn first_lost(steps: &[Step]) -> Option<PlanSite> {
     steps.iter().find_map(|step| {
         if let Step::Lost(at) = step { Some(*at) } else { step.parts().into_iter().find_map(first_lost) }
     })
 }
 
-/// Whether a branch for other values of the same thing is never taken where one condition holds.
+/// Returns whether two conditions require different values of the same expression.
 fn excludes(one: &DataExpression, other: &DataExpression) -> bool {
     let values = |of: &DataExpression| -> Option<Vec<(DataExpression, Value)>> {
         let parts = if let DataExpression::Or(parts) = of { parts.as_slice() } else { std::slice::from_ref(of) };
@@ -130,7 +131,7 @@ fn excludes(one: &DataExpression, other: &DataExpression) -> bool {
 struct PlanWriter<'p> {
     plan: &'p Plan,
     file: usize,
-    /// What is read from the file.
+    /// The variables that are read from the file.
     variables: FxHashSet<DataVariableId>,
     /// Whether the file may have been read before.
     is_begun: bool,
@@ -143,14 +144,14 @@ impl PlanWriter<'_> {
         let _ = writeln!(self.out, "{:width$}{text}", "", width = 2 * self.depth);
     }
 
-    /// A line, unless it is the last one.
+    /// Adds a line, unless it repeats the previous one.
     fn once(&mut self, text: &str) {
         if !self.out.trim_end().ends_with(text) {
             self.line(text);
         }
     }
 
-    /// Whether a step reads nothing of the file, and may leave it at a place that is not known.
+    /// Returns whether a step reads nothing from the file but may leave its position unknown.
     fn only_moves(&self, step: &Step) -> bool {
         let steps = std::slice::from_ref(step);
         !self.reads(steps) && any(steps, &|step| matches!(step, Step::Move(file) if *file == self.file))
@@ -160,12 +161,12 @@ impl PlanWriter<'_> {
         text(expression, &self.plan.variables, true)
     }
 
-    /// Whether steps read the file.
+    /// Returns whether steps read the file.
     fn reads(&self, steps: &[Step]) -> bool {
         any(steps, &|step| matches!(step, Step::Read(read) if read.file == self.file))
     }
 
-    /// Whether steps say something of the file.
+    /// Returns whether steps are relevant to the file.
     fn concerns(&self, steps: &[Step]) -> bool {
         any(steps, &|step| match step {
             Step::Read(read) => read.file == self.file,
@@ -174,7 +175,7 @@ impl PlanWriter<'_> {
         })
     }
 
-    /// The lines of steps; `is_followed`: something behind them concerns the file.
+    /// Prints steps. `is_followed` says whether a later step is relevant to the file.
     fn steps(&mut self, steps: &[Step], is_followed: bool) {
         let last = steps.iter().rposition(|step| self.concerns(std::slice::from_ref(step)));
         let (mut looked_at, mut passed_over) = (0, 0);
@@ -199,7 +200,7 @@ impl PlanWriter<'_> {
                 Step::Lost(at) => {
                     self.line(&format!("further input is unknown: cannot analyse {}", place(self.plan, *at)))
                 }
-                // Where it is not the file that is read, that something is lost is all that matters.
+                // For a step that does not read this file, only the loss of information matters.
                 step if !concerns && has_lost(std::slice::from_ref(step)) => self.once("further input may be unknown"),
                 Step::Either(_) | Step::Block(_) | Step::Repeat(_) if self.only_moves(step) => {
                     self.once("file position may be unknown from here")
@@ -228,7 +229,7 @@ impl PlanWriter<'_> {
         }
     }
 
-    /// How often the program may jump or end in a step that says nothing else of the file; `None` if it says something.
+    /// Counts the jumps and ends in a step that is otherwise irrelevant to the file. Returns `None` if it is relevant.
     fn jumps_otherwise(&self, step: &Step) -> Option<usize> {
         if self.concerns(std::slice::from_ref(step)) || has_lost(std::slice::from_ref(step)) {
             return None;
@@ -279,7 +280,7 @@ impl PlanWriter<'_> {
         let says = |branch: &Branch| {
             self.concerns(&branch.of) || has_lost(&branch.of) || is_followed && branch.of.iter().any(jumps)
         };
-        // A branch that says nothing is left out where those behind it are for other values.
+        // An irrelevant branch is omitted if the later branches are for other values.
         let is_shown = |index: usize, branch: &Branch| {
             let mut others = branches[index + 1..].iter().filter(|other| says(other));
             says(branch) || !others.all(|it| excludes(&branch.when, &it.when))
@@ -295,7 +296,7 @@ impl PlanWriter<'_> {
             };
             self.block(&head, &branch.of, is_followed);
         }
-        // Nothing stands between the brackets.
+        // There is nothing between the brackets.
         if self.out[start..].lines().nth(2 * count).is_none() {
             self.out.truncate(start);
         }
@@ -317,7 +318,7 @@ impl PlanWriter<'_> {
                 }
                 Some(Caught::Perhaps(steps)) => {
                     let known = caught_word(steps, self.concerns(&read.then));
-                    // That it goes on, or ends, is not known.
+                    // It is unknown whether it continues or ends.
                     let does = if matches!(known.as_str(), "goes on" | "end") { "caught" } else { &known };
                     let _ = write!(head, "  {word}: {does}");
                 }
@@ -365,7 +366,7 @@ impl PlanWriter<'_> {
                     let (place, round) = (self.place(place), self.round(item));
                     self.line(&format!("{place:<24} {of}  ({round})"));
                 }
-                // Which of several runs fastest, the brackets say.
+                // The parentheses show which index varies fastest.
                 _ => {
                     let mut types = Vec::new();
                     add_types(items, &mut types);
@@ -376,7 +377,7 @@ impl PlanWriter<'_> {
         }
     }
 
-    /// What is read into: an array with its bounds.
+    /// Formats the target of an item. An array is shown with its bounds.
     fn place(&self, place: &DataExpression) -> String {
         let bounds = match place {
             DataExpression::Variable(variable) => self.plan.variables[variable.index()].bounds.as_slice(),
@@ -385,7 +386,7 @@ impl PlanWriter<'_> {
         format!("{}{}", self.text(place), shape(bounds))
     }
 
-    /// The rounds of an implied DO.
+    /// Formats the range of an implied DO.
     fn round(&self, item: &PlanItem) -> String {
         let PlanItem::Loop(variable, lower, upper, step, _) = item else { return String::new() };
         let variable = &self.plan.variables[variable.index()].name;
@@ -396,7 +397,7 @@ impl PlanWriter<'_> {
         format!("{variable} = {}, {}{step}", self.text(lower), self.text(upper))
     }
 
-    /// An implied DO as it is written.
+    /// Formats an implied DO as Fortran.
     fn nested(&self, item: &PlanItem) -> String {
         match item {
             PlanItem::Value(place, _) => self.place(place),
@@ -409,7 +410,7 @@ impl PlanWriter<'_> {
     }
 }
 
-/// The types of items, each as often as another one comes before it.
+/// Adds the types of items, skipping immediate repeats.
 fn add_types(items: &[PlanItem], types: &mut Vec<String>) {
     for item in items {
         match item {
@@ -421,7 +422,7 @@ fn add_types(items: &[PlanItem], types: &mut Vec<String>) {
     }
 }
 
-/// Whether a step may lead out of what is around, or to the next round.
+/// Returns whether a step may leave an enclosing step or start its next iteration.
 fn jumps(step: &Step) -> bool {
     match step {
         Step::Exit(..) | Step::Cycle(..) => true,
@@ -430,12 +431,12 @@ fn jumps(step: &Step) -> bool {
     }
 }
 
-/// A word, and how many loops are meant where it is not the innermost one.
+/// Formats a keyword, with the number of levels if it does not refer to the innermost loop.
 fn levels(word: &str, level: usize) -> String {
     if level < 2 { word.to_owned() } else { format!("{word} {level}") }
 }
 
-/// What a program does that catches the end of a file or an error.
+/// Describes the handler for the end of a file or an error.
 fn caught_word(steps: &[Step], skips: bool) -> String {
     match steps.last() {
         Some(Step::Exit(when, 0)) if when.is_logical(true) => "end".to_owned(),
@@ -447,7 +448,7 @@ fn caught_word(steps: &[Step], skips: bool) -> String {
     }
 }
 
-/// The bounds of an array in brackets.
+/// Formats the bounds of an array.
 fn shape(bounds: &[[Option<i64>; 2]]) -> String {
     let bounds: Vec<String> = bounds.iter().map(bound_text).collect();
     if bounds.is_empty() { String::new() } else { format!("({})", bounds.join(", ")) }

@@ -20,38 +20,38 @@ use super::renaming::{is_alike, renamed, renamed_item};
 use super::targets::{CallTarget, SideEffects, TargetKey};
 use crate::limits;
 
-/// The most nodes of a program; what would be more is not followed.
+/// The maximum number of nodes of a program. Further calls are not inlined.
 const MAX_NODES: usize = 20_000;
-/// So many nodes behind a READ, and at the beginning, procedures are followed that have nothing to do with files.
+/// The number of nodes after a READ, and at the start, within which procedures without input/output are inlined.
 const NEAR: usize = 3_000;
-/// Through how many calls procedures are followed.
+/// The maximum depth of inlined calls.
 const MAX_DEPTH: usize = 24;
 
-/// A main program with all that it calls.
+/// A main program with its callees inlined.
 #[derive(Clone, Debug, Default)]
 pub struct InlinedProgram {
     /// The source files.
     pub files: Vec<String>,
     /// The variables.
     pub variables: Vec<DataVariable>,
-    /// The graph. No calls are left; a failure in a procedure that reads nothing stands where that is called.
+    /// The graph, without calls. A failure in a procedure that reads nothing is located at its call.
     pub nodes: Vec<CodeNode>,
-    /// Where it begins.
+    /// The entry node.
     pub entry: CodeNodeId,
     /// The procedures that it calls and that are not among the files.
     pub not_given: Vec<String>,
 }
 
-/// The code of the files of a project; the same each time that it is asked for.
+/// The lowered code of a project's files. Repeated requests return the same code.
 pub trait Sources {
-    /// That of a file.
+    /// Returns the code of a file.
     fn of_path(&self, path: &str) -> Option<Arc<FileCode>>;
 
-    /// That of the file of an external subroutine; of several, where it is not known which one is meant.
+    /// Returns the code of the file that defines an external subroutine, or of several files if that is ambiguous.
     fn of_external(&self, name: &str) -> Vec<Arc<FileCode>>;
 }
 
-/// Puts the procedures that a main program calls in their places.
+/// Inlines the callees of a main program.
 pub fn assemble(main: &ProcedureCode, sources: &dyn Sources) -> InlinedProgram {
     let mut assembly = Assembly {
         sources,
@@ -85,23 +85,23 @@ pub fn assemble(main: &ProcedureCode, sources: &dyn Sources) -> InlinedProgram {
     assembly.program
 }
 
-/// What a dummy argument stands for.
+/// The meaning of a dummy argument in an inlined call.
 #[derive(Clone, Debug)]
 pub(super) enum DummyMeaning {
-    /// A variable of the caller: what its key begins with.
+    /// A variable of the caller, identified by the prefix of its key.
     Alias(String),
     /// A variable of its own.
     Own,
 }
 
-/// Why a failure counts as one of the call: the call's place, and the text that it is given.
+/// The call to which a failure is attributed: its site, and the string that is passed to it.
 #[derive(Clone, Debug)]
 struct Outer {
     site: CodeLine,
     message: String,
 }
 
-/// A procedure whose nodes are put into the program.
+/// A procedure that is being inlined.
 #[derive(Clone, Copy)]
 struct Activation<'a> {
     of: &'a ProcedureCode,
@@ -110,15 +110,15 @@ struct Activation<'a> {
     bindings: &'a [DummyMeaning],
     /// Which of its dummy arguments are present, where that is known.
     presence: &'a [Option<bool>],
-    /// Where its nodes begin.
+    /// The index of its first node.
     first: CodeNodeId,
-    /// What follows it.
+    /// The node after the call.
     after: CodeNodeId,
     outer: Option<&'a Outer>,
 }
 
 impl Activation<'_> {
-    /// A condition in which it is known which arguments are present.
+    /// Simplifies a condition using the known presence of arguments.
     fn decided(&self, condition: &DataExpression) -> DataExpression {
         condition.replaced(&|part| match part {
             DataExpression::Call(name, arguments) if name == "present" => Some(match arguments.as_slice() {
@@ -137,7 +137,7 @@ impl Activation<'_> {
         })
     }
 
-    /// Whether a dummy argument is present in a procedure that it calls.
+    /// Returns whether a dummy argument is present in a procedure that this one calls.
     fn presence_of(&self, call: &Invocation, position: usize) -> Option<bool> {
         match call.presence.0.get(position).unwrap_or(&call.presence.1) {
             Presence::Given => Some(true),
@@ -148,11 +148,11 @@ impl Activation<'_> {
     }
 }
 
-/// A statement that calls something that is not followed.
+/// A statement with a call that is not inlined.
 #[derive(Clone, Debug)]
 pub(super) struct Unfollowed {
     pub(super) site: CodeLine,
-    /// What it may change by its arguments.
+    /// The variables that it may change through its arguments.
     pub(super) changes: Vec<DataVariableId>,
     pub(super) next: CodeNodeId,
 }
@@ -160,19 +160,19 @@ pub(super) struct Unfollowed {
 pub(super) struct Assembly<'f> {
     pub(super) sources: &'f dyn Sources,
     file_numbers: FxHashMap<String, u32>,
-    /// How many nodes there were when the last READ was come to.
+    /// The number of nodes when the last READ was reached.
     last_read: usize,
     pub(super) program: InlinedProgram,
     pub(super) known: FxHashMap<String, DataVariableId>,
     shared: Vec<DataVariableId>,
     under_way: Vec<TargetKey>,
-    /// What procedures may do, with all that they call.
+    /// The side effects of procedures, including those of their callees.
     pub(super) deeds: FxHashMap<TargetKey, Rc<SideEffects>>,
-    /// What they do themselves, and those that they call.
+    /// The direct side effects of procedures, and their callees.
     pub(super) own_deeds: FxHashMap<TargetKey, Rc<(SideEffects, Vec<CallTarget>)>>,
     /// The procedures that are named, so that others may call them.
     pub(super) passed: Vec<CallTarget>,
-    /// The calls of one of these.
+    /// The indirect calls, which may call any of these.
     pub(super) indirect: Vec<(CodeNodeId, Unfollowed)>,
     pub(super) unknown_calls: Vec<CodeNodeId>,
     /// The values that variables have when the program begins.
@@ -183,7 +183,7 @@ pub(super) struct Assembly<'f> {
 }
 
 impl Assembly<'_> {
-    /// In front of the first statement variables have their initial values.
+    /// Assigns the initial values before the first statement.
     fn begin(&mut self, entry: CodeNodeId) -> CodeNodeId {
         let site = self.program.nodes[entry].site;
         let mut entry = entry;
@@ -193,7 +193,8 @@ impl Assembly<'_> {
         entry
     }
 
-    /// Procedures that are not known are taken to leave the program's files alone, and so the numbers of their units.
+    /// Preserves the variables that hold unit numbers, because unknown procedures are assumed not to touch the
+    /// program's files.
     fn keep_units(&mut self) {
         let units = self.program.nodes.iter().filter_map(|node| match &node.kind {
             NodeKind::Read(read) => variable_of(read.unit.as_ref()?),
@@ -204,7 +205,7 @@ impl Assembly<'_> {
         self.shared.retain(|variable| !units.contains(variable));
     }
 
-    /// Nothing is known of what is in a COMMON block that units lay out in several ways.
+    /// Makes the variables of a COMMON block unknown if units lay it out differently.
     fn unshare_blocks(&mut self) {
         for (block, variable) in &self.in_blocks {
             if self.layouts.get(block).is_some_and(|layouts| layouts.len() > 1) {
@@ -227,13 +228,13 @@ impl Assembly<'_> {
         })
     }
 
-    /// The place in the program of one in a procedure's file, or one that it includes.
+    /// Maps a line of a procedure's file, or of an included file, to a site of the program.
     fn site(&mut self, of: &ProcedureCode, site: CodeLine) -> CodeLine {
         let path = usize::try_from(site.file).ok().filter(|&file| file > 0).and_then(|file| of.paths.get(file));
         CodeLine { file: self.file(path.unwrap_or(&of.path)), ..site }
     }
 
-    /// The beginning of the key of a variable.
+    /// Returns the prefix of a variable's key.
     fn key(path: &str, procedure: &str, owner: &Owner, bindings: &[DummyMeaning]) -> String {
         match owner {
             Owner::Unit(scope) => format!("{path}#{scope}#"),
@@ -246,7 +247,7 @@ impl Assembly<'_> {
         }
     }
 
-    /// The variable of the program that one of a procedure is.
+    /// Maps a variable of a procedure to the corresponding variable of the inlined program.
     pub(super) fn variable(
         &mut self,
         procedure: &ProcedureCode,
@@ -259,7 +260,7 @@ impl Assembly<'_> {
                 self.initial.entry(known).or_insert_with(|| value.clone());
             }
             let there = &mut self.program.variables[known.index()];
-            // Where an array is seen with other bounds its elements are not the same.
+            // An array that is seen with other bounds has differently numbered elements.
             if of.variable.is_opaque || !is_alike(there, &of.variable) {
                 there.is_opaque = true;
             }
@@ -278,13 +279,13 @@ impl Assembly<'_> {
         id
     }
 
-    /// The value that the module of a variable gives it.
+    /// Returns the initial value that a variable's module declares.
     fn initial_in_module(&self, of: &CodeVariable) -> Option<DataExpression> {
         let Owner::Module(module) = &of.owner else { return None };
         self.sources.of_path(of.module_file.as_ref()?)?.modules.get(module)?.initial.get(&of.path).cloned()
     }
 
-    /// A namelist group of a module that a procedure reads, with its variables.
+    /// Resolves the variables of a module's namelist group that a procedure reads.
     fn used_group(&mut self, procedure: &ProcedureCode, group: &UsedGroup) -> Option<ReadForm> {
         let code = self.sources.of_path(&group.file)?;
         let module = code.modules.get(&group.module)?;
@@ -295,8 +296,8 @@ impl Assembly<'_> {
         Some(ReadForm::Namelist(group.name.clone(), variables))
     }
 
-    /// Adds the graph of a procedure; gives where it begins.
-    /// `presence`: of its dummy arguments, where it is known.
+    /// Adds the graph of a procedure and returns its entry node. `presence` says which dummy arguments are present, if
+    /// known.
     fn procedure(
         &mut self,
         of: &ProcedureCode,
@@ -315,7 +316,7 @@ impl Assembly<'_> {
             let site = self.site(of, node.site);
             self.add(site, NodeKind::Lost);
         }
-        // The graph was built from behind.
+        // The graph was built backwards.
         let mut reached = in_order(&of.nodes, of.entry);
         reached.sort_unstable_by(|one, other| other.cmp(one));
         for index in reached {
@@ -389,7 +390,7 @@ impl Assembly<'_> {
             NodeKind::Position(unit, positioning, next) => NodeKind::Position(expression(unit), *positioning, at(next)),
             NodeKind::Call(call) => self.call(frame, call, node.site),
             NodeKind::Fail(message) => match outer {
-                // What its own STOP says comes last.
+                // The message of the call takes precedence over a numeric STOP code.
                 Some(outer) if !outer.message.is_empty() && is_code(message) => NodeKind::Fail(outer.message.clone()),
                 _ => NodeKind::Fail(message.clone()),
             },
@@ -415,7 +416,7 @@ impl Assembly<'_> {
             (CallKind::Indirect, _) => return self.indirect(unfollowed),
             (CallKind::Passed, []) => return NodeKind::Pass(next),
             (CallKind::Call | CallKind::Reference, []) => {
-                // It may change what it can see, and is taken to read nothing.
+                // It may change every variable that it can access, and is assumed to read nothing.
                 if !call.written.is_empty() && !self.program.not_given.contains(&call.written) {
                     self.program.not_given.push(call.written.clone());
                 }
@@ -448,7 +449,7 @@ impl Assembly<'_> {
             let value = result.map_or(DataExpression::Unknown, DataExpression::Variable);
             after = self.add(site, NodeKind::Assign(DataExpression::Variable(mapped[variable.index()]), value, after));
         }
-        // Of what it is given a part only elements for scalars are followed back.
+        // For a partly passed variable, only an element passed to a scalar dummy argument is copied back.
         let is_given_back = |it: DataVariableId| {
             let is_of = |argument: &&ActualArgument| matches!(argument, ActualArgument::Value(place) if variable_of(place).is_some_and(|of| mapped[of.index()] == it));
             back.iter().filter(|(place, _)| variable_of(place) == Some(it)).count()
@@ -466,7 +467,7 @@ impl Assembly<'_> {
         self.under_way.push(target.key());
         let mut entry = self.procedure(callee, &inner, &presence, after, outer);
         self.under_way.pop();
-        // Local variables begin without a value, unless their declaration gives one: then they keep what they have.
+        // Local variables start undefined, unless they have an initial value and are therefore saved.
         let locals: Vec<DataVariableId> = callee
             .variables
             .iter()
@@ -482,8 +483,8 @@ impl Assembly<'_> {
         NodeKind::Pass(entry)
     }
 
-    /// What the dummy arguments of a procedure stand for, the values that its own variables begin with, and what is
-    /// assigned when it returns.
+    /// Binds the arguments of a call. Returns the meanings of the dummy arguments, the assignments on entry, and those
+    /// on return.
     #[allow(clippy::type_complexity, reason = "three lists")]
     fn bind(
         &mut self,
@@ -520,13 +521,13 @@ impl Assembly<'_> {
     }
 }
 
-/// Whether a STOP says no more than a number.
+/// Returns whether the message of a STOP is only a number.
 fn is_code(message: &str) -> bool {
     message.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 impl InlinedProgram {
-    /// The nodes that can be reached, each behind those that it is reached from where there is no loop.
+    /// Returns the reachable nodes, in topological order apart from loops.
     pub fn order(&self) -> Vec<CodeNodeId> {
         in_order(&self.nodes, self.entry)
     }

@@ -3,7 +3,7 @@
 use super::code::{InputItem, NodeKind, ReadForm, ReadStatement};
 use super::expression::{DataExpression, DataVariableId};
 
-/// The variables that a READ may define.
+/// Returns the variables that a READ may define.
 pub fn defined(read: &ReadStatement) -> Vec<DataVariableId> {
     let mut found = Vec::new();
     if let ReadForm::Namelist(_, variables) = &read.form {
@@ -24,7 +24,7 @@ fn add(item: &InputItem, found: &mut Vec<DataVariableId>) {
     }
 }
 
-/// The variables that a node may change.
+/// Returns the variables that a node may change.
 pub fn changed(kind: &NodeKind) -> Vec<DataVariableId> {
     match kind {
         NodeKind::Assign(place, ..) => variable_of(place).into_iter().collect(),
@@ -37,7 +37,7 @@ pub fn changed(kind: &NodeKind) -> Vec<DataVariableId> {
     }
 }
 
-/// The variable that a reference is, or is a part of.
+/// Returns the variable that a reference denotes, wholly or in part.
 pub fn variable_of(place: &DataExpression) -> Option<DataVariableId> {
     match place {
         DataExpression::Variable(variable)

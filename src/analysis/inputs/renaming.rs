@@ -4,7 +4,7 @@ use super::code::InputItem;
 use super::expression::{DataExpression, DataSubscript, DataVariable, DataVariableId};
 use super::value::DataType;
 
-/// Whether two declarations of a variable give its elements the same numbers.
+/// Returns whether two declarations of a variable number its elements alike.
 pub(super) fn is_alike(one: &DataVariable, other: &DataVariable) -> bool {
     let is_bound_alike = |one: Option<i64>, other: Option<i64>| one == other || one.is_none() || other.is_none();
     let types = match (one.data_type, other.data_type) {
@@ -19,12 +19,12 @@ pub(super) fn is_alike(one: &DataVariable, other: &DataVariable) -> bool {
             || one.bounds.iter().zip(&other.bounds).all(|(one, other)| is_bound_alike(one[1], other[1])))
 }
 
-/// An expression over the variables of the program.
+/// Maps an expression to the variables of the program.
 pub(super) fn renamed(expression: &DataExpression, mapped: &[DataVariableId]) -> DataExpression {
     renamed_by(expression, &|it| mapped.get(it.index()).copied().unwrap_or(it))
 }
 
-/// An expression over other variables.
+/// Renames the variables of an expression.
 pub(super) fn renamed_by(
     expression: &DataExpression,
     variable: &dyn Fn(DataVariableId) -> DataVariableId,

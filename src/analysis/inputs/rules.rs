@@ -2,7 +2,7 @@
 
 use crate::diagnostics::{Example, Level, Rule};
 
-/// All of them.
+/// The rules of `inputs`.
 pub const ALL: &[&Rule] = &[
     &NOT_A_VALUE_OF_ITS_TYPE,
     &BREAKS_CONDITION,
@@ -13,7 +13,7 @@ pub const ALL: &[&Rule] = &[
     &VALUE_OVERFLOWS,
 ];
 
-/// What these rules have in common. They stand in data files, which have no comments that could silence them.
+/// The fields that these rules share. Their findings are in data files, where no comment can suppress them.
 const OF_INPUTS: Rule = Rule { commands: &["inputs"], is_silenceable: false, ..Rule::DEFAULT };
 
 /// I001.

@@ -4,12 +4,12 @@ use super::expression::{DataExpression, DataOperator, DataVariable};
 use super::types::type_of;
 use super::value::{DataType, Value};
 
-/// A condition in fewer words.
+/// Simplifies a condition.
 pub fn simplified(condition: &DataExpression, variables: &[DataVariable]) -> DataExpression {
     Simplifier { variables }.condition(condition)
 }
 
-/// Ranges of integers, in order and apart from each other.
+/// Sorted, disjoint ranges of integers.
 type Ranges = Vec<(i128, i128)>;
 
 const LEAST: i128 = i128::MIN / 4;
@@ -44,7 +44,7 @@ impl Simplifier<'_> {
         }
     }
 
-    /// An expression with constants added up: `i + 1 - 1` is `i`. Of reals that would be another value.
+    /// Folds the constants in integer sums: `i + 1 - 1` becomes `i`. For reals this would change the value.
     fn sums(&self, of: &DataExpression) -> DataExpression {
         of.replaced(&|part| match part {
             DataExpression::Binary(operator @ (DataOperator::Add | DataOperator::Subtract), left, right) => {
@@ -77,7 +77,7 @@ impl Simplifier<'_> {
         }
     }
 
-    /// An integer as something and a constant that is added to it.
+    /// Splits an integer expression into a term and a constant offset.
     fn split<'e>(&self, of: &'e DataExpression) -> (&'e DataExpression, i128) {
         if let DataExpression::Binary(operator @ (DataOperator::Add | DataOperator::Subtract), left, right) = of
             && let DataExpression::Constant(Value::Integer(constant)) = right.as_ref()
@@ -94,7 +94,7 @@ impl Simplifier<'_> {
         matches!(type_of(of, self.variables), Some(DataType::Integer(_)))
     }
 
-    /// What a comparison of an integer with a constant says of it.
+    /// Converts a comparison of an integer with a constant to the ranges that satisfy it.
     fn ranges<'e>(&self, of: &'e DataExpression) -> Option<(&'e DataExpression, Ranges)> {
         let (operator, left, right) = match of {
             DataExpression::Binary(operator, left, right) => (*operator, left, right),
@@ -122,7 +122,7 @@ impl Simplifier<'_> {
         Some((term, ranges))
     }
 
-    /// Alternatives without those that others imply.
+    /// Removes redundant alternatives.
     fn alternatives(&self, parts: Vec<DataExpression>) -> DataExpression {
         let ranges: Vec<Option<(&DataExpression, Ranges)>> = parts.iter().map(|part| self.ranges(part)).collect();
         let mut kept: Vec<Option<DataExpression>> = parts.iter().cloned().map(Some).collect();
@@ -136,7 +136,7 @@ impl Simplifier<'_> {
                 return DataExpression::logical(true);
             }
             if same.first() == Some(&index) && same.len() > 1 {
-                // One of them says it all, or one that is none of them.
+                // One alternative may cover all the others. Otherwise a single new comparison may.
                 let alone = same.iter().find(|&&other| ranges[other].as_ref().is_some_and(|(_, it)| *it == all));
                 let one = alone.map(|&other| parts[other].clone()).or_else(|| comparison(term, &all));
                 if let Some(one) = one {
@@ -161,7 +161,7 @@ impl Simplifier<'_> {
     }
 }
 
-/// Whether a thing that equals one constant does not equal another one, as the other condition has it.
+/// Returns whether `one`, an equality with a constant, implies `other`, an inequality with a different constant.
 fn is_other_value(one: &DataExpression, other: &DataExpression) -> bool {
     let (
         DataExpression::Binary(DataOperator::Equal, left, right),
@@ -178,7 +178,7 @@ fn is_other_value(one: &DataExpression, other: &DataExpression) -> bool {
     }
 }
 
-/// Ranges as few as possible.
+/// Merges ranges into as few as possible.
 fn union(ranges: impl Iterator<Item = (i128, i128)>) -> Ranges {
     let mut ranges: Ranges = ranges.collect();
     ranges.sort_unstable();
@@ -192,7 +192,7 @@ fn union(ranges: impl Iterator<Item = (i128, i128)>) -> Ranges {
     found
 }
 
-/// The comparison that says that an integer is in ranges, if one does.
+/// Returns a single comparison that tests whether an integer is in the ranges, if there is one.
 fn comparison(term: &DataExpression, ranges: &[(i128, i128)]) -> Option<DataExpression> {
     let (operator, value) = match ranges {
         [(LEAST, to)] => (DataOperator::LessEqual, *to),

@@ -6,10 +6,10 @@ use super::expression::{DataExpression, DataVariableId};
 use super::plan::{Branch, PlanItem, PlannedForm, ReadStep, Repeat, Step};
 use super::reads::variable_of;
 
-/// The variables that matter.
+/// The relevant variables.
 type Wanted = FxHashSet<DataVariableId>;
 
-/// Leaves out of steps what does not matter to what is read.
+/// Removes the steps that do not affect the input.
 pub fn slice(steps: &mut Vec<Step>) {
     prune(steps);
     keep(steps, &mut Wanted::default());
@@ -23,7 +23,7 @@ fn mention(expression: &DataExpression, wanted: &mut Wanted) {
     });
 }
 
-/// Adds what steps need for the variables that are wanted behind them; whether one of them matters.
+/// Adds the variables that steps need to compute the wanted variables. Returns whether any step is relevant.
 fn want_all(steps: &[Step], wanted: &mut Wanted) -> bool {
     let mut matters = false;
     for step in steps.iter().rev() {
@@ -33,7 +33,7 @@ fn want_all(steps: &[Step], wanted: &mut Wanted) -> bool {
     matters
 }
 
-/// The same of one step without its parts; `has_parts`: whether one of these matters.
+/// Like `want_all`, for one step without its nested steps. `has_parts` says whether a nested step is relevant.
 fn want(step: &Step, has_parts: bool, wanted: &mut Wanted) -> bool {
     match step {
         Step::Read(read) => want_read(read, wanted),
@@ -78,12 +78,12 @@ fn want_item(item: &PlanItem, wanted: &mut Wanted) {
     }
 }
 
-/// Leaves out, from behind, what defines no variable that is wanted by what follows it.
+/// Removes, working backwards, the steps that define no variable that later steps need.
 fn keep(steps: &mut Vec<Step>, wanted: &mut Wanted) {
     steps.reverse();
     steps.retain_mut(|step| {
         match step {
-            // Each round follows the others.
+            // Each iteration can follow any other.
             Step::Repeat(repeat) => loop {
                 let before = wanted.len();
                 want_all(&repeat.of, wanted);
@@ -100,7 +100,7 @@ fn keep(steps: &mut Vec<Step>, wanted: &mut Wanted) {
     steps.reverse();
 }
 
-/// Leaves out that variables are forgotten of which nothing is `known` there anyway.
+/// Removes the forgetting of variables that are already unknown.
 fn forget_once(steps: &mut Vec<Step>, known: &mut Wanted) {
     steps.retain_mut(|step| {
         if let Step::Forget(variables) = step {
@@ -113,7 +113,7 @@ fn forget_once(steps: &mut Vec<Step>, known: &mut Wanted) {
     });
 }
 
-/// Adds at least the variables that a step, or a part of it, gives values to.
+/// Adds at least the variables that a step, or a nested step, defines.
 fn add_defined(step: &Step, found: &mut Wanted) {
     match step {
         Step::Set(place, _) => found.extend(variable_of(place)),
@@ -124,7 +124,7 @@ fn add_defined(step: &Step, found: &mut Wanted) {
     step.parts().into_iter().flatten().for_each(|step| add_defined(step, found));
 }
 
-/// The jump that is all that a step does, under a condition.
+/// Returns the conditional jump to which a step reduces, if it does nothing else.
 fn only_jump(step: &Step) -> Option<Step> {
     let Step::Either(branches) = step else { return None };
     let [Branch { when, of }] = branches.as_slice() else { return None };
@@ -135,7 +135,7 @@ fn only_jump(step: &Step) -> Option<Step> {
     }
 }
 
-/// Leaves out the jumps at the end of steps that lead where the end does: out of a block, or to the next round.
+/// Removes trailing jumps that lead where the end of the steps leads anyway: out of a block, or to the next iteration.
 fn drop_last_jump(steps: &mut Vec<Step>, is_idle: fn(&Step) -> bool) {
     while steps.pop_if(|last| is_idle(last)).is_some() {}
     if let Some(Step::Either(branches)) = steps.last_mut() {
@@ -143,7 +143,7 @@ fn drop_last_jump(steps: &mut Vec<Step>, is_idle: fn(&Step) -> bool) {
     }
 }
 
-/// Leaves out branches that do nothing, and what follows a jump.
+/// Removes empty branches and the steps after a jump.
 fn prune(steps: &mut Vec<Step>) {
     for step in steps.iter_mut() {
         step.parts_mut().into_iter().for_each(prune);

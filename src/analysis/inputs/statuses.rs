@@ -10,12 +10,12 @@ use super::reads;
 use super::value::{DataType, Value};
 use crate::limits;
 
-/// How many nodes are copied behind a READ to see what its IOSTAT decides.
+/// The maximum number of nodes that are copied after a READ to resolve the tests of its IOSTAT.
 const MAX_COPIED: usize = 12;
-/// How many are looked at to see whether it leads to a failure on all ways.
+/// The maximum number of nodes that are visited to see whether all paths fail.
 const MAX_LOOKED_AT: usize = 2_000;
 
-/// Leads the ways behind READs, on which IOSTAT is known, past the branches that it decides.
+/// Threads the paths after READs, on which IOSTAT is known, past the branches that it decides.
 pub fn thread_statuses(program: &mut InlinedProgram) {
     for node in 0..program.nodes.len() {
         let NodeKind::Read(read) = &program.nodes[node].kind else { continue };
@@ -39,8 +39,8 @@ pub fn thread_statuses(program: &mut InlinedProgram) {
     }
 }
 
-/// Where a way leads on which a variable has a value, if that, or what is made of it, decides a branch; nodes in
-/// between are copied.
+/// Returns the target of a path on which a variable's known value decides a branch, directly or indirectly. The nodes
+/// in between are copied.
 fn threaded(
     program: &mut InlinedProgram,
     from: CodeNodeId,
@@ -84,7 +84,7 @@ fn threaded(
     Some(target)
 }
 
-/// Whether a condition holds, if that depends on known variables alone.
+/// Evaluates a condition that depends only on known variables.
 fn decided(program: &InlinedProgram, condition: &DataExpression, known: &ConstantValues) -> Option<bool> {
     if !condition.mentions(&|variable| known.contains_key(&variable)) {
         return None;
@@ -92,7 +92,7 @@ fn decided(program: &InlinedProgram, condition: &DataExpression, known: &Constan
     evaluated(program, condition, known, |evaluator, it| evaluator.truth(it))
 }
 
-/// Changes what is known as a node does.
+/// Applies the effect of a node to the known values.
 fn execute(program: &InlinedProgram, node: CodeNodeId, known: &mut ConstantValues) {
     let kind = &program.nodes[node].kind;
     let given = match kind {
@@ -108,11 +108,11 @@ fn execute(program: &InlinedProgram, node: CodeNodeId, known: &mut ConstantValue
     known.extend(given);
 }
 
-/// The failure that a status leads to from the node that sets it, if all ways from there fail: the test may stand
-/// far behind the READ, where the process that has read joins the others.
+/// Returns the failure to which a status leads, if all paths from the node that sets it fail. The test may come long
+/// after the READ, where the reading process rejoins the others.
 fn certain_failure(program: &InlinedProgram, from: CodeNodeId) -> Option<CodeNodeId> {
     let mut met: FxHashMap<CodeNodeId, ConstantValues> = FxHashMap::default();
-    // With whether the last branch on the way was decided.
+    // Each entry also records whether the last branch on its path was decided.
     let mut pending = vec![(from, ConstantValues::default(), false)];
     let mut found = None;
     for _ in 0..MAX_LOOKED_AT {
@@ -139,7 +139,7 @@ fn certain_failure(program: &InlinedProgram, from: CodeNodeId) -> Option<CodeNod
     None
 }
 
-/// Whether a variable is a scalar that holds what a default integer does.
+/// Returns whether a variable is a scalar that can hold every default integer.
 fn holds_default_integers(program: &InlinedProgram, variable: DataVariableId) -> bool {
     let of = &program.variables[variable.index()];
     of.bounds.is_empty() && !of.is_opaque && matches!(of.data_type, Some(DataType::Integer(4 | 8)))

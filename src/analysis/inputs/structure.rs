@@ -20,50 +20,50 @@ use super::plan::*;
 use super::program::InlinedProgram;
 use crate::limits;
 
-/// The most steps of a plan.
+/// The maximum number of steps in a plan.
 const MAX_STEPS: usize = 50_000;
 
-/// A loop that is being followed, or nodes of which some lead past what follows the others.
+/// An enclosing loop, or a block of nodes from which some paths skip the following code.
 #[derive(Clone, Debug)]
 pub(super) struct Enclosure {
     pub(super) nodes: Rc<FxHashSet<CodeNodeId>>,
-    /// Where the ways meet that lead out of it.
+    /// The node at which its exits join.
     pub(super) join: CodeNodeId,
     /// The head of a loop.
     pub(super) head: Option<CodeNodeId>,
-    /// Where its exits lead, if it has some.
+    /// The target of its exits, if it has any.
     pub(super) after: Option<CodeNodeId>,
-    /// Whether exits count it.
+    /// Whether it counts as a level for exits.
     pub(super) is_level: bool,
 }
 
 impl Enclosure {
-    /// Where ways meet in it that would meet at a node, or nowhere.
+    /// Confines a join node, or the absence of one, to this enclosure.
     pub(super) fn confined(&self, join: Option<CodeNodeId>) -> CodeNodeId {
         join.filter(|it| self.nodes.contains(it)).unwrap_or(self.join)
     }
 }
 
-/// Where ways behind a branch meet, while others lead past that.
+/// A node at which some paths after a branch join, while others bypass it.
 pub(super) struct MergePoint {
     pub(super) at: CodeNodeId,
-    /// The nodes in front of it.
+    /// The nodes before it.
     pub(super) before: FxHashSet<CodeNodeId>,
-    /// Those from there to where all ways meet.
+    /// The nodes from it to the join of all paths.
     pub(super) behind: FxHashSet<CodeNodeId>,
-    /// Whether one way leads straight to where all ways meet.
+    /// Whether one path leads directly to the join of all paths.
     pub(super) is_passed: bool,
 }
 
-/// What the ways behind a branch have in common in front of their join.
+/// The nodes that the paths after a branch share before their join.
 pub(super) enum Common {
-    /// Something is read there.
+    /// The shared nodes read input.
     Merge(MergePoint),
-    /// Nothing is read on the ways, whose nodes these are, and too much would be said twice.
+    /// These nodes read nothing, and too many of them would be duplicated.
     Tangle(FxHashSet<CodeNodeId>),
 }
 
-/// The plan of a program.
+/// Builds the plan of a program.
 pub fn plan(name: &str, program: &InlinedProgram, flow: &Flow<'_>, needs: &Needs) -> Plan {
     let names = FileNames::new(program);
     let states = constants::states(flow, &names);
@@ -99,7 +99,7 @@ pub fn plan(name: &str, program: &InlinedProgram, flow: &Flow<'_>, needs: &Needs
     }
 }
 
-/// Files in the order in which they are read first, and those of which it is not known last.
+/// Sorts the files by their first READ. Files without a known first READ come last.
 fn in_order(files: Vec<PlanFile>, steps: &mut [Step]) -> Vec<PlanFile> {
     let mut order = Vec::new();
     each_file(steps, &mut |file, is_read| {
@@ -124,10 +124,10 @@ fn each_file(steps: &mut [Step], visit: &mut dyn FnMut(&mut usize, bool)) {
     }
 }
 
-/// The nodes that lead to the end of the program, a failure or something that is not followed, without a READ.
+/// Returns the nodes that lead without a READ to the end of the program, a failure or unmodelled code.
 fn terminal(flow: &Flow<'_>) -> Vec<bool> {
     let mut is_terminal: Vec<bool> = flow.is_end.iter().zip(&flow.is_dead).map(|(end, dead)| *end || *dead).collect();
-    // What can be reached from behind is known first.
+    // Visit successors first.
     for &node in flow.order.iter().rev() {
         let kind = &flow.program.nodes[node].kind;
         let is_read = matches!(kind, NodeKind::Read(_));
@@ -136,7 +136,8 @@ fn terminal(flow: &Flow<'_>) -> Vec<bool> {
     is_terminal
 }
 
-/// Where the ways behind each node meet. A loop that is only left to where nothing is read any more ends at its head.
+/// Returns the node at which the paths after each node join. A loop whose exits all lead to the end of input ends at
+/// its head.
 fn postdominators(
     flow: &Flow<'_>,
     is_terminal: &[bool],
@@ -168,7 +169,7 @@ fn postdominators(
     dominators::simple_fast(&graph, end)
 }
 
-/// The loops: the nodes of each by its head.
+/// Returns the nodes of each loop, keyed by its head.
 fn loops(flow: &Flow<'_>) -> FxHashMap<CodeNodeId, FxHashSet<CodeNodeId>> {
     let mut graph: DiGraphMap<CodeNodeId, ()> = DiGraphMap::new();
     graph.add_node(flow.program.entry);
@@ -181,7 +182,7 @@ fn loops(flow: &Flow<'_>) -> FxHashMap<CodeNodeId, FxHashSet<CodeNodeId>> {
     let mut back: FxHashMap<CodeNodeId, Vec<CodeNodeId>> = FxHashMap::default();
     for &node in &flow.order {
         for next in successors(&flow.program.nodes[node].kind) {
-            // Those that dominate a node stand before it.
+            // The dominators of a node precede it.
             let above = dominated.dominators(node).into_iter().flatten();
             if above.take_while(|&it| flow.position[it] >= flow.position[next]).any(|it| it == next) {
                 back.entry(next).or_default().push(node);
@@ -207,10 +208,10 @@ pub(super) struct Structure<'s, 'p> {
     pub(super) postdominators: Dominators<CodeNodeId>,
     pub(super) loops: FxHashMap<CodeNodeId, Rc<FxHashSet<CodeNodeId>>>,
     count: usize,
-    /// The nodes whose steps are being made.
+    /// The nodes whose steps are being built.
     under_way: FxHashSet<CodeNodeId>,
     pub(super) around: Vec<Enclosure>,
-    /// The conditions of the branches around.
+    /// The conditions of the enclosing branches.
     pub(super) tested: Vec<DataExpression>,
 }
 
@@ -219,18 +220,18 @@ impl Structure<'_, '_> {
         self.flow.is_dead[node]
     }
 
-    /// The node at which the ways behind a node meet again, if there is one in front of the end of the loop around.
+    /// Returns the node at which the paths after a node join, if that is before the end of the enclosing loop.
     pub(super) fn join(&self, node: CodeNodeId) -> Option<CodeNodeId> {
         let join = self.postdominators.immediate_dominator(node).filter(|&it| it < self.program.nodes.len());
         match self.around.last() {
-            // What comes behind a loop, and is never left, does not end the ways in front of it.
+            // Code after a loop that is never left does not end the paths before it.
             Some(around) if around.head.is_none() => Some(around.confined(join)),
             Some(around) => join.map(|join| around.confined(Some(join))),
             None => join,
         }
     }
 
-    /// A jump: the end of the program, or to a loop that is around.
+    /// Returns the jump to a node that is the end of the program or belongs to an enclosing loop.
     pub(super) fn jump(&self, node: CodeNodeId) -> Option<Step> {
         let always = DataExpression::logical(true);
         let mut level = 0;
@@ -246,7 +247,7 @@ impl Structure<'_, '_> {
         None
     }
 
-    /// The steps from a node up to another one.
+    /// Builds the steps from one node up to another.
     pub(super) fn sequence(&mut self, from: CodeNodeId, until: Option<CodeNodeId>) -> Vec<Step> {
         let mut steps = Vec::new();
         let mut node = from;
@@ -268,7 +269,7 @@ impl Structure<'_, '_> {
                 steps.push(if is_end { Step::Exit(DataExpression::logical(true), 0) } else { self.lost(node) });
                 return steps;
             }
-            // A cycle with several entries is no loop: it would be unrolled without end.
+            // A cycle with several entries is not a loop, and would be unrolled for ever.
             if !self.under_way.insert(node) {
                 steps.push(self.lost(node));
                 return steps;
@@ -283,7 +284,7 @@ impl Structure<'_, '_> {
         }
     }
 
-    /// Adds the step of a node; gives what follows.
+    /// Adds the step of a node and returns the next node.
     pub(super) fn step(&mut self, node: CodeNodeId, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
         let program = self.program;
         match &program.nodes[node].kind {
@@ -304,7 +305,7 @@ impl Structure<'_, '_> {
                 return self.branch(node, condition, *then, *otherwise, steps);
             }
             NodeKind::Do(of) => {
-                // No round of it comes to its end.
+                // No iteration of it completes.
                 steps.push(Step::Forget(vec![of.variable]));
                 return self.branch(node, &DataExpression::Unknown, of.body, of.after, steps);
             }
@@ -365,7 +366,7 @@ impl Structure<'_, '_> {
             self.around.pop();
             return Some(merge.at);
         };
-        // Some ways lead past what is read: that is a block, which they leave.
+        // Some paths skip the READs, so these form a block that the paths leave.
         around.after = Some(join);
         self.around.push(around.clone());
         let mut of = Vec::new();
@@ -378,7 +379,7 @@ impl Structure<'_, '_> {
         Some(join)
     }
 
-    /// Adds the steps of the two ways behind a branch, up to where they meet.
+    /// Adds the steps of the two paths after a branch, up to their join.
     pub(super) fn ways(
         &mut self,
         condition: &DataExpression,
@@ -393,7 +394,7 @@ impl Structure<'_, '_> {
         let second = self.sequence(otherwise, join);
         let negated = condition.clone().not();
         match (jumps_under(&first, condition), jumps_under(&second, &negated)) {
-            // Behind a jump that is always taken the condition does not hold.
+            // After an unconditional jump in the branch, the condition is known to be false.
             (Some(jumps), _) if first.last().is_some_and(Step::is_jump) => {
                 steps.extend(jumps);
                 steps.extend(second);
@@ -418,7 +419,7 @@ impl Structure<'_, '_> {
         }
     }
 
-    /// The condition without which the ways from a node fail.
+    /// Returns the condition without which the paths from a node fail.
     fn only_condition(&self, mut node: CodeNodeId) -> DataExpression {
         while let NodeKind::Pass(next) = &self.program.nodes[node].kind {
             node = *next;
@@ -430,12 +431,12 @@ impl Structure<'_, '_> {
     }
 }
 
-/// Whether steps are one list of branches.
+/// Returns whether steps are a single list of branches.
 fn is_chain(steps: &[Step]) -> bool {
     matches!(steps, [Step::Either(_)])
 }
 
-/// Two ways of which neither is nothing but jumps.
+/// Builds the alternatives for two paths that both do more than jump.
 fn alternatives(condition: &DataExpression, first: Vec<Step>, other: DataExpression, mut second: Vec<Step>) -> Step {
     let mut branches = vec![Branch { when: condition.clone(), of: first }];
     match second.as_mut_slice() {
@@ -446,7 +447,7 @@ fn alternatives(condition: &DataExpression, first: Vec<Step>, other: DataExpress
     Step::Either(branches)
 }
 
-/// Jumps under a condition, where steps are nothing else.
+/// Guards steps by a condition, if they consist only of jumps.
 fn jumps_under(steps: &[Step], condition: &DataExpression) -> Option<Vec<Step>> {
     let under = |step: &Step| match step {
         Step::Exit(when, level) => Some(Step::Exit(condition.clone().and(when.clone()), *level)),

@@ -14,7 +14,7 @@ use super::structure::{Enclosure, Structure};
 use super::value::Value;
 
 impl Structure<'_, '_> {
-    /// Adds the steps of the loop that begins at a node; gives what follows.
+    /// Adds the steps of the loop that begins at a node, and returns the next node.
     pub(super) fn repetition(&mut self, head: CodeNodeId, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
         let nodes = Rc::clone(&self.loops[&head]);
         let (exits, join) = (self.exits(&nodes), self.join_of_exits(head));
@@ -26,7 +26,8 @@ impl Structure<'_, '_> {
         let is_inside =
             |node: CodeNodeId| self.around.last().is_none_or(|it| it.nodes.contains(&node) || it.join == node);
         match after.zip(join) {
-            // Some exits lead past what follows the loop, as that of a search does: both are a block, which they leave.
+            // Some exits skip the code after the loop, as in a search. The loop and that code form a block that these
+            // exits leave.
             Some((after, join)) if after != join && is_inside(join) && !self.is_around(join) => {
                 let behind = exits.iter().flat_map(|&exit| self.reached(exit, Some(join)));
                 let nodes: Rc<FxHashSet<CodeNodeId>> = Rc::new(behind.chain(nodes.iter().copied()).collect());
@@ -51,24 +52,24 @@ impl Structure<'_, '_> {
         }
     }
 
-    /// The nodes to which some are left, other than to fail.
+    /// Returns the targets of the edges that leave some nodes, excluding failures.
     fn exits(&self, nodes: &FxHashSet<CodeNodeId>) -> BTreeSet<CodeNodeId> {
         let next = nodes.iter().flat_map(|&node| successors(&self.program.nodes[node].kind));
         next.filter(|next| !nodes.contains(next) && !self.is_dead(*next)).collect()
     }
 
-    /// Where the ways meet that lead out of a loop.
+    /// Returns the node at which the exits of a loop join.
     fn join_of_exits(&self, head: CodeNodeId) -> Option<CodeNodeId> {
         let mut behind = self.postdominators.dominators(head).into_iter().flatten();
         let join = behind.find(|it| !self.loops[&head].contains(it)).filter(|&it| it < self.program.nodes.len());
         match self.around.last() {
-            // It is left to where what is around goes on.
+            // The loop exits to the continuation of the enclosing block.
             Some(around) if around.head.is_none() => Some(around.confined(join)),
             _ => join,
         }
     }
 
-    /// Adds the steps of a loop up to a node behind it.
+    /// Adds the steps of a loop, up to a node after it.
     fn rounds(&mut self, head: CodeNodeId, after: Option<CodeNodeId>, steps: &mut Vec<Step>) {
         let nodes = Rc::clone(&self.loops[&head]);
         if !self.flow.has_reads(&nodes) {
@@ -105,7 +106,7 @@ impl Structure<'_, '_> {
         steps.push(repeat);
     }
 
-    /// Adds the steps of nodes that read nothing, up to a node behind them: any of their exits may be taken.
+    /// Adds the steps for nodes that read nothing, up to a node after them. Any of their exits may be taken.
     pub(super) fn pass_over(&mut self, nodes: &FxHashSet<CodeNodeId>, after: CodeNodeId, steps: &mut Vec<Step>) {
         steps.push(self.forgotten(nodes));
         for exit in self.exits(nodes).into_iter().filter(|&exit| exit != after) {
@@ -113,14 +114,14 @@ impl Structure<'_, '_> {
         }
     }
 
-    /// That nothing is known of what some nodes change.
+    /// Returns a step that forgets the variables that some nodes change.
     fn forgotten(&self, nodes: &FxHashSet<CodeNodeId>) -> Step {
         let mut changed: Vec<DataVariableId> = self.flow.changed(nodes).into_iter().collect();
         changed.sort_unstable();
         Step::Forget(changed)
     }
 
-    /// An expression, as the number that it always is in front of a node if it is one.
+    /// Replaces an expression by its value, if it is constant before a node.
     fn known(&self, node: CodeNodeId, of: &DataExpression) -> DataExpression {
         let value = self.states[node].as_ref().and_then(|state| constants::value(self.program, of, &state.values));
         match value {
@@ -130,7 +131,7 @@ impl Structure<'_, '_> {
     }
 }
 
-/// Whether steps do nothing but change variables, and leave at most so many repetitions and blocks around them.
+/// Returns whether steps only change variables and leave at most `around` enclosing repetitions and blocks.
 fn is_silent(steps: &[Step], around: usize) -> bool {
     steps.iter().all(|step| match step {
         Step::Set(..) | Step::Allocate(..) | Step::Forget(_) => true,

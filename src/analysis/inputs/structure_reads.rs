@@ -9,12 +9,12 @@ use super::reads;
 use super::structure::Structure;
 
 impl Structure<'_, '_> {
-    /// Adds the step of a READ; gives what follows.
+    /// Adds the step of a READ and returns the next node.
     pub(super) fn read(&mut self, node: CodeNodeId, read: &ReadStatement, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
         let file = self.files.of_read(node);
         let form = self.form(read, file.is_none_or(|file| self.files.is_text(file)));
         let Some(file) = file else {
-            // No text is read so: what the texts hold is read on.
+            // These forms do not read text files, so the text files can still be checked.
             if matches!(read.form, ReadForm::Other("unformatted" | "direct access" | "stream access")) {
                 return self.read_otherwise(node, read, steps);
             }
@@ -26,7 +26,7 @@ impl Structure<'_, '_> {
         let error = read.error.map(|error| self.caught(error, join, read.next));
         let site = self.program.nodes[node].site;
         let needs = self.needs.get(&node).map_or(&[] as &[_], Vec::as_slice);
-        // What is needed where the branch to the READ is not taken is not worth reporting there.
+        // A condition for the case in which the branch to the READ is not taken is not worth reporting here.
         let defined = reads::defined(read);
         let is_tested = |part: &DataExpression| {
             self.tested.contains(part) && !part.has_unknown() && !part.mentions(&|it| defined.contains(&it))
@@ -65,7 +65,8 @@ impl Structure<'_, '_> {
         join
     }
 
-    /// That nothing is known from a node on; where it leads to nothing else, because of what is not followed there.
+    /// Returns the step "unknown from here on". If the node leads only to unmodelled code, that code is named as the
+    /// cause.
     pub(super) fn lost(&self, mut node: CodeNodeId) -> Step {
         let leads_there = |next: &CodeNodeId| !self.flow.is_end[*next];
         while self.is_terminal[node]
@@ -76,7 +77,7 @@ impl Structure<'_, '_> {
         Step::Lost(plan_site(self.program.nodes[node].site))
     }
 
-    /// A READ of a file that is no text: only that it gives variables values matters, and where it leads.
+    /// Handles a READ of a file that is not text. Only the variables that it defines and its successors matter.
     fn read_otherwise(&mut self, node: CodeNodeId, read: &ReadStatement, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
         steps.push(Step::Forget(reads::defined(read)));
         if read.end.is_none() && read.error.is_none() {
@@ -103,7 +104,7 @@ impl Structure<'_, '_> {
         if self.may_fail(target, next) { Caught::Perhaps(steps) } else { Caught::Steps(steps) }
     }
 
-    /// The failure that all ways from a node lead to: the first.
+    /// Returns the first of the failures to which all paths from a node lead.
     fn failure(&self, from: CodeNodeId) -> FailurePoint {
         let mut node = from;
         for _ in 0..self.program.nodes.len() {

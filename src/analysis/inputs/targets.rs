@@ -7,7 +7,7 @@ use rustc_hash::FxHashSet;
 use super::code::{CodeNodeId, CodeVariable, FileCode, Invocation, Owner, ProcedureCode, in_order};
 use super::expression::DataVariableId;
 
-/// A procedure that a call may mean.
+/// A possible callee.
 #[derive(Clone, Debug)]
 pub(super) struct CallTarget {
     code: Arc<FileCode>,
@@ -24,16 +24,17 @@ impl CallTarget {
         &self.code.procedures[self.index]
     }
 
-    /// What distinguishes it from the other procedures of a program, whose files are all kept while it is put together.
+    /// Returns its identity among the procedures of a program. It is stable because all files stay in memory during
+    /// inlining.
     pub(super) fn key(&self) -> TargetKey {
         (std::ptr::from_ref(self.procedure()).addr(), self.is_entry)
     }
 }
 
-/// What procedures may do.
+/// The possible side effects of procedures.
 #[derive(Clone, Debug, Default)]
 pub(super) struct SideEffects {
-    /// Whether they read, or do something else that is not followed.
+    /// Whether they read, or execute unmodelled code.
     pub(super) reads: bool,
     /// Whether they end the program without a failure.
     pub(super) stops: bool,
@@ -41,7 +42,7 @@ pub(super) struct SideEffects {
     pub(super) is_unknown: bool,
     /// Whether they call some indirectly, through dummy procedures or pointers.
     pub(super) is_indirect: bool,
-    /// Whether the procedure itself changes what it is given.
+    /// Whether the procedure itself changes its arguments.
     pub(super) changes_arguments: bool,
     pub(super) changed: FxHashSet<DataVariableId>,
 }
@@ -57,7 +58,7 @@ impl SideEffects {
     }
 }
 
-/// Whether a variable of a procedure is one of others, too, that are not its callers' arguments.
+/// Returns whether other procedures can access a variable other than as an argument.
 pub(super) fn is_known_outside(of: &ProcedureCode, code: &CodeVariable) -> bool {
     match &code.owner {
         Owner::Unit(scope) => *scope != of.key || code.is_shared,
@@ -66,12 +67,12 @@ pub(super) fn is_known_outside(of: &ProcedureCode, code: &CodeVariable) -> bool 
     }
 }
 
-/// The nodes of a procedure that can be reached; all, if it is entered at an ENTRY statement.
+/// Returns the reachable nodes of a procedure, or all its nodes if it is entered at an ENTRY statement.
 pub(super) fn reached(of: &ProcedureCode, is_entry: bool) -> Vec<CodeNodeId> {
     if is_entry { (0..of.nodes.len()).collect() } else { in_order(&of.nodes, of.entry) }
 }
 
-/// The procedures of files that a call may mean.
+/// Returns the possible callees of a call in some files.
 pub(super) fn targets_in(files: Vec<Arc<FileCode>>, call: &Invocation) -> Vec<CallTarget> {
     let mut found = Vec::new();
     if call.name.is_empty() {

@@ -4,7 +4,7 @@ use super::expression::{DataExpression, DataOperator, DataVariable};
 use super::value::{DataType, Value};
 use crate::intrinsics::{self, ResultType};
 
-/// The type of an expression, if it can be said.
+/// Returns the type of an expression, if it is known.
 pub fn type_of(expression: &DataExpression, variables: &[DataVariable]) -> Option<DataType> {
     match expression {
         DataExpression::Constant(value) => Some(match value {
@@ -50,7 +50,7 @@ pub fn type_of(expression: &DataExpression, variables: &[DataVariable]) -> Optio
             match function.result {
                 ResultType::OfArgument => type_of(arguments.first()?, variables),
                 ResultType::Integer => Some(DataType::Integer(kind.unwrap_or(4))),
-                // Without KIND, REAL of a complex number has that one's.
+                // Without KIND, REAL of a complex number has the kind of its argument.
                 ResultType::Real => kind.map(DataType::Real),
                 ResultType::Double => Some(DataType::Real(8)),
                 ResultType::Logical => Some(DataType::Logical(kind.unwrap_or(4))),
@@ -61,7 +61,7 @@ pub fn type_of(expression: &DataExpression, variables: &[DataVariable]) -> Optio
     }
 }
 
-/// What a variable of a type holds when a value is assigned to it; unknown where that can't be said.
+/// Converts a value to the type of the variable to which it is assigned. The result may be unknown.
 pub fn converted(value: &DataExpression, to: Option<DataType>, variables: &[DataVariable]) -> DataExpression {
     let Some(from) = type_of(value, variables) else { return DataExpression::Unknown };
     match (to, from) {
@@ -82,7 +82,7 @@ pub fn converted(value: &DataExpression, to: Option<DataType>, variables: &[Data
     }
 }
 
-/// Whether an expression is a constant that integers of a kind hold.
+/// Returns whether an expression is a constant that fits into integers of a kind.
 fn holds(kind: u8, value: &DataExpression) -> bool {
     let DataExpression::Constant(Value::Integer(value)) = value else { return false };
     DataType::integer_of_kind(*value, kind) == *value

@@ -14,7 +14,7 @@ use super::reads;
 use super::targets::{CallTarget, SideEffects, is_known_outside, reached, targets_in};
 
 impl Assembly<'_> {
-    /// The procedures that a call may mean.
+    /// Returns the possible callees of a call.
     pub(super) fn targets(&self, call: &Invocation) -> Vec<CallTarget> {
         let mut found = targets_in(self.files_of(call), call);
         let is_external = |code: &Arc<FileCode>| !code.separate.iter().any(|(_, name)| *name == call.name);
@@ -26,7 +26,7 @@ impl Assembly<'_> {
         found
     }
 
-    /// The files that may have the procedure of a call.
+    /// Returns the files that may define the callee.
     fn files_of(&self, call: &Invocation) -> Vec<Arc<FileCode>> {
         match (call.file.as_str(), call.name.as_str()) {
             ("", "") => Vec::new(),
@@ -35,14 +35,14 @@ impl Assembly<'_> {
         }
     }
 
-    /// Whether a call means a procedure of a module that a submodule defines.
+    /// Returns whether the callee is a module procedure that a submodule defines.
     pub(super) fn is_separate(&self, call: &Invocation) -> bool {
         let Some(module) = &call.module else { return false };
         let is_meant = |(of, name): &(String, String)| of == module && *name == call.name;
         self.files_of(call).iter().any(|code| code.separate.iter().any(is_meant))
     }
 
-    /// A call of a procedure that is not known.
+    /// Models a call of an unknown procedure.
     pub(super) fn forget(&mut self, call: Unfollowed, changes_shared: bool) -> NodeKind {
         if !changes_shared && call.changes.is_empty() {
             return NodeKind::Pass(call.next);
@@ -54,7 +54,7 @@ impl Assembly<'_> {
         NodeKind::Pass(node)
     }
 
-    /// A call of one of several procedures, or of one that can't be followed.
+    /// Models a call that has several possible callees or cannot be inlined.
     pub(super) fn unfollowed(&mut self, targets: &[CallTarget], kind: CallKind, mut call: Unfollowed) -> NodeKind {
         if kind == CallKind::Passed {
             for target in targets {
@@ -86,7 +86,7 @@ impl Assembly<'_> {
         self.perhaps_stop(deeds.stops, node)
     }
 
-    /// It is not known whether the program ends, or goes on at a node.
+    /// Models a point at which the program may end or continue at `next`.
     fn perhaps_stop(&mut self, stops: bool, next: CodeNodeId) -> NodeKind {
         if !stops {
             return NodeKind::Pass(next);
@@ -95,14 +95,14 @@ impl Assembly<'_> {
         NodeKind::Branch(DataExpression::Unknown, stop, next)
     }
 
-    /// An indirect call (of a dummy procedure or a pointer): which procedures it may mean is known in the end.
+    /// Records a call of a dummy procedure or a pointer. Its possible callees are known only at the end.
     pub(super) fn indirect(&mut self, call: Unfollowed) -> NodeKind {
         let node = self.add(call.site, NodeKind::Pass(call.next));
         self.indirect.push((node, call));
         NodeKind::Pass(node)
     }
 
-    /// Lets calls of dummy procedures and pointers do what any procedure does that is named somewhere.
+    /// Applies the effects of all named procedures to the calls of dummy procedures and pointers.
     pub(super) fn call_passed(&mut self) {
         let mut deeds = SideEffects::default();
         let mut index = 0;
@@ -123,7 +123,7 @@ impl Assembly<'_> {
         }
     }
 
-    /// What a procedure may do, with all that it calls.
+    /// Returns the side effects of a procedure and its callees.
     pub(super) fn deeds(&mut self, target: &CallTarget) -> Rc<SideEffects> {
         let key = target.key();
         if let Some(known) = self.deeds.get(&key) {
@@ -132,7 +132,7 @@ impl Assembly<'_> {
         let mut deeds = SideEffects::default();
         let mut met = FxHashSet::from_iter([key]);
         let mut pending = vec![target.clone()];
-        // Of one that reads nothing else matters.
+        // Once a procedure is known to read, nothing else matters.
         while !deeds.reads
             && let Some(target) = pending.pop()
         {
@@ -150,7 +150,7 @@ impl Assembly<'_> {
         deeds
     }
 
-    /// What a procedure does itself, and those that it calls.
+    /// Returns the direct side effects of a procedure, and its callees.
     fn own_deeds(&mut self, target: &CallTarget) -> Rc<(SideEffects, Vec<CallTarget>)> {
         if let Some(known) = self.own_deeds.get(&target.key()) {
             return Rc::clone(known);
@@ -195,7 +195,7 @@ impl Assembly<'_> {
         Rc::clone(self.own_deeds.entry(target.key()).or_insert(Rc::new((deeds, called))))
     }
 
-    /// What changes a structure changes its components. Leaves what nodes forget in order.
+    /// Extends each change of a structure to its components, and sorts the lists of forgotten variables.
     pub(super) fn forget_components(&mut self) {
         let by_key: BTreeMap<&String, DataVariableId> = self.known.iter().map(|(key, &id)| (key, id)).collect();
         let is_structure = |id: &DataVariableId| self.program.variables[id.index()].data_type.is_none();

@@ -22,7 +22,7 @@ pub enum DataType {
 }
 
 impl DataType {
-    /// The largest value of an integer of this kind.
+    /// Returns the largest integer of this kind.
     pub fn largest_integer(kind: u8) -> i128 {
         match kind {
             1 => i8::MAX.into(),
@@ -33,7 +33,7 @@ impl DataType {
         }
     }
 
-    /// What a variable of a kind holds when an integer is assigned to it: its last bits.
+    /// Wraps an integer to a kind by keeping its low bits.
     pub fn integer_of_kind(value: i128, kind: u8) -> i128 {
         match kind {
             1 => i128::from(value as i8),
@@ -44,7 +44,7 @@ impl DataType {
         }
     }
 
-    /// Whether values of both are written alike: the same type, whatever the kind.
+    /// Returns whether two types are the same apart from their kinds.
     pub fn is_like(self, other: DataType) -> bool {
         std::mem::discriminant(&self) == std::mem::discriminant(&other)
     }
@@ -77,19 +77,19 @@ pub enum Value {
     Complex(f64, f64, u8),
     /// A logical value.
     Logical(bool),
-    /// Characters, without the blanks at the end: Fortran compares texts as if the shorter had as many as the longer.
+    /// Characters without trailing blanks, because Fortran pads the shorter string in a comparison.
     Character(Box<[u8]>),
 }
 
 impl Value {
-    /// A text without its trailing blanks.
+    /// Builds a string value, removing trailing blanks.
     pub fn text(bytes: &[u8]) -> Value {
         Value::Character(trimmed(bytes).into())
     }
 }
 
 impl fmt::Display for Value {
-    /// As Fortran writes it in a program.
+    /// Formats the value as a Fortran constant.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Value::Integer(value) => write!(f, "{value}"),
@@ -104,12 +104,12 @@ impl fmt::Display for Value {
     }
 }
 
-/// The text of a real constant with this letter for its exponent.
+/// Writes a real constant with this exponent letter.
 fn exponent_of(text: String, letter: char) -> String {
     if text.contains('e') { text.replace('e', &letter.to_string()) } else { format!("{text}{letter}0") }
 }
 
-/// A text without its trailing blanks.
+/// Removes trailing blanks.
 pub fn trimmed(bytes: &[u8]) -> &[u8] {
     let end = bytes.iter().rposition(|&byte| byte != b' ').map_or(0, |last| last + 1);
     &bytes[..end]

@@ -8,14 +8,14 @@ use rustc_hash::FxHashSet;
 use super::code::{CodeNodeId, NodeKind, successors};
 use super::structure::{Common, MergePoint, Structure};
 
-/// So many nodes behind a READ are looked at before all are.
+/// The number of nodes after a READ that are tried before a full search.
 const NEAR: usize = 200;
 
-/// So many nodes that both ways behind a branch have in common, and that read nothing, are said for each of them.
+/// The maximum number of non-reading nodes that are duplicated when both paths after a branch share them.
 const MAX_REPEATED: usize = 48;
 
 impl Structure<'_, '_> {
-    /// What the ways behind a node have in common, if they are not to be said each by itself.
+    /// Returns the nodes that the paths after a node share, unless they are to be duplicated.
     pub(super) fn common(&self, node: CodeNodeId, ways: [CodeNodeId; 2], join: Option<CodeNodeId>) -> Option<Common> {
         if ways.iter().any(|&way| Some(way) == join || self.is_terminal[way]) {
             return None;
@@ -43,7 +43,7 @@ impl Structure<'_, '_> {
         Some(Common::Merge(MergePoint { at, before, behind: common, is_passed }))
     }
 
-    /// The nodes that are reached from a node in front of a join, the end and what is around.
+    /// Returns the nodes that are reachable from a node before a join, the end or an enclosing loop.
     pub(super) fn reached(&self, from: CodeNodeId, join: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
         let mut found = FxHashSet::default();
         let mut pending = vec![from];
@@ -64,7 +64,7 @@ impl Structure<'_, '_> {
         found
     }
 
-    /// Where a node leads that does nothing, up to a join or what is around.
+    /// Skips nodes that do nothing, up to a join or an enclosing loop.
     fn through(&self, from: CodeNodeId, join: Option<CodeNodeId>) -> CodeNodeId {
         let mut node = from;
         for _ in 0..self.program.nodes.len() {
@@ -77,18 +77,18 @@ impl Structure<'_, '_> {
         from
     }
 
-    /// Whether a node is where a loop around begins, or where one leads.
+    /// Returns whether a node is the head or the exit target of an enclosing loop.
     pub(super) fn is_around(&self, node: CodeNodeId) -> bool {
         self.around.iter().any(|around| around.after == Some(node) || around.head == Some(node))
     }
 
-    /// Whether a way from a node may fail before it comes to what follows another node, or to the next READ.
+    /// Returns whether a path from a node may fail before it reaches the code after `next`, or the next READ.
     pub(super) fn may_fail(&self, from: CodeNodeId, next: CodeNodeId) -> bool {
-        // Mostly the ways meet at once.
+        // Usually the paths join at once.
         [NEAR, usize::MAX].into_iter().all(|most| self.fails_outside(from, &self.behind(next, most)))
     }
 
-    /// Whether a way from a node fails without passing a READ or one of some nodes.
+    /// Returns whether a path from a node fails without passing a READ or one of some nodes.
     fn fails_outside(&self, from: CodeNodeId, behind: &FixedBitSet) -> bool {
         let mut met = FxHashSet::default();
         let mut pending = vec![from];
@@ -104,7 +104,7 @@ impl Structure<'_, '_> {
         false
     }
 
-    /// The nodes that can be reached from one, itself included, in so many steps at most.
+    /// Returns the nodes that are reachable from a node in at most `most` steps, including itself.
     fn behind(&self, from: CodeNodeId, most: usize) -> FixedBitSet {
         let mut found = FixedBitSet::with_capacity(self.program.nodes.len());
         let mut pending = VecDeque::from([from]);

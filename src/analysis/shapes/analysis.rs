@@ -18,12 +18,12 @@ use crate::solve::DecisionProcedure;
 use crate::solve::conditions::SharedAnswers;
 use crate::workspace::{FileView, SummaryLookup, analyse_branches};
 
-/// What `shapes` can be asked.
+/// The options of `shapes`.
 #[derive(Clone, Debug)]
 pub struct ShapeOptions {
-    /// What decides conditions.
+    /// The solver for conditions.
     pub solver: DecisionProcedure,
-    /// Whether to also report what fails for some values.
+    /// Whether to also report checks that fail only for some values.
     pub possible: bool,
     /// The rules that comments can name.
     pub rules: Registry,
@@ -33,14 +33,14 @@ pub struct ShapeOptions {
     pub facts: Vec<StatedFact>,
 }
 
-/// What `shapes` says of a file.
+/// The result of `shapes` for a file.
 #[derive(Debug)]
 pub struct ShapesOutcome {
-    /// What is found, in order of place.
+    /// The findings, in source order.
     pub findings: Vec<Finding>,
-    /// What became of the demands.
+    /// The number of obligations with each verdict.
     pub counts: VerdictCounts,
-    /// The procedures that take something for granted, or of which something is not decided, in their order.
+    /// The procedures that have preconditions or undecided checks, in source order.
     pub procedures: Vec<ListedProcedure>,
 }
 
@@ -100,7 +100,8 @@ impl Analysis for Shapes {
 
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, ShapesOfFile>) -> ShapesOfFile {
         let ShapeOptions { solver, possible, .. } = self.options;
-        let request = FileRequest { solver, answers: self.answers.clone(), facts: self.facts(view), possible, dump: false };
+        let request =
+            FileRequest { solver, answers: self.answers.clone(), facts: self.facts(view), possible, dump: false };
         FileShapes::new(view, &self.program, others, request).kept()
     }
 

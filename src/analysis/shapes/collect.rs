@@ -16,27 +16,27 @@ use crate::syntax::{
 
 use super::rules;
 
-/// The extents of an expression: none of a scalar, nothing if they are not known.
+/// The extents of an expression: empty for a scalar, `None` if they are unknown.
 pub type Extents = Option<Vec<Term>>;
 
-/// What is collected of one statement.
+/// A collector of the obligations of one statement.
 #[derive(Default)]
 pub struct DemandCollector {
-    /// What is found.
+    /// The obligations collected so far.
     pub found: StatementObligations,
-    /// Under what the part is executed that is looked at.
+    /// The conditions under which the current part of the statement is executed.
     guard: Vec<Condition>,
-    /// The loops inside the statement around it.
+    /// The loops inside the statement that enclose the current part.
     regions: Vec<LoopRegionId>,
 }
 
 impl DemandCollector {
-    /// Adds what must hold.
+    /// Adds an obligation.
     pub fn demand(&mut self, rule: &'static Rule, span: Span, condition: Option<Condition>, subject: Subject) {
         self.tolerant_demand(rule, span, condition, subject, None);
     }
 
-    /// Adds a condition that must hold, with the reason for which it may be broken without harm, if there is one.
+    /// Adds an obligation, with the reason why a violation may be harmless, if there is one.
     pub fn tolerant_demand(
         &mut self,
         rule: &'static Rule,
@@ -53,7 +53,7 @@ impl DemandCollector {
         }
     }
 
-    /// Looks at a part that is executed under a condition.
+    /// Visits a part that is executed only under a condition.
     pub fn under<R>(&mut self, condition: Condition, look: impl FnOnce(&mut Self) -> R) -> R {
         self.guard.push(condition);
         let result = look(self);
@@ -61,7 +61,7 @@ impl DemandCollector {
         result
     }
 
-    /// Looks at a part that a loop inside the statement executes.
+    /// Visits a part that a loop inside the statement executes.
     pub fn inside<R>(
         &mut self,
         point: &mut Point<'_, '_>,
@@ -78,12 +78,12 @@ impl DemandCollector {
         result
     }
 
-    /// Under what the part at hand is executed, if the statement is.
+    /// Returns the condition under which the current part is executed, given that the statement is.
     pub fn guard(&self) -> Condition {
         Condition::all(self.guard.iter().cloned())
     }
 
-    /// Adds what is not as it is meant.
+    /// Adds an anomaly.
     pub fn oddity(&mut self, rule: &'static Rule, span: Span, meant: Condition, message: String) {
         if self.regions.is_empty() {
             let guard = self.guard();
@@ -91,7 +91,7 @@ impl DemandCollector {
         }
     }
 
-    /// The shape of an expression, all of whose parts are looked at.
+    /// Visits all parts of an expression and returns its shape.
     pub fn shape(&mut self, point: &mut Point<'_, '_>, expression: &Expression) -> Extents {
         match &expression.kind {
             ExpressionKind::Literal(_) | ExpressionKind::Complex(_) => Some(Vec::new()),
@@ -128,14 +128,14 @@ impl DemandCollector {
         }
     }
 
-    /// What stands in a list that selects no elements.
+    /// Visits the items of a list that is not a subscript list.
     pub fn list(&mut self, point: &mut Point<'_, '_>, list: &ArgumentList) {
         for item in &list.items {
             self.argument(point, item);
         }
     }
 
-    /// Looks at an argument; its shape.
+    /// Visits an argument and returns its shape.
     pub fn argument(&mut self, point: &mut Point<'_, '_>, argument: &Argument) -> Extents {
         match &argument.value {
             ArgumentValue::Expression(expression) => self.shape(point, expression),
@@ -150,7 +150,7 @@ impl DemandCollector {
     }
 
     fn operations(&mut self, point: &mut Point<'_, '_>, operations: &Operations) -> Extents {
-        // Of arrays `//` is mostly defined by a procedure, too.
+        // On arrays, `//` is usually a defined operation too.
         let is_defined = point.has_defined_operation(operations)
             || operations.rest.iter().any(|(operator, _)| *operator == BinaryOperator::Concatenate);
         let mut result = self.shape(point, &operations.first);
@@ -158,7 +158,7 @@ impl DemandCollector {
         let mut last = &operations.first;
         let mut shaped = operations.first.span;
         for (operator, operand) in &operations.rest {
-            // What decides a logical operation need not be followed by the rest of it.
+            // A logical operation need not evaluate the operands after the one that decides it.
             let shape = match operator {
                 BinaryOperator::And | BinaryOperator::Or => {
                     let condition = point.condition(last);
@@ -194,18 +194,19 @@ impl DemandCollector {
         if is_defined { None } else { result }
     }
 
-    /// The shape of what works element by element on some operands.
+    /// Returns the shape of an elementwise operation.
     pub fn elementwise(&mut self, point: &Point<'_, '_>, operands: impl Iterator<Item = (Extents, Span)>) -> Extents {
         operands.reduce(|before, operand| self.with_operand(point, before, operand)).map_or(Some(Vec::new()), |it| it.0)
     }
 
-    /// The same of the arguments of an elemental procedure, which conform as far as they are present (15.9).
+    /// Returns the common shape of the arguments of an elemental procedure. All present arguments must conform (15.9).
     pub fn elemental_arguments(&mut self, point: &Point<'_, '_>, all: Vec<(Extents, &Expression)>) -> Extents {
         let present = all.into_iter().map(|(shape, one)| (shape.filter(|_| !may_be_absent(point, one)), one.span));
         self.elementwise(point, present)
     }
 
-    /// The same with one more operand, and where the one stands that has given the shape: the first array.
+    /// Adds one operand to an elementwise operation. Returns the shape and the span of the first array, which
+    /// determines it.
     fn with_operand(
         &mut self,
         point: &Point<'_, '_>,
@@ -219,7 +220,7 @@ impl DemandCollector {
         (self.conforming(&rules::SHAPES_DIFFER, operand.1, named(before), named(operand)), shaped)
     }
 
-    /// The shape of what works element by element on two operands, whose shapes must be the same.
+    /// Requires two operands of an elementwise operation to conform, and returns their shape.
     pub fn conforming(
         &mut self,
         rule: &'static Rule,
@@ -229,7 +230,7 @@ impl DemandCollector {
     ) -> Extents {
         let (left, right) = match (left, right) {
             (Some(left), Some(right)) => (left, right),
-            // What is not known may be an array.
+            // An operand of unknown shape may be an array.
             (Some(known), None) | (None, Some(known)) if !known.is_empty() => return Some(known),
             (Some(_), None) | (None, Some(_) | None) => return None,
         };
@@ -298,7 +299,7 @@ impl DemandCollector {
         shape
     }
 
-    /// A function of the program.
+    /// Visits a reference to a function of the program.
     fn function(&mut self, point: &mut Point<'_, '_>, reference: &Reference, part: &Part) -> Extents {
         let mut shapes = Vec::new();
         for item in part.lists.iter().flat_map(|list| &list.items) {
@@ -319,7 +320,7 @@ impl DemandCollector {
         if is_scalar { Some(Vec::new()) } else { result_shape(point, reference) }
     }
 
-    /// An array constructor: the number of its elements.
+    /// Visits an array constructor and returns its number of elements.
     fn constructor(&mut self, point: &mut Point<'_, '_>, values: &[Expression]) -> Extents {
         let mut count = Some(constant(0));
         for value in values {
@@ -337,7 +338,7 @@ impl DemandCollector {
         shape.iter().try_fold(constant(1), |count, extent| product(&count, extent))
     }
 
-    /// An implied DO: how many values it gives, if that is the same number in all iterations.
+    /// Visits an implied DO and returns its number of values, if every iteration yields equally many.
     pub fn implied_do(&mut self, point: &mut Point<'_, '_>, implied: &ImpliedDo) -> Option<Term> {
         let (lower, upper) = (point.integer(&implied.lower), point.integer(&implied.upper));
         let step = implied.step.as_ref().map_or(Some(1), |step| step_of(point, step));
@@ -370,32 +371,32 @@ impl DemandCollector {
     }
 }
 
-/// Whether an actual argument is an optional dummy argument.
+/// Returns whether an actual argument is an optional dummy argument.
 fn may_be_absent(point: &Point<'_, '_>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(reference) = &actual.kind else { return false };
     let symbol = point.symbol(reference).filter(|_| reference.as_name().is_some());
     symbol.is_some_and(|symbol| point.unit.resolved.symbol(symbol).is_optional)
 }
 
-/// Whether a reference begins with the name of a selector whose rank is not known.
+/// Returns whether a reference begins with the name of a selector of unknown rank.
 fn has_unknown_rank(point: &Point<'_, '_>, reference: &Reference) -> bool {
     let (tree, resolved) = (point.unit.tree, point.unit.resolved);
     let selector = point.symbol(reference).and_then(|symbol| selector_of(tree, resolved, symbol));
     selector.is_some_and(|(statement, selector)| resolved.rank(tree, statement, selector).is_none())
 }
 
-/// The region that a place belongs to.
+/// Returns the region to which a symbolic variable belongs.
 fn place_regions(point: &Point<'_, '_>, place: &crate::symbolic::SymbolicVariable) -> LoopRegionId {
     point.unit.places.info(*place).region
 }
 
-/// Whether a region is one inside the statement.
+/// Returns whether a region lies inside the statement.
 fn place_is_new(region: &LoopRegionId, point: &Point<'_, '_>) -> bool {
     let of = &point.unit.regions[*region];
     of.first > of.end && !point.chain.contains(region)
 }
 
-/// How many elements a section has, or iterations a loop.
+/// Returns the number of elements of a section, or of iterations of a loop.
 pub fn section_extent(first: &Term, last: &Term, stride: i64) -> Option<Term> {
     match stride {
         1 => extent_between(first, last),

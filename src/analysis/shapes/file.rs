@@ -31,7 +31,7 @@ use super::mitigation::{Mitigation, mitigation, within_actual};
 use super::storage::element_count;
 use super::{provenance, rules, statement, text};
 
-/// What statements demand of shapes.
+/// The generator of shape obligations.
 struct ShapeSource;
 
 impl DemandSource for ShapeSource {
@@ -56,7 +56,7 @@ enum Provisional {
     Overrun(usize),
 }
 
-/// What came of one unit.
+/// The result for one unit.
 #[derive(Default)]
 struct UnitShapes {
     findings: Vec<Finding>,
@@ -84,19 +84,19 @@ impl UnitShapes {
 /// What is asked of a file.
 #[derive(Clone)]
 pub struct FileRequest<'v> {
-    /// What decides conditions.
+    /// The solver for conditions.
     pub solver: DecisionProcedure,
-    /// What was decided in other files.
+    /// The solver answers that are shared between files.
     pub answers: Arc<SharedAnswers>,
     /// The facts of the whole program.
     pub facts: ProgramFacts<'v>,
-    /// With examples of what fails for some values.
+    /// Whether to find examples for checks that fail only for some values.
     pub possible: bool,
-    /// With the verdicts as text.
+    /// Whether to print the verdicts as text.
     pub dump: bool,
 }
 
-/// A file under analysis, and what came of its units.
+/// A file under analysis, with the results for its units.
 pub struct FileShapes<'v> {
     tree: &'v Tree,
     outcomes: BTreeMap<UnitId, UnitShapes>,
@@ -108,11 +108,11 @@ pub struct FileShapes<'v> {
 struct FileCallees<'v> {
     file: &'v FileContext<'v>,
     known: &'v RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
-    /// Of each procedure that is called, which of its provisos hold at all calls.
+    /// For each callee, which of its provisos hold at all calls.
     holding: &'v RefCell<BTreeMap<UnitId, Vec<bool>>>,
 }
 
-/// What the units of a file are analysed with.
+/// The context in which the units of a file are analysed.
 pub(super) struct FileContext<'v> {
     pub(super) tree: &'v Tree,
     pub(super) resolved: &'v Resolved,
@@ -197,7 +197,7 @@ impl<'v> FileShapes<'v> {
         FileShapes { tree, outcomes, procedures, public }
     }
 
-    /// What is kept of it.
+    /// Returns the results that are cached for the file.
     pub fn kept(self) -> ShapesOfFile {
         let mut kept = ShapesOfFile { procedures: self.public, ..ShapesOfFile::default() };
         for (unit, outcome) in self.outcomes {
@@ -213,7 +213,7 @@ impl<'v> FileShapes<'v> {
     }
 }
 
-/// The demands of a file with their verdicts, as text.
+/// Prints the obligations of a file with their verdicts.
 pub fn dump(
     view: &FileView<'_>,
     program: &ProgramModel,
@@ -232,7 +232,7 @@ pub fn dump(
     texts.collect::<Vec<_>>().join("\n")
 }
 
-/// What units are analysed with.
+/// The inputs for the analysis of units.
 pub(super) struct UnitAnalysis<'v> {
     pub(super) context: &'v FileContext<'v>,
     pub(super) declared: &'v DeclaredArrays<'v>,
@@ -244,12 +244,12 @@ pub(super) struct UnitAnalysis<'v> {
     holding: &'v RefCell<BTreeMap<UnitId, Vec<bool>>>,
 }
 
-/// Judges each statement that is met.
+/// A visitor that checks each statement.
 #[derive(Default)]
 struct Judging {
     possible: bool,
     judged: Vec<CheckedStatement>,
-    /// For each judged statement, the reason for which its finding is only a note.
+    /// For each checked statement, the reason why its finding is only a note.
     mitigations: Vec<Option<Mitigation>>,
     footprints: BTreeMap<SymbolId, Footprint>,
 }
@@ -283,7 +283,7 @@ impl UnitAnalysis<'_> {
             .unwrap_or_else(|why| self.given_up(unit, why))
     }
 
-    /// What is said of a unit that can't be analysed: all that it demands is one obligation that is not decided.
+    /// Returns the result for a unit that cannot be analysed, which counts as one undecided obligation.
     fn given_up(&self, unit: UnitId, why: NotAnalysed) -> UnitShapes {
         let tree = self.context.tree;
         let Some(&first) = self.context.calls.procedures.statements(unit).first() else { return UnitShapes::default() };
@@ -296,7 +296,7 @@ impl UnitAnalysis<'_> {
         UnitShapes { counts, undecided: vec![undecided], ..UnitShapes::default() }
     }
 
-    /// Does something with a unit of which nothing is known yet, if it can be analysed.
+    /// Runs a closure on a fresh symbolic unit, if the unit can be analysed.
     pub(super) fn with_unit<R>(
         &self,
         unit: UnitId,

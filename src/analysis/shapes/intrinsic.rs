@@ -10,7 +10,7 @@ use crate::syntax::{ArgumentList, Expression, ExpressionKind, NameTable};
 use super::collect::{DemandCollector, Extents};
 use super::rules;
 
-/// The arguments of a call of an intrinsic function, each looked at once.
+/// The arguments of a reference to an intrinsic function. Each is visited once.
 struct IntrinsicArguments<'a> {
     function: &'a Intrinsic,
     list: &'a ArgumentList,
@@ -19,7 +19,7 @@ struct IntrinsicArguments<'a> {
 }
 
 impl DemandCollector {
-    /// The shape of the result of an intrinsic function.
+    /// Returns the shape of the result of an intrinsic function.
     pub fn intrinsic(
         &mut self,
         point: &mut Point<'_, '_>,
@@ -27,7 +27,7 @@ impl DemandCollector {
         list: &ArgumentList,
         span: Span,
     ) -> Extents {
-        // What is asked about is not read.
+        // The argument of an inquiry is not read.
         if function.is_inquiry() && function.shape == ResultShape::Scalar {
             return Some(Vec::new());
         }
@@ -93,7 +93,7 @@ impl DemandCollector {
         self.demand(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, condition, subject);
     }
 
-    /// The dimension that DIM says, if it is a constant; else nothing. That it is one of the array is demanded.
+    /// Returns the dimension that DIM specifies, if it is a constant. Requires that the array has that dimension.
     fn dimension(&mut self, point: &mut Point<'_, '_>, dim: &Expression, rank: usize, span: Span) -> Option<usize> {
         if !point.is_integer(dim) {
             return None;
@@ -108,7 +108,7 @@ impl DemandCollector {
         usize::try_from(value.as_constant()?).ok()?.checked_sub(1).filter(|&at| at < rank)
     }
 
-    /// SUM and the like, MAXLOC and the like.
+    /// Handles reductions such as SUM and MAXLOC.
     fn reduction(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let (dim, mask) = arguments.dimension_and_mask(point);
         let array = arguments.first_shape().map(<[Term]>::to_vec);
@@ -120,7 +120,7 @@ impl DemandCollector {
             self.conforming(rule, span, (Some(array.clone()), texts.0), (Some(mask_shape), texts.1));
         }
         let Some(dim) = dim else {
-            // What stands in the place of DIM and is no array may be DIM.
+            // An argument in the position of DIM that is not an array may be DIM.
             if arguments.expression("dim").is_some_and(|of| arguments.shape_of(of).is_none_or(|shape| shape.is_empty()))
             {
                 return None;
@@ -136,7 +136,7 @@ impl DemandCollector {
         Some(array)
     }
 
-    /// CSHIFT and EOSHIFT.
+    /// Handles CSHIFT and EOSHIFT.
     fn shifted(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let array = arguments.first_shape()?.to_vec();
         let at = match arguments.expression("dim") {
@@ -224,7 +224,7 @@ impl DemandCollector {
         Some(outer.cloned().collect())
     }
 
-    /// Arrays of any shape that are multiplied as they are: that they fit is for the caller to see to.
+    /// Marks dummy arrays without an explicit shape that are multiplied as a whole. The caller must make them conform.
     fn mark_contracts(&mut self, point: &Point<'_, '_>, arguments: &IntrinsicArguments<'_>) {
         for item in &arguments.list.items {
             let Some(ExpressionKind::Reference(reference)) = item.expression().map(|of| &of.kind) else { continue };
@@ -274,7 +274,7 @@ impl<'a> IntrinsicArguments<'a> {
         self.shape_at(0)
     }
 
-    /// The shape of the argument for the dummy argument at a position.
+    /// Returns the shape of the argument for the dummy argument at a position.
     fn shape_at(&self, dummy: usize) -> Option<&[Term]> {
         self.shapes[self.position(dummy)?].as_deref()
     }
@@ -283,7 +283,7 @@ impl<'a> IntrinsicArguments<'a> {
         self.function.actual(dummy, self.list, self.names)
     }
 
-    /// The argument for the dummy argument at a position, as text.
+    /// Returns the text of the argument for the dummy argument at a position.
     fn text_at(&self, point: &Point<'_, '_>, dummy: usize) -> String {
         self.position(dummy).map(|at| point.text(self.list.items[at].span)).unwrap_or_default()
     }
@@ -292,7 +292,7 @@ impl<'a> IntrinsicArguments<'a> {
         self.function.argument(keyword, self.list, self.names)
     }
 
-    /// The shape of an argument that was looked at.
+    /// Returns the shape of a visited argument.
     fn shape_of(&self, expression: &Expression) -> Extents {
         let at =
             self.list.items.iter().position(|item| item.expression().is_some_and(|of| std::ptr::eq(of, expression)))?;
@@ -303,7 +303,7 @@ impl<'a> IntrinsicArguments<'a> {
         self.shape_at(self.function.position(keyword)?).map(<[Term]>::to_vec)
     }
 
-    /// DIM and MASK: where the second argument has no keyword, it is the one that its type says.
+    /// Returns DIM and MASK. A second argument without a keyword is identified by its type.
     fn dimension_and_mask(&self, point: &Point<'_, '_>) -> (Option<&'a Expression>, Option<&'a Expression>) {
         let (dim, mask) = (self.expression("dim"), self.expression("mask"));
         match (dim, mask) {

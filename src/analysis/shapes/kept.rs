@@ -14,23 +14,23 @@ use crate::workspace::FileView;
 
 use super::listed::ListedProcedure;
 
-/// What is known of a file.
+/// The cached results for a file.
 #[derive(Debug, Default)]
 pub struct ShapesOfFile {
     /// Its procedures.
     pub procedures: PublicProcedures<Arc<ProcedureSummary>>,
-    /// What is found in each unit, and which of it are subscripts that leave bounds.
+    /// The findings of each unit, and which of them are out-of-bounds subscripts.
     pub findings: Vec<(Vec<Finding>, Vec<OutOfBoundsFinding>)>,
-    /// What became of the demands.
+    /// The number of obligations with each verdict.
     pub counts: VerdictCounts,
-    /// Its procedures in their order: those that take something for granted, or of which something is not decided.
+    /// The procedures that have preconditions or undecided checks, in source order.
     pub listed: Vec<ListedProcedure>,
 }
 
-/// A subscript that leaves the bounds of an array.
+/// A finding about an out-of-bounds subscript.
 #[derive(Debug)]
 pub struct OutOfBoundsFinding {
-    /// The number of the finding.
+    /// The index of the finding.
     pub finding: usize,
     /// The statement.
     pub statement: StatementId,
@@ -39,7 +39,7 @@ pub struct OutOfBoundsFinding {
 }
 
 impl ShapesOfFile {
-    /// What is found, with what is inferred of arrays whose bounds are left.
+    /// Returns the findings. An out-of-bounds access gets a note with the inferred stencil of its array.
     pub fn findings(&self, view: &FileView<'_>) -> Vec<Finding> {
         let mut findings = Vec::new();
         let inferred = LazyCell::new(|| AnalysisState::<Infer>::new(InferOptions::default()).analyse(view).inference);
@@ -54,7 +54,7 @@ impl ShapesOfFile {
     }
 }
 
-/// What is inferred of the reads of an array in a statement.
+/// Describes the inferred reads of an array in a statement.
 fn region_of(inferred: &Inference, statement: StatementId, array: &str) -> Vec<Note> {
     let own = inferred.computations.iter().filter(|computation| computation.statement == statement);
     let of_array = own

@@ -10,49 +10,49 @@ use crate::engines::forward::{Assumption, ProcedureSummary};
 use crate::source::{SourceTexts, Span};
 use crate::syntax::{Tree, UnitId};
 
-/// A statement of which it is not known whether it is certain to fail.
+/// A statement for which it could not be decided whether it certainly fails.
 #[derive(Clone, Debug)]
 pub struct UndecidedStatement {
     /// Its line.
     pub line: u32,
-    /// What it demands that does not hold for all values, each with its rule.
+    /// Its obligations that do not always hold, each with its rule.
     pub demands: Vec<(&'static Rule, String)>,
-    /// Why it is not known, as a clause.
+    /// The reason why it is undecided, as a clause.
     pub why: String,
 }
 
-/// What a person wants to see of procedures.
+/// The details of procedures that the user asked to see.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Shown {
-    /// What they take for granted.
+    /// Their preconditions.
     pub assumptions: bool,
-    /// What is not decided.
+    /// Their undecided checks.
     pub undecided: bool,
 }
 
 impl Shown {
-    /// Whether it is anything.
+    /// Returns whether any detail is shown.
     pub fn is_any(self) -> bool {
         self.assumptions || self.undecided
     }
 }
 
-/// A procedure, or a main program, as it is listed.
+/// The entry of a procedure or main program in the listing.
 #[derive(Clone, Debug)]
 pub struct ListedProcedure {
-    /// The unit with those around it.
+    /// The name of the unit, qualified by its hosts.
     unit: String,
     /// The statement that opens it.
     span: Span,
-    /// What it takes for granted; nothing of a main program.
+    /// The summary with its preconditions, or `None` for a main program.
     procedure: Option<Arc<ProcedureSummary>>,
     undecided: Vec<UndecidedStatement>,
-    /// What a person sees of it.
+    /// The details to show.
     pub shown: Shown,
 }
 
 impl ListedProcedure {
-    /// That of a unit.
+    /// Creates the entry for a unit.
     pub fn new(
         tree: &Tree,
         unit: UnitId,
@@ -68,7 +68,7 @@ impl ListedProcedure {
         self.procedure.as_ref().map_or(self.unit.as_str(), |procedure| &procedure.name)
     }
 
-    /// What statements demand, each with its rule and text, in their order.
+    /// Returns the preconditions in order, each with its rule and text.
     fn demands(&self) -> impl Iterator<Item = (&Assumption, &'static Rule, &str)> {
         self.procedure.iter().flat_map(|procedure| &procedure.assumptions).flat_map(|one| {
             let others = one.others.iter().map(|(rule, text)| (*rule, text.as_str()));
@@ -76,7 +76,7 @@ impl ListedProcedure {
         })
     }
 
-    /// What is not decided, each with its statement, rule and text.
+    /// Returns the undecided checks, each with its statement, rule and text.
     fn open(&self) -> impl Iterator<Item = (&UndecidedStatement, &'static Rule, &str)> {
         self.undecided.iter().flat_map(|one| one.demands.iter().map(move |(rule, text)| (one, *rule, text.as_str())))
     }
@@ -137,58 +137,58 @@ impl Entry for ListedProcedure {
     }
 }
 
-/// Exactness, rule and line of a demand.
+/// Formats the exactness, rule and line of a precondition.
 fn source_of(one: &Assumption, rule: &Rule) -> String {
     format!("{}  {}  line {}", if one.is_exact { "exact" } else { "approx." }, rule.code, one.line)
 }
 
-/// Rule and line of what is not decided, and why it is not.
+/// Formats the rule, line and reason of an undecided check.
 fn source_of_undecided(one: &UndecidedStatement, rule: &Rule) -> String {
     format!("undecided  {}  line {}  ({})", rule.code, one.line, one.why)
 }
 
-/// A procedure, for programs.
+/// A procedure in the JSON output.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ShapesProcedureRecord<'p> {
-    /// The unit with those around it: `module::procedure`.
+    /// The name of the unit, qualified by its hosts: `module::procedure`.
     procedure: &'p str,
     /// The file.
     path: String,
     /// The line of the statement that opens it.
     line: u32,
-    /// What must hold where it is entered, in the order of the statements that demand it.
+    /// The preconditions, in the order of the statements that require them.
     requires: Vec<AssumptionRecord<'p>>,
-    /// What statements demand that may be certain to fail, though that is not known.
+    /// The checks for which it could not be decided whether they certainly fail.
     undecided: Vec<UndecidedRecord<'p>>,
 }
 
-/// Something that may be certain to fail, for programs.
+/// An undecided check in the JSON output.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct UndecidedRecord<'p> {
-    /// What is demanded, in the names of the procedure.
+    /// The condition, in the procedure's own names.
     text: &'p str,
-    /// The code of the rule that is broken where it does not hold.
+    /// The code of the rule that is violated if the condition does not hold.
     rule: &'p str,
-    /// The line of the statement that demands it.
+    /// The line of the statement that requires it.
     line: u32,
-    /// Why it is not known, as a clause.
+    /// The reason why it is undecided, as a clause.
     why: &'p str,
 }
 
-/// Something that a procedure takes for granted, for programs.
+/// A precondition in the JSON output.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct AssumptionRecord<'p> {
-    /// What is demanded, in the names of the procedure.
+    /// The condition, in the procedure's own names.
     text: &'p str,
-    /// The code of the rule that is broken where it does not hold.
+    /// The code of the rule that is violated if the condition does not hold.
     rule: &'p str,
-    /// The file of the statement that demands it.
+    /// The file of the statement that requires it.
     path: String,
     /// Its line.
     line: u32,
-    /// Whether the statement fails exactly where this does not hold, and not only perhaps.
+    /// Whether the statement fails exactly when the condition does not hold. Otherwise it only may fail.
     exact: bool,
 }

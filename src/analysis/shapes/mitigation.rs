@@ -13,7 +13,7 @@ use crate::values::ArrayKey;
 use super::rules;
 use super::storage::element_count;
 
-/// Why a finding is only a note.
+/// The reason why a finding is only a note.
 #[derive(Clone, Debug)]
 pub enum Mitigation {
     /// A subscript deliberately runs over several columns of a contiguous array.
@@ -22,9 +22,9 @@ pub enum Mitigation {
     UnusedSurplus,
     /// A dummy array is declared too small, and every call in the file passes enough elements.
     LargerActual,
-    /// The statement is reached only if this variable exceeds the size that a named constant gives this array.
+    /// The statement is reached only if this variable exceeds the size of this array, which a named constant sets.
     ConfiguredSize { variable: String, array: String },
-    /// The sizes contradict each other only at the size that a named constant gives this array.
+    /// The sizes contradict each other only at the size of this array that a named constant sets.
     Placeholder(String),
     /// Whether the statement is reached depends on this named constant, whose value is not known.
     Switch(String),
@@ -62,7 +62,7 @@ impl Mitigation {
     }
 }
 
-/// Returns the reason for which the finding of a statement is only a note, if there is one.
+/// Returns the reason why the finding of a statement is only a note, if there is one.
 pub fn mitigation(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement) -> Option<Mitigation> {
     let blamed: Vec<&Obligation> = match &judged.verdict {
         Verdict::Fails(number, _) => vec![&judged.demands[*number]],

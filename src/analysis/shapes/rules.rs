@@ -2,7 +2,7 @@
 
 use crate::diagnostics::{Example, Level, Rule};
 
-/// All of them.
+/// The rules of `shapes`.
 pub const ALL: &[&Rule] = &[
     &SHAPES_DIFFER,
     &INTRINSIC_ARGUMENTS_DIFFER,
@@ -23,7 +23,7 @@ pub const ALL: &[&Rule] = &[
     &CONTRADICTED_FACT,
 ];
 
-/// What these rules have in common.
+/// The fields that these rules share.
 const OF_SHAPES: Rule = Rule { commands: &["shapes", "lint"], ..Rule::DEFAULT };
 
 /// A001.

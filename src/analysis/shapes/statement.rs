@@ -16,7 +16,7 @@ use crate::syntax::{
 use super::collect::{DemandCollector, Extents};
 use super::rules;
 
-/// What the statement at a point demands.
+/// Returns the obligations of the statement at a point.
 pub fn demands(point: &mut Point<'_, '_>) -> StatementObligations {
     let mut collector = DemandCollector::default();
     let tree = point.unit.tree;
@@ -24,14 +24,14 @@ pub fn demands(point: &mut Point<'_, '_>) -> StatementObligations {
     if !tree.hides(point.statement) {
         let headers = forall_headers(point);
         collector.within_foralls(point, &headers, kind);
-        // What the statement demands itself is reported first, and what may be harmless last.
+        // The statement's own obligations are reported first, and the tolerable ones last.
         let rank = |demand: &Obligation| (demand.tolerance.is_some(), matches!(demand.subject, Subject::Callee { .. }));
         collector.found.demands.sort_by_key(rank);
     }
     collector.found
 }
 
-/// The headers of the FORALL constructs around a statement, outermost first.
+/// Returns the headers of the FORALL constructs around a statement, outermost first.
 fn forall_headers<'t>(point: &Point<'_, 't>) -> Vec<&'t ConcurrentHeader> {
     let tree = point.unit.tree;
     let constructs = std::iter::successors(tree.construct_of[point.statement], |&of| tree.constructs[of].parent);
@@ -57,7 +57,7 @@ impl DemandCollector {
         self.forall(point, header, |collector, point| collector.within_foralls(point, rest, kind));
     }
 
-    /// Looks at what a FORALL header governs.
+    /// Visits the part of a statement that a FORALL header controls.
     fn forall(
         &mut self,
         point: &mut Point<'_, '_>,
@@ -121,7 +121,7 @@ impl DemandCollector {
                     if transfer.operation.is_input() {
                         given_by(item, &mut given);
                     }
-                    // Items before it were given their values by then (12.6.4.1).
+                    // Earlier items have already been read at this point (12.6.4.1).
                     if !asks_for_one_of(item, &given) {
                         self.shape(point, item);
                     }
@@ -179,14 +179,14 @@ impl DemandCollector {
         if takes_shape(point, target) || point.is_defined_assignment(target, value) {
             return;
         }
-        // A scalar on the left takes no array; that is for the compiler.
+        // The compiler rejects an array that is assigned to a scalar.
         if left.as_ref().is_some_and(|left| !left.is_empty()) {
             let right_text = point.text(value.span);
             self.conforming(&rules::SHAPES_DIFFER, value.span, (left, target_text), (right, right_text));
         }
     }
 
-    /// The masks of the WHERE constructs around an assignment.
+    /// Checks an assignment against the masks of the enclosing WHERE constructs.
     fn masked_by_construct(
         &mut self,
         point: &mut Point<'_, '_>,
@@ -203,7 +203,7 @@ impl DemandCollector {
         self.conforming(&rules::SHAPES_DIFFER, span, pair.0, pair.1);
     }
 
-    /// A mask inside a WHERE construct.
+    /// Checks a mask inside a WHERE construct.
     fn in_where(&mut self, point: &mut Point<'_, '_>, mask: &Expression) {
         let shape = point.shape(mask);
         let text = point.text(mask.span);
@@ -236,8 +236,7 @@ impl DemandCollector {
         self.procedure(point, procedure);
     }
 
-    /// What a procedure takes for granted holds, and array arguments have the elements that dummy arguments of explicit
-    /// shape want (15.5.2.12).
+    /// Requires a callee's preconditions, and enough elements for each explicit-shape dummy argument (15.5.2.12).
     pub fn procedure(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
         if let Some(call) = point.unit.calls(point.statement).made_by(procedure) {
             self.invocation(point, call);
@@ -352,7 +351,7 @@ impl DemandCollector {
     }
 }
 
-/// A reference as an expression, with its place.
+/// Wraps a reference in an expression with the same span.
 fn as_expression(reference: &Reference) -> Expression {
     let first = reference.parts[0].name.span;
     let last = reference.parts.last().map_or(first, |part| part.lists.last().map_or(part.name.span, |list| list.span));
@@ -360,7 +359,7 @@ fn as_expression(reference: &Reference) -> Expression {
     Expression { kind: ExpressionKind::Reference(reference.clone()), span }
 }
 
-/// The header of the innermost WHERE construct around a statement that is not that header.
+/// Returns the header of the innermost WHERE construct around a statement, unless the statement is that header.
 fn where_header(point: &Point<'_, '_>, statement: StatementId) -> Option<StatementId> {
     let tree = point.unit.tree;
     let constructs = std::iter::successors(tree.construct_of[statement], |&of| tree.constructs[of].parent);
@@ -370,14 +369,14 @@ fn where_header(point: &Point<'_, '_>, statement: StatementId) -> Option<Stateme
         .find(|&header| header != statement)
 }
 
-/// Whether an assignment gives its left side the shape of the right one.
+/// Returns whether an assignment reallocates its left side to the shape of its right side.
 fn takes_shape(point: &Point<'_, '_>, target: &Reference) -> bool {
     let is_whole = target.parts.last().is_some_and(|part| part.lists.is_empty());
     if !is_whole {
         return false;
     }
     match target.parts.as_slice() {
-        // An associate name is not allocatable, whatever it stands for (11.1.3.3).
+        // An associate name is never allocatable, even if its selector is (11.1.3.3).
         [_] => point.symbol(target).is_some_and(|symbol| point.unit.resolved.symbol(symbol).is_allocatable),
         // A component that may be allocatable.
         parts => {
@@ -392,8 +391,8 @@ fn takes_shape(point: &Point<'_, '_>, target: &Reference) -> bool {
     }
 }
 
-/// What is to be said if the extents of a dummy argument are those of a whole array in another order, and these are not
-/// known to be equal.
+/// Reports a whole array whose extents are a permutation of those of the dummy argument, unless they are known to be
+/// equal.
 fn permuted(
     point: &mut Point<'_, '_>,
     guard: &Condition,
@@ -454,7 +453,7 @@ pub fn storage(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
     }
 }
 
-/// The elements that an actual argument hands over, and under what there are so many.
+/// Returns the number of elements that an actual argument passes, and the conditions under which that number is valid.
 fn available(point: &mut Point<'_, '_>, actual: &Expression) -> Option<(Term, Vec<Condition>)> {
     let ExpressionKind::Reference(reference) = &actual.kind else {
         let extents = point.shape(actual).filter(|extents| !extents.is_empty())?;
@@ -480,7 +479,7 @@ fn available(point: &mut Point<'_, '_>, actual: &Expression) -> Option<(Term, Ve
     if !extents.is_empty() {
         return count(extents);
     }
-    // An element hands over all that follows it in the order of elements.
+    // An array element also passes all elements after it in array element order.
     let dimensions = point.dimensions(reference)?;
     let subscripts = subscripts.filter(|subscripts| subscripts.len() == dimensions.len())?;
     let mut stride = constant(1);
@@ -496,14 +495,14 @@ fn available(point: &mut Point<'_, '_>, actual: &Expression) -> Option<(Term, Ve
     Some((difference(&stride, &before)?, guards))
 }
 
-/// The product of extents, and that each is at least 1.
+/// Returns the product of extents, and the conditions that each is at least 1.
 fn count(extents: Vec<Term>) -> Option<(Term, Vec<Condition>)> {
     let count = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent))?;
     let guards = extents.iter().filter_map(|extent| Condition::at_most(&constant(1), extent)).collect();
     Some((count, guards))
 }
 
-/// The names that an input item gives values to as a whole.
+/// Collects the names that an input item defines as a whole.
 fn given_by(item: &Expression, given: &mut Vec<Name>) {
     match &item.kind {
         ExpressionKind::Reference(reference) if may_be_scalar(reference) => given.push(reference.parts[0].name.name),
@@ -512,7 +511,7 @@ fn given_by(item: &Expression, given: &mut Vec<Name>) {
     }
 }
 
-/// Whether an input item has one of these names in a subscript or in the bounds of a loop.
+/// Returns whether an input item uses one of these names in a subscript or in the bounds of an implied DO.
 fn asks_for_one_of(item: &Expression, names: &[Name]) -> bool {
     let mut asks = false;
     let mut visit = |inner: &Expression| {

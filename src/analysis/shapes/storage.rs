@@ -145,7 +145,7 @@ fn walk_fits(
     Some(next.upper.as_ref().is_none_or(|upper| is_at_least(upper, &last_column)))
 }
 
-/// Returns the number of columns that so many elements touch, if that is a constant and they fill at least two.
+/// Returns the number of columns that `length` elements touch, if that is a constant and they fill at least two.
 fn column_count(length: &Term, column: &Term) -> Option<i64> {
     if let (Some(length), Some(column)) = (length.as_constant(), column.as_constant()) {
         return (column > 1 && length / column >= 2).then(|| (length - 1) / column + 1);

@@ -14,7 +14,7 @@ use super::rules;
 use super::storage::is_walk;
 
 impl DemandCollector {
-    /// A part of a reference that is an array: its subscripts are checked against its bounds.
+    /// Checks the subscripts of one array part of a reference against its bounds.
     pub fn array_part(&mut self, point: &mut Point<'_, '_>, reference: &Reference, at: usize, span: Span) -> Extents {
         let part = &reference.parts[at];
         let shortened = (at + 1 < reference.parts.len())
@@ -59,7 +59,7 @@ impl DemandCollector {
         extents
     }
 
-    /// Notes an array, of whose extents an equality may be reported.
+    /// Records an array as a candidate for an equality of extents.
     fn name_array(&mut self, point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) {
         let name = array_name(point, array);
         if self.found.arrays.iter().all(|known| known.name != name) {
@@ -70,7 +70,7 @@ impl DemandCollector {
         }
     }
 
-    /// A subscript: nothing of the shape if it is a scalar, the extent of a vector.
+    /// Checks a subscript. A scalar adds nothing to the shape, and a vector adds its extent.
     fn subscript(
         &mut self,
         point: &mut Point<'_, '_>,
@@ -100,7 +100,7 @@ impl DemandCollector {
         Some(None)
     }
 
-    /// Demands that a scalar lies within the bounds of a dimension.
+    /// Requires a scalar to lie within the bounds of a dimension.
     fn within_bounds(
         &mut self,
         point: &mut Point<'_, '_>,
@@ -119,7 +119,7 @@ impl DemandCollector {
         }
     }
 
-    /// A section: its extent.
+    /// Checks a section and returns its extent.
     fn section(
         &mut self,
         point: &mut Point<'_, '_>,
@@ -141,7 +141,7 @@ impl DemandCollector {
             return dimension?.extent.clone();
         }
         let stride = stride?;
-        // What is left out are the bounds of the array, whatever the sign of the stride (9.5.3.4.2).
+        // Omitted bounds default to those of the array, whatever the sign of the stride (9.5.3.4.2).
         let first = lower.clone().or_else(|| Some(dimension?.lower.clone()))?;
         let last = upper.or_else(|| dimension?.upper.clone())?;
         let extent = section_extent(&first, &last, stride)?;
@@ -164,8 +164,8 @@ impl DemandCollector {
     }
 }
 
-/// Whether an array is declared with no elements, or with the element 0 only (`0:maxnests`): a program that has such
-/// arrays does without what would be in them, as it is set up.
+/// Returns whether an array is declared empty, or with element 0 only (`0:maxnests`). A program that is configured like
+/// this does not use the array.
 fn is_unused(point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) -> bool {
     let is_declared = point.symbol(array).is_some_and(|symbol| {
         let of = point.unit.resolved.symbol(symbol);
@@ -178,13 +178,13 @@ fn is_unused(point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBo
     is_declared && dimensions.iter().any(is_without)
 }
 
-/// Whether what looks like a section of a vector may be a substring, as the declaration of the name was not found.
+/// Returns whether an apparent section of a vector may be a substring, because the name's declaration was not found.
 fn may_be_substring(point: &Point<'_, '_>, array: &Reference, list: &ArgumentList) -> bool {
     let is_section = matches!(list.items.as_slice(), [item] if matches!(item.value, ArgumentValue::Section(_)));
     is_section && point.symbol(array).is_some_and(|symbol| point.unit.resolved.symbol(symbol).is_doubtful)
 }
 
-/// Whether an expression is known to be a scalar.
+/// Returns whether an expression is known to be a scalar.
 fn is_scalar(point: &Point<'_, '_>, expression: &Expression) -> bool {
     if let ExpressionKind::Reference(reference) = &expression.kind
         && let Some((function, _)) = point.context().intrinsic(reference)
@@ -198,7 +198,7 @@ fn is_scalar(point: &Point<'_, '_>, expression: &Expression) -> bool {
     }
 }
 
-/// Where a subscript stands.
+/// The position of a subscript in its reference.
 struct About<'r> {
     array: &'r Reference,
     reference: Span,
@@ -221,7 +221,7 @@ impl About<'_> {
     }
 }
 
-/// The names of the parts of a reference, in lower case: `grid%t`.
+/// Joins the names of a reference's parts, in lower case: `grid%t`.
 pub fn array_name(point: &Point<'_, '_>, array: &Reference) -> String {
     let names: SmallVec<[&str; 4]> =
         array.parts.iter().map(|part| point.unit.tree.names.text(part.name.name)).collect();
@@ -235,7 +235,7 @@ pub fn within(value: &Term, lower: &Term, upper: Option<&Term>) -> Option<Condit
     Some(Condition::all([from, to]))
 }
 
-/// The last index of a section that is not empty.
+/// Returns the last index of a section that is not empty.
 fn last_reached(first: &Term, last: &Term, stride: i64) -> Option<Term> {
     let steps = quotient(&difference(last, first)?, &constant(stride))?;
     sum(first, &steps.checked_mul(stride)?)

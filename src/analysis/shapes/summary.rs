@@ -16,7 +16,7 @@ use super::file::UnitAnalysis;
 use super::text;
 
 impl UnitAnalysis<'_> {
-    /// What callers must know of a procedure.
+    /// Builds the summary of a procedure.
     pub(super) fn summary(
         &self,
         unit: &mut SymbolicUnit<'_>,
@@ -47,8 +47,8 @@ impl UnitAnalysis<'_> {
         Some(summarise(unit, parts, judged, &text, &line))
     }
 
-    /// Takes what is known beforehand of procedures that call each other in a ring: each may change what any of them
-    /// changes, or what else they call, and all that it may change of its arguments.
+    /// Seeds the summaries of mutually recursive procedures. Each may change everything that any of them or their other
+    /// callees change, and every argument that its declarations allow.
     pub(super) fn seed_cycle(&self, ring: &[UnitId]) {
         let expected = ring.iter().filter_map(|&unit| Some((unit, self.expected(unit)?)));
         let expected: Vec<(UnitId, ProcedureSummary)> = expected.collect();
@@ -66,7 +66,7 @@ impl UnitAnalysis<'_> {
         expect(&changes);
     }
 
-    /// What is known of a procedure beforehand, apart from what it changes in addition to its arguments.
+    /// Returns the provisional summary of a procedure, without its changes to non-local variables.
     fn expected(&self, id: UnitId) -> Option<ProcedureSummary> {
         let subprogram = self.context.calls.procedures.subprogram(id)?;
         let mut parts = self.with_unit(id, |unit| self.declared_parts(unit, subprogram, may_be_changed)).ok()?;
@@ -76,7 +76,8 @@ impl UnitAnalysis<'_> {
         Some(ProcedureSummary::expected(parts))
     }
 
-    /// What the declarations of a procedure say; it may end the program, and changes nothing but its arguments.
+    /// Builds the parts of a summary from the declarations. The procedure may end the program and changes only its
+    /// arguments.
     fn declared_parts(
         &self,
         unit: &mut SymbolicUnit<'_>,
@@ -94,7 +95,7 @@ impl UnitAnalysis<'_> {
         }
     }
 
-    /// The dummy arguments of a procedure.
+    /// Summarises the dummy arguments of a procedure.
     fn dummies(
         &self,
         unit: &mut SymbolicUnit<'_>,
@@ -136,7 +137,7 @@ impl UnitAnalysis<'_> {
     }
 }
 
-/// The extents of the result of a function; none of a scalar.
+/// Returns the extents of a function's result. A scalar has none.
 fn result_extents(unit: &mut SymbolicUnit<'_>, last: StatementId, subprogram: &Subprogram) -> Option<Vec<Term>> {
     let name = subprogram.suffix.result.unwrap_or(subprogram.name);
     let symbol = unit.resolved.symbol_at(last, name.name)?;
@@ -154,20 +155,20 @@ fn result_extents(unit: &mut SymbolicUnit<'_>, last: StatementId, subprogram: &S
     unit.entry_dimensions(&key)?.iter().map(|dimension| dimension.extent.clone()).collect()
 }
 
-/// Whether the declaration of a dummy argument lets its procedure give it another value.
+/// Returns whether the declaration of a dummy argument allows the procedure to change it.
 fn may_be_changed(unit: &SymbolicUnit<'_>, symbol: SymbolId) -> bool {
     let of = unit.resolved.symbol(symbol);
-    // What has VALUE is another variable than the argument (C859, 15.5.2.4).
+    // A VALUE dummy argument is a copy of the actual argument (C859, 15.5.2.4).
     !of.is_value && (of.intent != Some(Intent::In) || of.is_pointer)
 }
 
-/// Whether a procedure may give a dummy argument another value.
+/// Returns whether a procedure may change a dummy argument.
 fn is_changed(unit: &SymbolicUnit<'_>, symbol: SymbolId) -> bool {
     may_be_changed(unit, symbol)
         && (unit.resolved.symbol(symbol).intent == Some(Intent::Out) || unit.may_change(symbol))
 }
 
-/// What a procedure may change that is not its own, other than by its arguments.
+/// Returns the non-local variables that a procedure may change other than through its arguments.
 fn shared_changes(unit: &SymbolicUnit<'_>) -> SharedChanges {
     let mut found = SharedChanges::default();
     for &(symbol, _) in &unit.flow.effects.changes {
@@ -184,13 +185,13 @@ fn shared_changes(unit: &SymbolicUnit<'_>) -> SharedChanges {
     for &position in &unit.flow.effects.calls {
         found.add_all(&unit.calls(unit.flow.statements[position]).shared_changes);
     }
-    // What its own internal procedures change of it is nothing to its callers.
+    // Callers do not see the changes that its internal procedures make to its local variables.
     let host = unit.tree.units[unit.flow.unit].parent.map(|host| unit.tree.units[host].kind);
     found.of_host &= host.is_some_and(|host| !matches!(host, UnitKind::Module | UnitKind::Submodule));
     found
 }
 
-/// Whether a procedure may end the program.
+/// Returns whether a procedure may end the program.
 fn may_stop(unit: &SymbolicUnit<'_>) -> bool {
     unit.flow.statements.iter().any(|&id| match unit.tree.statements[id].kind.executed() {
         StatementKind::Stop { .. } | StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => true,
@@ -199,7 +200,7 @@ fn may_stop(unit: &SymbolicUnit<'_>) -> bool {
     })
 }
 
-/// Whether a statement, or its action, is a STOP.
+/// Returns whether a statement, or its action, is a STOP.
 fn stops(unit: &SymbolicUnit<'_>, id: StatementId) -> bool {
     matches!(unit.tree.statements[id].kind.executed(), StatementKind::Stop { .. })
 }

@@ -10,7 +10,7 @@ use crate::diagnostics::render::json::{FileRecord, FindingRecord, VERSION};
 #[schemars(title = "camfort-rs shapes --assumptions, or --undecided, --format json")]
 #[allow(dead_code, reason = "only its schema is asked for")]
 struct ShapesDocument<'d> {
-    /// A change that a reader could trip over raises it.
+    /// The schema version. An incompatible change increments it.
     #[schemars(extend("const" = VERSION))]
     version: u32,
     files: Vec<FileRecord>,

@@ -12,7 +12,7 @@ use crate::symbolic::{Condition, SymbolicVariable, Term, substitute, value_of};
 use super::listed::UndecidedStatement;
 use super::rules;
 
-/// The finding of a statement, if its verdict is one.
+/// Returns the finding for a statement, if its verdict is reportable.
 pub fn finding(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, is_outermost: bool) -> Option<Finding> {
     match &judged.verdict {
         Verdict::Holds | Verdict::Unreachable | Verdict::Undecided(_) => None,
@@ -26,7 +26,7 @@ pub fn finding(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, is_outerm
     }
 }
 
-/// A statement of which it is not known whether it is certain to fail, if it is one.
+/// Describes a statement whose verdict is undecided.
 pub fn undecided(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Option<UndecidedStatement> {
     let Verdict::Undecided(gap) = judged.verdict else { return None };
     let open = judged.open.iter().map(|&number| &judged.demands[number]);
@@ -68,7 +68,7 @@ fn mark(texts: &crate::source::SourceTexts, span: Span, label: &str) -> Mark {
     Mark { location: Location::from_span(texts, span), label: label.to_owned(), is_primary: true }
 }
 
-/// The line of a statement.
+/// Returns the line of a statement.
 pub fn line_of(unit: &SymbolicUnit<'_>, span: Span) -> u32 {
     unit.tree.source.texts.locate(span).1.line
 }
@@ -91,7 +91,7 @@ fn failing(
     finding
 }
 
-/// The values that what is named can only have where the statement fails.
+/// Describes the values that the named variables must have where the statement fails.
 fn known_values(
     unit: &mut SymbolicUnit<'_>,
     judged: &CheckedStatement,
@@ -121,7 +121,7 @@ fn known_values(
     }
 }
 
-/// A demand as it fails, in one iteration if that is known.
+/// Describes a failing obligation, in the failing iteration if that is known.
 fn described(unit: &SymbolicUnit<'_>, demand: &Obligation, instance: Option<&Instance>) -> String {
     let places = &unit.places;
     let at = instance.map_or(String::new(), |instance| iteration_text(unit, instance));
@@ -169,7 +169,7 @@ fn bounds_text(unit: &SymbolicUnit<'_>, of: &BoundedSubscript) -> String {
     format!("{}:{upper}", unit.places.text(&of.lower))
 }
 
-/// A term in the iterations of an instance.
+/// Instantiates a term for the iterations of an instance.
 fn in_iteration(unit: &SymbolicUnit<'_>, term: &Term, instance: Option<&Instance>) -> Term {
     let Some(instance) = instance else { return term.clone() };
     let replace = |place: SymbolicVariable| {
@@ -181,7 +181,7 @@ fn in_iteration(unit: &SymbolicUnit<'_>, term: &Term, instance: Option<&Instance
     substitute(term, &replace).unwrap_or_else(|| term.clone())
 }
 
-/// ` at i = 1`: the iterations of an instance whose counters are printed.
+/// Formats the iterations of an instance whose counters are printed: ` at i = 1`.
 fn iteration_text(unit: &SymbolicUnit<'_>, instance: &Instance) -> String {
     let mut parts = Vec::new();
     for iteration in &instance.iterations {
@@ -193,7 +193,7 @@ fn iteration_text(unit: &SymbolicUnit<'_>, instance: &Instance) -> String {
     if parts.is_empty() { String::new() } else { format!(" at {}", parts.join(", ")) }
 }
 
-/// Where the loops begin and end whose iteration fails.
+/// Adds notes with the ranges of the loops whose iteration fails.
 fn iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, demand: &Obligation, finding: &mut Finding) {
     for iteration in &instance.iterations {
         let region = &unit.regions[iteration.region];
@@ -213,7 +213,7 @@ fn iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, demand: &Obliga
     }
 }
 
-/// What one change would make right: another first or last iteration, or a wider bound.
+/// Suggests a single change that would fix the failure: another first or last iteration, or a wider bound.
 fn hint(
     unit: &SymbolicUnit<'_>,
     of: &BoundedSubscript,
@@ -260,7 +260,7 @@ fn contradiction(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, with_earlie
     finding
 }
 
-/// What is demanded, as a clause.
+/// Formats an obligation as a clause.
 pub fn demand_text(unit: &SymbolicUnit<'_>, demand: &Obligation) -> String {
     let places = &unit.places;
     match &demand.subject {

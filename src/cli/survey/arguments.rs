@@ -7,7 +7,7 @@ use clap::{Args, Subcommand};
 use crate::analysis::survey::render::SurveyFormat;
 use crate::cli::arguments::{ExcludeArguments, SourceArguments};
 
-/// Closes the help of `survey`.
+/// The end of the help of `survey`.
 pub const SURVEY_EXAMPLES: &str = "\
 Examples:
   camfort-rs survey src/                           print the tables for one package
@@ -95,16 +95,16 @@ pub struct SurveyOutput {
     pub summary: bool,
 }
 
-/// A part of the files: those whose number leaves this remainder.
+/// A share of the files: those whose index has this remainder.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Share {
-    /// Which part, from 0.
+    /// The index of the share, from 0.
     pub number: usize,
-    /// How many parts there are.
+    /// The number of shares.
     pub of: usize,
 }
 
-/// Reads the value of `--share`; the error says what it should be.
+/// Parses the value of `--share`. The error describes the valid values.
 fn share(text: &str) -> Result<Share, String> {
     let numbers = text.split_once('/').and_then(|(number, of)| Some((number.parse::<usize>().ok()?, of.parse().ok()?)));
     match numbers {

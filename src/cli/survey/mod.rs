@@ -110,14 +110,14 @@ pub fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyhow::Resu
     Ok(exit)
 }
 
-/// The file for rows, if there is to be one.
+/// Creates the file for rows, if one is requested.
 fn row_file(output: &SurveyOutput) -> anyhow::Result<Option<NewFile>> {
     let path = output.output.as_ref().filter(|_| output.format.is_rows());
     let begin = |path: &PathBuf| NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()));
     path.map(begin).transpose()
 }
 
-/// Where a row for each computation goes, if that is asked for.
+/// Returns the destination of the per-computation rows, if they are requested.
 fn rows(
     output: &SurveyOutput,
     file: Option<&NewFile>,
@@ -175,7 +175,7 @@ fn print(
     }
 }
 
-/// What was typed, quoted where a shell wants it.
+/// Returns the command line, quoted for a shell.
 fn command_text() -> String {
     let is_plain =
         |text: &str| !text.is_empty() && text.chars().all(|c| c.is_alphanumeric() || "-_./:=,+@%".contains(c));
@@ -184,8 +184,8 @@ fn command_text() -> String {
     std::iter::once("camfort-rs".to_owned()).chain(typed).collect::<Vec<_>>().join(" ")
 }
 
-/// The options that bear on classification, as far as they don't depend on the machine. Results that were made with
-/// other ones must not be added up.
+/// Formats the machine-independent options that affect classification. Results with different options must not be
+/// merged.
 fn options_text(options: &SourceOptions, analysis: SurveyOptions) -> String {
     let undefines = options.undefines.iter().map(|name| format!(" -U {name}"));
     let defines: Vec<String> = options.defines.iter().map(|define| format!(" -D {define}")).chain(undefines).collect();
@@ -201,14 +201,14 @@ fn options_text(options: &SourceOptions, analysis: SurveyOptions) -> String {
     )
 }
 
-/// A run under way.
+/// A run in progress.
 struct SurveyRun {
     source: SourceOptions,
     analysis: SurveyOptions,
     driver: Driver,
     share: Option<Share>,
     rows: Option<Box<dyn Rows + Send>>,
-    /// Whether computations are wanted, for rows or places; else only their counts.
+    /// Whether the computations themselves are needed, for rows or locations, or only their counts.
     keeps: bool,
     places: FirstOccurrences,
     results: Mutex<Results>,
@@ -216,16 +216,16 @@ struct SurveyRun {
     file_count: usize,
 }
 
-/// What came of the files so far.
+/// The results so far.
 #[derive(Default)]
 struct Results {
     study: Study,
     coverage: Coverage,
     partial: Option<PartialFile>,
-    /// Files and lines that were looked at.
+    /// The number of files that were analysed.
     files: u64,
     lines: u64,
-    /// Files that had been done before.
+    /// The number of files that already had a result.
     skipped: u64,
     failures: Vec<String>,
 }
@@ -278,7 +278,7 @@ impl SurveyRun {
     }
 }
 
-/// What is said of a file that could not be classified.
+/// Returns the message for a file that could not be classified.
 fn sentence(failure: &FileFailure, path: &Path) -> String {
     match failure {
         FileFailure::Unreadable(reason) => format!("Cannot read '{}': {reason}", path.display()),
@@ -286,8 +286,8 @@ fn sentence(failure: &FileFailure, path: &Path) -> String {
     }
 }
 
-/// Classifies the computations of a file, unless that has been done, and notes the result at once; it is given back if
-/// it is to be kept. An error is about the partial result.
+/// Classifies the computations of a file that has no result yet, and saves the result at once. Returns it if it is
+/// needed later. An error refers to the partial results file.
 fn survey(
     results: &Mutex<Results>,
     session: &Session<'_, Survey>,

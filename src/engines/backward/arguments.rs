@@ -13,7 +13,7 @@ use crate::names::SymbolId;
 use crate::syntax::visit::walk_references;
 use crate::syntax::{ExpressionKind, IoOperation, Reference, StatementId, StatementKind};
 
-/// The variables that are arguments in a statement, by what becomes of them.
+/// The variables that a statement passes as arguments, classified by whether they may change.
 #[derive(Default)]
 struct PassedVariables {
     kept: FxHashSet<SymbolId>,
@@ -63,8 +63,8 @@ impl PreconditionContext<'_> {
         symbols.into_iter().map(|symbol| self.root(symbol)).collect()
     }
 
-    /// Of the variables that a statement may change those that it does as far as the procedures are known: an argument
-    /// that a procedure leaves as it is, and that nothing else in the statement changes, is none.
+    /// Filters the variables that a statement may change, using the callees' summaries. An argument is dropped if its
+    /// callee leaves it unchanged and nothing else in the statement changes it.
     fn without_kept(&self, id: StatementId, symbols: &[SymbolId], reasons: &mut Reasons) -> Vec<SymbolId> {
         let Some((own, arguments)) = self.sorted_arguments(id) else {
             symbols.iter().for_each(|&symbol| reasons.add_certain(symbol));
@@ -124,7 +124,7 @@ impl PreconditionContext<'_> {
         Some((own, arguments))
     }
 
-    /// Sorts the variables that are arguments by whether the procedure may change them.
+    /// Classifies the variables that are arguments by whether the procedure may change them.
     fn sort_arguments(&self, id: StatementId, callee: &Callee<'_>, sorted: &mut PassedVariables) {
         let external = callee.external();
         let mut sort = |of: &Reference, at: Option<usize>| {

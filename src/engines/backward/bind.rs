@@ -66,7 +66,7 @@ impl<'c> ArgumentAssociation<'c> {
         self.associations().any(|(dummy, actual)| dummy.rank == 0 && actual.rank() > 0)
     }
 
-    /// Whether an argument is changed that is not followed, as pointers are not.
+    /// Returns whether the call may change an argument that is not modelled, such as a pointer.
     pub fn may_change_targets(&self) -> bool {
         self.associations().any(|(dummy, actual)| dummy.is_changed && matches!(actual.kind(), Kind::Unknown(_)))
     }
@@ -77,7 +77,7 @@ impl<'c> ArgumentAssociation<'c> {
         self.actual.iter().enumerate().filter(move |(_, actual)| actual.as_ref().is_some_and(is_of)).map(|(at, _)| at)
     }
 
-    /// A formula over the values on entry of the procedure, over those of the caller.
+    /// Translates a formula over the callee's entry values into one over the caller's values.
     pub fn formula(&self, formula: &Formula) -> Formula {
         let made = with_characters(&substitute(formula, &mut |node| self.node(node)));
         // An elemental procedure is called for each element.
@@ -130,7 +130,7 @@ impl<'c> ArgumentAssociation<'c> {
                 let has_same_bounds = variable.is_allocatable || dummy.begins_at_one && self.unit.begins_at_one(actual);
                 (dummy.has_own_shape || name.ends_with("bound") && !has_same_bounds).then(|| self.lost(node))
             }
-            // Texts are kept without the blanks at their ends.
+            // Strings are stored without trailing blanks.
             Kind::Call(name, arguments) if &**name == "len" => {
                 super::effects::base(&self.formula(arguments.first()?)).is_none().then(|| self.lost(node))
             }
@@ -160,13 +160,13 @@ impl<'c> ArgumentAssociation<'c> {
         }
     }
 
-    /// Whether a formula of the caller speaks of the value of an argument that is absent: nothing asks for it.
+    /// Returns whether a formula of the caller mentions the value of an absent argument, which is never evaluated.
     pub fn speaks_of_absent(&self, formula: &Formula) -> bool {
         let absent = self.absent.borrow();
         !absent.is_empty() && formula.any_node(&mut |node| absent.contains(node))
     }
 
-    /// An actual argument as the dummy sees it: of a text perhaps the beginning only.
+    /// Returns an actual argument as the dummy argument sees it. A string may be truncated.
     fn as_dummy(&self, actual: &Formula, dummy: &CalleeDummy) -> Formula {
         match dummy.type_ {
             Type::Character(Some(_)) => super::lower::converted(actual.clone(), dummy.type_),
@@ -222,7 +222,7 @@ impl PreconditionContext<'_> {
         self.symbol_of(&variable.root).is_some_and(|symbol| self.is_declared_from_one(symbol))
     }
 
-    /// The same of a variable or named constant; it is so of scalars.
+    /// Returns whether a variable or named constant is declared with lower bounds of 1. This is true for scalars.
     pub fn is_declared_from_one(&self, symbol: SymbolId) -> bool {
         let of = self.resolved.symbol(symbol);
         let Some(shape) = of.shape.as_ref() else { return true };

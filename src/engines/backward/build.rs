@@ -29,7 +29,7 @@ pub fn logical(value: bool) -> Formula {
     Formula::new(Kind::Logical(value))
 }
 
-/// A text; trailing blanks do not count.
+/// A string. Trailing blanks are ignored.
 pub fn text(value: &str) -> Formula {
     Formula::new(Kind::Text(Arc::from(value.trim_end_matches(' '))))
 }
@@ -152,7 +152,7 @@ fn reals(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option<F
     result.is_finite().then(|| real(result, kind))
 }
 
-/// Operations of integers that change nothing.
+/// Simplifies integer operations with a neutral operand.
 fn neutral(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option<Formula> {
     let is_integer = matches!((left.type_(), right.type_()), (Type::Integer(_), Type::Integer(_)));
     match (operator, left.as_integer(), right.as_integer()) {
@@ -171,7 +171,7 @@ pub fn call(name: &str, arguments: Vec<Formula>) -> Formula {
     super::intrinsic::fold(name, &arguments).unwrap_or_else(|| Formula::new(Kind::Call(Arc::from(name), arguments)))
 }
 
-/// The value of a condition's choice.
+/// Builds the value that a condition selects.
 pub fn merge(condition: &Formula, when_true: &Formula, when_false: &Formula) -> Formula {
     if when_true == when_false || condition.is_logical(true) {
         return when_true.clone();
@@ -208,7 +208,7 @@ pub fn choose(condition: &Formula, when_true: &Formula, when_false: &Formula) ->
         return any(shared.iter().cloned().chain([choose(condition, &one, &other)]));
     }
     let negated = not(condition);
-    // Each is true on its side only.
+    // Each value is true only on its own side of the condition.
     if implies(when_true, condition) && implies(when_false, &negated) {
         return any([when_true.clone(), when_false.clone()]);
     }
@@ -251,7 +251,7 @@ pub fn comparison(of: SignedRelation, left: Formula, right: Formula) -> Formula 
     }
 }
 
-/// Whether it is a number or text.
+/// Returns whether a formula is a constant number or string.
 pub fn is_constant(formula: &Formula) -> bool {
     matches!(formula.kind(), Kind::Integer(_) | Kind::Real(_) | Kind::Text(_) | Kind::Logical(_))
 }
@@ -270,7 +270,7 @@ pub fn order(left: &Formula, right: &Formula) -> Option<std::cmp::Ordering> {
     }
 }
 
-/// How two texts compare where the shorter one is filled with blanks.
+/// Compares two strings, padding the shorter one with blanks.
 pub fn order_of_texts(left: &str, right: &str) -> std::cmp::Ordering {
     let (left, right) = (left.as_bytes(), right.as_bytes());
     let common = left.len().min(right.len());
@@ -297,8 +297,8 @@ fn lift_choice(of: SignedRelation, left: &Formula, right: &Formula) -> Option<Fo
     Some(choose(&mask, &comparison(of, left.clone(), one), &comparison(of, left.clone(), other)))
 }
 
-/// Comparisons of integers: what is left of one variable is compared with a number; else both sides stay as they are
-/// written.
+/// Builds a comparison of integers. If one variable remains after simplification, it is compared with a number.
+/// Otherwise both sides stay as written.
 fn compare_integers(relation: RelationalOperator, left: Formula, right: Formula) -> Formula {
     let plain = |left, right| Formula::new(Kind::Compare(SignedRelation::plain(relation), left, right));
     let Some(difference) = Linear::difference(&left, &right) else { return plain(left, right) };
@@ -352,8 +352,8 @@ fn within_kind(relation: RelationalOperator, atom: &Formula, bound: i64) -> Opti
     }
 }
 
-/// Comparisons of reals: a sum with a number is solved for the rest where it is compared with 0, which rounding does
-/// not change (a difference is 0 only of equal numbers); a sign moves to the other side.
+/// Builds a comparison of reals. A sum with a constant is rearranged only if it is compared with 0, because rounding
+/// preserves that: a difference is 0 only for equal numbers. A sign moves to the other side.
 fn compare_reals(of: SignedRelation, left: Formula, right: Formula) -> Formula {
     let reversed = |of: SignedRelation| SignedRelation { relation: of.relation.reversed(), ..of };
     if is_constant(&left) && !is_constant(&right) {

@@ -7,15 +7,14 @@ use super::relation::RelationalOperator;
 use super::substitute::substitute;
 use crate::limits;
 
-/// So many characters are listed.
+/// The maximum number of characters that are listed.
 const MAX_LISTED: usize = 8;
 
 /// Larger conditions are left as they are.
 const MAX_SIZE: u32 = 200;
 
-/// The condition with those parts that speak of the code of one character alone written with characters: each is true
-/// of some of them, or false of some, which are listed if they are few. (A function that compares letters whatever
-/// their case reads so as it is meant.)
+/// Rewrites the parts of a condition that depend only on the code of one character as short lists of the characters for
+/// which they hold or fail. This makes a case-insensitive comparison of letters readable.
 pub fn with_characters(condition: &Formula) -> Formula {
     if !condition.has_code() {
         return condition.clone();
@@ -37,7 +36,7 @@ fn code_of(node: &Formula) -> Option<&Formula> {
     }
 }
 
-/// The one character of which a condition asks the code, if it speaks of nothing else.
+/// Returns the character whose code a condition tests, if the condition depends on nothing else.
 fn only_character(condition: &Formula) -> Option<Formula> {
     let mut character: Option<Formula> = None;
     let mut is_only = true;
@@ -57,7 +56,7 @@ fn only_character(condition: &Formula) -> Option<Formula> {
     (!has_others).then_some(character)
 }
 
-/// A condition on one character as the list of those for which it holds, or of those for which it does not.
+/// Rewrites a condition on one character as the list of characters for which it holds, or for which it fails.
 fn listed(condition: &Formula, character: &Formula) -> Option<Formula> {
     let mut holding = Vec::new();
     let mut failing = Vec::new();
@@ -75,8 +74,8 @@ fn listed(condition: &Formula, character: &Formula) -> Option<Formula> {
     list(&holding, RelationalOperator::Equal).map(any).or_else(|| list(&failing, RelationalOperator::NotEqual).map(all))
 }
 
-/// The value of an integer or logical expression (1 for true) where a character has a code. It is asked 256 times at
-/// each call, so what comparisons of letters are made of is computed here, without formulas being made.
+/// Evaluates an integer or logical expression (1 for true) for one code of a character. It runs 256 times per
+/// condition, so it computes directly and builds no formulas.
 fn value(formula: &Formula, character: &Formula, code: u8) -> Option<i64> {
     let of = |part: &Formula| value(part, character, code);
     let is_integer = |part: &Formula| matches!(part.type_(), Type::Integer(_));

@@ -12,7 +12,7 @@ use crate::limits;
 /// Pairs of larger conditions are not compared.
 const MAX_PAIR: u64 = 1_000;
 
-/// More parts are not compared with each other.
+/// The maximum number of parts that are compared pairwise.
 const MAX_COMPARED: usize = 40;
 
 /// The negation.
@@ -20,7 +20,7 @@ pub fn not(of: &Formula) -> Formula {
     match of.kind() {
         Kind::Logical(value) => logical(!value),
         Kind::Not(inner) => inner.clone(),
-        // What is simplified of a conjunction is so of the disjunction of the negations.
+        // The conjunction is simplified, so the disjunction of its negations is too.
         Kind::All(parts) => Formula::new(Kind::Any(parts.iter().map(not).collect())),
         Kind::Any(parts) => Formula::new(Kind::All(parts.iter().map(not).collect())),
         Kind::Compare(relation, left, right) => {
@@ -66,15 +66,15 @@ pub fn equivalent(left: &Formula, right: &Formula) -> Formula {
     }
 }
 
-/// Whether a second condition holds wherever the first does, by their form alone.
+/// Returns whether the first condition syntactically implies the second.
 pub fn implies(left: &Formula, right: &Formula) -> bool {
     entails((left, true), (right, true))
 }
 
-/// A condition with a truth value: itself or its negation, which need not be made for that.
+/// A condition and a truth value, which represents a negation without building it.
 pub type SignedCondition<'f> = (&'f Formula, bool);
 
-/// Whether a second claim is true wherever the first is, by their form alone.
+/// Returns whether the first signed condition syntactically implies the second.
 pub fn entails(known @ (left, is): SignedCondition<'_>, wanted @ (right, should): SignedCondition<'_>) -> bool {
     if left == right {
         return is == should;
@@ -94,7 +94,7 @@ pub fn entails(known @ (left, is): SignedCondition<'_>, wanted @ (right, should)
     }
 }
 
-/// Whether a claim is one of all of some parts or of one of them, and the parts.
+/// Returns whether a signed condition is a conjunction or a disjunction, and its parts.
 fn junction((formula, truth): SignedCondition<'_>) -> Option<(bool, &[Formula])> {
     match formula.kind() {
         Kind::All(parts) => Some((truth, parts)),
@@ -103,7 +103,7 @@ fn junction((formula, truth): SignedCondition<'_>) -> Option<(bool, &[Formula])>
     }
 }
 
-/// Whether one condition is what [`not`] makes of another.
+/// Returns whether one condition is the result of applying [`not`] to the other.
 fn is_negation(one: &Formula, other: &Formula) -> bool {
     match (one.kind(), other.kind()) {
         (Kind::Not(inner), _) => inner == other,
@@ -138,7 +138,7 @@ fn is_narrower((known, is): SignedCondition<'_>, (wanted, should): SignedConditi
     order(bound, limit).is_some_and(|order| narrows(one, other, order, is_total))
 }
 
-/// A comparison of an integer with a number as one whose bound belongs to it.
+/// Rewrites a comparison of an integer with a number to have an inclusive bound.
 fn closed(relation: RelationalOperator, bound: i64) -> (RelationalOperator, i64) {
     match relation {
         RelationalOperator::Less => (RelationalOperator::LessEqual, bound.saturating_sub(1)),
@@ -173,10 +173,11 @@ fn fused(is_all: bool, one: &Formula, other: &Formula) -> Option<Formula> {
     Some(Formula::new(Kind::Compare(SignedRelation::plain(relation), left.clone(), bound.clone())))
 }
 
-/// Whether `x one a` is narrower than `x other b`, where `a` and `b` stand in this order. `is_total`: there is no NaN.
+/// Returns whether `x one a` implies `x other b`, given the order of `a` and `b`. `is_total` means that NaN cannot
+/// occur.
 fn narrows(one: SignedRelation, other: SignedRelation, order: std::cmp::Ordering, is_total: bool) -> bool {
     use std::cmp::Ordering::{Equal, Greater, Less};
-    // What a comparison says of NaN: that of the first may not hold of it where that of the second does not.
+    // For NaN, the first comparison must not hold unless the second does.
     let of_nan = |of: SignedRelation| of.holds(None);
     if !is_total && of_nan(one) && !of_nan(other) {
         return false;
@@ -244,7 +245,7 @@ fn connect(is_all: bool, parts: impl IntoIterator<Item = Formula>) -> Formula {
     }
 }
 
-/// The parts without those that others make superfluous; `None` if two parts decide the whole.
+/// Drops the redundant parts. Returns `None` if two parts decide the whole.
 fn reduced(is_all: bool, parts: Vec<Formula>) -> Option<Vec<Formula>> {
     if Formula::are_unrelated(&parts) {
         return Some(parts);
@@ -289,7 +290,7 @@ fn reduced(is_all: bool, parts: Vec<Formula>) -> Option<Vec<Formula>> {
         }
         let covers = |other: &Formula| if is_all { implies(other, part) } else { implies(part, other) };
         let is_covered = parts.iter().enumerate().any(|(other, formula)| {
-            // Of two that cover each other the first stays.
+            // If two parts imply each other, the first one stays.
             other != at
                 && formula.may_concern(part)
                 && covers(formula)
@@ -302,7 +303,7 @@ fn reduced(is_all: bool, parts: Vec<Formula>) -> Option<Vec<Formula>> {
     Some(kept)
 }
 
-/// Whether each of two conditions is covered by the other, the first of which is known to cover.
+/// Returns whether two conditions subsume each other, given that the first subsumes the second.
 fn mutual(is_all: bool, formula: &Formula, part: &Formula) -> bool {
     if is_all { implies(part, formula) } else { implies(formula, part) }
 }
@@ -361,7 +362,7 @@ pub fn runs(first: &Formula, last: &Formula, step: &Formula) -> Formula {
     }
 }
 
-/// The last value that a counter takes, if it takes any; `None` if that can't be said.
+/// Returns the last value of a counter that takes at least one, or `None` if it is unknown.
 pub fn last_value(first: &Formula, last: &Formula, step: &Formula) -> Option<Formula> {
     let step = step.as_integer()?;
     if step.abs() == 1 {
@@ -375,7 +376,7 @@ pub fn last_value(first: &Formula, last: &Formula, step: &Formula) -> Option<For
     Some(arithmetic(if step > 0 { FormulaOperator::Add } else { FormulaOperator::Subtract }, first.clone(), way))
 }
 
-/// The value of the counter for which an order of integers, linear in it, holds only if it holds for all.
+/// Returns the worst-case value of the counter for an integer inequality that is linear in it.
 fn worst(
     variable: &Formula,
     relation: RelationalOperator,

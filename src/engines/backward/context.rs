@@ -9,7 +9,7 @@ use crate::limits;
 /// Larger conditions are left as they are.
 const MAX_SIZE: u32 = 500;
 
-/// A condition in which parts that are unknown are left out where what stands around them decides.
+/// Removes the unknown parts of a condition that its context decides.
 pub fn without_undecisive(condition: &Formula) -> Formula {
     if limits::exceeds!(condition.size(), MAX_SIZE) {
         condition.clone()
@@ -18,16 +18,16 @@ pub fn without_undecisive(condition: &Formula) -> Formula {
     }
 }
 
-/// What holds wherever a part of a condition matters.
+/// The facts that hold wherever a part of a condition matters.
 #[derive(Clone, Default)]
 struct Hypotheses(Vec<Formula>);
 
 impl Hypotheses {
-    /// These and another one.
+    /// Returns these facts with one more.
     fn and(&self, fact: &Formula) -> Hypotheses {
         let mut made = self.clone();
         for one in fact.conjuncts() {
-            // Of what is unknown each occurrence is the same value, but it decides nothing that is known.
+            // Each occurrence of an unknown is the same value, but it decides nothing about known values.
             if !one.has_unknown() {
                 made.0.push(one.clone());
             }
@@ -36,7 +36,7 @@ impl Hypotheses {
         made
     }
 
-    /// Leaves out alternatives that other facts rule out.
+    /// Removes the alternatives that other facts rule out.
     fn reduce(&mut self) {
         for at in 0..self.0.len() {
             let Kind::Any(alternatives) = self.0[at].kind() else { continue };
@@ -51,7 +51,7 @@ impl Hypotheses {
         }
     }
 
-    /// What they say of a condition.
+    /// Returns the truth value of a condition, if the facts determine it.
     fn decide(&self, condition: &Formula) -> Option<bool> {
         self.0.iter().find_map(|fact| {
             if implies(fact, condition) {
@@ -62,7 +62,7 @@ impl Hypotheses {
     }
 }
 
-/// A condition where facts hold.
+/// Simplifies a condition under some facts.
 fn within(condition: &Formula, facts: &Hypotheses) -> Formula {
     if let Some(truth) = facts.decide(condition) {
         return logical(truth);
@@ -77,7 +77,7 @@ fn within(condition: &Formula, facts: &Hypotheses) -> Formula {
     }
 }
 
-/// The parts, each where `holds` of the others does.
+/// Simplifies each part, assuming `holds` of the other parts.
 fn each(parts: &[Formula], facts: &Hypotheses, holds: impl Fn(&Formula) -> Formula) -> Vec<Formula> {
     let mut made = parts.to_vec();
     for at in 0..made.len() {

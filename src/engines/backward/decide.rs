@@ -18,19 +18,19 @@ use crate::solve::DecisionProcedure;
 use crate::solve::conditions::{ConditionSolver, SharedAnswers};
 use crate::symbolic::{self, Condition, SymbolicVariable, Term, constant, place_term};
 
-/// Larger conditions are not asked about.
+/// The maximum size of a condition that is sent to the solver.
 const MAX_SIZE: u32 = 400;
 
 /// A solver of formulas.
 #[derive(Debug)]
 pub struct Decider {
     solver: RefCell<ConditionSolver>,
-    /// What was answered before.
+    /// The cached answers.
     known: RefCell<FxHashMap<Formula, Option<bool>>>,
 }
 
 impl Decider {
-    /// A solver with a procedure, which knows what others have answered.
+    /// Creates a solver that uses a decision procedure and the shared answers.
     pub fn new(procedure: DecisionProcedure, answers: &Arc<SharedAnswers>) -> Self {
         let solver = ConditionSolver::new(procedure, Arc::clone(answers));
         Decider { solver: RefCell::new(solver), known: RefCell::default() }
@@ -64,11 +64,11 @@ impl Decider {
     }
 }
 
-/// The places that parts of a formula become.
+/// The mapping from parts of a formula to symbolic variables.
 #[derive(Default)]
 struct Encoding {
     places: FxHashMap<Formula, SymbolicVariable>,
-    /// The texts that any expression is compared with.
+    /// The strings with which any expression is compared.
     texts: FxHashMap<Formula, i64>,
     /// The numbers that each real expression is compared with, in order.
     numbers: FxHashMap<Formula, Vec<f64>>,

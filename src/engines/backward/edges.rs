@@ -9,8 +9,8 @@ use crate::flow::{BlockId, BranchChoice, FlowPosition};
 use crate::syntax::{CaseRange, Expression, StatementId};
 
 impl PreconditionContext<'_> {
-    /// Under what control goes from the statement at a position, which ends its block, to each of several blocks; of
-    /// these conditions one holds. Loops that count are left to who follows loops.
+    /// Returns the condition of each edge from the statement that ends a block. One of them always holds. Counted loops
+    /// are handled elsewhere.
     pub fn ways(&self, position: FlowPosition, targets: &[BlockId]) -> Vec<Formula> {
         let id = self.flow.statements[position];
         let found = self.flow.branch(self.tree, position, targets).map(|choice| match choice {

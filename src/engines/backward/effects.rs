@@ -19,19 +19,19 @@ pub fn base(designator: &Formula) -> Option<VariableRoot> {
     }
 }
 
-/// How a part of a variable lies to another part of it.
+/// The relation between two parts of a variable.
 enum Overlap {
-    /// It is another part.
+    /// The parts are disjoint.
     None,
-    /// It is the same, or lies in it: these steps further inside.
+    /// The part is the other one, or is these steps inside it.
     Inside(Vec<Formula>),
-    /// It is the same if this holds, and another part if not.
+    /// The parts are the same if this condition holds, and otherwise disjoint.
     If(Formula),
-    /// It may have something in common with it.
+    /// The parts may overlap.
     Partial,
 }
 
-/// Changes all values that belong to a variable with `change`; those that only ask about it stay.
+/// Applies `change` to all values that belong to a variable. Inquiries about it are unchanged.
 pub fn change_variable(
     formula: &Formula,
     root: &VariableRoot,
@@ -54,14 +54,14 @@ pub fn change_variable(
 }
 
 impl PreconditionContext<'_> {
-    /// The formula with a variable, in all its parts, unknown.
+    /// Makes all parts of a variable unknown in a formula.
     pub fn forget(&self, formula: &Formula, root: &VariableRoot, place: &SourceLocation) -> Formula {
         let mut made: rustc_hash::FxHashMap<Formula, Formula> = rustc_hash::FxHashMap::default();
         let formula = &self.forget_allocations(formula, place, &|object| base(object).as_ref() == Some(root));
         change_variable(formula, root, &mut |node| Some(self.forgotten(&mut made, node, place)))
     }
 
-    /// What stands for a value that is not known: the same for the same.
+    /// Returns the unknown that replaces a value. Equal values get the same unknown.
     pub fn forgotten(
         &self,
         made: &mut rustc_hash::FxHashMap<Formula, Formula>,
@@ -72,14 +72,14 @@ impl PreconditionContext<'_> {
         made.entry(node.clone()).or_insert_with(new).clone()
     }
 
-    /// The formula before an assignment: with the value in the place of the target.
+    /// Returns the precondition of an assignment, by substituting the value for the target.
     pub fn assign(&self, formula: &Formula, statement: StatementId, target: &Reference, value: &Formula) -> Formula {
         let place = self.place_of(statement);
         let lowered = self.lower_reference(statement, target);
         let made = match lowered.filter(|designator| base(designator).is_some()) {
             Some(designator) => self.put(formula, &designator, value, &place),
             None => {
-                // Which variable is assigned to is not followed: at least the first name says it.
+                // The target is not modelled, but its first name identifies the variable.
                 let symbol = target.parts.first().and_then(|part| self.resolved.symbol_at(statement, part.name.name));
                 let variable = symbol.map(|symbol| self.variable(symbol));
                 match variable.as_ref().and_then(base) {
@@ -95,14 +95,14 @@ impl PreconditionContext<'_> {
         }
     }
 
-    /// Whether an assignment gives a value to what a pointer points to.
+    /// Returns whether an assignment writes to the target of a pointer.
     pub fn is_through_pointer(&self, statement: StatementId, target: &Reference) -> bool {
         let symbol = target.parts.first().and_then(|part| self.resolved.symbol_at(statement, part.name.name));
         symbol.is_some_and(|symbol| self.resolved.symbol(symbol).is_pointer)
             || self.resolved.has_pointer_component(self.tree, statement, target)
     }
 
-    /// The formula with variables unknown.
+    /// Makes some variables unknown in a formula.
     fn forget_all(&self, formula: &Formula, roots: &[VariableRoot], place: &SourceLocation) -> Formula {
         roots.iter().fold(formula.clone(), |made, root| self.forget(&made, root, place))
     }
@@ -134,7 +134,7 @@ impl PreconditionContext<'_> {
                 Overlap::Inside(steps) => {
                     let is_known = is_followed || steps.is_empty() && value.has_unknown();
                     let is_aligned = value.rank() == 0 || steps.is_empty() || has_same_bounds();
-                    // A scalar does not stand for the array that is assigned it: their sums differ.
+                    // A scalar cannot replace the array that it is assigned to, because their sums differ.
                     part_of(&value, &steps, designator.rank())
                         .filter(|part| is_known && is_aligned && part.rank() == node.rank())
                 }
@@ -147,7 +147,7 @@ impl PreconditionContext<'_> {
         })
     }
 
-    /// The formula before a call: with what the procedure gives back.
+    /// Returns the precondition of a call, by substituting the callee's results.
     pub fn call(&self, formula: &Formula, callee: &Callee<'_>) -> Formula {
         let statement = callee.site.statement;
         let place = self.place_of(statement);
@@ -211,7 +211,7 @@ impl PreconditionContext<'_> {
         })
     }
 
-    /// What a procedure gives back for a dummy argument, or a part of it.
+    /// Returns the value that a procedure returns in a dummy argument, or in a part of it.
     fn given(
         &self,
         procedure: &super::procedure::ProcedureContract,
@@ -240,7 +240,7 @@ impl PreconditionContext<'_> {
         procedure.values.get(&key).cloned()
     }
 
-    /// What a variable of this unit is for an internal procedure of it.
+    /// Returns the root by which an internal procedure knows a variable of this unit.
     fn root_for_callee(&self, root: &VariableRoot) -> VariableRoot {
         let symbol = match root {
             VariableRoot::Local(_) | VariableRoot::Dummy(_) => self.symbol_of(root),
@@ -256,13 +256,13 @@ impl PreconditionContext<'_> {
         }
     }
 
-    /// Whether a procedure may change a variable of this unit because it stands inside.
+    /// Returns whether a procedure may change a variable of this unit by host association.
     fn is_reached_by(&self, root: &VariableRoot, procedure: &super::procedure::ProcedureContract) -> bool {
         procedure.changes.contains(&self.root_for_callee(root))
     }
 
-    /// The formula before a call of a procedure of which nothing is known: it may change its arguments, and whatever is
-    /// not local.
+    /// Returns the precondition of a call to an unknown procedure, which may change its arguments and all non-local
+    /// variables.
     fn unknown_call(&self, formula: &Formula, site: &CallSite<'_>, place: &SourceLocation) -> Formula {
         let statement = site.statement;
         let mut made = formula.clone();
@@ -293,8 +293,7 @@ impl PreconditionContext<'_> {
         }
     }
 
-    /// The formula with all variables unknown that other units can see, or change by an internal procedure or a
-    /// pointer.
+    /// Makes unknown all variables that other units can see, or that an internal procedure or a pointer can change.
     pub fn forget_shared(&self, formula: &Formula, place: &SourceLocation) -> Formula {
         let formula = self.forget_all(formula, &self.changes.exposed, place);
         let formula = self.forget_allocations(&formula, place, &Formula::has_shared);
@@ -322,7 +321,7 @@ fn path(designator: &Formula) -> Vec<Formula> {
     steps
 }
 
-/// How a part of a variable lies to the one that changes.
+/// Relates a part of a variable to the part that changes.
 fn overlap(changed: &Formula, part: &Formula) -> Overlap {
     if base(changed) != base(part) {
         return Overlap::None;
@@ -359,7 +358,7 @@ fn overlap(changed: &Formula, part: &Formula) -> Overlap {
     if one.len() == other.len() { Overlap::If(condition) } else { Overlap::Partial }
 }
 
-/// Whether two lists of subscripts are of the same element; `None` if that is no condition here.
+/// Returns the condition under which two subscript lists select the same element, if it can be expressed.
 fn same_subscripts(left: &[FormulaSubscript], right: &[FormulaSubscript]) -> Option<Formula> {
     if left == right {
         return Some(build::logical(true));

@@ -66,7 +66,7 @@ fn is_exit(unit: &PreconditionContext<'_>, id: StatementId, procedure: &Referenc
         && symbol.is_some_and(|symbol| matches!(unit.resolved.symbol(symbol).kind, SymbolKind::Intrinsic))
 }
 
-/// The condition under which a procedure that is referred to does not end the program; `None` if it never does.
+/// Returns the condition under which a callee does not end the program, or `None` if it never ends it.
 fn of_callee(unit: &PreconditionContext<'_>, id: StatementId, reference: &Reference) -> Option<Formula> {
     let callee = unit.callees.callee(id, reference)?;
     let procedure = callee.procedure.as_ref()?;
@@ -82,17 +82,18 @@ fn of_callee(unit: &PreconditionContext<'_>, id: StatementId, reference: &Refere
 }
 
 impl Failures {
-    /// What is needed before a statement, unless it ends the program: then what comes behind is not reached.
+    /// Weakens the precondition of a statement that may end the program, because the following code is then not
+    /// reached.
     pub fn unless_ended(&self, unit: &PreconditionContext<'_>, position: FlowPosition, need: Formula) -> Formula {
         let first = self.ends.partition_point(|end| end.position < position);
         let mut made = need;
         for end in self.ends[first..].iter().take_while(|end| end.position == position) {
-            // Where it fails anyway, nothing is needed of what comes behind.
+            // If it fails anyway, the following code imposes no condition.
             let fails = self.certain.get(&position).is_some_and(|is_in_action| *is_in_action == end.is_in_action);
             let Some(stays) = end.stays.as_ref().filter(|_| !fails) else { continue };
             let id = unit.flow.statements[position];
             made = match &unit.tree.statements[id].kind {
-                // What is not known is not made longer by the condition under which it is asked.
+                // Do not lengthen an unknown condition with its guard.
                 StatementKind::If { condition, .. } if end.is_in_action && !stays.has_unknown() => {
                     any([all([unit.lower(id, condition), stays.clone()]), made])
                 }

@@ -13,17 +13,17 @@ use super::propagate::{BackwardAnalysis, Propagation};
 use super::substitute::are_same;
 use crate::flow::{BlockId, ControlFlow, FlowPosition};
 
-/// Larger conditions are not remembered, nor more of them.
+/// The maximum size of a recorded fact, and the maximum number of facts.
 const MAX_SIZE: u32 = 5;
 const MAX_FACTS: usize = 12;
 
-/// A formula that is no larger is taken as it is, whatever branches say.
+/// The size up to which a formula is not simplified with the facts of branches.
 const SMALL: u32 = 12;
 
-/// What holds on each way out of a block, by where it leads.
+/// The facts on each outgoing edge of a block, by its target.
 type FactsOfWays = Vec<(BlockId, Vec<Formula>)>;
 
-/// The blocks that can be reached, each behind those that lead to it where there is no loop.
+/// Returns the reachable blocks in topological order, ignoring back edges.
 fn in_order(control: &ControlFlow) -> Vec<BlockId> {
     let mut order: Vec<BlockId> = Vec::new();
     let mut met = vec![false; control.blocks.len()];
@@ -40,8 +40,8 @@ fn in_order(control: &ControlFlow) -> Vec<BlockId> {
     order
 }
 
-/// A formula where a condition holds, without alternatives of which it decides one. What it says by itself stays: other
-/// ways may need the same, and what all need is found by its form.
+/// Simplifies a formula by the alternatives that a fact decides. A plain conjunct stays, because other paths may need
+/// it too, and common conditions are recognised by their form.
 fn given(fact: &Formula, formula: &Formula) -> Formula {
     if !fact.may_concern(formula) {
         return formula.clone();
@@ -63,11 +63,11 @@ fn given(fact: &Formula, formula: &Formula) -> Formula {
 }
 
 impl BackwardAnalysis<'_, '_> {
-    /// For each block what holds where it is entered.
+    /// Returns the facts on entry to each block.
     fn found_facts(&self) -> IndexVec<BlockId, Vec<Formula>> {
         let control = &self.unit.flow.control;
         let mut found: IndexVec<BlockId, Vec<Formula>> = index_vec![Vec::new(); control.blocks.len()];
-        // What holds behind each block that was looked at, by where control goes from it.
+        // The facts on the outgoing edges of each visited block.
         let mut behind: IndexVec<BlockId, FactsOfWays> = index_vec![Vec::new(); control.blocks.len()];
         for block in in_order(control) {
             let mut common: Option<Vec<Formula>> = (block.index() == 0).then(Vec::new);
@@ -94,7 +94,7 @@ impl BackwardAnalysis<'_, '_> {
         found
     }
 
-    /// What holds behind a block by where control goes from it, if `known` holds where it is entered.
+    /// Returns the facts on each outgoing edge of a block, if `known` holds on entry to it.
     fn facts_behind(&self, block: BlockId, known: &[Formula]) -> FactsOfWays {
         let kept: Vec<Formula> = known.iter().filter(|fact| self.keeps(block, fact)).cloned().collect();
         let control = &self.unit.flow.control;
@@ -116,13 +116,13 @@ impl BackwardAnalysis<'_, '_> {
         targets.into_iter().zip(ways).map(with_condition).collect()
     }
 
-    /// Whether a condition holds behind a block if it held before.
+    /// Returns whether a block preserves a fact.
     fn keeps(&self, block: BlockId, fact: &Formula) -> bool {
         let of = self.unit.flow.control.blocks[block];
         self.keep(of.first.index()..of.last.index() + 1, fact)
     }
 
-    /// Whether a condition holds behind statements if it held before.
+    /// Returns whether some statements preserve a fact.
     fn keep(&self, mut positions: Range<usize>, fact: &Formula) -> bool {
         positions.all(|position| {
             let position = FlowPosition::new(position);
@@ -132,7 +132,7 @@ impl BackwardAnalysis<'_, '_> {
         })
     }
 
-    /// Whether a condition holds in each iteration of the loop that a block heads if it held before.
+    /// Returns whether the loop with this header preserves a fact in every iteration.
     fn loop_keeps(&self, header: BlockId, fact: &Formula) -> bool {
         let Some(blocks) = self.loops.blocks(header) else { return false };
         blocks.ones().all(|block| self.keeps(BlockId::new(block), fact))
@@ -140,8 +140,8 @@ impl BackwardAnalysis<'_, '_> {
 }
 
 impl Propagation<'_, '_, '_> {
-    /// What is needed before a statement, without what is decided where its block is entered, and of values without
-    /// what will not count in the end.
+    /// Simplifies the precondition of a statement with the facts on entry to its block. For a value, it also drops the
+    /// parts that cannot affect the result.
     pub(super) fn reduced(&self, position: FlowPosition, mut need: Formula) -> Formula {
         if need.size() <= SMALL {
             return need;

@@ -13,20 +13,20 @@ pub struct Failure {
     pub position: FlowPosition,
     /// Whether it belongs to the action of a one-line IF, and not to its condition.
     pub is_in_action: bool,
-    /// The condition, over the values where the statement stands.
+    /// The condition, over the values at the statement.
     pub condition: Formula,
-    /// The failing place.
+    /// The location of the failure.
     pub at: SourceLocation,
-    /// The text that it reports.
+    /// The message that the program prints there.
     pub message: Option<String>,
     /// The calls that lead there, the outermost first.
     pub via: Vec<SourceLocation>,
-    /// Whether it rests on one of several procedures of a name, so that perhaps another one is called.
+    /// Whether it depends on one of several procedures with the same name, so that another may be called instead.
     pub is_one_of_several: bool,
 }
 
 impl Failure {
-    /// The requirement that a condition is, because of the failure.
+    /// Returns the requirement that this failure imposes through a condition.
     pub fn requirement(&self, condition: Formula) -> Requirement {
         let Failure { at, message, via, is_one_of_several, .. } = self.clone();
         Requirement { condition, at, message, via, is_one_of_several }
@@ -41,13 +41,13 @@ impl Failure {
 /// A statement that may end the program without a failure.
 #[derive(Clone, Debug)]
 pub struct NormalEnd {
-    /// Where it is.
+    /// The position of the statement.
     pub position: FlowPosition,
     /// Whether it belongs to the action of a one-line IF, and not to its condition.
     pub is_in_action: bool,
-    /// The condition under which it does not, where it is reached.
+    /// The condition under which the statement does not end the program.
     pub passes: Formula,
-    /// For a call, the condition under which control does not come behind it, but for failures.
+    /// For a call, the condition under which it does not return, ignoring failures.
     pub stays: Option<Formula>,
 }
 
@@ -56,7 +56,7 @@ pub struct NormalEnd {
 pub struct Failures {
     /// All of them, in the order of the statements.
     pub all: Vec<Failure>,
-    /// At each statement that certainly fails, whether its action only does.
+    /// For each statement that certainly fails, whether only its action does.
     pub certain: FxHashMap<FlowPosition, bool>,
     /// The calls whose requirements are incomplete, because some failing statements are too many calls away.
     pub too_deep: Vec<SourceLocation>,
@@ -65,7 +65,7 @@ pub struct Failures {
 }
 
 impl Failures {
-    /// Notes a failure.
+    /// Records a failure.
     pub fn add(&mut self, failure: Failure) {
         if failure.condition.is_logical(false) {
             let is_in_action = self.certain.entry(failure.position).or_insert(failure.is_in_action);

@@ -23,23 +23,23 @@ use crate::solve::conditions::SharedAnswers;
 use crate::syntax::{DummyArgument, Reference, StatementId, UnitId};
 use crate::workspace::{FileView, SummaryLookup};
 
-/// What a file exports to others.
+/// The summary of a file for other files.
 #[derive(Clone, Debug, Default)]
 pub struct PreconditionSummary {
     /// The procedures.
     pub procedures: PublicProcedures<Arc<ProcedureContract>>,
-    /// What came of the units of the file.
+    /// The results for the units of the file.
     outcomes: BTreeMap<UnitId, Arc<UnitRequirements>>,
 }
 
-/// What the procedures of a file are analysed with.
+/// The options for analysing the procedures of a file.
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// What counts as a failure.
+    /// The statements that count as failures.
     pub failures: FailureOptions,
-    /// What decides conditions.
+    /// The solver for conditions.
     pub solver: DecisionProcedure,
-    /// What was decided in other files.
+    /// The solver's answers from other files.
     pub answers: Arc<SharedAnswers>,
 }
 
@@ -96,7 +96,7 @@ impl<'v> FileConditions<'v> {
         }
     }
 
-    /// What is known of a procedure.
+    /// Returns the contract of a procedure.
     fn procedure(&self, location: ProcedureLocation<'_>) -> Option<Arc<ProcedureContract>> {
         match location {
             ProcedureLocation::Here(unit) => self.outcome(unit).map(|outcome| outcome.procedure.clone()),
@@ -108,8 +108,8 @@ impl<'v> FileConditions<'v> {
         }
     }
 
-    /// A procedure with what became of those of its arguments that it passes to others that need it in turn: they are
-    /// changed if one is that can be come to in this way.
+    /// Resolves the arguments that a procedure passes to mutually recursive procedures. Such an argument is changed if
+    /// any argument reachable in this way is.
     fn settled(&self, procedure: &ProcedureContract) -> ProcedureContract {
         let mut made = procedure.clone();
         for dummy in &mut made.dummies {
@@ -123,8 +123,8 @@ impl<'v> FileConditions<'v> {
         made
     }
 
-    /// Whether one of these arguments may be changed, or one as which it is passed on; `None` if not all is known yet
-    /// of those procedures.
+    /// Returns whether any of these arguments may change, directly or after being passed on. Returns `None` if some of
+    /// the procedures are not analysed yet.
     fn changes_one_of(&self, arguments: Vec<ExternalArgument>) -> Option<bool> {
         let tree = self.calls.procedures.tree;
         let mut met: BTreeSet<ExternalArgument> = BTreeSet::new();
@@ -153,7 +153,7 @@ impl<'v> FileConditions<'v> {
         Some(false)
     }
 
-    /// What came of a unit.
+    /// Returns the result for a unit.
     pub fn outcome(&self, unit: UnitId) -> Option<Arc<UnitRequirements>> {
         self.outcomes.borrow().get(&unit).cloned()
     }
@@ -163,7 +163,7 @@ impl<'v> FileConditions<'v> {
         self.outcomes.borrow().keys().copied().collect()
     }
 
-    /// What others must know of the file.
+    /// Returns the summary for other files.
     pub fn summary(&self) -> PreconditionSummary {
         let outcomes = self.outcomes.borrow();
         let known = |unit| outcomes.get(&unit).map(|outcome| outcome.procedure.clone());
@@ -173,7 +173,7 @@ impl<'v> FileConditions<'v> {
         }
     }
 
-    /// Analyses a unit; `ring`: the units that need each other and of which it is one.
+    /// Analyses a unit. `ring` is the set of mutually recursive units that contains it.
     fn analyse(&self, unit: UnitId, ring: &[UnitId]) -> Option<UnitRequirements> {
         let (tree, resolved) = (self.calls.procedures.tree, self.calls.procedures.resolved);
         let statements = self.calls.procedures.statements(unit).to_vec();

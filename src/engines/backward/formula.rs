@@ -8,11 +8,11 @@ use rustc_hash::FxHasher;
 
 use super::relation::SignedRelation;
 
-/// An expression; cheap to copy. It is made by the functions of [`super::build`], which simplify.
+/// An expression that is cheap to copy. The functions of [`super::build`] construct and simplify it.
 #[derive(Clone)]
 pub struct Formula(Arc<FormulaNode>);
 
-/// A node with what is asked of it again and again.
+/// A node with its cached properties.
 struct FormulaNode {
     kind: Kind,
     hash: u64,
@@ -21,7 +21,7 @@ struct FormulaNode {
     roots: u64,
     /// One bit for each expression that a condition in it compares, or that is a condition by itself, by its hash.
     subjects: u64,
-    /// What occurs in it.
+    /// The kinds of nodes that occur in it.
     holds: Holds,
     /// The largest number of a quantifier in it.
     quantifier: u32,
@@ -29,10 +29,10 @@ struct FormulaNode {
     rank: u8,
 }
 
-/// What occurs in an expression.
+/// The kinds of nodes that occur in an expression.
 #[derive(Clone, Copy, Default)]
 struct Holds {
-    /// A value of which nothing is known.
+    /// An unknown value.
     unknown: bool,
     /// The code of a character.
     code: bool,
@@ -51,21 +51,21 @@ pub enum Kind {
     Real(Real),
     /// A truth value.
     Logical(bool),
-    /// A text, without trailing blanks.
+    /// A string, without trailing blanks.
     Text(Arc<str>),
     /// The value of a variable.
     Value(Arc<FormulaVariable>),
-    /// What an input statement gave to a variable.
+    /// The value that an input statement assigned to a variable.
     Input(Arc<NamelistInput>),
-    /// A value of which nothing is known.
+    /// An unknown value.
     Unknown(Arc<Unknown>),
-    /// The variable of the quantifier with this number around it.
+    /// The variable of the enclosing quantifier with this number.
     Bound(u32),
     /// A component of an object.
     Component(Formula, Arc<ComponentReference>),
     /// An element or section of an array.
     Element(Formula, Vec<FormulaSubscript>),
-    /// A substring; without a bound it begins or ends with the text.
+    /// A substring. An absent bound defaults to that of the string.
     Substring(Formula, Option<Formula>, Option<Formula>),
     /// An array constructor.
     Array(Vec<Formula>),
@@ -77,7 +77,7 @@ pub enum Kind {
     Call(Arc<str>, Vec<Formula>),
     /// A comparison.
     Compare(SignedRelation, Formula, Formula),
-    /// Not a logical value that is nothing else here.
+    /// The negation of a logical value that has no simpler form.
     Not(Formula),
     /// All of these hold; at least two.
     All(Vec<Formula>),
@@ -89,7 +89,7 @@ pub enum Kind {
     ForAll(Arc<QuantifiedRange>, Formula),
 }
 
-/// What a quantifier runs over.
+/// The range of a quantifier.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct QuantifiedRange {
     /// The number by which the body names it: larger than those of the quantifiers in the body.
@@ -100,14 +100,14 @@ pub struct QuantifiedRange {
     pub first: Formula,
     /// The last value.
     pub last: Formula,
-    /// What is added each time.
+    /// The step.
     pub step: Formula,
 }
 
 /// A variable.
 #[derive(Clone, Debug)]
 pub struct FormulaVariable {
-    /// What it is known by.
+    /// Its identity.
     pub root: VariableRoot,
     /// Its name, lower case.
     pub name: Arc<str>,
@@ -121,7 +121,7 @@ pub struct FormulaVariable {
     pub is_allocatable: bool,
 }
 
-/// What a variable is known by.
+/// The identity of a variable.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum VariableRoot {
     /// The dummy argument at this position, from 0.
@@ -147,7 +147,7 @@ pub struct ComponentReference {
     pub is_allocatable: bool,
 }
 
-/// A place in a source file.
+/// A position in a source file.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct SourceLocation {
     /// The file.
@@ -158,14 +158,14 @@ pub struct SourceLocation {
     pub column: u32,
 }
 
-/// Without the file: that takes longest, and answers would depend on where files lie.
+/// The hash omits the file, which is slow to hash and would make answers depend on paths.
 impl Hash for SourceLocation {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.line, self.column).hash(state);
     }
 }
 
-/// What a namelist gave to a variable: a symbol of its own in each execution of the statement.
+/// The value that a namelist assigned to a variable. Each execution of the statement has its own symbol.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct NamelistInput {
     /// The statement.
@@ -174,18 +174,18 @@ pub struct NamelistInput {
     pub variable: Formula,
     /// The namelist group.
     pub group: Arc<str>,
-    /// What the variable was before, as the data may leave it as it is.
+    /// The previous value of the variable, which the data may leave unchanged.
     pub before: Formula,
 }
 
-/// A value of which nothing is known.
+/// An unknown value.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Unknown {
-    /// Different for values that may differ.
+    /// An id that differs between values that may differ.
     pub number: u32,
-    /// What a person calls it.
+    /// Its name in messages.
     pub shown: Arc<str>,
-    /// What made it so.
+    /// The statement that made it unknown.
     pub place: SourceLocation,
     /// Its type.
     pub type_: Type,
@@ -220,7 +220,7 @@ impl Real {
     /// The number, rounded to the kind.
     pub fn new(value: f64, kind: u8) -> Self {
         let value = if kind == 4 { f64::from(value as f32) } else { value };
-        // There is one zero here.
+        // Adding 0 turns negative zero into positive zero.
         Real { bits: (value + 0.0).to_bits(), kind }
     }
 
@@ -235,11 +235,11 @@ impl Real {
 pub enum FormulaSubscript {
     /// An index, or a vector of them.
     Index(Formula),
-    /// A triplet; what is left out is `None`.
+    /// A triplet, with `None` for each omitted part.
     Section(Option<Formula>, Option<Formula>, Option<Formula>),
 }
 
-/// The operators of arithmetic and texts.
+/// The arithmetic and string operators.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[allow(missing_docs, reason = "each is named after its operator")]
 pub enum FormulaOperator {
@@ -278,7 +278,7 @@ impl Hash for FormulaVariable {
 }
 
 impl Formula {
-    /// A formula of this form, as it is.
+    /// Creates a formula without simplifying it.
     pub fn new(kind: Kind) -> Self {
         let mut hasher = FxHasher::default();
         kind.hash(&mut hasher);
@@ -342,22 +342,22 @@ impl Formula {
         self.0.rank
     }
 
-    /// Whether a variable may occur in it; if not, it does not.
+    /// Returns whether a variable may occur in it. `false` is certain.
     pub fn may_mention(&self, root: &VariableRoot) -> bool {
         self.0.roots & root_bit(root) != 0
     }
 
-    /// Whether any of the roots may occur in it, one bit for each; if not, none does.
+    /// Returns whether any of the roots, given as a bit mask, may occur in it. `false` is certain.
     pub fn may_mention_any(&self, roots: u64) -> bool {
         self.0.roots & roots != 0
     }
 
-    /// Whether a condition may decide another one; if not, they have nothing in common.
+    /// Returns whether one condition may decide another. `false` means that they have nothing in common.
     pub fn may_concern(&self, other: &Formula) -> bool {
         self.0.subjects & other.0.subjects != 0
     }
 
-    /// Whether no part speaks of what another part speaks of.
+    /// Returns whether no two parts have a subject in common.
     pub fn are_unrelated(parts: &[Formula]) -> bool {
         let mut met = 0;
         parts.iter().all(|part| {
@@ -377,7 +377,7 @@ impl Formula {
         self.0.holds.allocation
     }
 
-    /// Whether it asks for the code of a character.
+    /// Returns whether it uses the code of a character.
     pub fn has_code(&self) -> bool {
         self.0.holds.code
     }
@@ -393,7 +393,7 @@ impl Formula {
             && self.any_node(&mut |node| matches!(node.kind(), Kind::Value(variable) if variable.root == *root))
     }
 
-    /// Whether another expression may be a part of it; if not, it is none.
+    /// Returns whether another expression may be a part of it. `false` is certain.
     pub fn may_contain(&self, part: &Formula) -> bool {
         part.0.roots & !self.0.roots == 0
     }
@@ -422,7 +422,7 @@ impl Formula {
         found
     }
 
-    /// The first value in it of which nothing is known.
+    /// Returns the first unknown value in it.
     pub fn unknown(&self) -> Option<Arc<Unknown>> {
         if !self.0.holds.unknown {
             return None;
@@ -452,18 +452,18 @@ impl Formula {
         Arc::ptr_eq(&self.0, &other.0)
     }
 
-    /// The parts that must all hold; itself if it is no conjunction.
+    /// Returns the parts of a conjunction, or else the formula itself.
     pub fn conjuncts(&self) -> &[Formula] {
         if let Kind::All(parts) = self.kind() { parts } else { std::slice::from_ref(self) }
     }
 
-    /// The parts of which one must hold; itself if it is no disjunction.
+    /// Returns the parts of a disjunction, or else the formula itself.
     pub fn disjuncts(&self) -> &[Formula] {
         if let Kind::Any(parts) = self.kind() { parts } else { std::slice::from_ref(self) }
     }
 }
 
-/// Functions that ask about a variable and not for its value.
+/// Returns whether a function inquires about a variable without reading its value.
 pub fn is_inquiry(name: &str) -> bool {
     matches!(name, "size" | "shape" | "lbound" | "ubound" | "len" | "present" | "allocated" | "associated" | "kind")
 }
@@ -495,7 +495,7 @@ impl Kind {
         }
     }
 
-    /// Visits the formulas that it is made of directly.
+    /// Visits its direct children.
     pub fn each_part(&self, visit: &mut impl FnMut(&Formula)) {
         match self {
             Kind::Integer(_)
@@ -534,7 +534,7 @@ impl Kind {
 }
 
 impl FormulaSubscript {
-    /// Visits the formulas that it is made of.
+    /// Visits its direct children.
     pub fn each_part(&self, visit: &mut impl FnMut(&Formula)) {
         match self {
             FormulaSubscript::Index(index) => visit(index),

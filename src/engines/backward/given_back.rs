@@ -10,7 +10,7 @@ use crate::flow::FlowPosition;
 const MAX_SIZE: u32 = 8;
 
 impl Propagation<'_, '_, '_> {
-    /// What is needed where one of several ways is taken, each under its condition.
+    /// Combines the preconditions of several paths, each with its condition.
     pub(super) fn chosen(&self, mut needs: Vec<(Formula, Precondition)>) -> Precondition {
         if !self.asks_number() {
             return chosen(needs);
@@ -20,7 +20,7 @@ impl Propagation<'_, '_, '_> {
             need.take_if(|need| self.is_arbitrary(need));
         }
         let made = chosen(needs)?;
-        // That it fails for other values of a status matters to whoever sets the status.
+        // A failure for other values of a status matters to the code that sets the status.
         let is_of_status = |condition: &&Formula| match condition.kind() {
             Kind::Compare(_, left, right) if build::is_constant(right) && condition.size() <= MAX_SIZE => {
                 matches!(left.kind(), Kind::Value(variable) if made.mentions(&variable.root))
@@ -31,23 +31,23 @@ impl Propagation<'_, '_, '_> {
         Some(known.fold(made.clone(), |made, condition| merge(condition, self.arbitrary(&made), &made)))
     }
 
-    /// Whether a value is asked for that is no truth value: one that is put together of others by choices alone.
+    /// Returns whether the goal is a non-logical value, which is built from other values only by choices.
     pub(super) fn asks_number(&self) -> bool {
         self.question.at.is_none() && self.question.at_return.type_() != Type::Logical
     }
 
-    /// Stands for the value where the unit fails.
+    /// Returns the placeholder for the value on paths where the unit fails.
     fn arbitrary(&self, like: &Formula) -> &Formula {
         let place = || self.of.unit.place_of(self.of.unit.flow.statements[FlowPosition::new(0)]);
         self.arbitrary.get_or_init(|| self.of.unit.unknown("", place(), like.type_(), like.rank()))
     }
 
-    /// Whether a value stands for one where the unit fails.
+    /// Returns whether a value is the placeholder for a failing path.
     pub(super) fn is_arbitrary(&self, value: &Formula) -> bool {
         self.arbitrary.get().is_some_and(|arbitrary| value == arbitrary)
     }
 
-    /// A value on entry, without where the unit fails.
+    /// Returns a value in terms of the entry values, without the failing paths.
     pub(super) fn given_back(&self, need: Precondition) -> Precondition {
         let Some(arbitrary) = self.arbitrary.get() else { return need };
         let made = self.without_arbitrary(&need?);
@@ -70,7 +70,7 @@ impl Propagation<'_, '_, '_> {
         }
     }
 
-    /// Something unknown in the place of the value that is asked for: the same one on all ways, as only one is taken.
+    /// Returns the unknown that replaces the goal value. All paths share it, because only one is taken.
     pub(super) fn unknown_value(&self, position: FlowPosition) -> Formula {
         let (value, unit) = (&self.question.at_return, self.of.unit);
         let new = || unit.unknown("", unit.place_of(unit.flow.statements[position]), value.type_(), value.rank());
@@ -78,8 +78,7 @@ impl Propagation<'_, '_, '_> {
     }
 }
 
-/// A value as choices under conditions that are known; where they lead to something that is not known whole, that is
-/// what `unknown` gives for it.
+/// Reduces a value to choices under known conditions. `unknown` replaces each alternative that is not fully known.
 pub(super) fn known_choices(value: &Formula, unknown: &dyn Fn(&Formula) -> Formula) -> Formula {
     if !value.has_unknown() {
         return value.clone();
@@ -95,7 +94,7 @@ pub(super) fn known_choices(value: &Formula, unknown: &dyn Fn(&Formula) -> Formu
     }
 }
 
-/// Whether a value is a choice of which something is known.
+/// Returns whether a value is a choice with a known part.
 pub(super) fn is_known_in_part(value: &Formula) -> bool {
     matches!(value.kind(), Kind::Call(name, _) if &**name == "merge")
 }

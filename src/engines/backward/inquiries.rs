@@ -10,7 +10,7 @@ use super::substitute::substitute;
 use super::unit::PreconditionContext;
 use crate::syntax::{StatementId, StatementKind};
 
-/// As [`substitute`], but what is inquired about is not offered to `change`; its subscripts are.
+/// Like [`substitute`], but the object of an inquiry is not passed to `change`. Its subscripts are.
 pub fn substitute_values(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<Formula>) -> Formula {
     substitute(formula, &mut |node| match node.kind() {
         Kind::Call(name, arguments)
@@ -26,7 +26,7 @@ pub fn substitute_values(formula: &Formula, change: &mut dyn FnMut(&Formula) -> 
     })
 }
 
-/// A variable or a part of one with its subscripts changed; of another expression the whole is.
+/// Applies `change` to the subscripts of a designator, or to the whole of any other expression.
 pub fn with_subscripts(designator: &Formula, change: &mut dyn FnMut(&Formula) -> Formula) -> Formula {
     match designator.kind() {
         Kind::Value(_) => designator.clone(),
@@ -43,7 +43,7 @@ pub fn with_subscripts(designator: &Formula, change: &mut dyn FnMut(&Formula) ->
 }
 
 impl PreconditionContext<'_> {
-    /// The formula with the inquiries unknown about allocatable objects that may be allocated anew.
+    /// Makes the inquiries about objects that may be reallocated unknown.
     pub fn forget_allocations(
         &self,
         formula: &Formula,
@@ -57,7 +57,7 @@ impl PreconditionContext<'_> {
         })
     }
 
-    /// The formula with what an ALLOCATE or DEALLOCATE without options makes of inquiries about its objects.
+    /// Substitutes the effect of an ALLOCATE or DEALLOCATE without options into the inquiries about its objects.
     pub fn before_allocation(&self, formula: &Formula, id: StatementId, kind: &StatementKind) -> Formula {
         let (objects, is_allocated) = match kind {
             StatementKind::Allocate { objects, options, .. } if options.is_empty() => (objects, true),

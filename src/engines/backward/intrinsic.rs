@@ -73,7 +73,7 @@ fn extreme(name: &str, arguments: &[Formula]) -> Option<Formula> {
     best.cloned()
 }
 
-/// ALL or ANY of a mask that is no array any more, or whose elements are written out.
+/// Simplifies ALL or ANY of a mask that is a scalar or an explicit list of elements.
 fn reduce(is_all: bool, mask: &Formula) -> Option<Formula> {
     if mask.rank() == 0 {
         return Some(mask.clone());
@@ -103,7 +103,7 @@ fn elements(formula: &Formula) -> Option<usize> {
         | Kind::Input(_)
         | Kind::Unknown(_)
         | Kind::Call(..) => {
-            // What has no known type may be an array, too.
+            // A value of unknown type may be an array too.
             is_known &= node.rank() == 0 && node.type_() != Type::Other;
             Some(node.clone())
         }

@@ -13,11 +13,11 @@ pub struct Linear {
     pub constant: i64,
 }
 
-/// Longer sums are not looked at.
+/// The maximum number of terms in a sum that is analysed.
 const MAX_TERMS: usize = 12;
 
 impl Linear {
-    /// An integer expression as a sum; `None` on overflow, and of anything else.
+    /// Converts an integer expression to a sum. Returns `None` for any other expression, or on overflow.
     pub fn new(formula: &Formula) -> Option<Linear> {
         let mut sum = Linear { terms: Vec::new(), constant: 0 };
         sum.add(formula, 1)?;
@@ -25,7 +25,7 @@ impl Linear {
         Some(sum)
     }
 
-    /// What is left of an expression when another one is taken from it.
+    /// Returns the difference of two expressions.
     pub fn difference(left: &Formula, right: &Formula) -> Option<Linear> {
         let mut sum = Linear::new(left)?;
         sum.add(right, -1)?;
@@ -77,7 +77,7 @@ impl Linear {
     pub fn formula(&self) -> Formula {
         let mut made: Option<Formula> = None;
         let raw = |operator, left, right| Formula::new(Kind::Arithmetic(operator, left, right));
-        // What is positive comes first: `n - k`, not `-k + n`.
+        // Positive terms come first: `n - k`, not `-k + n`.
         let (positive, negative_terms): (Vec<_>, Vec<_>) = self.terms.iter().partition(|(_, factor)| *factor > 0);
         for (atom, factor) in positive {
             let term = scaled(atom, *factor);

@@ -6,7 +6,7 @@ use super::unit::PreconditionContext;
 use crate::syntax::{Literal, LiteralKind, StatementId};
 
 impl PreconditionContext<'_> {
-    /// The value of a literal; `None` if it is none that is known here.
+    /// Returns the value of a literal, or `None` if its form is not supported.
     pub fn literal(&self, statement: StatementId, literal: &Literal) -> Option<Formula> {
         let text = self.tree.names.text(literal.text);
         match literal.kind {

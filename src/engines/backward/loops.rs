@@ -17,13 +17,13 @@ use crate::syntax::{DoControl, StatementId, StatementKind};
 pub struct Loops {
     /// For each block that is a header, the blocks of its loop.
     pub of_header: IndexVec<BlockId, Option<FixedBitSet>>,
-    /// The blocks that lead back to themselves by way of a loop into which control can jump beside its header. None of
-    /// them counts as a header.
+    /// The blocks in irreducible loops, which can be entered other than through a header. None of them counts as a
+    /// header.
     pub tangled: FixedBitSet,
 }
 
 impl Loops {
-    /// Those of a graph.
+    /// Finds the loops of a graph.
     pub fn new(control: &ControlFlow) -> Loops {
         let count = control.blocks.len();
         let mut of_header: IndexVec<BlockId, Option<FixedBitSet>> = index_vec![None; count];
@@ -117,7 +117,7 @@ pub struct Counting {
 }
 
 impl Counting {
-    /// How many iterations there are, counted from 0, before the one in which the variable has its value.
+    /// Returns the number of iterations before the current value of the variable.
     pub fn before(&self) -> Option<Formula> {
         let [first, _, step] = &self.range;
         let distance = build::arithmetic(FormulaOperator::Subtract, self.variable.clone(), first.clone());
@@ -136,7 +136,7 @@ impl Counting {
         })
     }
 
-    /// The value of the variable behind the loop.
+    /// Returns the value of the variable after the loop.
     pub fn value_behind(&self) -> Option<Formula> {
         let [first, _, step] = &self.range;
         let way = build::arithmetic(FormulaOperator::Multiply, step.clone(), self.iterations()?);
@@ -173,7 +173,7 @@ impl PreconditionContext<'_> {
         Some(Counting { statement, variable: counter, name: self.tree.names.text(name.name).to_owned(), range })
     }
 
-    /// The variables that the statements of a loop may change, and whether they call what may change others.
+    /// Returns the variables that a loop may change, and whether it has calls that may change others.
     pub fn changed_in(&self, blocks: &FixedBitSet) -> (Vec<SymbolId>, bool) {
         let mut changed = Vec::new();
         let mut calls = false;
@@ -201,7 +201,7 @@ impl PreconditionContext<'_> {
         Some(canonical(self.resolved, symbol))
     }
 
-    /// What each iteration of a loop adds to a scalar: one assignment does so, in each iteration once.
+    /// Returns the amount that each iteration adds to a scalar, if exactly one assignment does so once per iteration.
     pub fn increment(
         &self,
         loops: &Loops,
@@ -237,7 +237,7 @@ impl PreconditionContext<'_> {
         (is_constant && is_each_time && !is_in_inner).then_some(added)
     }
 
-    /// Whether each way through an iteration passes a block.
+    /// Returns whether every path through an iteration passes a block.
     fn is_on_every_way(&self, blocks: &FixedBitSet, header: BlockId, block: BlockId) -> bool {
         let mut met = FixedBitSet::with_capacity(blocks.len());
         let mut pending = vec![header];

@@ -25,7 +25,7 @@ const BY_KIND: [&str; 9] =
     ["dshiftl", "dshiftr", "ishftc", "leadz", "popcnt", "poppar", "sizeof", "storage_size", "trailz"];
 
 impl PreconditionContext<'_> {
-    /// An expression where it stands; what is not followed in it is unknown.
+    /// Lowers an expression of a statement. Unsupported parts become unknown.
     pub fn lower(&self, statement: StatementId, expression: &Expression) -> Formula {
         if let Some(known) = self.lowered(statement, expression) {
             return known;
@@ -84,7 +84,7 @@ impl PreconditionContext<'_> {
         let mut operands: Vec<Formula> =
             operations.operands().map(|operand| self.lower_within(statement, operand, depth)).collect();
         let operators: Vec<BinaryOperator> = operations.rest.iter().map(|(operator, _)| *operator).collect();
-        // Texts are kept without the blanks at their ends, which count here.
+        // Strings are stored without trailing blanks, which matter here.
         if operators.contains(&BinaryOperator::Concatenate)
             && operations.operands().any(|it| self.tree.ends_with_blank(it))
         {
@@ -106,7 +106,7 @@ impl PreconditionContext<'_> {
         Some(made)
     }
 
-    /// A reference where it stands.
+    /// Lowers a reference of a statement.
     pub fn lower_reference(&self, statement: StatementId, reference: &Reference) -> Option<Formula> {
         self.reference_within(statement, reference, 0)
     }
@@ -152,7 +152,7 @@ impl PreconditionContext<'_> {
         Some(made)
     }
 
-    /// The value that the first name of a reference stands for.
+    /// Returns the value of the first name of a reference.
     fn base(&self, symbol: SymbolId, depth: u8) -> Option<Formula> {
         let symbol = canonical(self.resolved, symbol);
         let of = self.resolved.symbol(symbol);
@@ -170,8 +170,8 @@ impl PreconditionContext<'_> {
         Some(self.variable(symbol))
     }
 
-    /// A selector as it is within its construct. It was evaluated where that began (11.1.3.2): of what may have changed
-    /// since, its value or its subscripts are not known.
+    /// Returns a selector as seen inside its construct. It was evaluated at the start (11.1.3.2), so values and
+    /// subscripts that may have changed since are unknown.
     fn as_associated(&self, header: StatementId, selector: Formula) -> Formula {
         let last = self.tree.construct_of[header].map_or(header, |construct| self.tree.constructs[construct].last);
         let changes =
@@ -206,7 +206,7 @@ impl PreconditionContext<'_> {
         Some(value)
     }
 
-    /// An array or text with the lists behind its name.
+    /// Applies the lists after a name to an array or string.
     fn with_lists(
         &self,
         statement: StatementId,
@@ -292,7 +292,8 @@ impl PreconditionContext<'_> {
         }
     }
 
-    /// HUGE, TINY and EPSILON of the common kinds, the length of a text, and what names know.
+    /// Evaluates HUGE, TINY and EPSILON of the common kinds, the length of a string, and inquiries that name resolution
+    /// can answer.
     fn type_inquiry(&self, statement: StatementId, row: &Intrinsic, list: &ArgumentList, depth: u8) -> Option<Formula> {
         let [argument] = list.items.as_slice() else { return None };
         let operand = self.lower_within(statement, argument.expression()?, depth);
@@ -332,7 +333,7 @@ impl PreconditionContext<'_> {
         }
     }
 
-    /// The arguments of an intrinsic function in the order of its dummies, none left out between two.
+    /// Returns the arguments of an intrinsic function in the order of its dummy arguments, if there are no gaps.
     fn arguments(
         &self,
         statement: StatementId,
@@ -354,7 +355,7 @@ impl PreconditionContext<'_> {
         made.into_iter().collect()
     }
 
-    /// What SIZE, LBOUND and UBOUND say of an array whose declaration gives its shape.
+    /// Evaluates SIZE, LBOUND or UBOUND of an array with a declared shape.
     fn declared_extent(&self, name: &str, array: &Formula, dimension: Option<&Formula>) -> Option<Formula> {
         let Kind::Value(variable) = array.kind() else { return None };
         let symbol = self.symbol_of(&variable.root)?;
@@ -431,7 +432,8 @@ fn binary(operator: BinaryOperator, left: Formula, right: Formula) -> Option<For
     }
 }
 
-/// A constant as an assignment to a variable of a type converts it; what is not constant only if nothing changes.
+/// Converts a constant as assignment to a variable of a type would. Any other value is returned only if the conversion
+/// cannot change it.
 pub fn converted(value: Formula, type_: Type) -> Formula {
     match (value.kind(), type_) {
         (Kind::Integer(_) | Kind::Real(_), Type::Real(kind @ (4 | 8))) => {
@@ -450,7 +452,8 @@ pub fn converted(value: Formula, type_: Type) -> Formula {
     }
 }
 
-/// Whether an assignment to a variable of a type leaves a value as it is, or [`converted`] knows what becomes of it.
+/// Returns whether assignment to a variable of a type leaves a value unchanged, or [`converted`] can compute the
+/// result.
 pub fn is_kept(value: &Formula, type_: Type) -> bool {
     match (value.type_(), type_) {
         _ if build::is_constant(value) => true,

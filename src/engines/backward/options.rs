@@ -1,11 +1,11 @@
 //! The options that define which statements are failures.
 
-/// What counts as a failure, beside what the language says.
+/// The failures in addition to those that the language defines.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FailureOptions {
     /// Procedures that end the program.
     pub fatal: Vec<FatalProcedure>,
-    /// Whether each STOP with a text is a failure.
+    /// Whether every STOP with a message is a failure.
     pub stop_text: bool,
 }
 
@@ -14,7 +14,7 @@ pub struct FailureOptions {
 pub struct FatalProcedure {
     /// Its name, lower case.
     pub name: String,
-    /// The argument that it does so for only.
+    /// The argument value that makes the call fatal, if not every call is.
     pub only_if: Option<FatalArgument>,
 }
 

@@ -14,42 +14,42 @@ pub struct ProcedureContract {
     pub name: String,
     /// Its dummy arguments.
     pub dummies: Vec<CalleeDummy>,
-    /// What it needs, in the order of the failing statements.
+    /// Its requirements, in the order of the failing statements.
     pub requirements: Vec<Requirement>,
-    /// Where it may fail under conditions that are not found out.
+    /// The failure points whose condition could not be computed.
     pub undecided: Vec<Undecided>,
     /// Whether it never returns, whatever the values.
     pub always_fails: bool,
-    /// Under what it ends the program without a failure.
+    /// The condition under which it ends the program normally.
     pub ends: Ends,
-    /// What it may change beside its arguments.
+    /// The variables that it may change other than its arguments.
     pub changes: BTreeSet<VariableRoot>,
     /// Whether it may change anything that is not local.
     pub changes_anything: bool,
-    /// The values that it gives back: of arguments, and of variables that are not its own.
+    /// The values that it returns in arguments and non-local variables.
     pub values: BTreeMap<Formula, Formula>,
     /// The result of a function.
     pub result: Option<Formula>,
     /// Whether it only checks and reports, as an assertion or an abort routine does.
     pub only_reports: bool,
-    /// Whether it stands for several of which one is called: then it is known only what each of them leaves as it is.
+    /// Whether it represents several candidates. Only the variables that all of them leave unchanged are then known.
     pub is_one_of_several: bool,
 }
 
-/// Under what a procedure ends the program without a failure, by a STOP without a code, say.
+/// The condition under which a procedure ends the program normally, for example by a STOP without a code.
 #[derive(Clone, Debug, Default)]
 pub enum Ends {
-    /// Under nothing.
+    /// It never does.
     #[default]
     Never,
     /// Unless this is true on entry.
     Unless(Formula),
-    /// It is not known under what.
+    /// The condition is unknown.
     Perhaps,
 }
 
 impl ProcedureContract {
-    /// What is known of a procedure that is one of several: it changes what any of them changes.
+    /// Combines the contracts of several candidates. The result may change whatever any of them changes.
     pub fn one_of(several: &[Arc<ProcedureContract>]) -> Option<ProcedureContract> {
         let (first, others) = several.split_first()?;
         let mut made = ProcedureContract {
@@ -74,14 +74,14 @@ impl ProcedureContract {
         Some(made)
     }
 
-    /// Whether it is left open of an argument whether it is changed.
+    /// Returns whether it is still undetermined for some argument whether it changes.
     pub fn leaves_open(&self) -> bool {
         self.dummies.iter().any(|dummy| dummy.passed_to.is_some())
     }
 }
 
 impl CalleeDummy {
-    /// It may be changed where another one may.
+    /// Marks this argument as changed if `other` is.
     fn add_change(&mut self, other: &CalleeDummy) {
         let is_certain = |dummy: &CalleeDummy| dummy.is_changed && dummy.passed_to.is_none();
         let is_any_certain = is_certain(self) || is_certain(other);
@@ -112,8 +112,7 @@ pub struct CalleeDummy {
     pub is_optional: bool,
     /// Whether the procedure may change it.
     pub is_changed: bool,
-    /// If it may be changed only by external procedures that need this one in turn: the arguments by which it is passed
-    /// to them.
+    /// The arguments through which it is passed on, if only mutually recursive external procedures may change it.
     pub passed_to: Option<Vec<ExternalArgument>>,
     /// Whether its subscripts begin at 1.
     pub begins_at_one: bool,
@@ -121,36 +120,36 @@ pub struct CalleeDummy {
     pub has_own_shape: bool,
 }
 
-/// A place that may fail, and whose condition is given up.
+/// A failure point whose condition could not be computed.
 #[derive(Clone, Debug)]
 pub struct Undecided {
-    /// The failing place.
+    /// The location of the failure.
     pub at: SourceLocation,
-    /// The text that it reports.
+    /// The message that the program prints there.
     pub message: Option<String>,
     /// The calls that lead there, the outermost first.
     pub via: Vec<SourceLocation>,
-    /// Why.
+    /// The reason why there is no condition.
     pub reason: GivenUp,
 }
 
-/// Why a condition is given up.
+/// The reason why a condition could not be computed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum GivenUp {
-    /// It grows beyond what is followed, or has too far to go.
+    /// It exceeded the limit on size or on work.
     TooLarge,
     /// Control jumps into a loop of the procedure.
     JumpIntoLoop,
-    /// All of it was lost on the way.
+    /// All its parts became unknown.
     NothingKnown,
-    /// It is what the procedure needs where it calls itself.
+    /// It depends on a recursive call.
     CallsItself,
     /// The failing statement is too many calls away.
     TooDeep,
 }
 
 impl GivenUp {
-    /// As it is printed.
+    /// Returns the reason as it is printed.
     pub fn text(self) -> &'static str {
         match self {
             GivenUp::TooLarge => "too large",
@@ -162,17 +161,17 @@ impl GivenUp {
     }
 }
 
-/// Something that must be true where a procedure is entered.
+/// A condition that must hold on entry to a procedure.
 #[derive(Clone, Debug)]
 pub struct Requirement {
     /// The condition, over the values on entry.
     pub condition: Formula,
-    /// The failing place.
+    /// The location of the failure.
     pub at: SourceLocation,
-    /// The text that it reports.
+    /// The message that the program prints there.
     pub message: Option<String>,
     /// The calls that lead there, the outermost first.
     pub via: Vec<SourceLocation>,
-    /// Whether it rests on one of several procedures of a name, so that perhaps another one is called.
+    /// Whether it depends on one of several procedures with the same name, so that another may be called instead.
     pub is_one_of_several: bool,
 }

@@ -28,40 +28,40 @@ use crate::flow::{BlockId, FlowPosition};
 use crate::limits;
 use crate::syntax::StatementKind;
 
-/// What is needed at a point; `None`: whatever is true, all ways from here fail at another place.
+/// The precondition at a point, or `None` if all paths from there fail elsewhere.
 pub type Precondition = Option<Formula>;
 
-/// What is asked for.
+/// The condition or value to propagate.
 #[derive(Clone, Debug)]
 pub struct Goal {
     /// The condition where a statement is executed: its position, whether its action counts, and the condition.
     pub at: Option<(FlowPosition, bool, Formula)>,
-    /// What is needed where the unit returns.
+    /// The postcondition where the unit returns.
     pub at_return: Formula,
-    /// Whether a failure at another place is no failure here: then each way counts.
+    /// Whether failures elsewhere are ignored, so that every path counts.
     pub counts_all_ways: bool,
     /// Whether to give up as soon as a part of the condition would be dropped for its size.
     pub is_all_or_nothing: bool,
 }
 
 impl Goal {
-    /// Under what a condition holds wherever a statement is executed.
+    /// Creates the goal that a condition holds whenever a statement is executed.
     pub fn condition(position: FlowPosition, is_in_action: bool, condition: Formula) -> Self {
         let at = Some((position, is_in_action, condition));
         Goal { at, at_return: build::logical(true), counts_all_ways: false, is_all_or_nothing: false }
     }
 
-    /// Under what a failure does not happen.
+    /// Creates the goal that a failure does not happen.
     pub fn avoiding(failure: &Failure) -> Self {
         Goal::condition(failure.position, failure.is_in_action, failure.condition.clone())
     }
 
-    /// What a value is where the unit returns.
+    /// Creates the goal of finding a value where the unit returns.
     pub fn value(value: Formula) -> Self {
         Goal { at: None, at_return: value, counts_all_ways: false, is_all_or_nothing: false }
     }
 
-    /// The same with all ways counted.
+    /// Makes every path count for this goal.
     #[must_use]
     pub fn counting_all_ways(mut self) -> Self {
         self.counts_all_ways = true;
@@ -69,68 +69,67 @@ impl Goal {
     }
 }
 
-/// Of a formula that is larger than this the large parts are given up.
+/// The size beyond which the large parts of a formula are dropped.
 const MAX_SIZE: u32 = 800;
 
-/// The same once much work was done.
+/// The smaller size limit that applies after much work.
 const MAX_LATE: u32 = 100;
 
-/// The nodes of formulas that are taken through blocks, for one question and for all of a unit.
+/// The limit on the formula nodes that are propagated through blocks, for one goal and for a whole unit.
 const MAX_WORK: u64 = 60_000;
 const MAX_WORK_OF_UNIT: u64 = 300_000;
 
-/// Blocks are followed through each other no deeper.
+/// The maximum recursion depth over blocks.
 const MAX_DEPTH: usize = 3_000;
 
-/// What of a unit does not depend on the question.
+/// The data of a unit that does not depend on the goal.
 pub struct BackwardAnalysis<'u, 't> {
     pub(super) unit: &'u PreconditionContext<'t>,
     pub(super) failures: &'u Failures,
     pub(super) loops: Loops,
-    /// Blocks from which all ways fail.
+    /// The blocks from which all paths fail.
     pub(super) fails: FixedBitSet,
-    /// What may still be done.
+    /// The remaining work budget.
     work_left: Cell<u64>,
-    /// What each statement that was met may change.
+    /// The cached variables that each statement may change.
     touched: RefCell<IndexVec<FlowPosition, Option<Touched>>>,
-    /// What each loop that was met changes, by its header.
+    /// The cached changes of each loop, by its header.
     changed: RefCell<FxHashMap<BlockId, Rc<LoopChanges>>>,
     /// The blocks from which others can be reached.
     leading_to: RefCell<FxHashMap<BlockId, Rc<FixedBitSet>>>,
-    /// What branches say where each block is entered, if that was asked for.
+    /// The facts on entry to each block. They are computed on first use.
     pub(super) facts: OnceCell<IndexVec<BlockId, Vec<Formula>>>,
     /// For each position, the last statement up to it that can change a condition.
     pub(super) last_active: OnceCell<IndexVec<FlowPosition, FlowPosition>>,
 }
 
-/// What a loop changes.
+/// The changes that a loop makes.
 pub(super) struct LoopChanges {
     /// The variables.
     pub(super) roots: Vec<VariableRoot>,
-    /// Whether it calls what may change others.
+    /// Whether it has calls that may change other variables.
     pub(super) calls: bool,
 }
 
-/// One question on its way.
+/// The propagation of one goal.
 pub(super) struct Propagation<'b, 'u, 't> {
     pub(super) of: &'b BackwardAnalysis<'u, 't>,
     pub(super) question: &'b Goal,
-    /// The blocks from which the statement of the question can be reached; all blocks if there is none.
+    /// The blocks from which the goal's statement is reachable, or all blocks if it has none.
     pub(super) leads_there: Rc<FixedBitSet>,
     pub(super) known: IndexVec<BlockId, Option<Precondition>>,
-    /// What is taken for needed where a loop goes on.
+    /// The precondition that is assumed on the back edge of each loop.
     pub(super) going_on: IndexVec<BlockId, Option<Precondition>>,
     pub(super) depth: usize,
     pub(super) work: u64,
     pub(super) is_given_up: bool,
-    /// Why something of which nothing is known stands for a part of the condition, where its size or the flow is the
-    /// reason.
+    /// The reason why part of the condition became unknown, if it was the size or the control flow.
     pub(super) lost: Option<GivenUp>,
-    /// What stands for values that are not known, of those that are asked for.
+    /// The placeholder for an unknown goal value.
     pub(super) unknown: OnceCell<Formula>,
-    /// What stands for values where the unit fails.
+    /// The placeholder for values on paths where the unit fails.
     pub(super) arbitrary: OnceCell<Formula>,
-    /// What stands for all that is needed where control jumps into loops. It is never negated, so that it may be one.
+    /// The placeholder for all preconditions of irreducible loops. It is never negated, so one is enough.
     pub(super) tangled: Precondition,
 }
 
@@ -159,7 +158,7 @@ impl<'u, 't> BackwardAnalysis<'u, 't> {
         self.fails.contains(0)
     }
 
-    /// For each position whether control may come to it behind one of these statements, or at it.
+    /// Returns the positions that are reachable from these statements, including their own.
     pub fn at_or_behind(&self, positions: &[FlowPosition]) -> FixedBitSet {
         let control = &self.unit.flow.control;
         let mut found = FixedBitSet::with_capacity(self.unit.flow.statements.len());
@@ -180,7 +179,7 @@ impl<'u, 't> BackwardAnalysis<'u, 't> {
         found
     }
 
-    /// Whether control may come to a statement and go on behind it without failing.
+    /// Returns whether control may reach a statement and continue after it without failing.
     pub fn may_pass(&self, position: FlowPosition) -> bool {
         !self.fails.contains(self.unit.flow.control.block_of[position].index())
     }
@@ -225,12 +224,12 @@ impl<'u, 't> BackwardAnalysis<'u, 't> {
         })
     }
 
-    /// What the unit needs on entry; `None` if that can't be found out.
+    /// Returns the precondition on entry to the unit, or `None` if it cannot be computed.
     pub fn on_entry(&self, question: &Goal) -> Option<Precondition> {
         self.on_entry_in_part(question).ok().map(|(need, _)| need)
     }
 
-    /// What the unit needs on entry, and why a part of it was lost on the way; an error if all of it was.
+    /// Returns the precondition on entry to the unit, and the reason why a part of it was lost. Fails if all of it was.
     pub fn on_entry_in_part(&self, question: &Goal) -> Result<(Precondition, Option<GivenUp>), GivenUp> {
         let control = &self.unit.flow.control;
         if control.blocks.is_empty() || limits::reached!(MAX_WORK_OF_UNIT, self.work_left.get() == 0) {
@@ -283,7 +282,7 @@ impl BackwardAnalysis<'_, '_> {
         Rc::clone(self.leading_to.borrow_mut().entry(block).or_insert_with(find))
     }
 
-    /// Whether a statement may change what a formula speaks of.
+    /// Returns whether a statement may change a variable of a formula.
     pub(super) fn concerns(&self, position: FlowPosition, kind: &StatementKind, formula: &Formula) -> bool {
         let known = self.touched.borrow()[position];
         let touched = known.unwrap_or_else(|| {
@@ -294,7 +293,7 @@ impl BackwardAnalysis<'_, '_> {
         touched.concerns(formula)
     }
 
-    /// What a loop changes.
+    /// Returns the changes that a loop makes.
     pub(super) fn changed(&self, header: BlockId, blocks: &FixedBitSet) -> Rc<LoopChanges> {
         let find = || {
             let (symbols, calls) = self.unit.changed_in(blocks);
@@ -306,7 +305,7 @@ impl BackwardAnalysis<'_, '_> {
 }
 
 impl Propagation<'_, '_, '_> {
-    /// What is needed where control enters a block from outside of the loops that it heads.
+    /// Returns the precondition for entering a block from outside the loops that it heads.
     fn entering(&mut self, block: BlockId) -> Precondition {
         if self.of.loops.tangled.contains(block.index()) && self.leads_there.contains(block.index()) {
             if self.tangled.is_none() {
@@ -318,7 +317,7 @@ impl Propagation<'_, '_, '_> {
         if self.of.loops.blocks(block).is_some() { self.entering_loop(block) } else { self.block(block) }
     }
 
-    /// What is needed where control goes from one block to another.
+    /// Returns the precondition on the edge from one block to another.
     pub(super) fn along(&mut self, from: BlockId, to: BlockId) -> Precondition {
         match self.of.loops.blocks(to) {
             Some(blocks) if blocks.contains(from.index()) => {
@@ -328,7 +327,7 @@ impl Propagation<'_, '_, '_> {
         }
     }
 
-    /// What is needed at the beginning of a block.
+    /// Returns the precondition at the start of a block.
     pub(super) fn block(&mut self, block: BlockId) -> Precondition {
         if self.is_given_up {
             return None;
@@ -337,7 +336,7 @@ impl Propagation<'_, '_, '_> {
             return known.clone();
         }
         let need = if !self.leads_there.contains(block.index()) {
-            // What is asked for does not lie behind it.
+            // The goal is not reachable from this block.
             self.otherwise(self.of.fails.contains(block.index()))
         } else if limits::exceeds!(self.depth, MAX_DEPTH) {
             self.is_given_up = true;
@@ -352,7 +351,7 @@ impl Propagation<'_, '_, '_> {
         need
     }
 
-    /// What is needed where the statement is not reached any more.
+    /// Returns the precondition where the goal's statement is no longer reachable.
     fn otherwise(&self, fails: bool) -> Precondition {
         if !fails || self.question.counts_all_ways {
             return Some(self.question.at_return.clone()).filter(|_| self.question.at.is_some() || !fails);
@@ -389,7 +388,7 @@ impl Propagation<'_, '_, '_> {
         need
     }
 
-    /// A condition of which nothing is known, or a value.
+    /// Gives up on the goal, and returns an unknown condition or value.
     fn lose(&mut self, reason: GivenUp, position: FlowPosition) -> Precondition {
         self.lost.get_or_insert(reason);
         if self.question.at.is_none() {
@@ -398,8 +397,7 @@ impl Propagation<'_, '_, '_> {
         Some(self.of.unit.unknown_truth(self.of.unit.flow.statements[position]))
     }
 
-    /// A condition without those of its parts that are too large together, the smallest being kept: so the checks that
-    /// stand beside a large one are known whole.
+    /// Drops the largest parts of a condition until it fits. The small checks next to a large one thus stay exact.
     fn without_large_parts(&mut self, large: &Formula, most: u32, position: FlowPosition) -> Precondition {
         let lost = self.lose(GivenUp::TooLarge, position)?;
         let mut sizes: Vec<u32> = large.conjuncts().iter().map(Formula::size).collect();
@@ -414,7 +412,7 @@ impl Propagation<'_, '_, '_> {
         Some(all(kept.cloned().chain([lost])))
     }
 
-    /// What is needed behind the last statement of a block.
+    /// Returns the postcondition of the last statement of a block.
     fn behind(&mut self, block: BlockId) -> Precondition {
         let unit = self.of.unit;
         let last = unit.flow.control.blocks[block].last;
@@ -424,7 +422,7 @@ impl Propagation<'_, '_, '_> {
             return Some(self.question.at_return.clone());
         }
         let needs: Vec<Precondition> = targets.iter().map(|&target| self.along(block, target)).collect();
-        // Where all ways need the same, it does not matter under what control takes which.
+        // If all paths have the same precondition, their conditions do not matter.
         let mut needed = needs.iter().flatten();
         let first = needed.next()?;
         let may_fail = self.asks_number() && needs.iter().any(Option::is_none);
@@ -435,7 +433,7 @@ impl Propagation<'_, '_, '_> {
         self.chosen(ways.into_iter().zip(needs).collect())
     }
 
-    /// What is needed before a statement.
+    /// Returns the precondition of a statement.
     pub(super) fn statement(&mut self, position: FlowPosition, after: Precondition) -> Precondition {
         let unit = self.of.unit;
         let id = unit.flow.statements[position];
@@ -487,7 +485,7 @@ impl Propagation<'_, '_, '_> {
         need.map(|need| unit.before_functions_but(&need, id, called))
     }
 
-    /// What is needed before a statement that does not fail.
+    /// Returns the precondition of a statement that does not fail.
     fn before(&mut self, position: FlowPosition, kind: &StatementKind, after: Precondition) -> Precondition {
         let after = after?;
         let is_same = self.is_constant(&after) || !self.of.concerns(position, kind, &after);
@@ -499,12 +497,11 @@ impl Propagation<'_, '_, '_> {
     }
 }
 
-/// What is needed where one of several ways is taken, each under its condition; those that need nothing are left out.
+/// Combines the preconditions of several paths, each with its condition. Paths without a precondition are omitted.
 pub(super) fn chosen(needs: Vec<(Formula, Precondition)>) -> Precondition {
     let mut needed: Vec<(Formula, Formula)> =
         needs.into_iter().filter_map(|(condition, need)| Some((condition, need?))).collect();
-    // What is left when no other condition holds is where nothing is needed, so that the others are expressed as they
-    // are.
+    // Make a path without a precondition the default case, so that the others keep their own conditions.
     needed.sort_by_key(|(_, need)| need.is_logical(true));
     let mut needed = needed.into_iter().rev();
     let (_, mut made) = needed.next()?;

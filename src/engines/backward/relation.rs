@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-/// A relation, perhaps negated: of reals, not every comparison that does not hold has a relation for it (NaN).
+/// A relation that may be negated. Because of NaN, the negation of a real comparison is not always another relation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct SignedRelation {
     /// The relation.
@@ -24,7 +24,7 @@ pub enum RelationalOperator {
 }
 
 impl RelationalOperator {
-    /// Its operator, as it is written today.
+    /// Returns the operator in its modern spelling.
     pub fn sign(self) -> &'static str {
         match self {
             RelationalOperator::Equal => "==",
@@ -36,7 +36,7 @@ impl RelationalOperator {
         }
     }
 
-    /// What holds when this does not, NaN apart.
+    /// Returns the opposite relation, ignoring NaN.
     pub fn complement(self) -> Self {
         match self {
             RelationalOperator::Equal => RelationalOperator::NotEqual,
@@ -59,7 +59,7 @@ impl RelationalOperator {
         }
     }
 
-    /// Whether values in this order stand in the relation; `None`: they have no order.
+    /// Returns whether the relation holds for values with this ordering. `None` means unordered.
     pub fn holds(self, order: Option<Ordering>) -> bool {
         match (self, order) {
             (RelationalOperator::NotEqual, None) => true,
@@ -73,24 +73,24 @@ impl RelationalOperator {
         }
     }
 
-    /// Whether it asks for an order, which NaN has none of.
+    /// Returns whether the relation requires an ordering, which NaN lacks.
     pub fn is_order(self) -> bool {
         !matches!(self, RelationalOperator::Equal | RelationalOperator::NotEqual)
     }
 }
 
 impl SignedRelation {
-    /// A relation as it is.
+    /// Creates a relation that is not negated.
     pub fn plain(relation: RelationalOperator) -> Self {
         SignedRelation { relation, is_negated: false }
     }
 
-    /// The relation that holds if it does, NaN apart.
+    /// Returns the equivalent plain relation, ignoring NaN.
     pub fn without_nan(self) -> RelationalOperator {
         if self.is_negated { self.relation.complement() } else { self.relation }
     }
 
-    /// Whether values in this order stand in it.
+    /// Returns whether the relation holds for values with this ordering.
     pub fn holds(self, order: Option<Ordering>) -> bool {
         self.relation.holds(order) != self.is_negated
     }

@@ -4,7 +4,7 @@ use super::build::{arithmetic, element};
 use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, QuantifiedRange};
 use super::linear::Linear;
 
-/// The body with sections in the place of the elements that the counter runs through, if that says the same.
+/// Replaces the elements that the counter selects with sections, if that is equivalent.
 pub fn as_section(counter: &QuantifiedRange, body: &Formula) -> Option<Formula> {
     if counter.step.as_integer() != Some(1) {
         return None;

@@ -47,8 +47,7 @@ pub fn failures(unit: &PreconditionContext<'_>, options: &FailureOptions) -> Fai
     found
 }
 
-/// Whether a STOP at a position is reached under a condition only, or stands in a subprogram that does nothing but
-/// report and stop.
+/// Returns whether a STOP is conditional, or is in a subprogram that only reports and stops.
 fn is_governed(unit: &PreconditionContext<'_>, failures: &Failures, position: FlowPosition) -> bool {
     if reports_only(unit) {
         return true;
@@ -176,7 +175,7 @@ impl FailingStatement<'_, '_> {
         }
     }
 
-    /// The character constants that a call is given.
+    /// Returns the character constants that are passed in a call.
     fn texts(&self, procedure: &Reference) -> Option<String> {
         let arguments = procedure.parts.last()?.lists.iter().flat_map(|list| &list.items);
         let arguments = arguments.filter_map(|item| item.expression());
@@ -210,7 +209,7 @@ impl FailingStatement<'_, '_> {
         Some(build::compare(RelationalOperator::NotEqual, actual, value))
     }
 
-    /// What the procedure of a reference needs.
+    /// Adds the requirements of a reference's callee.
     fn requirements(&self, reference: &Reference, place: SourceLocation, found: &mut Failures) {
         let Some(callee) = self.unit.callees.callee(self.id, reference) else { return };
         for failure in self.needed(&callee, &place, &mut found.too_deep) {
@@ -232,7 +231,7 @@ impl FailingStatement<'_, '_> {
             return Vec::new();
         }
         let binding = ArgumentAssociation::new(self.unit, callee, procedure);
-        // What is known in part only is passed on one call further, and not to all those who call the caller.
+        // An approximate requirement is passed on to the direct caller only.
         let is_passed_on =
             |requirement: &&Requirement| requirement.via.is_empty() || !requirement.condition.has_unknown();
         let passed_on = procedure.requirements.iter().filter(is_near).filter(is_passed_on);
@@ -292,13 +291,13 @@ impl FailingStatement<'_, '_> {
     }
 }
 
-/// The text that a formula is.
+/// Returns the string that a formula denotes.
 fn text_of(formula: &Formula) -> Option<String> {
     if let Kind::Text(text) = formula.kind() { Some(text.trim().to_owned()) } else { None }
 }
 
-/// Whether what stands at a span of a statement is evaluated whenever the statement is executed: not as a later operand
-/// of `.and.` or `.or.`, nor under a mask or in a loop of the statement.
+/// Returns whether the expression at a span is evaluated whenever its statement is executed. It is not if it is a later
+/// operand of `.and.` or `.or.`, or is under a mask or in a loop of the statement.
 fn is_evaluated(kind: &StatementKind, span: crate::source::Span) -> bool {
     if matches!(
         kind,

@@ -20,7 +20,7 @@ use crate::syntax::{InputOutput, Name, Reference, StatementId, StatementKind};
 pub struct Touched {
     /// One bit for each, by its root.
     roots: u64,
-    /// Whether all that other units can see are among them.
+    /// Whether they include all variables that other units can see.
     shared: bool,
 }
 
@@ -28,7 +28,7 @@ impl Touched {
     /// Any variable.
     const ANYTHING: Touched = Touched { roots: u64::MAX, shared: true };
 
-    /// Whether a formula may be another one before the statement.
+    /// Returns whether the statement may affect a formula.
     pub fn concerns(self, formula: &Formula) -> bool {
         formula.may_mention_any(self.roots) || self.shared && formula.has_shared()
     }
@@ -46,7 +46,7 @@ impl Touched {
         roots.iter().for_each(|root| self.roots |= root_bit(root));
     }
 
-    /// Adds all that a call may change without being given it.
+    /// Adds the variables that a call may change without receiving them as arguments.
     fn add_shared(&mut self, unit: &PreconditionContext<'_>) {
         self.shared = true;
         self.add_roots(&unit.changes.exposed);
@@ -54,7 +54,7 @@ impl Touched {
 }
 
 impl PreconditionContext<'_> {
-    /// What [`PreconditionContext::before`] may change formulas in.
+    /// Returns the variables that [`PreconditionContext::before`] may replace in a formula.
     pub fn touched(&self, position: FlowPosition, kind: &StatementKind) -> Touched {
         let id = self.flow.statements[position];
         let called = match kind {
@@ -157,7 +157,7 @@ impl PreconditionContext<'_> {
         }
     }
 
-    /// The formula with all unknown that the effects of a statement name, and no functions of the program.
+    /// Makes the variables in a statement's effects unknown, ignoring the functions that it references.
     fn forget_changed(&self, formula: &Formula, position: FlowPosition) -> Formula {
         let id = self.flow.statements[position];
         let place = self.place_of(id);
@@ -186,7 +186,7 @@ impl PreconditionContext<'_> {
         }
     }
 
-    /// The same, looked for anew.
+    /// Like [`Self::each_function`], without the cache.
     pub fn each_function_of(&self, id: StatementId, visit: &mut dyn FnMut(&Reference)) {
         walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, _| {
             let is_call = reference.parts.last().is_some_and(|part| !part.lists.is_empty());
@@ -201,7 +201,7 @@ impl PreconditionContext<'_> {
         self.before_functions_but(formula, id, None)
     }
 
-    /// The same, one reference left out.
+    /// Like [`Self::before_functions`], except for one reference.
     pub fn before_functions_but(&self, formula: &Formula, id: StatementId, except: Option<&Reference>) -> Formula {
         let has_values = || formula.any_node(&mut |node| matches!(node.kind(), Kind::Value(_)));
         if !self.has_functions(id) || !has_values() {
@@ -228,12 +228,12 @@ impl PreconditionContext<'_> {
                     && procedure.changes.is_empty()
                     && procedure.dummies.iter().all(|dummy| !dummy.is_changed)
             }
-            // One that is not known was asked for by the effects.
+            // The effects already account for an unknown function.
             None => !self.flow.position(id).is_some_and(|position| self.calls_at(position)),
         }
     }
 
-    /// Whether a statement refers to functions that may change something, one reference left out.
+    /// Returns whether a statement references functions with side effects, ignoring one reference.
     pub fn has_changing_functions(&self, id: StatementId, except: Option<&Reference>) -> bool {
         let mut found = false;
         self.each_function(id, &mut |reference| {
@@ -244,8 +244,8 @@ impl PreconditionContext<'_> {
         found
     }
 
-    /// The formula before a statement that reads: what a namelist gives is a symbol of its own, of anything else
-    /// nothing is known.
+    /// Returns the precondition of a READ. A namelist value becomes a fresh symbol, and any other value becomes
+    /// unknown.
     fn read(&self, after: &Formula, position: FlowPosition, transfer: &InputOutput) -> Formula {
         let id = self.flow.statements[position];
         let read =

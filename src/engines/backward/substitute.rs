@@ -6,8 +6,8 @@ use super::build::{arithmetic, call, comparison, component, element, merge, nega
 use super::connect::{all, any, equivalent, not};
 use super::formula::{Formula, FormulaSubscript, Kind, NamelistInput, QuantifiedRange};
 
-/// The expression with other expressions in it, which `change` gives for whole nodes; what it gives is not looked into
-/// again. The rest is made anew of its parts, so that it is simplified.
+/// Replaces the nodes for which `change` returns a value, without descending into the replacements. The other nodes are
+/// rebuilt, which simplifies them.
 pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<Formula>) -> Formula {
     if let Some(changed) = change(formula) {
         return changed;
@@ -89,7 +89,7 @@ fn unless_same(formula: &Formula, part: &Formula, made: Formula, make: impl FnOn
     if made.is_same(part) { formula.clone() } else { make(made) }
 }
 
-/// A quantifier over other parts.
+/// Rebuilds a quantifier with a new range and body.
 fn again(counter: &Arc<QuantifiedRange>, range: [Formula; 3], body: Formula) -> Formula {
     let variable = Formula::new(Kind::Bound(counter.number));
     super::connect::for_all(&variable, &counter.name, range, &body)

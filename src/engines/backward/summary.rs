@@ -24,18 +24,18 @@ use crate::limits;
 use crate::names::{SymbolId, SymbolKind};
 use crate::syntax::{DimensionSpec, DummyArgument, Intent, StatementKind, Subprogram, UnitKind};
 
-/// What came of a unit.
+/// The result for one unit.
 #[derive(Clone, Debug)]
 pub struct UnitRequirements {
-    /// What callers must know.
+    /// The contract for its callers.
     pub procedure: Arc<ProcedureContract>,
     /// Calls that fail whenever they are reached.
     pub failing_calls: Vec<FailingCall>,
-    /// Whether no values let it return, though not each way through it fails.
+    /// Whether no input lets it return, although not every path through it fails.
     pub never_returns: bool,
 }
 
-/// A call all of whose requirements together can't be met.
+/// A call whose requirements cannot all be satisfied.
 #[derive(Clone, Debug)]
 pub struct FailingCall {
     /// The statement of the call.
@@ -48,23 +48,23 @@ pub struct FailingCall {
     pub requirements: Vec<Requirement>,
 }
 
-/// Values that are given back are followed in units with at most so many blocks, and so many of them.
+/// The limits on the blocks of a unit whose results are computed, and on the number of results.
 const MAX_BLOCKS: usize = 250;
 const MAX_VALUES: usize = 24;
 
-/// A value that is given back is no larger.
+/// The maximum size of a returned value.
 const MAX_VALUE: u32 = 120;
 
-/// A condition that is larger is not passed on to callers: theirs would not be read any more.
+/// The maximum size of a condition that is passed on to callers. Larger ones would make theirs unreadable.
 const MAX_END: u32 = 60;
 
-/// A unit with more failures is not asked which of them can't happen.
+/// The maximum number of failures for which impossible ones are filtered out.
 const MAX_FAILURES: usize = 400;
 
-/// What comes of a unit that fails at these statements.
+/// Computes the result for a unit with these failures.
 ///
-/// `recursive` are the statements that may lead to a call of the unit itself: what it needs then is not followed. Where
-/// it fails without having come to one of them, that does not matter.
+/// `recursive` lists the statements that may lead to a call of the unit itself, whose requirements are not modelled.
+/// They do not affect failures that occur before them.
 pub fn summarise(
     unit: &PreconditionContext<'_>,
     failures: &Failures,
@@ -89,7 +89,7 @@ pub fn summarise(
         });
         on_entry.push(condition.clone());
         let Some(mut condition) = condition else { continue };
-        // What can't happen, because of what was checked before, is not reported.
+        // A failure that earlier checks make impossible is not reported.
         let is_exact = condition.unknown().is_none() && !limits::exceeds!(failures.all.len(), MAX_FAILURES);
         let is_dead = || {
             let goal = Goal { is_all_or_nothing: true, ..Goal::avoiding(failure).counting_all_ways() };
@@ -105,7 +105,7 @@ pub fn summarise(
         for condition in by_knowledge(condition) {
             match shown(&condition) {
                 None => procedure.undecided.push(failure.undecided(lost.unwrap_or(GivenUp::NothingKnown))),
-                // What is left of ways that exclude each other.
+                // This is the remainder of mutually exclusive paths.
                 Some(shown)
                     if shown.is_logical(false)
                         && let Some(reason) = lost
@@ -145,8 +145,8 @@ pub fn summarise(
     UnitRequirements { procedure: Arc::new(procedure), failing_calls, never_returns }
 }
 
-/// What each failure needs where the unit is entered. Where not all can be found out, what is known whole comes first,
-/// and what fails nearest.
+/// Returns the precondition of each failure on entry to the unit. If the budget does not suffice, exact conditions and
+/// nearby failures have priority.
 fn needs(
     backward: &BackwardAnalysis<'_, '_>,
     failures: &Failures,
@@ -160,7 +160,7 @@ fn needs(
     found
 }
 
-/// A condition without what is not shown of it: ways of control that are not followed. `None` if nothing else is left.
+/// Removes the unknown path conditions, which are not shown. Returns `None` if nothing remains.
 fn shown(condition: &Formula) -> Option<Formula> {
     if !condition.has_unknown() {
         return Some(condition.clone());
@@ -183,16 +183,15 @@ impl Requirement {
     }
 }
 
-/// A condition as those of which it is made, if it has parts that are known whole beside others: the former and the
-/// latter.
+/// Splits a condition into its exact and its approximate parts, if it has both.
 fn by_knowledge(condition: Formula) -> Vec<Formula> {
     let Kind::All(parts) = condition.kind() else { return vec![condition] };
     let (in_part, whole): (Vec<Formula>, Vec<Formula>) = parts.iter().cloned().partition(Formula::has_unknown);
     if in_part.is_empty() || whole.is_empty() { vec![condition] } else { vec![all(whole), all(in_part)] }
 }
 
-/// The calls all of whose requirements together are certainly false where they are reached; `on_entry`: what each
-/// failure needs where the unit is entered.
+/// Returns the calls whose requirements are certainly violated whenever they are reached. `on_entry` has the
+/// precondition of each failure on entry to the unit.
 fn failing_calls(
     unit: &PreconditionContext<'_>,
     backward: &BackwardAnalysis<'_, '_>,
@@ -231,7 +230,7 @@ fn failing_calls(
     found
 }
 
-/// Under what a unit ends the program.
+/// Returns the condition under which a unit ends the program normally.
 pub fn ends_of(unit: &PreconditionContext<'_>, backward: &BackwardAnalysis<'_, '_>, failures: &Failures) -> Ends {
     let mut conditions = Vec::new();
     for end in &failures.ends {
@@ -259,7 +258,7 @@ fn calls_report(unit: &PreconditionContext<'_>, statement: crate::syntax::Statem
     callee.is_some_and(|callee| callee.only_reports)
 }
 
-/// What a declaration says of a procedure, and what it may change.
+/// Returns the contract that follows from a procedure's declarations and side effects.
 fn described(unit: &PreconditionContext<'_>) -> ProcedureContract {
     let Some(subprogram) = subprogram(unit) else { return ProcedureContract::default() };
     let names = &unit.tree.names;
@@ -315,7 +314,7 @@ fn described(unit: &PreconditionContext<'_>) -> ProcedureContract {
         if matches!(root, VariableRoot::Global(_) | VariableRoot::Host(..)) {
             procedure.changes.insert(root);
         } else {
-            // It is not known what others call this storage.
+            // Other units may know this storage under any name.
             procedure.changes_anything |= unit.resolved.symbol(*symbol).in_common;
         }
     }
@@ -327,7 +326,7 @@ fn described(unit: &PreconditionContext<'_>) -> ProcedureContract {
     procedure
 }
 
-/// What the procedures may change that a statement calls, and whether that may be anything.
+/// Returns the variables that a statement's callees may change, and whether they may change anything.
 fn changed_by_callees(
     unit: &PreconditionContext<'_>,
     position: crate::flow::FlowPosition,
@@ -364,7 +363,7 @@ pub fn subprogram<'t>(unit: &PreconditionContext<'t>) -> Option<&'t Subprogram> 
     unit.procedures.subprogram(unit.unit())
 }
 
-/// Finds out what a procedure gives back.
+/// Computes the values that a procedure returns.
 fn give_back(unit: &PreconditionContext<'_>, backward: &BackwardAnalysis<'_, '_>, procedure: &mut ProcedureContract) {
     let is_small = !limits::exceeds!(unit.flow.control.blocks.len(), MAX_BLOCKS);
     if !is_small || subprogram(unit).is_none() || procedure.always_fails {
@@ -432,7 +431,7 @@ fn given_back(unit: &PreconditionContext<'_>, procedure: &ProcedureContract) -> 
             }
         });
     }
-    // What a namelist gives, arrays too.
+    // Include the variables that a namelist assigns, even arrays.
     for &id in &unit.flow.statements {
         let StatementKind::InputOutput(transfer) = &unit.tree.statements[id].kind else { continue };
         if let Some(group) = crate::procedures::namelist_read(unit.tree, unit.resolved, id, transfer) {
@@ -444,7 +443,7 @@ fn given_back(unit: &PreconditionContext<'_>, procedure: &ProcedureContract) -> 
 }
 
 impl PreconditionContext<'_> {
-    /// A formula at the entry of the unit: its own variables have their initial values, or none that is known.
+    /// Replaces the unit's local variables with their initial values, or with unknowns, in a formula on entry.
     pub fn on_entry(&self, formula: &Formula) -> Formula {
         let place = self.flow.statements.first().map(|&id| self.place_of(id));
         let Some(place) = place else { return formula.clone() };

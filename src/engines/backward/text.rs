@@ -4,8 +4,8 @@ use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Quantifie
 use super::relation::SignedRelation;
 use super::sections::as_section;
 
-/// How strongly operators bind, from the weakest (clause 10.1.2); what binds less than its surroundings is put into
-/// brackets.
+/// The precedence of operators, weakest first (clause 10.1.2). An operand that binds less tightly than its context is
+/// parenthesised.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum BindingStrength {
     Equivalence,
@@ -65,7 +65,7 @@ fn write(formula: &Formula) -> (String, BindingStrength) {
     }
 }
 
-/// The text of an operand, in brackets if its operator binds less.
+/// Prints an operand, in parentheses if its operator binds less tightly.
 fn inside(formula: &Formula, least: BindingStrength) -> String {
     let (text, level) = write(formula);
     if level < least { format!("({text})") } else { text }
@@ -79,7 +79,7 @@ fn joined(parts: &[Formula], operator: &str, level: BindingStrength) -> String {
     parts.iter().map(|part| inside(part, level)).collect::<Vec<_>>().join(operator)
 }
 
-/// Alternatives; conjunctions among them stand in brackets, for the reader.
+/// Prints a disjunction. Its conjunctions are parenthesised for readability.
 fn alternatives(parts: &[Formula]) -> String {
     let write = |part: &Formula| {
         let is_all = matches!(part.kind(), Kind::All(_));
@@ -138,7 +138,7 @@ fn real(of: Real) -> String {
     }
 }
 
-/// `all(…)` of sections where that says it, else of an array constructor.
+/// Prints `all(…)` of sections if that is equivalent, or else of an array constructor.
 fn for_all(counter: &QuantifiedRange, body: &Formula) -> String {
     if let Some(section) = as_section(counter, body) {
         return format!("all({})", text(&section));

@@ -11,11 +11,11 @@ use super::loops::Counting;
 use super::propagate::{Precondition, Propagation, chosen};
 use crate::flow::{BlockId, FlowPosition};
 
-/// A loop that does not count is gone through so often.
+/// The maximum number of passes over a loop that is not counted.
 const MAX_ROUNDS: usize = 3;
 
 impl Propagation<'_, '_, '_> {
-    /// What is needed where a loop is entered.
+    /// Returns the precondition on entry to a loop.
     pub(super) fn entering_loop(&mut self, header: BlockId) -> Precondition {
         let Some(blocks) = self.of.loops.blocks(header).cloned() else { return self.block(header) };
         let is_inside = match &self.question.at {
@@ -28,7 +28,7 @@ impl Propagation<'_, '_, '_> {
         if is_inside { self.inside_loop(header, &blocks) } else { self.behind_loop(header, &blocks) }
     }
 
-    /// The variables that a loop changes and that a formula speaks of.
+    /// Returns the variables of a formula that a loop changes.
     fn changed(&self, header: BlockId, blocks: &FixedBitSet, formula: &Formula) -> Vec<VariableRoot> {
         let of_loop = self.of.changed(header, blocks);
         let mut changed: Vec<VariableRoot> =
@@ -48,7 +48,7 @@ impl Propagation<'_, '_, '_> {
         changed
     }
 
-    /// The first statement of a loop by which it may be left beside its header, without failing.
+    /// Returns the first statement, other than the header, that may leave a loop without failing.
     fn early_exit(&self, header: BlockId, blocks: &FixedBitSet) -> Option<FlowPosition> {
         let unit = self.of.unit;
         let control = &unit.flow.control;
@@ -69,7 +69,7 @@ impl Propagation<'_, '_, '_> {
         None
     }
 
-    /// What is needed where a loop is entered, for a statement inside.
+    /// Returns the precondition on entry to a loop, for a goal inside it.
     fn inside_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
         let unit = self.of.unit;
         let Some(counting) = unit.counting(header) else { return self.through_loop(header, blocks) };
@@ -121,7 +121,7 @@ impl Propagation<'_, '_, '_> {
         Some(build::arithmetic(FormulaOperator::Add, variable, way))
     }
 
-    /// What is needed where a loop that does not count is entered: a formula that the loop does not change.
+    /// Returns the precondition on entry to a loop that is not counted, as a fixed point.
     fn through_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
         let unit = self.of.unit;
         let mut assumed: Precondition = Some(build::logical(true));
@@ -149,7 +149,7 @@ impl Propagation<'_, '_, '_> {
         Some(any([unit.unknown_truth(last), forgotten]))
     }
 
-    /// What is needed where a loop is entered, for a statement behind it.
+    /// Returns the precondition on entry to a loop, for a goal after it.
     fn behind_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
         let unit = self.of.unit;
         let control = &unit.flow.control;
@@ -190,7 +190,7 @@ impl Propagation<'_, '_, '_> {
         self.header_statements(header, need)
     }
 
-    /// What is needed before the statements of a header's block.
+    /// Returns the precondition of the statements in a header's block.
     fn header_statements(&mut self, header: BlockId, need: Formula) -> Precondition {
         let of = self.of.unit.flow.control.blocks[header];
         let mut need = Some(need);

@@ -9,7 +9,7 @@ pub fn type_and_rank(kind: &Kind) -> (Type, u8) {
         Kind::Integer(_) | Kind::Bound(_) => (Type::Integer(4), 0),
         Kind::Real(real) => (Type::Real(real.kind), 0),
         Kind::Logical(_) | Kind::ForAll(..) => (Type::Logical, 0),
-        // Of masks they are masks.
+        // A connective of masks is a mask.
         Kind::All(parts) | Kind::Any(parts) => (Type::Logical, parts.iter().map(Formula::rank).max().unwrap_or(0)),
         Kind::Text(text) => (Type::Character(u32::try_from(text.len()).ok()), 0),
         Kind::Value(variable) => (variable.type_, variable.rank),

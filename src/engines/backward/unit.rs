@@ -19,7 +19,7 @@ use crate::program::calls::CallSite;
 use crate::source::Span;
 use crate::syntax::{Expression, Reference, StatementId, Tree, UnitId};
 
-/// What a unit is analysed with.
+/// The context for analysing one unit.
 pub struct PreconditionContext<'t> {
     /// The tree.
     pub tree: &'t Tree,
@@ -29,13 +29,13 @@ pub struct PreconditionContext<'t> {
     pub procedures: &'t FileProcedures<'t>,
     /// The flow of the unit.
     pub flow: &'t UnitFlow,
-    /// What the file declares.
+    /// The declarations of the file.
     pub declared: &'t DeclaredArrays<'t>,
     /// The initial values that declarations of the file give.
     pub initial: &'t InitialValues<'t>,
     /// The dummy arguments in order.
     pub dummies: Vec<Option<SymbolId>>,
-    /// What is known of the procedures that it calls.
+    /// The contracts of its callees.
     pub callees: &'t dyn CalleeLookup,
     pub(super) cache: FormulaCache,
     pub(super) changes: UnitChanges,
@@ -102,7 +102,7 @@ impl<'t> PreconditionContext<'t> {
         made
     }
 
-    /// An expression as a formula, if that was found out. What is unknown in it is another value each time.
+    /// Returns the cached formula of an expression. Formulas with unknowns differ each time.
     pub fn lowered(&self, statement: StatementId, expression: &Expression) -> Option<Formula> {
         let known =
             self.cache.expressions.borrow().get(&(statement, std::ptr::from_ref(expression).addr())).cloned()?;
@@ -119,7 +119,7 @@ impl<'t> PreconditionContext<'t> {
         }))
     }
 
-    /// Remembers an expression as a formula.
+    /// Caches the formula of an expression.
     pub fn note_lowered(&self, statement: StatementId, expression: &Expression, formula: &Formula) {
         self.cache.expressions.borrow_mut().insert((statement, std::ptr::from_ref(expression).addr()), formula.clone());
     }
@@ -129,30 +129,30 @@ impl<'t> PreconditionContext<'t> {
         self.flow.unit
     }
 
-    /// Where a span stands.
+    /// Returns the location of a span.
     pub fn place(&self, span: Span) -> SourceLocation {
         let (path, start, _) = self.tree.source.texts.locate(span);
         SourceLocation { file: Arc::from(path), line: start.line, column: start.column }
     }
 
-    /// Where a statement stands.
+    /// Returns the location of a statement.
     pub fn place_of(&self, statement: StatementId) -> SourceLocation {
         let new = || self.place(self.tree.statements[statement].span);
         self.cache.places.borrow_mut().entry(statement).or_insert_with(new).clone()
     }
 
-    /// A value of which nothing is known.
+    /// Creates an unknown value.
     pub fn unknown(&self, shown: impl Into<Arc<str>>, place: SourceLocation, type_: Type, rank: u8) -> Formula {
         let number = self.cache.next_unknown();
         Formula::new(Kind::Unknown(Arc::new(Unknown { number, shown: shown.into(), place, type_, rank })))
     }
 
-    /// A truth value of which nothing is known, and that is not shown.
+    /// Creates an unknown truth value that is not shown.
     pub fn unknown_truth(&self, statement: StatementId) -> Formula {
         self.unknown("", self.place_of(statement), Type::Logical, 0)
     }
 
-    /// A value of which nothing is known, in the place of an expression.
+    /// Creates an unknown value that replaces an expression.
     pub fn unknown_expression(&self, statement: StatementId, expression: &Expression) -> Formula {
         let text = String::from_utf8_lossy(self.tree.source.texts.bytes(expression.span)).into_owned();
         let rank = self.resolved.rank(self.tree, statement, expression).unwrap_or(0);
@@ -179,7 +179,7 @@ impl<'t> PreconditionContext<'t> {
         made
     }
 
-    /// What a variable is known by.
+    /// Returns the identity of a variable.
     pub fn root(&self, symbol: SymbolId) -> VariableRoot {
         let at = self.dummies.iter().position(|dummy| *dummy == Some(symbol));
         if let Some(at) = at.and_then(|at| u32::try_from(at).ok()) {

@@ -18,7 +18,7 @@ use super::point::Point;
 use super::state::DimensionBounds;
 use super::summary::ProcedureSummary;
 
-/// The terms of a caller that the places of a procedure stand for in one call.
+/// Maps the symbolic variables of a callee to terms of the caller, for one call.
 pub struct CallSubstitution<'c> {
     callee: &'c ProcedureSummary,
     /// The actual argument of each dummy argument.
@@ -27,7 +27,7 @@ pub struct CallSubstitution<'c> {
 }
 
 impl<'c> CallSubstitution<'c> {
-    /// The binding of a call's arguments.
+    /// Binds the actual arguments of a call to the callee's dummy arguments.
     pub fn new(callee: &'c ProcedureSummary, site: &'c CallSite<'_>) -> Self {
         let mut actual = vec![None; callee.dummies.len()];
         for (argument, position) in site.arguments.iter().zip(callee.positions(site)) {
@@ -38,12 +38,12 @@ impl<'c> CallSubstitution<'c> {
         CallSubstitution { callee, actual, terms: FxHashMap::default() }
     }
 
-    /// The actual argument of a dummy argument.
+    /// Returns the actual argument of a dummy argument.
     pub fn actual(&self, dummy: usize) -> Option<&'c Expression> {
         self.actual.get(dummy).copied().flatten()
     }
 
-    /// A term of the procedure in the caller's terms.
+    /// Translates a term of the callee into the caller's terms.
     pub fn term(&mut self, point: &mut Point<'_, '_>, term: &Term) -> Option<Term> {
         let mut places = Vec::new();
         crate::symbolic::places_of(term, &mut places);
@@ -51,7 +51,7 @@ impl<'c> CallSubstitution<'c> {
         substitute(term, &|place| self.terms.get(&place).cloned())
     }
 
-    /// A condition of the procedure in the caller's terms.
+    /// Translates a condition of the callee into the caller's terms.
     pub fn condition(&mut self, point: &mut Point<'_, '_>, condition: &Condition) -> Option<Condition> {
         let mut places = Vec::new();
         condition.places(&mut places);
@@ -116,7 +116,7 @@ impl<'c> CallSubstitution<'c> {
         Some(())
     }
 
-    /// What a value on entry of the procedure is in the caller.
+    /// Returns the caller's term for an entry value of the callee.
     fn entry(&self, point: &mut Point<'_, '_>, entry: &EntryValue) -> Option<Term> {
         match &entry.root {
             EntryVariable::Local => None,
@@ -147,7 +147,7 @@ impl<'c> CallSubstitution<'c> {
                 return Some(place_term(point.unit.entry_place(&key, Aspect::Present)));
             }
         }
-        // One that is not allocated or associated is absent.
+        // An actual argument that is not allocated or associated counts as absent.
         if let ExpressionKind::Reference(reference) = &actual.kind
             && reference.parts.last().is_some_and(|part| part.lists.is_empty())
             && (point.unit.is_allocatable(point.statement, reference)
@@ -159,7 +159,7 @@ impl<'c> CallSubstitution<'c> {
         Some(constant(1))
     }
 
-    /// What a component of an argument is.
+    /// Returns the caller's term for a component of an argument.
     fn component(&self, point: &mut Point<'_, '_>, at: usize, entry: &EntryValue) -> Option<Term> {
         let ExpressionKind::Reference(reference) = &self.actual(at)?.kind else { return None };
         if reference.parts.iter().any(|part| !part.lists.is_empty()) {
@@ -181,7 +181,7 @@ impl<'c> CallSubstitution<'c> {
     }
 }
 
-/// The value of an actual argument, or its truth value.
+/// Returns the integer or truth value of an actual argument.
 fn value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
     if point.is_integer(actual) {
         return Some(point.integer(actual));
@@ -197,10 +197,10 @@ fn value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
     is_logical.then(|| point.truth(actual))
 }
 
-/// What a procedure that is called takes for granted, as demands under a rule.
+/// Instantiates a callee's preconditions as obligations under `rule`.
 ///
-/// Its loops are assumed to run, as the caller's are. Its branches are not assumed to be taken: a statement in a branch
-/// demands something only of calls that take the branch.
+/// The callee's loops are assumed to run, as the caller's are. Its branches are not assumed to be taken: a statement in
+/// a branch constrains only the calls that take the branch.
 pub fn callee_demands(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, rule: &'static Rule) -> Vec<Obligation> {
     let mut found = Vec::new();
     let Some(callee) = call.callee() else { return found };
@@ -213,7 +213,7 @@ pub fn callee_demands(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, rule:
         let Some(branches) = binding.condition(point, &Condition::all(branches)) else { continue };
         let Some(loops) = binding.condition(point, &Condition::all(loops)) else { continue };
         let Some(condition) = binding.condition(point, &assumption.condition) else { continue };
-        // A test of a counter for one value is a branch, too.
+        // A test that a counter has one particular value also counts as a branch.
         let is_equality = |part: &Condition| matches!(part, Condition::Compare(Relation::Zero, _));
         let (equalities, loops): (Vec<_>, Vec<_>) = loops.conjuncts().iter().cloned().partition(is_equality);
         let guard = Condition::implies(&branches, Condition::all(loops));
@@ -227,7 +227,7 @@ pub fn callee_demands(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, rule:
     found
 }
 
-/// Records which provisos of the called procedures hold at the calls of a statement.
+/// Records which provisos of the callees hold at the calls of a statement.
 pub fn note_provisos(point: &mut Point<'_, '_>) {
     let calls = point.unit.calls(point.statement);
     for call in calls.all.iter().chain(&calls.operations) {
@@ -248,7 +248,7 @@ pub fn note_provisos(point: &mut Point<'_, '_>) {
     }
 }
 
-/// The extents of the result of a function that is called.
+/// Returns the extents of a called function's result.
 pub fn result_shape(point: &mut Point<'_, '_>, reference: &Reference) -> Option<Vec<Term>> {
     let calls = point.unit.calls(point.statement);
     let call = calls.made_by(reference)?;
@@ -258,8 +258,8 @@ pub fn result_shape(point: &mut Point<'_, '_>, reference: &Reference) -> Option<
     extents.iter().map(|extent| binding.term(point, extent)).collect()
 }
 
-/// Whether the elements of an array that is handed over take another number of storage units than those of the dummy
-/// argument, as where complex numbers become pairs of real ones: then elements can't be counted against each other.
+/// Returns whether the elements of an actual argument and of its dummy argument differ in storage size, as when complex
+/// numbers are passed as pairs of reals. Their element counts are then not comparable.
 fn has_other_elements(point: &Point<'_, '_>, dummy: Option<SymbolType>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(reference) = &actual.kind else {
         return dummy.is_some_and(|dummy| dummy.is_character());
@@ -272,7 +272,7 @@ fn has_other_elements(point: &Point<'_, '_>, dummy: Option<SymbolType>, actual: 
     matches!((dummy.bytes(), actual.bytes()), (Some(one), Some(other)) if one != other)
 }
 
-/// Whether an array stands on other storage (EQUIVALENCE, a Cray pointer): its extents don't say how much there is.
+/// Returns whether an array overlays other storage (EQUIVALENCE, a Cray pointer), so that its extents do not limit it.
 fn is_overlaid(point: &Point<'_, '_>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(reference) = &actual.kind else { return false };
     point.symbol(reference).is_some_and(|symbol| point.unit.resolved.symbol(symbol).equivalenced)

@@ -14,7 +14,7 @@ use super::summary::{ProcedureSummary, SharedChanges};
 use super::unit::SymbolicUnit;
 
 impl<'t> SymbolicUnit<'t> {
-    /// The calls of a statement.
+    /// Collects the calls of a statement.
     pub(super) fn found_calls(&self, id: StatementId) -> StatementCalls<'t> {
         let callees = self.callees;
         let sites = callees.sites(id).iter().filter(|site| site.form != CallForm::Undeclared);
@@ -34,7 +34,7 @@ impl<'t> SymbolicUnit<'t> {
             }
         }
         kept.retain(|key| !changed.contains(key));
-        // What acts like a call and is none: a statement that is not understood, a namelist group of a module.
+        // An unparsed statement or a namelist group of a module has the effects of a call.
         if all.is_empty() && self.flow.position(id).is_some_and(|at| self.flow.effects.calls.binary_search(&at).is_ok())
         {
             shared_changes = SharedChanges::any();
@@ -53,8 +53,8 @@ impl<'t> SymbolicUnit<'t> {
         StatementCalls { reshaped, objects, all, operations, kept, shared_changes }
     }
 
-    /// Whether a function in the condition of a one-line IF, or in the bounds of a loop, may change something before
-    /// the rest is executed.
+    /// Returns whether a function in the condition of a logical IF, or in the bounds of a loop, may change a variable
+    /// before the rest of the statement is executed.
     pub(super) fn changes_in_condition(&self, id: StatementId) -> bool {
         let end = match &self.tree.statements[id].kind {
             StatementKind::If { condition, .. } => condition.span.end,
@@ -67,8 +67,8 @@ impl<'t> SymbolicUnit<'t> {
         })
     }
 
-    /// The variables that calls in a statement may give another shape: what is passed to a dummy argument that is
-    /// allocatable or a pointer, or to a procedure whose interface is not known; and the bases of components.
+    /// Returns the variables that the calls in a statement may reshape. These are the arguments passed to allocatable
+    /// or pointer dummy arguments or through an unknown interface, and the bases of components.
     fn reshaped_by_calls(
         &self,
         id: StatementId,
@@ -154,7 +154,7 @@ fn changed_arguments(callee: &ProcedureSummary, site: &CallSite<'_>) -> Option<V
     callee.positions(site).into_iter().map(|position| Some(callee.dummies.get(position?)?.is_changed)).collect()
 }
 
-/// The reference that an argument is.
+/// Returns an argument's expression, if it is a reference.
 pub fn argument_reference(argument: &Argument) -> Option<&Reference> {
     match &argument.expression()?.kind {
         ExpressionKind::Reference(reference) => Some(reference),

@@ -25,7 +25,7 @@ impl ProcedureCall<'_> {
     }
 }
 
-/// The calls of a statement, and what they do together.
+/// The calls of a statement and their combined effects.
 #[derive(Default)]
 pub struct StatementCalls<'t> {
     /// The CALL and the function references.
@@ -33,13 +33,13 @@ pub struct StatementCalls<'t> {
     /// The defined operations and the defined assignment. Their preconditions are checked, but their side effects are
     /// not modelled.
     pub operations: Vec<ProcedureCall<'t>>,
-    /// The arguments that they leave as they are.
+    /// The arguments that the calls leave unchanged.
     pub kept: BTreeSet<ArrayKey>,
-    /// What they may change that is not local.
+    /// The non-local variables that the calls may change.
     pub shared_changes: SharedChanges,
-    /// The variables whose type-bound procedures they are.
+    /// The objects whose type-bound procedures are called.
     pub objects: Vec<ArrayKey>,
-    /// The variables that they may give another shape.
+    /// The variables that the calls may reshape.
     pub reshaped: BTreeSet<SymbolId>,
 }
 
@@ -54,22 +54,22 @@ impl<'t> StatementCalls<'t> {
         self.operations.iter().find(|call| call.site.arguments.last().and_then(|it| it.expression()) == Some(operand))
     }
 
-    /// The procedures that they may mean.
+    /// Returns the possible callees of all calls.
     pub fn callees(&self) -> impl Iterator<Item = Option<&ProcedureSummary>> {
         self.all.iter().flat_map(|call| &call.callees).map(Option::as_deref)
     }
 
-    /// Whether one may end the program; of a procedure of which nothing is known it is taken that it may.
+    /// Returns whether a callee may end the program. An unknown procedure may.
     pub fn may_stop(&self) -> bool {
         self.callees().any(|callee| callee.is_none_or(|callee| callee.may_stop))
     }
 
-    /// Whether one is known to lead to a STOP.
+    /// Returns whether a callee is known to contain or lead to a STOP.
     pub fn has_stop(&self) -> bool {
         self.callees().flatten().any(|callee| callee.has_stop)
     }
 
-    /// Their actual arguments.
+    /// Returns the actual arguments of all calls.
     pub fn arguments(&self) -> Vec<&'t Expression> {
         let references = self.all.iter().filter_map(|call| call.site.reference);
         references.flat_map(Reference::arguments).filter_map(Argument::expression).collect()

@@ -3,20 +3,20 @@
 use super::verdict::{CheckedStatement, Verdict};
 use crate::diagnostics::counts::Additive;
 
-/// What became of demands.
+/// The number of obligations with each verdict.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct VerdictCounts {
-    /// All of them.
+    /// The total number of obligations.
     pub demands: usize,
-    /// Those that hold whatever the values.
+    /// Obligations that hold for all values.
     pub hold: usize,
-    /// Those that fail whenever their statement is reached.
+    /// Obligations that fail whenever their statement is reached.
     pub fail: usize,
-    /// Those that hold only if an array is degenerate.
+    /// Obligations that hold only if an array is degenerate.
     pub degenerate: usize,
-    /// Those that procedures take for granted.
+    /// Obligations that became preconditions.
     pub assumed: usize,
-    /// Those that are not decided.
+    /// Obligations that could not be decided.
     pub undecided: usize,
 }
 
@@ -32,7 +32,7 @@ impl Additive for VerdictCounts {
 }
 
 impl VerdictCounts {
-    /// Counts the demands of a statement.
+    /// Counts the obligations of a statement.
     pub fn note(&mut self, judged: &CheckedStatement) {
         let (all, open) = (judged.demands.len(), judged.open.len());
         self.demands += all;
@@ -46,7 +46,7 @@ impl VerdictCounts {
         }
     }
 
-    /// `12 checks: 9 hold, 1 fails, 2 assumed`.
+    /// Formats the counts, as in `12 checks: 9 hold, 1 fails, 2 assumed`.
     pub fn sentence(&self) -> String {
         let named = [
             (self.hold, "hold"),

@@ -21,10 +21,10 @@ pub struct DeclaredArrays<'t> {
 }
 
 impl<'t> DeclaredArrays<'t> {
-    /// Those of a file.
+    /// Collects the declarations of a file.
     pub fn new(tree: &'t Tree, resolved: &Resolved) -> Self {
         let mut found = DeclaredArrays::default();
-        // The blocks go on from statement to statement within a unit.
+        // Several statements of a unit can continue the same block.
         let mut blocks: BTreeMap<(Option<UnitId>, String), Vec<SymbolId>> = BTreeMap::new();
         for (id, statement) in tree.statements.iter_enumerated() {
             if let ScopeKind::Type(_) = resolved.scope_kind(resolved.scope_of(id)) {
@@ -49,7 +49,7 @@ impl<'t> DeclaredArrays<'t> {
             let mut offset = 0;
             for &member in &members {
                 let of = resolved.symbol(member);
-                // Behind an array, or in another type, it is not known which storage it has.
+                // After an array or a member of another type, the storage offset is unknown.
                 let is_plain = |type_: crate::names::SymbolType| type_.kind.is_none() && type_.length.is_none();
                 let type_ = of.type_.filter(|type_| of.shape.is_none() && is_plain(*type_));
                 let Some(bytes) = type_.and_then(|type_| type_.bytes()) else { break };
@@ -60,7 +60,7 @@ impl<'t> DeclaredArrays<'t> {
         found
     }
 
-    /// The shape that an array is declared with, and the statement.
+    /// Returns the declared shape of an array and the statement that declares it.
     pub fn spec(&self, symbol: SymbolId) -> Option<(StatementId, &'t ArraySpec)> {
         self.specs.get(&symbol).copied()
     }
@@ -71,12 +71,12 @@ impl<'t> DeclaredArrays<'t> {
         self.spec(symbol).is_some_and(|(_, spec)| !spec.dimensions.iter().any(is_colon))
     }
 
-    /// The arrays that are declared.
+    /// Returns all declared arrays.
     pub fn specs(&self) -> impl Iterator<Item = (SymbolId, StatementId, &'t ArraySpec)> + '_ {
         self.specs.iter().map(|(&symbol, &(statement, spec))| (symbol, statement, spec))
     }
 
-    /// A name that all units share for a variable of a module or a scalar in a COMMON block.
+    /// Returns a program-wide name for a module variable or a scalar in a COMMON block.
     pub fn global_name(&self, tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> Option<String> {
         let variable = resolved.symbol(symbol);
         if variable.in_common {
@@ -85,12 +85,12 @@ impl<'t> DeclaredArrays<'t> {
         variable_name(tree, resolved, symbol)
     }
 
-    /// The variables that a unit has in COMMON blocks.
+    /// Returns the variables that a unit has in COMMON blocks.
     pub fn in_common(&self, unit: UnitId) -> &[SymbolId] {
         self.members.get(&Some(unit)).map_or(&[], Vec::as_slice)
     }
 
-    /// Whether a variable is the last one of a COMMON block.
+    /// Returns whether a variable is the last member of a COMMON block.
     pub fn is_last_in_common(&self, symbol: SymbolId) -> bool {
         self.last_in_common.contains(&symbol)
     }
@@ -100,17 +100,17 @@ fn block_name(tree: &Tree, group: &NamedGroup) -> String {
     group.name.map_or(String::new(), |name| tree.names.text(name.name).to_owned())
 }
 
-/// What a unit mentions.
+/// The variables that a unit mentions.
 #[derive(Debug, Default)]
 pub struct Mentioned {
-    /// The variables, with their components, by the first name.
+    /// The variables with their components, keyed by the base name.
     pub variables: BTreeMap<SymbolId, BTreeSet<ArrayKey>>,
-    /// The integer arrays of which it names elements, by the positions at which they may change.
+    /// The integer arrays whose elements are referenced, keyed by the positions at which they may change.
     pub changed_arrays: FxHashMap<FlowPosition, Vec<ArrayKey>>,
 }
 
 impl Mentioned {
-    /// What a unit with this flow mentions.
+    /// Collects the variables that a unit mentions.
     pub fn new(tree: &Tree, resolved: &Resolved, flow: &UnitFlow) -> Self {
         let mut found = Mentioned::default();
         let mut arrays: BTreeMap<SymbolId, BTreeSet<ArrayKey>> = BTreeMap::new();
@@ -141,7 +141,7 @@ impl Mentioned {
     }
 }
 
-/// Whether a reference, whose first name means a symbol, is an element or section of an integer array.
+/// Returns whether a reference is an element or section of an integer array.
 fn is_integer_element(
     tree: &Tree,
     resolved: &Resolved,

@@ -6,7 +6,7 @@ use crate::syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, Ope
 
 use super::point::Point;
 
-/// Types between which there are intrinsic operations and assignments.
+/// A group of types that can be mixed in intrinsic operations and assignments.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum TypeFamily {
     Numeric,
@@ -16,7 +16,7 @@ enum TypeFamily {
 }
 
 impl Point<'_, '_> {
-    /// Whether an assignment is certainly a defined one.
+    /// Returns whether an assignment is certainly a defined assignment.
     pub fn is_defined_assignment(&self, target: &Reference, value: &Expression) -> bool {
         match (self.family_of_reference(target), self.family(value)) {
             (Some(left), Some(right)) => left != right,
@@ -25,7 +25,7 @@ impl Point<'_, '_> {
         }
     }
 
-    /// Whether some of the operations of one level are certainly defined ones.
+    /// Returns whether any operation at one precedence level is certainly a defined operation.
     pub fn has_defined_operation(&self, operations: &Operations) -> bool {
         let mut left = self.family(&operations.first);
         for (operator, operand) in &operations.rest {
@@ -43,12 +43,12 @@ impl Point<'_, '_> {
         false
     }
 
-    /// Whether an expression is of a derived type, or polymorphic.
+    /// Returns whether an expression has a derived type or is polymorphic.
     pub fn is_derived(&self, expression: &Expression) -> bool {
         self.family(expression) == Some(TypeFamily::Derived)
     }
 
-    /// The family of the type of an expression, if it can be seen; operations are taken for intrinsic ones.
+    /// Returns the type family of an expression, if it is evident. Operations are assumed to be intrinsic.
     fn family(&self, expression: &Expression) -> Option<TypeFamily> {
         match &expression.kind {
             ExpressionKind::Literal(literal) => match literal.kind {
@@ -94,7 +94,7 @@ impl Point<'_, '_> {
     }
 }
 
-/// Of an intrinsic operator, the family of its operands, if there is only one, and that of its result.
+/// Returns the operand family of an intrinsic operator, if it has only one, and its result family.
 fn intrinsic_families(operator: &BinaryOperator) -> Option<(Option<TypeFamily>, TypeFamily)> {
     match operator {
         BinaryOperator::Defined(_) => None,

@@ -7,15 +7,15 @@ use crate::symbolic::{Condition, SymbolicVariable, Term};
 
 use super::region::ReplacementId;
 
-/// What the definition of a place is to be made of.
+/// The inputs from which a symbolic variable's definition is built on demand.
 pub enum Deferred {
-    /// That of another place, in some iterations.
+    /// The definition of another variable, instantiated for some iterations.
     Copy(SymbolicVariable, ReplacementId),
-    /// The conditions of ways that meet, and the value on each.
+    /// The conditions of the paths that join, and the value on each path.
     Join(Rc<[Condition]>, Vec<Term>),
 }
 
-/// That a term is the one of some terms whose condition holds; where none does, nothing is said of it.
+/// Builds the condition that `joined` equals the term whose condition holds. If none holds, `joined` is unconstrained.
 pub fn chosen(joined: &Term, conditions: &[Condition], terms: &[Term]) -> Condition {
     let is_this = |term: &Term| Condition::equal(joined, term).unwrap_or(Condition::True);
     let ways = conditions.iter().zip(terms);
@@ -27,13 +27,14 @@ pub fn chosen(joined: &Term, conditions: &[Condition], terms: &[Term]) -> Condit
     Condition::any(one_of.chain([none_of]))
 }
 
-/// How many comparisons [`chosen`] makes of these conditions at most.
+/// Returns an upper bound on the number of comparisons that [`chosen`] builds from these conditions.
 pub fn size_of_choice(conditions: &[Condition]) -> usize {
     let times = if is_exclusive(conditions) { 1 } else { 2 };
     conditions.iter().map(|condition| times * condition.size() + 1).sum()
 }
 
-/// Whether of some conditions evidently at most one holds: of each two, one has a part whose negation the other has.
+/// Returns whether conditions are evidently mutually exclusive: in each pair, one has a conjunct that the other
+/// negates.
 fn is_exclusive(conditions: &[Condition]) -> bool {
     let has_all = |all: &Condition, parts: &Condition| {
         parts.conjuncts().iter().all(|part| all.conjuncts().binary_search(part).is_ok())

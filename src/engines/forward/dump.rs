@@ -6,7 +6,7 @@ use super::obligation::Obligation;
 use super::unit::SymbolicUnit;
 use super::verdict::{CheckedStatement, Verdict};
 
-/// The demands of each statement: the rule, what is demanded, under what, and the verdict.
+/// Prints the obligations of each statement with their rule, condition, guard and verdict.
 pub fn dump(
     unit: &SymbolicUnit<'_>,
     judged: &[CheckedStatement],

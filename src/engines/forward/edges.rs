@@ -11,8 +11,8 @@ use super::point::Point;
 use super::unit::SymbolicUnit;
 
 impl SymbolicUnit<'_> {
-    /// Under what control goes from the statement at a position, which ends its block, to each of the blocks that
-    /// follow it. DO statements are left to whoever walks through loops.
+    /// Returns the condition of each edge that leaves the block ending at `position`. DO statements are handled by the
+    /// loop traversal.
     pub fn branches(point: &mut Point<'_, '_>, position: FlowPosition, targets: &[BlockId]) -> Vec<Condition> {
         let (tree, flow) = (point.unit.tree, point.unit.flow);
         if targets.len() < 2 {
@@ -36,7 +36,7 @@ impl SymbolicUnit<'_> {
     }
 }
 
-/// A condition of which nothing is known and that nothing was read for.
+/// Returns a fresh condition that depends on no known variable.
 fn unknown(point: &mut Point<'_, '_>) -> Condition {
     let region = point.region();
     let origin = PlaceOrigin::Opaque(ThinVec::new());
@@ -79,7 +79,7 @@ fn select_case(
             .iter()
             .map(|target| match met.iter().find(|(at, _)| at == target) {
                 Some((_, condition)) => condition.clone(),
-                // CASE DEFAULT, of which a program that is none has several, or what stands behind.
+                // CASE DEFAULT (an invalid program may have several), or the code after the construct.
                 None => otherwise.clone(),
             })
             .collect(),

@@ -11,7 +11,7 @@ use super::point::Point;
 use super::state::ArrayElement;
 
 impl Point<'_, '_> {
-    /// The value of an element of an integer array that only this unit and what it calls change.
+    /// Returns the value of an element of an integer array that only this unit and its callees change.
     pub(super) fn element(&mut self, reference: &Reference) -> Option<Term> {
         let (array, subscripts) = self.element_of(reference)?;
         let type_ = self.unit.resolved.type_of(self.unit.tree, self.statement, reference)?;
@@ -41,8 +41,8 @@ impl Point<'_, '_> {
         Some(term)
     }
 
-    /// The array and the subscripts of a reference to an element of an array that is no pointer and stands in no array
-    /// of structures.
+    /// Splits an element reference into array and subscripts, unless the array is a pointer or part of an array of
+    /// structures.
     fn element_of<'r>(&self, reference: &'r Reference) -> Option<(ArrayKey, Vec<&'r Expression>)> {
         let (last, before) = reference.parts.split_last()?;
         let [list] = last.lists.as_slice() else { return None };
@@ -60,7 +60,7 @@ impl Point<'_, '_> {
         let subscripts =
             list.items.iter().map(|item| item.expression().filter(is_scalar)).collect::<Option<Vec<_>>>()?;
         let array = self.unit.key_of(self.statement, reference)?;
-        // What a name in ASSOCIATE stands for changes under its own name, too.
+        // The selector of an associate name can also change under its own name.
         let is_variable = !matches!(self.unit.resolved.symbol(array.symbol).kind, SymbolKind::AssociateName { .. });
         is_variable.then_some((array, subscripts))
     }

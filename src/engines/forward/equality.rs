@@ -13,22 +13,23 @@ use super::place::{Aspect, EntryValue, PlaceOrigin};
 use super::unit::SymbolicUnit;
 use super::verdict::{Equality, within};
 
-/// The most by which extents may differ that are said to be nearly equal: borders of stencils are not wider.
+/// The largest difference between extents that count as nearly equal. Stencil borders are not wider than this.
 const MAX_SLACK: i64 = 8;
-/// A size beyond what tests for small cases let through: what is nearly equal only below it is not reported.
+/// A size above the usual tests for small cases. Extents that are nearly equal only below it are not reported.
 const LARGE: i64 = 1000;
 
-/// An equality that may be needed.
+/// An equality that a statement may require.
 struct Candidate {
     equality: Equality,
     /// The other extent, or 1.
     other: Term,
-    /// That the two differ by more than what is reported.
+    /// The condition that the extents differ by too much to be reported.
     far: Condition,
 }
 
 impl Candidate {
-    /// That two extents of an array are equal, or that one is 1; `None` if that can be decided without the program.
+    /// Builds the candidate that two extents of an array are equal, or that one is 1. Returns `None` if that is
+    /// trivially true or false.
     fn new(array: &NamedArray, left: (usize, Term), right: Option<(usize, Term)>) -> Option<Self> {
         let (other, largest) = match &right {
             Some((_, term)) => (term.clone(), MAX_SLACK),
@@ -43,7 +44,7 @@ impl Candidate {
 }
 
 impl SymbolicUnit<'_> {
-    /// The equality of two extents of an array, or of one and 1, that all must have that holds.
+    /// Returns an equality that the obligations force between two extents of an array, or between an extent and 1.
     pub(super) fn forced_equality(
         &mut self,
         reached: &Condition,
@@ -55,9 +56,9 @@ impl SymbolicUnit<'_> {
         let known = self.known_of(&asked, true);
         let with_parts: Vec<Condition> = asked.into_iter().chain(known.iter().cloned()).collect();
         let mut candidates = self.candidates(arrays, parts);
-        // Of what is not spoken of nothing follows.
+        // Nothing follows for extents that the obligations do not mention.
         candidates.retain(|one| !one.far.any_place(&mut |place| !with_parts.iter().any(|part| part.mentions(place))));
-        // Mostly none of them must hold: then all can be broken at once.
+        // Usually no equality is forced, and one query shows that all can be violated together.
         let all_far = with_parts.iter().chain(candidates.iter().map(|candidate| &candidate.far)).cloned();
         if candidates.is_empty() || candidates.len() > 1 && self.solver.is_possible(&[Condition::all(all_far)]) {
             return None;
@@ -69,23 +70,23 @@ impl SymbolicUnit<'_> {
             if equality.right.is_some() {
                 equality.slack = self.forced_slack(&with_parts, &equality.left.1, &other);
             }
-            // Where a test has left the small cases, a number is no more than a bound from the other side.
+            // After a test that selects the small cases, the number is just the opposite bound.
             if self.is_small_case(reached, &equality.left.1, &other) {
                 continue;
             }
-            // Where an array whose shape comes from a caller or from code that is not followed must have so many
-            // elements each way, that is what it is to be like.
+            // The shape comes from a caller or from unmodelled code, so requiring a fixed size in each dimension is a
+            // contract.
             let is_given = self.is_given(&equality.left.1) && self.is_given(&other);
             if is_given && self.only_value(&Condition::all(with_parts.iter().cloned()), &other).is_some() {
                 continue;
             }
-            // From what can't be everything follows.
+            // Contradictory premises imply everything.
             let large = Condition::at_most(&constant(LARGE), &other).filter(|_| equality.slack > 0);
             let with_equality = with_parts.iter().cloned().chain([equality.condition()]).chain(large);
             if !self.solver.is_possible(&[Condition::all(with_equality)]) {
                 continue;
             }
-            // What follows from earlier statements alone is not reported here.
+            // An equality that follows from earlier statements alone is not reported here.
             let unequal = equality.condition().not();
             let without = premises.iter().chain(&known).chain([reached]).cloned().chain([unequal]);
             let without = Condition::all(without);
@@ -96,13 +97,13 @@ impl SymbolicUnit<'_> {
         None
     }
 
-    /// That none of the equalities holds, even nearly, that a statement with these demands might need.
+    /// Returns conditions under which none of a statement's candidate equalities holds, even approximately.
     pub(super) fn unequal_extents(&mut self, arrays: &[NamedArray], parts: &[Condition]) -> Vec<Condition> {
         self.candidates(arrays, parts).into_iter().map(|candidate| candidate.far).collect()
     }
 
-    /// The equalities of extents of the arrays that a statement names, and of the unit's dummy arguments, that what the
-    /// statement demands speaks of.
+    /// Returns the candidate equalities that the obligations mention, for the statement's arrays and the unit's dummy
+    /// arrays.
     fn candidates(&mut self, named: &[NamedArray], parts: &[Condition]) -> Vec<Candidate> {
         let of_unit = self.shaped_dummies();
         let arrays = || named.iter().filter(|array| !array.is_contract);
@@ -112,7 +113,7 @@ impl SymbolicUnit<'_> {
                 pairs.extend(known_extents(array).skip(at + 1).map(|right| (array, left, Some(right))));
             }
         }
-        // That a size must be a number says nothing of an array that the statement does not name.
+        // A size that must equal a constant is not reported for an array that the statement does not name.
         pairs.retain(|&(array, left, right)| {
             arrays().any(|one| one.name == array.name)
                 || right.into_iter().chain([left]).all(|(_, extent)| extent.as_constant().is_none())
@@ -123,7 +124,7 @@ impl SymbolicUnit<'_> {
         let mut met = FxHashSet::default();
         pairs.retain(|&(_, (_, left), right)| {
             let other = right.map_or(&one, |(_, extent)| extent);
-            // Whoever has made an array meanwhile, by ALLOCATE or by assignment, may have made it so.
+            // An unmodelled ALLOCATE or assignment may have given the array this shape.
             let is_made_so = || self.is_made_unseen(left) && self.is_made_unseen(other);
             let is_given_so =
                 || self.is_given(left) && self.is_given(other) && are_both_equal_to_another(parts, left, other);
@@ -141,8 +142,8 @@ impl SymbolicUnit<'_> {
             .collect()
     }
 
-    /// By how much two terms may differ at most under some conditions, of which it is known that it is no more than
-    /// borders explain.
+    /// Returns the largest difference between two terms under some conditions. It is known to be at most a border
+    /// width.
     fn forced_slack(&mut self, under: &[Condition], left: &Term, right: &Term) -> i64 {
         let mut is_forced = |slack: i64| {
             within(left, right, slack).is_some_and(|near| {
@@ -157,8 +158,8 @@ impl SymbolicUnit<'_> {
         slack
     }
 
-    /// Whether a statement is reached only where an extent is at most a number: with the demand that it is no less,
-    /// that is no equality that a program would have to have been made for.
+    /// Returns whether a statement is reached only when an extent is at most some constant. An obligation that it is at
+    /// least that constant then forces an equality, but not a suspicious one.
     fn is_small_case(&mut self, reached: &Condition, left: &Term, right: &Term) -> bool {
         let (extent, number) = match (left.as_constant(), right.as_constant()) {
             (None, Some(_)) => (left, right),
@@ -196,19 +197,19 @@ impl SymbolicUnit<'_> {
         left.iter().chain(&right).any(|&place| self.may_be_named_constant(place)) || left.iter().any(is_reread)
     }
 
-    /// Whether an extent is what whoever made the array has given it.
+    /// Returns whether an extent was chosen by the code that created the array.
     fn is_given(&self, extent: &Term) -> bool {
         let is_of_entry = |entry: &EntryValue| matches!(entry.aspect, Aspect::Extent(_));
         self.is_made_unseen(extent)
             || matches!(self.origin(extent), Some(PlaceOrigin::Entry(entry)) if is_of_entry(entry))
     }
 
-    /// Whether an extent comes from where the array got another shape on the way, which is not followed.
+    /// Returns whether an extent results from an unmodelled change of shape.
     fn is_made_unseen(&self, extent: &Term) -> bool {
         matches!(self.origin(extent), Some(PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_) | PlaceOrigin::Joined))
     }
 
-    /// Where the value of a term comes from that is one place.
+    /// Returns the origin of a term that is a single symbolic variable.
     fn origin(&self, term: &Term) -> Option<&PlaceOrigin> {
         match term.single_term() {
             Some((Atom::SymbolicVariable(place), 1)) => Some(&self.places.info(*place).origin),
@@ -217,12 +218,12 @@ impl SymbolicUnit<'_> {
     }
 }
 
-/// The extents of an array that are known, by dimension from 1.
+/// Returns the known extents of an array with their dimensions, counted from 1.
 fn known_extents(array: &NamedArray) -> impl Iterator<Item = (usize, &Term)> {
     (1..).zip(&array.extents).filter_map(|(dimension, extent)| Some((dimension, extent.as_ref()?)))
 }
 
-/// Whether two extents are demanded to be what a third term is, each by itself: that is what the array is to be like.
+/// Returns whether two extents are each required to equal the same third term, which makes the equality intentional.
 fn are_both_equal_to_another(parts: &[Condition], left: &Term, right: &Term) -> bool {
     let others = |extent: &Term| -> BTreeSet<Term> {
         let zeros = parts.iter().flat_map(Condition::conjuncts).filter_map(|part| match part {

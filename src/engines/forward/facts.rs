@@ -5,30 +5,30 @@ use rustc_hash::FxHashSet;
 use crate::limits;
 use crate::symbolic::{Condition, SymbolicVariable};
 
-/// Facts with more comparisons go with no question.
+/// The maximum number of comparisons in a fact that is added to solver queries.
 const MAX_FACT: usize = 16;
 
-/// A premise, and what holds where it does.
+/// A premise and its consequence.
 pub type Implication = (Condition, Condition);
 
-/// What was noted to hold, the latest last.
+/// The facts recorded so far.
 #[derive(Default)]
 pub struct Facts {
-    /// All of it.
+    /// The facts, oldest first.
     pub noted: Vec<Fact>,
     known: FxHashSet<Implication>,
 }
 
-/// Something that holds, with its places in order.
+/// A fact with its symbolic variables.
 pub struct Fact {
-    /// What holds.
+    /// The condition that holds.
     pub condition: Condition,
-    /// Its places.
+    /// Its variables, sorted.
     pub places: Vec<SymbolicVariable>,
 }
 
 impl Facts {
-    /// Notes that something holds wherever a premise does.
+    /// Records that `premise` implies `what`.
     pub fn add(&mut self, premise: Condition, what: Condition) {
         let is_new = self.known.insert((premise.clone(), what.clone()));
         if !is_new || limits::exceeds!(premise.size() + what.size(), MAX_FACT) {
@@ -42,7 +42,7 @@ impl Facts {
         self.noted.push(Fact { condition, places });
     }
 
-    /// Whether something was noted to hold under a premise.
+    /// Returns whether this implication has been recorded.
     pub fn contains(&self, premise: &Condition, what: &Condition) -> bool {
         self.known.contains(&(premise.clone(), what.clone()))
     }

@@ -34,7 +34,7 @@ pub struct DummyAccess {
     pub dummy: SymbolId,
     /// The reference.
     pub span: Span,
-    /// How far it accesses the array: once, or as often as a procedure does to which it is passed.
+    /// The furthest elements that it accesses: one, or several if the array is passed to a procedure.
     pub ends: Vec<LastAccess>,
 }
 

@@ -9,19 +9,19 @@ use crate::symbolic::{Condition, SymbolicVariable};
 use super::place::{Aspect, PlaceOrigin, Places};
 use super::unit::SymbolicUnit;
 
-/// Why it is not known whether a statement is certain to fail.
+/// The reason why a failure cannot be shown to be certain.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Gap {
-    /// What is asked about a unit has a limit, which was reached before.
+    /// The unit's solver budget was already spent.
     Limit,
-    /// Whether it is reached depends on this, which is not followed and may have to do with what is demanded.
+    /// Reachability depends on this unmodelled value, which may be related to the obligation.
     Opaque(SymbolicVariable),
-    /// With what earlier statements demand, nothing is known that leads to it.
+    /// No path to the statement is known that satisfies the obligations of earlier statements.
     Unreached,
 }
 
 impl Gap {
-    /// As a clause.
+    /// Formats the reason as a clause.
     pub fn text(self, places: &Places) -> String {
         match self {
             Gap::Limit => "the limit on solver queries for this procedure was reached".to_owned(),
@@ -32,8 +32,7 @@ impl Gap {
 }
 
 impl SymbolicUnit<'_> {
-    /// What is missing where what a statement is reached under does not say all that matters for some conditions: a
-    /// part of it that is not understood depends on what they depend on.
+    /// Returns a gap if an unmodelled part of the path condition shares a dependency with `parts`.
     pub(super) fn gap(&mut self, reached: &Condition, parts: &[Condition]) -> Option<Gap> {
         let mut wanted: Option<BTreeSet<SymbolicVariable>> = None;
         for part in reached.conjuncts() {
@@ -43,7 +42,7 @@ impl SymbolicUnit<'_> {
             let behind = self.truths_behind(part);
             let opaque = behind.iter().copied().find(|&place| self.is_opaque(place));
             let is_truth = opaque.is_some();
-            // A number that is not followed was computed of something, too.
+            // An unmodelled number also has inputs.
             let read: Vec<SymbolicVariable> =
                 places.iter().flat_map(|&place| self.read_behind(place)).copied().collect();
             if !is_truth && !read.is_empty() {
@@ -63,17 +62,17 @@ impl SymbolicUnit<'_> {
         None
     }
 
-    /// Whether a place has a value that is not followed.
+    /// Returns whether a variable has an unmodelled value.
     pub fn is_opaque(&self, place: SymbolicVariable) -> bool {
         matches!(self.places.info(place).origin, PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_))
     }
 
-    /// The truth values that a condition has, and those that these are made of.
+    /// Returns the truth variables of a condition, including those in their definitions.
     fn truths_behind(&mut self, condition: &Condition) -> BTreeSet<SymbolicVariable> {
         self.defined_by(truths(condition))
     }
 
-    /// Whether a condition speaks of nothing but values on entry, what loops count, and what these define.
+    /// Returns whether a condition mentions only entry values, loop counters and variables defined from these.
     pub fn is_of_entry(&mut self, condition: &Condition) -> bool {
         let mut places = Vec::new();
         condition.places(&mut places);
@@ -84,7 +83,7 @@ impl SymbolicUnit<'_> {
         })
     }
 
-    /// Places with those that define them.
+    /// Returns variables together with all variables in their definitions.
     fn defined_by(&mut self, places: Vec<SymbolicVariable>) -> BTreeSet<SymbolicVariable> {
         let mut met = BTreeSet::new();
         let mut pending = places;
@@ -92,22 +91,22 @@ impl SymbolicUnit<'_> {
             if met.insert(place)
                 && let Some(definition) = self.definition(place)
             {
-                // One that is joined is said to be equal to others.
+                // The definition of a joined value equates it with others.
                 definition.places(&mut pending);
             }
         }
         met
     }
 
-    /// What is missing for an equality to be reported: what a statement is reached under may say that it holds. What is
-    /// enough is a way to the statement without what may say so.
+    /// Returns the gap that prevents reporting an equality, because the path condition may imply it. There is no gap if
+    /// some path to the statement has no such test.
     pub(super) fn gap_of_equality(
         &mut self,
         reached: &Condition,
         parts: &[Condition],
         equality: &Condition,
     ) -> Option<Gap> {
-        // Of truth values that are none of data it is not known what they have to do with sizes.
+        // An unmodelled truth value may depend on sizes, unless it is a test of data.
         let is_of_data = |place: SymbolicVariable| match &self.places.info(place).origin {
             PlaceOrigin::Data(_) => true,
             PlaceOrigin::Entry(entry) => entry.aspect == Aspect::Present,
@@ -124,7 +123,7 @@ impl SymbolicUnit<'_> {
         }
     }
 
-    /// A condition under which another one holds, without values that are not followed and may depend on some places.
+    /// Returns a sufficient condition for `condition` that avoids unmodelled values which may depend on `wanted`.
     fn without_unknown(&mut self, condition: &Condition, wanted: &BTreeSet<SymbolicVariable>) -> Condition {
         match condition {
             Condition::All(parts) => Condition::all(parts.iter().map(|part| self.without_unknown(part, wanted))),
@@ -152,7 +151,7 @@ impl SymbolicUnit<'_> {
     }
 }
 
-/// The places of a condition that stand for truth values.
+/// Returns the variables of a condition that represent truth values.
 pub fn truths(condition: &Condition) -> Vec<SymbolicVariable> {
     match condition {
         Condition::Logical(place, _) => vec![*place],

@@ -20,7 +20,7 @@ impl SymbolicUnit<'_> {
         self.solver.is_impossible(&question)
     }
 
-    /// Moves the blame from a tolerable demand to another demand of the statement that does harm, if there is one.
+    /// Moves the blame from a tolerable obligation to a harmful one of the same statement, if there is one.
     pub(super) fn blame_harmful(&mut self, judged: &mut CheckedStatement) {
         let Verdict::Fails(blamed, _) = judged.verdict else { return };
         if judged.demands[blamed].tolerance.is_none() {

@@ -6,7 +6,7 @@ use crate::names::{Resolved, ScopeKind, SymbolId, TypeId};
 use crate::program::data::data_values;
 use crate::syntax::{Expression, Initializer, StatementId, StatementKind, Tree, UnitKind};
 
-/// Initial values of variables and named constants, and of components.
+/// The initial values of variables, named constants and components.
 #[derive(Debug, Default)]
 pub struct InitialValues<'t> {
     variables: FxHashMap<SymbolId, (StatementId, &'t Expression)>,
@@ -15,7 +15,7 @@ pub struct InitialValues<'t> {
 }
 
 impl<'t> InitialValues<'t> {
-    /// Those of a file.
+    /// Collects the initial values of a file.
     pub fn new(tree: &'t Tree, resolved: &Resolved) -> Self {
         let mut found = InitialValues::default();
         for (id, statement) in tree.statements.iter_enumerated() {
@@ -72,17 +72,17 @@ impl<'t> InitialValues<'t> {
         found
     }
 
-    /// The initial value of a variable of a module, or of a constant of it, by their names.
+    /// Returns the initial value of a module's variable or named constant.
     pub fn of_module(&self, module: &str, name: &str) -> Option<(StatementId, &'t Expression)> {
         self.modules.get(&(module.to_owned(), name.to_owned())).copied()
     }
 
-    /// The initial value of a variable or named constant, and the statement that gives it.
+    /// Returns the initial value of a variable or named constant, and the statement that specifies it.
     pub fn of_variable(&self, symbol: SymbolId) -> Option<(StatementId, &'t Expression)> {
         self.variables.get(&symbol).copied()
     }
 
-    /// The default initial value of a component.
+    /// Returns the default initial value of a component.
     pub fn of_component(
         &self,
         resolved: &Resolved,

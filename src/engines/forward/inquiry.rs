@@ -9,7 +9,7 @@ use super::point::Point;
 use super::state::DimensionBounds;
 
 impl Point<'_, '_> {
-    /// SIZE, LBOUND and UBOUND that are scalars.
+    /// Evaluates SIZE, LBOUND or UBOUND with a scalar result.
     pub(super) fn inquiry(&mut self, function: &Intrinsic, list: &ArgumentList) -> Option<Term> {
         let names = &self.unit.tree.names;
         let array = function.argument("array", list, names)?;
@@ -46,11 +46,11 @@ impl Point<'_, '_> {
         }
     }
 
-    /// What LBOUND or UBOUND gives of a dimension of a whole array: the bound, but 1 or 0 if the dimension has no
-    /// extent (Fortran 2023, 16.9.119 and 16.9.213).
+    /// Evaluates LBOUND or UBOUND for a dimension of a whole array. The result is the bound, or 1 and 0 respectively if
+    /// the extent is zero (Fortran 2023, 16.9.119 and 16.9.213).
     fn inquired_bound(&mut self, dimension: &DimensionBounds, is_lower: bool, text: String) -> Option<Term> {
         let DimensionBounds { lower, extent, .. } = dimension;
-        // Of one of assumed size there is always something.
+        // The last dimension of an assumed-size array is never empty.
         let Some(extent) = extent else { return is_lower.then(|| lower.clone()) };
         let bound = if is_lower { lower.clone() } else { sum(lower, extent)?.checked_add_constant(-1)? };
         if lower.as_constant() == Some(1) || extent.as_constant().is_some_and(|extent| extent > 0) {

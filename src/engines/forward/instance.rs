@@ -15,28 +15,28 @@ use super::place::PlaceInfo;
 use super::region::{Iteration, Iterations, LoopRegionId, ReachedThere, Replacement, ReplacementId, is_within};
 use super::unit::SymbolicUnit;
 
-/// Instances of one demand that are looked at.
+/// The maximum number of instances of one obligation.
 const MAX_INSTANCES: usize = 24;
 
-/// Comparisons in the instances of one demand that are looked at.
+/// The maximum number of comparisons in all instances of one obligation.
 const MAX_COMPARISONS: usize = 100;
 
-/// Counters of one loop (DO CONCURRENT, FORALL) whose last values are looked at.
+/// The maximum number of counters of one loop (DO CONCURRENT, FORALL) whose last values are examined.
 const MAX_COUNTERS: usize = 3;
 
-/// A condition in some iterations of the loops around it.
+/// A condition instantiated for particular iterations of the enclosing loops.
 #[derive(Clone, Debug)]
 pub struct Instance {
-    /// The iterations of inner loops; those of outer ones are any.
+    /// The iterations of the inner loops. The outer loops are at arbitrary iterations.
     pub iterations: Iterations,
-    /// That it is as demanded, if it is reached there.
+    /// The condition that the obligation holds if the statement is reached in these iterations.
     pub condition: Condition,
-    /// Under what the loops around those iterations are reached.
+    /// The path condition of the loops around these iterations.
     pub reached: Condition,
 }
 
 impl SymbolicUnit<'_> {
-    /// A demand in the first and last iterations of the loops around it.
+    /// Instantiates an obligation for the first and last iterations of the enclosing loops.
     pub fn instances(&mut self, chain: &[LoopRegionId], reached: &Condition, condition: &Condition) -> Vec<Instance> {
         let mut found: Vec<Instance> = Vec::new();
         let mut size = 0;
@@ -56,11 +56,12 @@ impl SymbolicUnit<'_> {
         found
     }
 
-    /// The iterations that a demand is asked of: first those in which only what it speaks of is at its last.
+    /// Returns the iterations in which to check an obligation. Those in which only the counters that it mentions are at
+    /// their last values come first.
     fn looked_at(&self, chain: &[LoopRegionId], reached: &Condition, condition: &Condition) -> Vec<Iterations> {
         let counting = self.counting(chain, condition);
         let splits = || (0..chain.len()).rev();
-        // What holds where the statement is reached holds in each iteration of a loop that it has nothing to do with.
+        // The path condition holds in every iteration of a loop on which it does not depend.
         let changes = |region: LoopRegionId| {
             self.regions[region].first_values.iter().any(|(place, _)| condition.mentions(*place))
         };
@@ -84,8 +85,8 @@ impl SymbolicUnit<'_> {
         all
     }
 
-    /// Whether the last iteration of a loop may demand more than the first, though the demand does not speak of what it
-    /// counts: a test other than the two of its range does, or a value may that is defined in it.
+    /// Returns whether the last iteration may require more than the first, although the obligation does not mention the
+    /// counter. This happens if a test other than the loop's range mentions it, or a value defined in the loop may.
     fn may_differ_at_last(&self, region: LoopRegionId, reached: &Condition, condition: &Condition) -> bool {
         let tests = |place: SymbolicVariable| {
             reached.conjuncts().iter().filter(|part| part.mentions(place)).map(Condition::size).sum::<usize>()
@@ -99,7 +100,7 @@ impl SymbolicUnit<'_> {
             || reached.any_place(&mut is_defined_inside)
     }
 
-    /// The loops that count what a condition speaks of, or what the bounds of such a loop speak of.
+    /// Returns the loops whose counters occur in a condition, or in the bounds of another such loop.
     fn counting(&self, chain: &[LoopRegionId], condition: &Condition) -> Vec<LoopRegionId> {
         let mut places = Vec::new();
         condition.places(&mut places);
@@ -117,13 +118,13 @@ impl SymbolicUnit<'_> {
         counting
     }
 
-    /// The iterations of some loops that are looked at; `with_last` says of which the last one is.
+    /// Returns the combinations of iterations to examine. `with_last` lists the loops whose last iteration is included.
     fn choices(&self, chain: &[LoopRegionId], with_last: &[LoopRegionId]) -> Vec<Iterations> {
         let mut all: Vec<Iterations> = vec![Iterations::new()];
         for &region in chain {
             let of = &self.regions[region];
             let count = if with_last.contains(&region) { of.counters.len().min(MAX_COUNTERS) } else { 0 };
-            // Where a procedure may end the program, the last iterations need not come.
+            // If a callee may end the program, the last iterations need not be executed.
             let comes_to_end = !of.is_left_early && (self.takes_calls_to_return || !self.may_stop_in(region));
             let is_there = |lasts: usize| {
                 (0..count).all(|at| lasts & (1 << at) == 0 || comes_to_end && of.counters[at].last.is_some())
@@ -146,8 +147,8 @@ impl SymbolicUnit<'_> {
         all
     }
 
-    /// How far from an end of a loop the nearest iteration is in which the loops of a chain run, if they certainly
-    /// do not at that end.
+    /// Returns the distance from one end of a loop to the nearest iteration in which the inner loops run, if they
+    /// certainly do not run at that end.
     fn shift(&self, end: Iteration, chain: &[LoopRegionId]) -> Option<i64> {
         let [counter] = self.regions[end.region].counters.as_slice() else { return None };
         let shifts = chain.iter().flat_map(|&region| &self.regions[region].counters).filter_map(|inner| {
@@ -161,13 +162,14 @@ impl SymbolicUnit<'_> {
         shifts.max_by_key(|shift| shift.unsigned_abs()).filter(|_| counter.last.is_some())
     }
 
-    /// Whether a procedure that is called in a loop may end the program.
+    /// Returns whether a procedure that is called in a loop may end the program.
     pub fn may_stop_in(&self, region: LoopRegionId) -> bool {
         let of = &self.regions[region];
         self.stopping_calls.iter().any(|&call| of.first <= call && call <= of.end)
     }
 
-    /// A demand in some iterations; nothing if no more follows from it than that something is not known there.
+    /// Instantiates an obligation for some iterations. Returns nothing if the instance would constrain only unknown
+    /// values.
     fn instance(&mut self, iterations: Iterations, reached: &Condition, condition: &Condition) -> Option<Instance> {
         let replacement = self.replacements.numbers.get(&iterations).copied().unwrap_or_else(|| {
             let made = self.replacement(&iterations);
@@ -193,7 +195,7 @@ impl SymbolicUnit<'_> {
         (condition != Condition::True).then(|| Instance { iterations, condition, reached: there.around.clone() })
     }
 
-    /// What counters are in some iterations, of which there is at least one.
+    /// Returns the substitution of counters for a non-empty list of iterations.
     fn replacement(&mut self, iterations: &Iterations) -> Option<ReplacementId> {
         let replacement =
             self.replacements.all.push(Replacement { iterations: iterations.clone(), ..Replacement::default() });
@@ -207,7 +209,8 @@ impl SymbolicUnit<'_> {
         Some(replacement)
     }
 
-    /// Under what a statement is reached in some iterations, given that it is in one.
+    /// Returns the path condition of a statement in some iterations, assuming that it is reached in at least one
+    /// iteration.
     fn reached_there(
         &mut self,
         replacement: ReplacementId,
@@ -217,7 +220,7 @@ impl SymbolicUnit<'_> {
         let (mut around, mut unreached, mut unknown) = (Vec::new(), Vec::new(), Vec::new());
         for part in reached.conjuncts() {
             let there = self.replaced(replacement, part)?;
-            // What is the same in all iterations holds, and each loop has an iteration with the bounds that it has now.
+            // The loop-invariant conditions hold, and each loop runs with its current bounds.
             let mut counters = iterations.iter().flat_map(|iteration| &self.regions[iteration.region].counters);
             if there == *part || counters.any(|counter| counter.runs == there && part.mentions(counter.place)) {
                 around.push(there);
@@ -233,7 +236,7 @@ impl SymbolicUnit<'_> {
         Some(ReachedThere { around: Condition::all(around), unreached: Condition::any(unreached), unknown })
     }
 
-    /// Whether a place has a definition, made or not.
+    /// Returns whether a variable has a definition, which may still be deferred.
     fn is_defined(&self, place: SymbolicVariable) -> bool {
         self.places.info(place).definition.is_some() || self.deferred.contains_key(&place)
     }
@@ -257,8 +260,8 @@ impl SymbolicUnit<'_> {
         substitute(term, &|place| terms.get(&place).cloned())
     }
 
-    /// Gives a place that is another one in each iteration its value in those of a replacement: what it is at first, if
-    /// that is known and asked for, or else a place of its own.
+    /// Adds a variable that differs between iterations to a substitution. It maps to its first value, if that is known
+    /// and applies, and otherwise to a fresh variable.
     fn make_copy(&mut self, replacement: ReplacementId, place: SymbolicVariable) {
         let Replacement { iterations, terms, .. } = &self.replacements.all[replacement];
         let (around, info) = (iterations[0].region, self.places.info(place));
@@ -279,7 +282,7 @@ impl SymbolicUnit<'_> {
         self.replacements.all[replacement].terms.insert(place, value);
     }
 
-    /// What always holds of a place.
+    /// Returns the condition that always holds for a variable.
     pub fn definition(&mut self, place: SymbolicVariable) -> Option<Condition> {
         match self.deferred.remove(&place) {
             Some(Deferred::Copy(original, replacement)) => {

@@ -13,13 +13,13 @@ use super::region::LoopRegionId;
 use super::state::{DimensionBounds, Dimensions, SymbolicState};
 use super::unit::{SymbolicUnit, from_extent};
 
-/// Comparisons in the definition of a value where ways meet; what would have more is not followed.
+/// The maximum number of comparisons in the definition of a joined value. Larger values become opaque.
 const MAX_DEFINITION: usize = 120;
 
-/// The conditions of ways that meet, without what they have in common.
+/// The conditions of the paths that join, without their common conjuncts.
 struct BranchConditions {
     ways: Rc<[Condition]>,
-    /// Whether values are followed through it.
+    /// Whether values are tracked through the join.
     is_followed: bool,
 }
 
@@ -32,7 +32,7 @@ impl BranchConditions {
 }
 
 impl SymbolicUnit<'_> {
-    /// What variables are where ways meet that are taken under these conditions.
+    /// Merges the states of the paths that join.
     pub fn join(&mut self, ways: &[(Condition, SymbolicState)], region: LoopRegionId) -> SymbolicState {
         let [(_, first), rest @ ..] = ways else { return SymbolicState::default() };
         if rest.iter().all(|(_, state)| state == first) {
@@ -71,7 +71,7 @@ impl SymbolicUnit<'_> {
         }
     }
 
-    /// The value that is one of these, each under its condition.
+    /// Builds the value that equals each term under its condition.
     fn joined(&mut self, name: &str, conditions: &BranchConditions, terms: Vec<Term>, region: LoopRegionId) -> Term {
         if terms.iter().all(|term| *term == terms[0]) {
             return terms[0].clone();
@@ -122,7 +122,7 @@ impl SymbolicUnit<'_> {
     }
 }
 
-/// The keys for which two tables do not have the same.
+/// Returns the keys at which two maps differ.
 fn differing<'m, V: PartialEq>(left: &'m BTreeMap<ArrayKey, V>, right: &'m BTreeMap<ArrayKey, V>) -> Vec<&'m ArrayKey> {
     let mut found = Vec::new();
     let mut others = right.iter().peekable();
@@ -136,7 +136,7 @@ fn differing<'m, V: PartialEq>(left: &'m BTreeMap<ArrayKey, V>, right: &'m BTree
     found
 }
 
-/// The conditions without the parts that all of them have.
+/// Removes the conjuncts that all conditions share.
 fn without_common<'c>(conditions: impl Iterator<Item = &'c Condition> + Clone) -> Vec<Condition> {
     let mut all = conditions.clone();
     let Some(first) = all.next() else { return Vec::new() };

@@ -9,21 +9,21 @@ use crate::symbolic::{Condition, SymbolicVariable};
 
 use super::unit::SymbolicUnit;
 
-/// Facts that are taken for one question, definitions of places left out.
+/// The maximum number of facts in one solver query, not counting definitions.
 const MAX_FACTS: usize = 10;
 
-/// Comparisons in the definitions that are taken for one question.
+/// The maximum number of comparisons in the definitions of one solver query.
 const MAX_DEFINED: usize = 150;
 
-/// So many parts are all looked at.
+/// A path condition with at most this many conjuncts is used in full.
 const FEW_PARTS: usize = 6;
 
-/// Parts with more comparisons are left out where others are chosen from.
+/// The maximum number of comparisons in a conjunct that is selected from a longer path condition.
 const MAX_PART: usize = 12;
 
 impl SymbolicUnit<'_> {
-    /// The parts of what a statement is reached under that have to do with some conditions, directly, by what their
-    /// places are defined by, or by one other part.
+    /// Returns the conjuncts of a path condition that are related to `conditions`: directly, through definitions, or
+    /// through one other conjunct.
     pub fn relevant(&mut self, reached: &Condition, conditions: &[Condition]) -> Condition {
         let parts = reached.conjuncts();
         if parts.len() <= FEW_PARTS {
@@ -51,8 +51,8 @@ impl SymbolicUnit<'_> {
         Condition::all(parts.iter().zip(taken).filter(|(_, taken)| *taken).map(|(part, _)| part.clone()))
     }
 
-    /// These conditions with what is known of their places: definitions, and, if they are wanted, what earlier
-    /// statements demanded.
+    /// Extends conditions with the definitions of their variables and, if `with_facts` is set, the obligations of
+    /// earlier statements.
     pub fn with_known(&mut self, conditions: impl IntoIterator<Item = Condition>, with_facts: bool) -> Vec<Condition> {
         let mut all: Vec<Condition> = conditions.into_iter().collect();
         let known = self.known_of(&all, with_facts);
@@ -60,18 +60,18 @@ impl SymbolicUnit<'_> {
         all
     }
 
-    /// A condition with the definitions of all places behind it, however long they are.
+    /// Extends a condition with the definitions of all variables on which it depends, without a size limit.
     pub fn with_definitions(&mut self, condition: Condition) -> Condition {
         let known = self.known_within(std::slice::from_ref(&condition), false, usize::MAX);
         Condition::all(known.into_iter().chain([condition]))
     }
 
-    /// What is known of the places of some conditions.
+    /// Returns the definitions and facts about the variables of some conditions.
     pub fn known_of(&mut self, conditions: &[Condition], with_facts: bool) -> Vec<Condition> {
         self.known_within(conditions, with_facts, MAX_DEFINED)
     }
 
-    /// The same, with so many comparisons in definitions at most.
+    /// Like `known_of`, with at most `most_defined` comparisons in definitions.
     fn known_within(&mut self, conditions: &[Condition], with_facts: bool, most_defined: usize) -> Vec<Condition> {
         let mut known = Vec::new();
         let mut met: FxHashSet<SymbolicVariable> = FxHashSet::with_capacity_and_hasher(56, FxBuildHasher);
@@ -94,7 +94,7 @@ impl SymbolicUnit<'_> {
             if !with_facts || limits::reached!(MAX_FACTS, taken.len() >= MAX_FACTS) {
                 break;
             }
-            // The latest first: what they say is nearest.
+            // The latest facts are the most relevant.
             let mut left = self.facts.noted.iter().enumerate().rev().filter(|(at, _)| !taken.contains(at));
             let Some((at, fact)) = left.find(|(_, fact)| fact.places.iter().any(|place| met.contains(place))) else {
                 break;
@@ -106,7 +106,7 @@ impl SymbolicUnit<'_> {
         known
     }
 
-    /// The places that conditions depend on, by definition or by what was read for them.
+    /// Returns the variables on which conditions depend, through definitions or as inputs of opaque values.
     pub fn closure(&mut self, conditions: &[Condition]) -> BTreeSet<SymbolicVariable> {
         let mut pending = Vec::new();
         conditions.iter().for_each(|condition| condition.places(&mut pending));

@@ -8,26 +8,27 @@ use super::footprint::DummyAccess;
 use super::point::Point;
 use super::region::LoopRegionId;
 
-/// A condition that must hold whenever a statement is executed, else the program fails there.
+/// A condition that must hold whenever a statement is executed.
 #[derive(Clone, Debug)]
 pub struct Obligation {
-    /// The rule that it breaks otherwise.
+    /// The rule that is violated otherwise.
     pub rule: &'static Rule,
-    /// The part of the statement that demands it.
+    /// The part of the statement that requires it.
     pub span: Span,
-    /// Under what the part is executed, if the statement is.
+    /// The condition under which that part is executed, given that the statement is.
     pub guard: Condition,
-    /// What must hold.
+    /// The condition that must hold.
     pub condition: Condition,
     /// The loops inside the statement (FORALL, implied DO) around the part, outermost first.
     pub regions: Vec<LoopRegionId>,
-    /// Why.
+    /// The details for the message.
     pub subject: Subject,
-    /// Why it may be broken without harm. Such a demand is neither a fact for later statements nor a precondition.
+    /// The reason why a violation may be harmless. Such an obligation is neither a fact for later statements nor a
+    /// precondition.
     pub tolerance: Option<Tolerance>,
 }
 
-/// A reason for which a demand may be broken without harm.
+/// A reason why the violation of an obligation may be harmless.
 #[derive(Clone, Debug)]
 pub enum Tolerance {
     /// The subscript runs on into the following columns of a contiguous array.
@@ -37,63 +38,63 @@ pub enum Tolerance {
     UnusedSurplus(Condition),
 }
 
-/// What a demand is about, for the text of a finding.
+/// The subject of an obligation, for the message of a finding.
 #[derive(Clone, Debug)]
 pub enum Subject {
     /// A subscript or a bound of a section.
     Subscript(BoundedSubscript),
-    /// Two shapes that must be the same, as a sentence that says whose they are.
+    /// Two shapes that must conform.
     Shapes {
-        /// The text of the first, and its extent.
+        /// The text and extent of the first operand.
         left: (String, Term),
-        /// The same of the second.
+        /// The text and extent of the second operand.
         right: (String, Term),
         /// The dimension, from 1.
         dimension: usize,
     },
-    /// Something else: what is needed, and what there is.
+    /// Two other sizes, of which one must be at least the other.
     Sizes {
-        /// What must be large enough.
+        /// The available size.
         there: Amount,
-        /// For what.
+        /// The required size.
         needed: Amount,
     },
-    /// What a procedure demands where it is called: its name, the line and the text of what demands it.
+    /// A precondition of a callee.
     Callee {
-        /// Its name.
+        /// The name of the callee.
         procedure: String,
-        /// Where the statement stands that demands it: the file, unless it is this one, and the line.
+        /// The file of the statement that requires it, unless that is the current file.
         file: Option<std::path::PathBuf>,
-        /// The line.
+        /// The line of that statement.
         line: u32,
-        /// What is demanded there.
+        /// The text of the precondition.
         text: String,
     },
 }
 
-/// How large something is, as a clause: `'x' hands over 5 elements`.
+/// A size, with the clause that describes it: `'x' has 5 elements`.
 #[derive(Clone, Debug)]
 pub struct Amount {
-    /// What is said of it: `'x' hands over`.
+    /// The text before the number: `'x' has`.
     pub clause: String,
     /// The number.
     pub number: Term,
-    /// Whether it counts elements, which is said.
+    /// Whether the word "elements" follows the number.
     pub of_elements: bool,
 }
 
 impl Amount {
-    /// A number of elements.
+    /// Creates a number of elements.
     pub fn of_elements(clause: impl Into<String>, number: Term) -> Self {
         Amount { clause: clause.into(), number, of_elements: true }
     }
 
-    /// Another number.
+    /// Creates a plain number.
     pub fn new(clause: impl Into<String>, number: Term) -> Self {
         Amount { clause: clause.into(), number, of_elements: false }
     }
 
-    /// The clause, with this for the number.
+    /// Formats the clause with `number` as the text of the number.
     pub fn text(&self, number: &str) -> String {
         let unit = match (self.of_elements, number) {
             (false, _) => "",
@@ -104,7 +105,7 @@ impl Amount {
     }
 }
 
-/// A subscript with the bounds that it must keep to.
+/// A subscript and the bounds within which it must lie.
 #[derive(Clone, Debug)]
 pub struct BoundedSubscript {
     /// The reference: `a(i-1,j)`.
@@ -121,56 +122,55 @@ pub struct BoundedSubscript {
     pub upper: Option<Term>,
 }
 
-/// An array that a statement names, of whose extents an equality may be reported.
+/// An array that a statement names. An equality between its extents may be reported.
 #[derive(Clone, Debug)]
 pub struct NamedArray {
     /// Its name.
     pub name: String,
-    /// Its extents, those that are known.
+    /// Its extents, where they are known.
     pub extents: Vec<Option<Term>>,
-    /// Whether its shape is none that the unit declares, and what demands something of it does so of every caller's.
+    /// Whether the unit does not declare its shape, so that an obligation on it applies to every caller's array.
     pub is_contract: bool,
-    /// Whether named constants give its bounds, so that another build may have other bounds.
+    /// Whether its bounds are named constants, which may differ in another build.
     pub has_named_bounds: bool,
 }
 
-/// What an analysis says of a statement.
+/// The obligations of a statement, and related information.
 #[derive(Clone, Debug, Default)]
 pub struct StatementObligations {
-    /// What must hold, in order of evaluation.
+    /// The obligations, in order of evaluation.
     pub demands: Vec<Obligation>,
-    /// Extents of operands that are taken to be at least 1, where that can be.
+    /// The extents of operands. They are assumed to be at least 1 where possible.
     pub operands: Vec<Term>,
-    /// The arrays that it names.
+    /// The arrays that the statement names.
     pub arrays: Vec<NamedArray>,
-    /// What is certainly so and is not meant to be, though the program does not fail: the rule, the condition under
-    /// which it is, and the words.
+    /// Behaviour that does not make the program fail but is probably unintended.
     pub oddities: Vec<Anomaly>,
     /// Its references to dummy arrays of explicit shape or assumed size.
     pub accesses: Vec<DummyAccess>,
 }
 
-/// Something that a statement does if a condition holds certainly, and that is hardly meant.
+/// Valid but probably unintended behaviour of a statement. It is reported only if it is certain.
 #[derive(Clone, Debug)]
 pub struct Anomaly {
     /// The rule.
     pub rule: &'static Rule,
     /// The part of the statement.
     pub span: Span,
-    /// Under what the part is executed, if the statement is.
+    /// The condition under which that part is executed, given that the statement is.
     pub guard: Condition,
-    /// What would have to hold for it to be as meant.
+    /// The condition under which the behaviour would be normal.
     pub meant: Condition,
-    /// The sentence.
+    /// The message of the finding.
     pub message: String,
 }
 
-/// An analysis that says what statements demand.
+/// An analysis that generates the obligations of statements.
 pub trait DemandSource {
-    /// What a statement demands.
+    /// Returns the obligations of a statement.
     fn demands(&self, point: &mut Point<'_, '_>) -> StatementObligations;
 
-    /// The extents of an expression: none of a scalar; `None` if they are not known.
+    /// Returns the extents of an expression, if they are known. A scalar has none.
     fn shape(&self, point: &mut Point<'_, '_>, expression: &crate::syntax::Expression) -> Option<Vec<Term>>;
 
     /// Returns the number of elements that an actual argument passes by sequence association, if that is known.

@@ -8,60 +8,60 @@ use crate::symbolic::{Atom, Condition, Operation, SymbolicVariable, Term, place_
 
 use super::region::LoopRegionId;
 
-/// What a place stands for. Copies are made in each iteration that is asked about, so that they must be cheap.
+/// The description of a symbolic variable. It must be cheap to clone, because each examined iteration gets a copy.
 #[derive(Clone, Debug)]
 pub struct PlaceInfo {
-    /// What a person calls it: `n`, `size(a,1)`.
+    /// The name shown to the user: `n`, `size(a,1)`.
     pub text: Arc<str>,
-    /// The loop in each iteration of which it is another one.
+    /// The loop in which it has a different value in each iteration.
     pub region: LoopRegionId,
     /// Where its value comes from.
     pub origin: PlaceOrigin,
-    /// What always holds of it.
+    /// A condition that always holds for it.
     pub definition: Option<Condition>,
 }
 
-/// Where the value of a place comes from.
+/// The origin of a symbolic variable's value.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum PlaceOrigin {
-    /// It is there when the unit is entered.
+    /// A value on entry to the unit.
     Entry(Arc<EntryValue>),
-    /// An array has it as an element when the unit is entered; it is passed on to no caller.
+    /// The value of an array element on entry. It is not exported to callers.
     Element,
-    /// A loop counts it.
+    /// A loop counter.
     Counted,
-    /// Several ways of control meet, or a loop has changed it.
+    /// A value that is merged at a join or changed by a loop.
     Joined,
-    /// Something that is not followed gave it. These places were read for it.
+    /// An unmodelled value, with the variables that were read to compute it.
     Opaque(ThinVec<SymbolicVariable>),
-    /// A truth value of what is no size (characters, real numbers, whether a procedure comes back) and of these places:
-    /// with other sizes it has nothing to do.
+    /// A truth value that depends on these variables and on data other than sizes: characters, reals, or whether a call
+    /// returns. It is independent of all other sizes.
     Data(ThinVec<SymbolicVariable>),
 }
 
-/// A value that is there when a unit is entered, described so that a caller knows which of its own it is.
+/// A value on entry to a unit, described so that a caller can map it to a value of its own.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct EntryValue {
     /// The variable.
     pub root: EntryVariable,
-    /// The components behind it.
+    /// The components that follow the variable's name.
     pub components: Vec<String>,
-    /// What of it.
+    /// The property of the variable that is meant.
     pub aspect: Aspect,
 }
 
-/// A variable as a caller knows it.
+/// A variable as a caller identifies it.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum EntryVariable {
     /// The dummy argument at this position.
     Dummy(usize),
     /// A variable of a module or COMMON block, by a name for the whole program.
     Global(String),
-    /// Something that no caller knows.
+    /// A variable that is not visible to callers.
     Local,
 }
 
-/// What of a variable.
+/// A property of a variable.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Aspect {
     /// Its value.
@@ -76,23 +76,23 @@ pub enum Aspect {
     Storage,
 }
 
-/// All places of a unit.
+/// The symbolic variables of a unit.
 #[derive(Debug, Default)]
 pub struct Places(Vec<PlaceInfo>);
 
 impl Places {
-    /// A new place.
+    /// Adds a variable.
     pub fn add(&mut self, info: PlaceInfo) -> SymbolicVariable {
         self.0.push(info);
         SymbolicVariable((self.0.len() - 1) as u32)
     }
 
-    /// What a place stands for.
+    /// Returns the description of a variable.
     pub fn info(&self, place: SymbolicVariable) -> &PlaceInfo {
         &self.0[place.0 as usize]
     }
 
-    /// Says what always holds of a place.
+    /// Sets the condition that always holds for a variable.
     pub fn define(&mut self, place: SymbolicVariable, definition: Condition) {
         self.0[place.0 as usize].definition = Some(definition);
     }
@@ -102,12 +102,12 @@ impl Places {
         self.0[place.0 as usize].text = text.into();
     }
 
-    /// Says that the value of a place is not followed any further, and what was read for it.
+    /// Makes a variable opaque, with `reads` as its inputs.
     pub fn give_up(&mut self, place: SymbolicVariable, reads: Vec<SymbolicVariable>) {
         self.0[place.0 as usize].origin = PlaceOrigin::Opaque(reads.into());
     }
 
-    /// Says that these were read for the value of an opaque place.
+    /// Adds inputs to an opaque variable.
     pub fn add_reads(&mut self, place: SymbolicVariable, reads: impl IntoIterator<Item = SymbolicVariable>) {
         if let PlaceOrigin::Opaque(known) | PlaceOrigin::Data(known) = &mut self.0[place.0 as usize].origin {
             known.extend(reads);
@@ -116,19 +116,19 @@ impl Places {
         }
     }
 
-    /// Says that the value of an opaque place depends on a condition.
+    /// Records that an opaque variable depends on a condition.
     pub fn add_dependence(&mut self, place: SymbolicVariable, condition: &Condition) {
         let mut reads = Vec::new();
         condition.places(&mut reads);
         self.add_reads(place, reads);
     }
 
-    /// A new place, as a term.
+    /// Adds a variable and returns it as a term.
     pub fn term(&mut self, text: impl Into<Arc<str>>, region: LoopRegionId, origin: PlaceOrigin) -> Term {
         place_term(self.add(PlaceInfo { text: text.into(), region, origin, definition: None }))
     }
 
-    /// A term as it would be written.
+    /// Formats a term as Fortran.
     pub fn text(&self, term: &Term) -> String {
         let mut text = String::new();
         for (atom, factor) in term.terms() {
@@ -152,12 +152,12 @@ impl Places {
         }
     }
 
-    /// An extent as it would be written: `n` of what is declared `n`, which has the extent `max(0,n)`.
+    /// Formats an extent as Fortran. The extent `max(0,n)` of a dimension declared as `n` is shown as `n`.
     pub fn extent_text(&self, extent: &Term) -> String {
         self.text(unclamped(extent))
     }
 
-    /// A term as a factor, a dividend or a divisor: in brackets where it would mean something else without.
+    /// Formats a factor, dividend or divisor, with parentheses where they are needed.
     fn operand_text(&self, term: &Term, is_divisor: bool) -> String {
         let is_plain = match term.single_term().filter(|_| term.constant_term() == 0) {
             Some((Atom::Applied(of), 1)) if of.operation == Operation::Product => !is_divisor,

@@ -22,24 +22,24 @@ use super::region::LoopRegionId;
 use super::state::{DimensionBounds, SymbolicState};
 use super::unit::SymbolicUnit;
 
-/// A statement under way.
+/// A statement during symbolic execution.
 pub struct Point<'p, 't> {
     /// The unit.
     pub unit: &'p mut SymbolicUnit<'t>,
-    /// What variables are before it.
+    /// The state before the statement.
     pub state: &'p SymbolicState,
     /// The statement.
     pub statement: StatementId,
-    /// The regions around it, outermost first.
+    /// The enclosing regions, outermost first.
     pub chain: Vec<LoopRegionId>,
-    /// Under what it is reached.
+    /// The path condition.
     pub reached: Condition,
-    /// The names that stand for something else than variables, innermost last.
+    /// Names that are bound to terms and do not refer to variables, innermost last.
     pub bound: Vec<(Name, Term)>,
 }
 
 impl<'t> Point<'_, 't> {
-    /// Where its expressions stand.
+    /// Returns the context in which its expressions are resolved.
     pub fn context(&self) -> ExpressionContext<'t> {
         ExpressionContext {
             tree: self.unit.tree,
@@ -49,29 +49,29 @@ impl<'t> Point<'_, 't> {
         }
     }
 
-    /// The innermost region around it.
+    /// Returns the innermost enclosing region.
     pub fn region(&self) -> LoopRegionId {
         self.chain.last().copied().unwrap_or_default()
     }
 
-    /// The innermost region around it that one of these places belongs to.
+    /// Returns the innermost enclosing region to which one of these variables belongs.
     pub(super) fn innermost(&self, places: &[SymbolicVariable]) -> LoopRegionId {
         let regions: Vec<LoopRegionId> = places.iter().map(|&place| self.unit.places.info(place).region).collect();
         self.chain.iter().rev().find(|region| regions.contains(region)).copied().unwrap_or_default()
     }
 
-    /// The text of a part of the statement.
+    /// Returns the text of a part of the statement.
     pub fn text(&self, span: Span) -> String {
         self.context().text(span)
     }
 
-    /// A value that is not followed, which some places were read for.
+    /// Creates an unmodelled value with `reads` as its inputs.
     pub fn opaque(&mut self, text: impl Into<Arc<str>>, reads: Vec<SymbolicVariable>) -> Term {
         let region = self.region();
         self.unit.places.term(text, region, PlaceOrigin::Opaque(reads.into()))
     }
 
-    /// The value of an integer expression.
+    /// Evaluates an integer expression.
     pub fn integer(&mut self, expression: &Expression) -> Term {
         match self.known_integer(expression) {
             Some(term) => term,
@@ -83,7 +83,7 @@ impl<'t> Point<'_, 't> {
         }
     }
 
-    /// The value of an integer expression, if it is one of what is known.
+    /// Evaluates an integer expression, or returns `None` if it is not modelled.
     fn known_integer(&mut self, expression: &Expression) -> Option<Term> {
         if let Some(value) = self.context().constant(expression) {
             return Some(constant(value));
@@ -156,7 +156,7 @@ impl<'t> Point<'_, 't> {
         named_constant.or_else(|| self.scalar(reference)).or_else(|| self.element(reference))
     }
 
-    /// The value of a scalar variable, if it is one that only this unit and what it calls change.
+    /// Returns the value of a scalar variable that only this unit and its callees change.
     fn scalar(&mut self, reference: &Reference) -> Option<Term> {
         let key = self.scalar_key(reference)?;
         let type_ = self.unit.resolved.type_of(self.unit.tree, self.statement, reference);
@@ -166,7 +166,7 @@ impl<'t> Point<'_, 't> {
         self.unit.value(self.state, &key)
     }
 
-    /// The variable that a reference to a scalar is.
+    /// Returns the variable that a scalar reference denotes.
     pub fn scalar_key(&self, reference: &Reference) -> Option<ArrayKey> {
         let (symbol, components) = scalar_of(self.unit.tree, self.unit.resolved, self.statement, reference)?;
         let is_pointer = !components.is_empty()
@@ -192,7 +192,7 @@ impl<'t> Point<'_, 't> {
                 let operand = arguments.first().filter(|argument| self.is_integer(argument))?;
                 absolute(self.integer(operand))
             }
-            // A kind does not change the value of what fits.
+            // A conversion to another kind preserves every value that fits.
             Evaluation::Integer => {
                 let operand = arguments.first().filter(|argument| self.is_integer(argument))?;
                 Some(self.integer(operand))
@@ -235,7 +235,7 @@ impl<'t> Point<'_, 't> {
         }
     }
 
-    /// `iand(i, m)` with a constant that is not negative lies in 0..m.
+    /// Evaluates `iand(i, m)` for a constant `m >= 0`. The result lies in 0..m.
     fn masked(&mut self, arguments: &[&Expression]) -> Option<Term> {
         let mask = arguments.iter().filter_map(|argument| self.context().constant(argument)).find(|mask| *mask >= 0)?;
         let reads = arguments.iter().flat_map(|argument| self.reads(argument)).collect();
@@ -245,7 +245,7 @@ impl<'t> Point<'_, 't> {
         Some(term)
     }
 
-    /// `merge(t, f, mask)` of scalars.
+    /// Evaluates `merge(t, f, mask)` for scalars.
     fn choice(&mut self, function: &Intrinsic, list: &ArgumentList) -> Option<Term> {
         let names = &self.unit.tree.names;
         let (yes, no) = (function.argument("tsource", list, names)?, function.argument("fsource", list, names)?);
@@ -264,7 +264,7 @@ impl<'t> Point<'_, 't> {
         Some(term)
     }
 
-    /// The dimensions of an expression that is an array as a whole.
+    /// Returns the dimensions of an expression that is a whole array.
     pub fn whole_array(&mut self, expression: &Expression) -> Option<std::rc::Rc<[DimensionBounds]>> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         if reference.parts.last().is_some_and(|part| part.lists.is_empty()) {
@@ -273,13 +273,13 @@ impl<'t> Point<'_, 't> {
         None
     }
 
-    /// The extents of an expression.
+    /// Returns the extents of an expression.
     pub fn shape(&mut self, expression: &Expression) -> Option<Vec<Term>> {
         let source = self.unit.source;
         source.shape(self, expression)
     }
 
-    /// Says what always holds of a term that is a place.
+    /// Sets the definition of a term that is a single variable.
     pub fn define(&mut self, term: &Term, definition: Condition) {
         let mut places = Vec::new();
         places_of(term, &mut places);
@@ -288,7 +288,7 @@ impl<'t> Point<'_, 't> {
         }
     }
 
-    /// The places that are read for a value: those of scalars, and the extents of whole arrays.
+    /// Returns the variables that an expression reads: scalars, and the extents of whole arrays.
     pub fn reads(&mut self, expression: &Expression) -> Vec<SymbolicVariable> {
         let mut references = Vec::new();
         walk_subexpressions(expression, &mut |inner| {
@@ -320,7 +320,7 @@ impl<'t> Point<'_, 't> {
         self.unit.with_read_behind(places)
     }
 
-    /// The condition that a logical expression is.
+    /// Translates a logical expression into a condition.
     pub fn condition(&mut self, expression: &Expression) -> Condition {
         match self.known_condition(expression) {
             Some(condition) => condition,
@@ -337,7 +337,7 @@ impl<'t> Point<'_, 't> {
         }
     }
 
-    /// The truth value of a logical expression as a number that is 0 where it is false.
+    /// Evaluates a logical expression as a number that is 0 for false.
     pub fn truth(&mut self, expression: &Expression) -> Term {
         match self.condition(expression) {
             Condition::True => constant(1),
@@ -485,17 +485,17 @@ impl<'t> Point<'_, 't> {
         }
     }
 
-    /// What each part of a reference is.
+    /// Classifies each part of a reference.
     pub fn classes(&self, reference: &Reference) -> crate::names::PartClasses {
         self.unit.resolved.classify(self.unit.tree, self.statement, reference)
     }
 
-    /// The symbol of the first name of a reference.
+    /// Returns the symbol of the first name of a reference.
     pub fn symbol(&self, reference: &Reference) -> Option<SymbolId> {
         self.unit.resolved.symbol_at(self.statement, reference.parts.first()?.name.name)
     }
 
-    /// The dimensions of the array that the last part of a reference names, whatever its subscripts.
+    /// Returns the dimensions of the array that the last part of a reference names, ignoring its subscripts.
     pub fn dimensions(&mut self, reference: &Reference) -> Option<std::rc::Rc<[DimensionBounds]>> {
         let last = *self.classes(reference).last()?;
         let PartClass::Array { rank: 1.. } = last else { return None };

@@ -17,81 +17,81 @@ use crate::symbolic::{Condition, SymbolicVariable, Term};
 use crate::syntax::{Name, StatementId, StatementKind, Tree};
 
 define_index_type! {
-    /// Index of a region of one unit; the first is the unit itself.
+    /// The index of a region in its unit. The first region is the unit itself.
     #[derive(Default)]
     pub struct LoopRegionId = u32;
 }
 
-/// A region.
+/// A loop, or the whole unit.
 #[derive(Clone, Debug, Default)]
 pub struct LoopRegion {
-    /// The region around it.
+    /// The enclosing region.
     pub parent: Option<LoopRegionId>,
     /// Its first statement.
     pub first: FlowPosition,
     /// Its last statement.
     pub end: FlowPosition,
-    /// The DO construct that it is.
+    /// The DO construct, if the region is one.
     pub of_loop: Option<LoopId>,
-    /// Whether control may leave it otherwise than by the end of its iterations.
+    /// Whether control may leave it before its iterations are complete.
     pub is_left_early: bool,
-    /// Where control goes if it leaves it early; `None` stands for the end of the unit.
+    /// The targets of early exits. `None` is the end of the unit.
     pub exits: Vec<Option<BlockId>>,
-    /// The blocks other than its first to which control goes back.
+    /// The targets of backward jumps, other than its first block.
     pub reentries: Vec<BlockId>,
-    /// What it counts, once control has come to it.
+    /// Its counters. They are set when execution reaches the loop.
     pub counters: Vec<Counter>,
-    /// The names that stand for what it counts inside it and nowhere else (DO CONCURRENT, FORALL, implied DO).
+    /// The counter names whose scope is this region (DO CONCURRENT, FORALL, implied DO).
     pub names: Vec<(Name, Term)>,
-    /// The values of places of its first iteration, other than counters.
+    /// The values of variables other than counters in the first iteration.
     pub first_values: Vec<(SymbolicVariable, Term)>,
-    /// Whether control comes to it at all.
+    /// The condition under which the loop is reached.
     pub entered: Option<Condition>,
-    /// That it ends by the end of its iterations, where it may be left early.
+    /// The truth variable for "all iterations complete", if the loop may be left early.
     pub ends_normally: Option<SymbolicVariable>,
 }
 
-/// What a region counts.
+/// A counter of a loop.
 #[derive(Clone, Debug)]
 pub struct Counter {
-    /// The place that differs in each iteration.
+    /// The symbolic variable that differs in each iteration.
     pub place: SymbolicVariable,
-    /// The variable.
+    /// The name of the loop variable.
     pub name: String,
-    /// The value of the variable.
+    /// The value of the loop variable.
     pub value: Term,
-    /// The place of the first iteration.
+    /// The value of `place` in the first iteration.
     pub first: Term,
-    /// The place of the last iteration, if it can be said.
+    /// The value of `place` in the last iteration, if it can be expressed.
     pub last: Option<Term>,
-    /// The value of the variable in the first iteration.
+    /// The initial value of the loop variable.
     pub lower: Term,
-    /// The value that it does not go beyond.
+    /// The limit of the loop variable.
     pub upper: Term,
-    /// What follows for the bounds from there being an iteration.
+    /// The condition on the bounds that holds if the loop runs.
     pub runs: Condition,
-    /// Whether the place decreases from one iteration to the next.
+    /// Whether `place` decreases from one iteration to the next.
     pub is_descending: bool,
 }
 
-/// Which iteration of a loop: for each of its counters whether it has its last value and not the first.
+/// An iteration of a loop, in which each counter has its first or its last value.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Iteration {
     /// The loop.
     pub region: LoopRegionId,
-    /// A bit for each counter.
+    /// One bit for each counter, set if the counter has its last value.
     pub lasts: usize,
-    /// What is added to that value, so that the loops inside run: -1 to the last `i` around `do j = i + 1, n`.
+    /// An offset that makes the inner loops run, such as -1 for the last `i` around `do j = i + 1, n`.
     pub shift: i64,
 }
 
 impl Iteration {
-    /// Whether the counter with a number is at its end.
+    /// Returns whether a counter has its last value.
     pub fn is_last(&self, number: usize) -> bool {
         number < usize::BITS as usize && self.lasts & (1 << number) != 0
     }
 
-    /// The value of the place of the counter with a number, if it can be said.
+    /// Returns the value of a counter's symbolic variable in this iteration, if it can be expressed.
     pub fn value(&self, regions: &LoopRegions, number: usize) -> Option<Term> {
         let counter = &regions[self.region].counters[number];
         let end = if self.is_last(number) { counter.last.as_ref()? } else { &counter.first };
@@ -99,66 +99,66 @@ impl Iteration {
     }
 }
 
-/// Iterations of loops, each inside the one before.
+/// Iterations of nested loops, outermost first.
 pub type Iterations = SmallVec<[Iteration; 4]>;
 
-/// Terms that take the places of others in some iterations.
+/// A substitution of terms for symbolic variables in some iterations.
 #[derive(Debug, Default)]
 pub struct Replacement {
-    /// The iterations. Places of their loops, and of those inside them, are others there.
+    /// The iterations. Variables of these loops and of their inner loops are substituted.
     pub iterations: Iterations,
-    /// The terms by place.
+    /// The term for each variable.
     pub terms: FxHashMap<SymbolicVariable, Term>,
-    /// What conditions become with them.
+    /// A cache of substituted conditions.
     pub conditions: FxHashMap<Condition, Condition>,
-    /// The same of those that statements are reached under.
+    /// A cache of substituted path conditions.
     pub reached: FxHashMap<Condition, Rc<ReachedThere>>,
 }
 
-/// Under what a statement is reached in some iterations.
+/// The path condition of a statement in some iterations.
 #[derive(Debug)]
 pub struct ReachedThere {
-    /// What holds there if it is reached in any iteration.
+    /// The condition that holds there if the statement is reached in any iteration.
     pub around: Condition,
-    /// That it is not reached there all the same.
+    /// The condition that the statement is nevertheless not reached there.
     pub unreached: Condition,
-    /// Places of which nothing is known, and each of which may make that true by itself.
+    /// Unknown variables, each of which may make `unreached` true by itself.
     pub unknown: Vec<SymbolicVariable>,
 }
 
 define_index_type! {
-    /// Index of a replacement of one unit.
+    /// The index of a substitution in its unit.
     pub struct ReplacementId = u32;
 }
 
-/// What places are in iterations that were asked about.
+/// The substitutions for all examined iterations.
 #[derive(Debug, Default)]
 pub struct Replacements {
-    /// All of them.
+    /// The substitutions.
     pub all: IndexVec<ReplacementId, Replacement>,
-    /// Their numbers by the iterations; `None` where that can't be said.
+    /// The substitution for each list of iterations, or `None` if it cannot be expressed.
     pub numbers: FxHashMap<Iterations, Option<ReplacementId>>,
 }
 
 /// The regions of a unit.
 pub type LoopRegions = IndexVec<LoopRegionId, LoopRegion>;
 
-/// Loops within each other in a unit that is analysed: the work grows with the cube of their number.
+/// The maximum depth of loop nesting. The cost is cubic in the depth.
 const MAX_DEPTH: usize = 128;
 
-/// Jumps back by GO TO in a unit that is analysed.
+/// The maximum number of backward GO TO jumps in a unit.
 const MAX_JUMPS_BACK: usize = 2_000;
 
-/// Why a unit is not analysed.
+/// The reason why a unit is not analysed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum NotAnalysed {
     /// There is nothing to analyse.
     #[error("it has no statements")]
     Empty,
-    /// Fortran 2023, 11.1.2.1, forbids it.
+    /// The unit jumps into a loop, which Fortran 2023, 11.1.2.1, forbids.
     #[error("control jumps into a DO loop")]
     JumpIntoLoop,
-    /// It is beyond the limits.
+    /// The unit exceeds the limits on loops.
     #[error("it has too many nested loops")]
     TooManyLoops,
 }
@@ -218,7 +218,7 @@ fn ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, NotAnalyse
     if limits::exceeds!(by_goto.len(), MAX_JUMPS_BACK) {
         return Err(NotAnalysed::TooManyLoops);
     }
-    // Each is made as large as what it overlaps and what jumps into it, until all are nested.
+    // Each region grows to cover the regions that overlap it and the jumps into it, until all regions nest.
     loop {
         let mut changed = false;
         for at in 0..by_goto.len() {
@@ -247,12 +247,12 @@ fn ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, NotAnalyse
     Ok(loops)
 }
 
-/// The edges of the control-flow graph.
+/// Returns the edges of the control-flow graph.
 fn edges(flow: &UnitFlow) -> impl Iterator<Item = (BlockId, BlockId)> {
     flow.control.blocks.indices().flat_map(|source| flow.control.successors(source).map(move |target| (source, target)))
 }
 
-/// Notes where control leaves each region early.
+/// Records the early exits of each region.
 fn note_exits(tree: &Tree, flow: &UnitFlow, regions: &mut LoopRegions) {
     let blocks = &flow.control.blocks;
     for region in regions.iter_mut().skip(1) {
@@ -284,14 +284,14 @@ fn note_exits(tree: &Tree, flow: &UnitFlow, regions: &mut LoopRegions) {
     }
 }
 
-/// The regions around a position, outermost first, the unit itself left out.
+/// Returns the regions around a position, outermost first, excluding the unit itself.
 pub fn chain(regions: &LoopRegions, position: FlowPosition) -> Vec<LoopRegionId> {
-    // Inner ones come later; those around a position are nested.
+    // Inner regions come later, and the regions around one position are nested.
     let around = regions.iter_enumerated().skip(1);
     around.filter(|(_, region)| region.first <= position && position <= region.end).map(|(id, _)| id).collect()
 }
 
-/// Whether a region is another one or lies inside it.
+/// Returns whether `region` is `around` or lies inside it.
 pub fn is_within(regions: &LoopRegions, region: LoopRegionId, around: LoopRegionId) -> bool {
     std::iter::successors(Some(region), |&id| regions[id].parent).any(|id| id == around)
 }

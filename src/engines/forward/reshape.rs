@@ -20,12 +20,12 @@ impl<'t> SymbolicUnit<'t> {
             return self.component_properties(id, reference).is_some_and(|properties| properties.allocatable);
         };
         let symbol = self.resolved.symbol_at(id, part.name.name);
-        // An associate name has not the ALLOCATABLE attribute of what it stands for (11.1.3.3).
+        // An associate name does not inherit the ALLOCATABLE attribute of its selector (11.1.3.3).
         symbol.is_some_and(|symbol| self.resolved.symbol(symbol).is_allocatable)
     }
 
-    /// The array that a statement assigns as a whole, with what it is assigned, if that may give it another shape: it
-    /// is allocatable, and no structure.
+    /// Returns the target and value of a whole-array assignment that may reallocate the target. The target is
+    /// allocatable and not a structure.
     pub(super) fn assigned_array(
         &self,
         id: StatementId,
@@ -37,8 +37,8 @@ impl<'t> SymbolicUnit<'t> {
         is_reshaped.then_some((target, value))
     }
 
-    /// Gives arrays that are assigned as wholes at some positions shapes that are not known, those left out that keep
-    /// theirs: what is assigned is a scalar, or has the same shape as long as the others keep theirs.
+    /// Forgets the shapes of arrays that are assigned as a whole at some positions. An array keeps its shape if the
+    /// value is a scalar, or has the same shape provided that the other arrays keep theirs.
     pub(super) fn havoc_assigned(
         &mut self,
         before: &SymbolicState,
@@ -70,7 +70,8 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Whether an allocatable array has the shape of what it is assigned, so that it is not allocated anew (10.2.1.3).
+    /// Returns whether an allocatable array has the shape of the assigned value, so that it is not reallocated
+    /// (10.2.1.3).
     fn keeps_shape(
         &mut self,
         state: &SymbolicState,
@@ -86,12 +87,12 @@ impl<'t> SymbolicUnit<'t> {
         shape.is_empty() || point.dimensions(target).is_some_and(same)
     }
 
-    /// Whether a component on the way of a reference is a pointer, or may be one.
+    /// Returns whether any component in a reference may be a pointer.
     pub(super) fn has_pointer_component(&self, id: StatementId, reference: &Reference) -> bool {
         self.resolved.has_pointer_component(self.tree, id, reference)
     }
 
-    /// Those of the component that a reference ends with.
+    /// Returns the properties of the last component of a reference.
     pub(super) fn component_properties(
         &self,
         id: StatementId,
@@ -103,8 +104,8 @@ impl<'t> SymbolicUnit<'t> {
         Some(self.resolved.component(type_, self.tree.names.text(last.name.name))?.properties)
     }
 
-    /// The dimensions of an allocatable array that was assigned an array: the lower bounds stay if the shape does, else
-    /// they are those of a whole array, or 1.
+    /// Returns the dimensions of an allocatable array after an array assignment. The lower bounds stay if the shape
+    /// does. Otherwise they are those of the value, if it is a whole array, or 1.
     pub(super) fn reallocated(
         &mut self,
         old: Option<Dimensions>,
@@ -155,7 +156,7 @@ impl<'t> SymbolicUnit<'t> {
             },
             (None, None) => None,
         };
-        // Its components have been looked at before it was there.
+        // The shapes recorded for its components predate this allocation.
         self.forget_components(state, &key);
         state.set_array(key, made);
     }
@@ -219,7 +220,7 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// The arrays of a BLOCK construct.
+    /// Declares the arrays of a BLOCK construct.
     pub(super) fn declare_in_block(&mut self, before: &SymbolicState, state: &mut SymbolicState, id: StatementId) {
         let scope = self.resolved.scope_of(id + 1);
         if !matches!(self.resolved.scope_kind(scope), ScopeKind::Block(_)) {
@@ -240,7 +241,7 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// `call move_alloc(from, to)`.
+    /// Executes `call move_alloc(from, to)`.
     pub(super) fn move_allocation(
         &mut self,
         before: &SymbolicState,
@@ -264,7 +265,7 @@ impl<'t> SymbolicUnit<'t> {
     }
 }
 
-/// The bounds in an ALLOCATE statement.
+/// Evaluates the bounds in an ALLOCATE statement.
 pub fn allocated_bounds(point: &mut Point<'_, '_>, items: &[Argument]) -> Option<Dimensions> {
     let mut dimensions = Vec::with_capacity(items.len());
     for item in items {
@@ -281,7 +282,7 @@ pub fn allocated_bounds(point: &mut Point<'_, '_>, items: &[Argument]) -> Option
     Some(dimensions.into())
 }
 
-/// The bounds in a pointer assignment, of a target with these extents.
+/// Evaluates the bounds in a pointer assignment whose target has these extents.
 fn pointer_bounds(point: &mut Point<'_, '_>, items: &[Argument], extents: Option<Vec<Term>>) -> Option<Dimensions> {
     let mut dimensions = Vec::with_capacity(items.len());
     for (at, item) in items.iter().enumerate() {

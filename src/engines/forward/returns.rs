@@ -17,11 +17,11 @@ use super::state::SymbolicState;
 use super::summary::Returns;
 use super::unit::SymbolicUnit;
 
-/// Comparisons in the condition under which a procedure comes back that are passed on to callers.
+/// The maximum number of comparisons in a return condition that is exported to callers.
 const MAX_RETURN: usize = 20;
 
 impl SymbolicUnit<'_> {
-    /// Under what control comes back from the calls of a statement, if it is reached under a condition.
+    /// Returns the path condition after the calls of a statement have returned.
     pub(super) fn after_calls(
         &mut self,
         state: &SymbolicState,
@@ -65,7 +65,7 @@ impl SymbolicUnit<'_> {
             let kind = tree.constructs[construct].kind;
             matches!(kind, ConstructKind::If | ConstructKind::SelectCase | ConstructKind::SelectType)
         };
-        // Where it is called in any case, what follows is judged as if it came back.
+        // After an unconditional call, the following statements are checked as if it returned.
         if called.is_none() && !constructs.into_iter().any(is_branching) {
             return behind;
         }
@@ -74,8 +74,8 @@ impl SymbolicUnit<'_> {
         Condition::all([behind, called.map_or(returns.clone(), |called| Condition::implies(&called, returns))])
     }
 
-    /// That a call returns, which depends on what it reads, and on what it is called under: a program ends where that
-    /// is not as it should be.
+    /// Returns an opaque condition that a call returns. It depends on the values that the call reads and on the call's
+    /// guard, because programs stop when these are wrong.
     fn unmodelled_return(
         &mut self,
         reads: Vec<SymbolicVariable>,
@@ -89,7 +89,7 @@ impl SymbolicUnit<'_> {
         Condition::Logical(place, true)
     }
 
-    /// A condition without what calls in these loops have left of their iterations.
+    /// Removes from a condition the constraints that calls in these loops placed on the iterations.
     pub(super) fn in_each_iteration(&self, condition: &Condition, loops: &[LoopRegionId]) -> Condition {
         let is_kept = |part: &&Condition| {
             let mut places = Vec::new();
@@ -100,7 +100,7 @@ impl SymbolicUnit<'_> {
         Condition::all(condition.conjuncts().iter().filter(is_kept).cloned())
     }
 
-    /// What the procedures that a statement calls may read: their arguments, and what they share with the unit.
+    /// Returns the variables that a statement's callees may read: their arguments and the shared variables.
     fn read_by_calls(
         &mut self,
         state: &SymbolicState,
@@ -134,7 +134,7 @@ impl SymbolicUnit<'_> {
         }
     }
 
-    /// Under what control goes on behind a statement that may end the unit.
+    /// Returns the path condition after a statement that may end the unit.
     pub(super) fn after_end(
         &mut self,
         state: &SymbolicState,
@@ -163,7 +163,7 @@ impl SymbolicUnit<'_> {
         Condition::all([reached, condition.not()])
     }
 
-    /// Where the unit is left inside loops, whether they end normally depends on what that depends on.
+    /// Records that the normal completion of the enclosing loops depends on the condition under which the unit is left.
     fn note_end(&mut self, around: &[LoopRegionId], depends: &Condition) {
         let ends: Vec<_> = around.iter().filter_map(|&region| self.regions[region].ends_normally).collect();
         for place in ends {
@@ -171,7 +171,7 @@ impl SymbolicUnit<'_> {
         }
     }
 
-    /// Notes under what the end of the unit is come to.
+    /// Records the path condition at the end of the unit.
     pub(super) fn note_last(&mut self, block: BlockId, reached: &Condition, state: &SymbolicState) {
         let control = &self.flow.control;
         let last = &self.tree.statements[self.flow.statements[control.blocks[block].last]].kind;
@@ -181,10 +181,10 @@ impl SymbolicUnit<'_> {
         }
     }
 
-    /// Under what the unit comes back to its callers, once it was walked through.
+    /// Returns the condition under which the unit returns to its callers. The unit must have been executed.
     pub fn returns(&mut self) -> Returns {
         let unknown = Returns { condition: Condition::True, is_exact: false };
-        // What is an argument depends on where it was entered.
+        // The set of arguments depends on the entry point.
         let is_entry = |id: &StatementId| matches!(self.tree.statements[*id].kind, StatementKind::Entry { .. });
         let all = Condition::any(self.exits.iter().map(|(reached, _)| reached.clone()));
         if limits::exceeds!(all.size(), MAX_RETURN) || self.flow.statements.iter().any(is_entry) {
@@ -200,7 +200,7 @@ impl SymbolicUnit<'_> {
         Returns { condition, is_exact }
     }
 
-    /// What follows from a condition and speaks of nothing but what there is on entry.
+    /// Returns a consequence of a condition that mentions only entry values.
     fn follows_for_entry(&mut self, condition: &Condition) -> Condition {
         match condition {
             Condition::All(parts) => Condition::all(parts.iter().map(|part| self.follows_for_entry(part))),
@@ -217,7 +217,7 @@ impl SymbolicUnit<'_> {
     }
 }
 
-/// Under what a procedure that is called has come back, as far as that can be said there.
+/// Returns a callee's return condition in the caller's terms, as far as it can be expressed.
 fn returns_of(point: &mut Point<'_, '_>, procedure: &Reference) -> Returns {
     let unknown = Returns { condition: Condition::True, is_exact: false };
     let calls = point.unit.calls(point.statement);

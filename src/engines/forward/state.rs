@@ -11,14 +11,14 @@ use crate::values::ArrayKey;
 pub struct DimensionBounds {
     /// The lower bound.
     pub lower: Term,
-    /// The upper bound as it is declared; `None` if there is none: the last dimension of an assumed size.
+    /// The declared upper bound, or `None` for the last dimension of an assumed-size array.
     pub upper: Option<Term>,
     /// The extent, which is not negative; `None` without an upper bound.
     pub extent: Option<Term>,
 }
 
 impl DimensionBounds {
-    /// How far the bounds are apart, which is the extent unless it is negative.
+    /// Returns the distance between the bounds, which equals the extent unless it is negative.
     pub fn distance(&self) -> Option<Term> {
         difference(self.upper.as_ref()?, &self.lower)?.checked_add_constant(1)
     }
@@ -27,34 +27,34 @@ impl DimensionBounds {
 /// The dimensions of an array.
 pub type Dimensions = Rc<[DimensionBounds]>;
 
-/// Which element of which values: an array changes as a whole.
+/// An element of one version of an array. Any change to the array creates a new version.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct ArrayElement {
     /// The array.
     pub array: ArrayKey,
-    /// What stands for the values that the array has had since it was changed last; `None` for those on entry.
+    /// The term that identifies the version, or `None` for the values on entry.
     pub values: Option<Term>,
     /// The subscripts.
     pub subscripts: Vec<Term>,
 }
 
-/// What scalars and arrays are at a point; what is not there is as it was when the unit was entered. Copies share
-/// their tables until one of them is changed.
+/// The values of scalars and the shapes of arrays at one point. A variable without an entry has its value on entry to
+/// the unit. The maps are copied on write.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct SymbolicState {
-    /// The values of scalar variables, keyed by their names as arrays are.
+    /// The values of scalar variables, with the same keys as arrays.
     pub scalars: Rc<BTreeMap<ArrayKey, Term>>,
-    /// The shapes of arrays that change theirs; `None` if nothing is known of it.
+    /// The shapes of arrays that can be reshaped. `None` is an unknown shape.
     pub arrays: Rc<BTreeMap<ArrayKey, Option<Dimensions>>>,
 }
 
 impl SymbolicState {
-    /// Gives a scalar a value.
+    /// Sets the value of a scalar.
     pub fn set_scalar(&mut self, key: ArrayKey, value: Term) {
         Rc::make_mut(&mut self.scalars).insert(key, value);
     }
 
-    /// Gives an array a shape, or one of which nothing is known.
+    /// Sets the shape of an array. `None` is an unknown shape.
     pub fn set_array(&mut self, key: ArrayKey, dimensions: Option<Dimensions>) {
         Rc::make_mut(&mut self.arrays).insert(key, dimensions);
     }

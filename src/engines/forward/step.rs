@@ -19,14 +19,14 @@ use super::region::LoopRegionId;
 use super::state::{DimensionBounds, Dimensions, SymbolicState};
 use super::unit::{SymbolicUnit, from_extent};
 
-/// Where and under what a statement is executed.
+/// The position and path condition of a statement's execution.
 #[derive(Clone)]
 pub struct Execution<'s> {
     /// Its position.
     pub position: FlowPosition,
-    /// The regions around it.
+    /// The enclosing regions.
     pub chain: &'s [LoopRegionId],
-    /// Under what it is reached.
+    /// The path condition.
     pub reached: &'s Condition,
 }
 
@@ -90,7 +90,7 @@ impl<'t> SymbolicUnit<'t> {
                 self.point_to(before, state, at, id, target, value);
             }
             StatementKind::Associate(_) => self.associate(before, state, at, id, kind),
-            // Control comes here from callers, too.
+            // Callers can also enter here.
             StatementKind::Entry { .. } => {
                 for symbol in self.mentioned.keys().copied().collect::<Vec<_>>() {
                     self.havoc_variable(state, &ArrayKey { symbol, components: Vec::new() }, at);
@@ -113,7 +113,7 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// The variable that a reference is, with its components, if each part but the last has no subscripts.
+    /// Returns the variable and components of a reference, if only its last part has subscripts.
     pub(super) fn key_of(&self, id: StatementId, reference: &Reference) -> Option<ArrayKey> {
         let symbol = self.resolved.symbol_at(id, reference.parts.first()?.name.name)?;
         let (_, before) = reference.parts.split_last()?;
@@ -158,7 +158,7 @@ impl<'t> SymbolicUnit<'t> {
                 let (old, whole) = (point.dimensions(target), point.whole_array(value));
                 let shape = point.shape(value).filter(|_| !point.is_defined_assignment(target, value));
                 let new = match shape {
-                    // A scalar leaves the shape as it is.
+                    // Assigning a scalar does not change the shape.
                     Some(extents) if extents.is_empty() => old,
                     Some(extents) => self.reallocated(old, whole, extents, at),
                     None => old.map(|old| self.fresh_dimensions(&key, old.len(), at)),
@@ -167,14 +167,14 @@ impl<'t> SymbolicUnit<'t> {
             }
             _ => {}
         }
-        // The components of a structure are allocated anew, or point to other targets (10.2.1.3).
+        // The components of a structure are reallocated or get new targets (10.2.1.3).
         if self.is_structure(id, target) {
             self.forget_components(state, &key);
         }
     }
 
-    /// Forgets the shapes of components that may have changed as those of another object: what a statement gives a
-    /// shape may be the same, as one of them is an associate name, a pointer or what pointers point to.
+    /// Forgets the shapes of components that may alias the reshaped object, because one of the two is an associate
+    /// name, a pointer or a target.
     fn forget_aliases(&mut self, state: &mut SymbolicState, symbol: SymbolId) {
         for alias in self.associated_with(&ArrayKey { symbol, components: Vec::new() }) {
             self.forget_components(state, &alias);
@@ -193,7 +193,7 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// What a variable is, or has, under other names by ASSOCIATE.
+    /// Returns the aliases that ASSOCIATE creates for a variable or its parts.
     fn associated_with(&self, key: &ArrayKey) -> Vec<ArrayKey> {
         let others = self.associations.iter().filter_map(|(name, selector)| {
             if *name == key.symbol {
@@ -212,13 +212,13 @@ impl<'t> SymbolicUnit<'t> {
         others.collect()
     }
 
-    /// Whether a reference is a structure, or may be one, as its type is not known.
+    /// Returns whether a reference is a structure or has an unknown type.
     pub(super) fn is_structure(&self, id: StatementId, reference: &Reference) -> bool {
         let type_ = self.resolved.type_of(self.tree, id, reference);
         type_.is_none_or(|type_| type_.derived().is_some() || type_.base == BaseType::Unknown)
     }
 
-    /// What a statement gives a shape, or may.
+    /// Returns the references that a statement may reshape.
     fn reshaped_by(&self, id: StatementId, kind: &'t StatementKind) -> Vec<&'t Reference> {
         match kind {
             StatementKind::Allocate { objects, .. }
@@ -233,7 +233,7 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Gives new values to all that the statement may define, those left out of which the value is known.
+    /// Assigns fresh values to all variables that the statement may define, except those whose new value is known.
     fn havoc_defined(
         &mut self,
         before: &SymbolicState,
@@ -297,8 +297,8 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Gives new values to the variables between the parentheses behind names that nothing declares, as their files are
-    /// not there: what looks like an array may be a function, which may define its arguments.
+    /// Assigns fresh values to the variables in parentheses after names whose declarations are missing. Such a name may
+    /// be a function that defines its arguments.
     fn define_what_unknown_may(
         &mut self,
         state: &mut SymbolicState,
@@ -328,7 +328,7 @@ impl<'t> SymbolicUnit<'t> {
         found
     }
 
-    /// A truth value that a call gives may say something of all numbers that the call has.
+    /// Records that a truth value defined by a call may depend on every number that the call can read.
     fn note_what_calls_read(
         &mut self,
         before: &SymbolicState,
@@ -350,8 +350,8 @@ impl<'t> SymbolicUnit<'t> {
         self.places.add_reads(place, reads);
     }
 
-    /// Gives new values to all that the statement at a position may change; arrays that are
-    /// assigned as wholes keep their shapes for now (see `havoc_assigned`).
+    /// Assigns fresh values to everything that the statement at a position may change. Arrays that are assigned as a
+    /// whole keep their shapes for now (see `havoc_assigned`).
     pub fn havoc_at(&mut self, before: &SymbolicState, state: &mut SymbolicState, at: &Execution<'_>) {
         let id = self.flow.statements[at.position];
         self.havoc_defined(before, state, at, &BTreeSet::new());
@@ -364,7 +364,7 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Gives what a reference names, or has for components, shapes that are not known.
+    /// Forgets the shape of a referenced array and of its components.
     pub(super) fn havoc_shape(
         &mut self,
         before: &SymbolicState,
@@ -397,7 +397,7 @@ impl<'t> SymbolicUnit<'t> {
             || matches!(of.kind, SymbolKind::Parameter(_))
     }
 
-    /// The variable that a DO statement counts.
+    /// Returns the loop variable of a DO statement.
     pub fn counted_by(&self, header: StatementId) -> Option<SymbolId> {
         let StatementKind::Do { control: crate::syntax::DoControl::Counted { variable, .. }, .. } =
             &self.tree.statements[header].kind
@@ -408,7 +408,7 @@ impl<'t> SymbolicUnit<'t> {
         Some(canonical(self.resolved, symbol))
     }
 
-    /// Gives a variable, and all of its components, a value that is not known.
+    /// Assigns fresh values to a variable and all its components.
     pub fn havoc_variable(&mut self, state: &mut SymbolicState, key: &ArrayKey, at: &Execution<'_>) {
         let region = at.chain.last().copied().unwrap_or_default();
         let keys: Vec<ArrayKey> = self
@@ -427,7 +427,7 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// The name of a variable with its components.
+    /// Formats the name of a variable with its components.
     pub fn name_of(&self, key: &ArrayKey) -> String {
         let names = &self.tree.names;
         let mut text = names.text(self.resolved.symbol(key.symbol).name).to_owned();
@@ -435,8 +435,7 @@ impl<'t> SymbolicUnit<'t> {
         text
     }
 
-    /// Gives the arrays that a variable is or has, and that may be allocated or point to other targets, shapes that are
-    /// not known.
+    /// Forgets the shapes of the allocatable and pointer arrays in a variable, including the variable itself.
     pub fn havoc_arrays(
         &mut self,
         before: &SymbolicState,
@@ -467,7 +466,7 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Dimensions of which nothing is known.
+    /// Creates dimensions with unknown bounds.
     pub(super) fn fresh_dimensions(&mut self, key: &ArrayKey, rank: usize, at: &Execution<'_>) -> Dimensions {
         let region = at.chain.last().copied().unwrap_or_default();
         let name = self.name_of(key);
@@ -491,7 +490,7 @@ impl<'t> SymbolicUnit<'t> {
         dimensions.into()
     }
 
-    /// What is known of the components of an array that gets another shape.
+    /// Forgets the components of an array that is reshaped.
     pub(super) fn forget_components(&mut self, state: &mut SymbolicState, key: &ArrayKey) {
         let mentioned = self.mentioned.get(&key.symbol).into_iter().flatten();
         for other in mentioned {

@@ -16,23 +16,23 @@ use super::summary::{Assumption, CalleeAllocation, DummySummary, ProcedureSummar
 use super::unit::SymbolicUnit;
 use super::verdict::{CheckedStatement, Verdict};
 
-/// Assumptions of a procedure that are passed on to its callers.
+/// The maximum number of preconditions that a procedure exports to its callers.
 const MAX_ASSUMPTIONS: usize = 40;
 
-/// Comparisons in an assumption that is passed on to callers as a condition.
+/// The maximum number of comparisons in a precondition that is exported as a condition.
 const MAX_ASSUMPTION: usize = 80;
 
-/// The places of a procedure that are passed on, with new numbers.
+/// The renumbering of the symbolic variables that a procedure exports.
 #[derive(Default)]
 struct Numbering {
     numbers: FxHashMap<SymbolicVariable, SymbolicVariable>,
     places: Vec<PlaceInfo>,
-    /// Conditions of several parts with those that they became: what several assumptions have is kept once.
+    /// A cache of renumbered compound conditions, so that preconditions share their common parts.
     known: FxHashMap<Condition, Condition>,
 }
 
 impl Numbering {
-    /// Takes places, and what they are defined by.
+    /// Adds variables and the variables in their definitions.
     fn take(&mut self, unit: &mut SymbolicUnit<'_>, places: Vec<SymbolicVariable>) {
         let mut pending = places;
         let mut new = Vec::new();
@@ -103,7 +103,7 @@ impl Numbering {
     }
 }
 
-/// What callers must know of a procedure; `text` says what a demand asks, `line` where a statement stands.
+/// Builds a procedure's summary. `text` formats an obligation, and `line` returns the line of a statement.
 pub fn summarise(
     unit: &mut SymbolicUnit<'_>,
     mut parts: SummaryParts,
@@ -149,9 +149,9 @@ pub fn summarise(
         if let Some(&number) = of.open.first() {
             let demand = &of.demands[number];
             let guard = Condition::all([of.reached.clone(), demand.guard.clone()]);
-            // All that follows from the demands of the statement, as they are judged together.
+            // The obligations of a statement are checked together, so all their instances are exported together.
             let condition = Condition::all(of.parts.iter().cloned());
-            // What is called before may end the program, under conditions that are not passed on.
+            // An earlier call may end the program under conditions that are not exported.
             let is_exact = matches!(of.verdict, Verdict::Assumed)
                 && !limits::exceeds!(guard.size() + condition.size(), MAX_ASSUMPTION)
                 && unmodelled_end.is_none_or(|first| first >= of.statement)
@@ -162,7 +162,7 @@ pub fn summarise(
             }
             let others = of.open[1..].iter().map(|&number| (of.demands[number].rule, text(unit, of, number))).collect();
             let text = text(unit, of, number);
-            // Of what is not exact no more than the text is passed on to callers.
+            // Only the text of an inexact precondition is exported.
             let mut exported = |condition: Condition| match is_exact {
                 true => numbering.numbered(unit, &condition),
                 false => Some(Condition::True),

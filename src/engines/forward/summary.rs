@@ -14,32 +14,32 @@ use super::footprint::Footprint;
 use super::place::{EntryVariable, PlaceInfo};
 use super::state::DimensionBounds;
 
-/// What is known of a procedure.
+/// The summary of a procedure, as its callers use it.
 #[derive(Clone, Debug)]
 pub struct ProcedureSummary {
     /// Its name.
     pub name: String,
-    /// The file that it stands in.
+    /// The file that defines it.
     pub file: PathBuf,
     /// Its dummy arguments in order.
     pub dummies: Vec<DummySummary>,
-    /// The variables that are not its own and that it may change, other than by its arguments.
+    /// The non-local variables that it may change other than through its arguments.
     pub shared_changes: SharedChanges,
     /// Whether it may end the program.
     pub may_stop: bool,
     /// Whether it has a STOP, or calls a procedure that has one.
     pub has_stop: bool,
-    /// Under what it comes back.
+    /// The condition under which it returns.
     pub returns: Returns,
     /// The extents of its result, if they are known; empty for a scalar.
     pub result: Option<Vec<Term>>,
     /// The arrays of its callers that it leaves allocated.
     pub allocations: Vec<CalleeAllocation>,
-    /// What it takes for granted.
+    /// Its preconditions.
     pub assumptions: Vec<Assumption>,
-    /// The [provisos](super::Judged::proviso) of its findings, in the order of the statements.
+    /// The [provisos](super::CheckedStatement::proviso) of its findings, in statement order.
     pub provisos: Vec<Condition>,
-    /// The places that the terms here speak of, by their numbers.
+    /// The symbolic variables in the terms of this summary, by number.
     pub places: Vec<PlaceInfo>,
 }
 
@@ -54,12 +54,12 @@ pub struct CalleeAllocation {
     pub bounds: Vec<(Term, Term)>,
 }
 
-/// Under what a procedure comes back, in terms of what there is on entry.
+/// The condition under which a procedure returns, in terms of its entry values.
 #[derive(Clone, Debug)]
 pub struct Returns {
-    /// What holds whenever it does.
+    /// A necessary condition for returning.
     pub condition: Condition,
-    /// Whether it does whenever that holds.
+    /// Whether the condition is also sufficient.
     pub is_exact: bool,
 }
 
@@ -69,7 +69,7 @@ impl ProcedureSummary {
         site.associate(self.dummies.iter().map(|dummy| dummy.name.as_str()))
     }
 
-    /// A procedure of which no more is known: it takes nothing for granted that is passed on, and comes back.
+    /// Creates a summary from the interface alone. The procedure has no preconditions and returns.
     pub fn expected(parts: SummaryParts) -> Self {
         let SummaryParts { name, file, dummies, result, shared_changes, may_stop, has_stop } = parts;
         ProcedureSummary {
@@ -89,18 +89,18 @@ impl ProcedureSummary {
     }
 }
 
-/// What of a procedure is known without its statements.
+/// The parts of a summary that are known without executing the procedure.
 #[derive(Clone, Debug)]
 pub struct SummaryParts {
     /// Its name.
     pub name: String,
     /// Its file.
     pub file: PathBuf,
-    /// Its dummy arguments, in terms of its places.
+    /// Its dummy arguments, in terms of its symbolic variables.
     pub dummies: Vec<DummySummary>,
     /// The extents of its result.
     pub result: Option<Vec<Term>>,
-    /// What it may change that is not its own.
+    /// The non-local variables that it may change.
     pub shared_changes: SharedChanges,
     /// Whether it may end the program.
     pub may_stop: bool,
@@ -108,29 +108,29 @@ pub struct SummaryParts {
     pub has_stop: bool,
 }
 
-/// Variables that may change, of modules, COMMON blocks and hosts.
+/// The variables of modules, COMMON blocks and hosts that a procedure may change.
 #[derive(Clone, Default, Debug)]
 pub struct SharedChanges {
-    /// Whether it may be any.
+    /// Whether any of them may change.
     any: bool,
-    /// Whether those in COMMON blocks may change, whatever each unit calls them.
+    /// Whether variables in COMMON blocks may change, under any name.
     in_common: bool,
-    /// Whether those of its host may.
+    /// Whether variables of the host may change.
     pub of_host: bool,
-    /// Those of modules, by the names of [`EntryVariable::Global`].
+    /// The module variables, named as in [`EntryVariable::Global`].
     of_modules: BTreeSet<Arc<str>>,
 }
 
-/// Variables of modules that a procedure changes and that are listed one by one.
+/// The maximum number of changed module variables that are listed individually.
 const MAX_SHARED: usize = 512;
 
 impl SharedChanges {
-    /// Of a procedure of which nothing is known.
+    /// Returns the changes of an unknown procedure.
     pub fn any() -> Self {
         SharedChanges { any: true, ..SharedChanges::default() }
     }
 
-    /// Takes a variable.
+    /// Adds a variable.
     pub fn add(&mut self, root: EntryVariable, is_in_common: bool) {
         match root {
             _ if is_in_common => self.in_common = true,
@@ -142,7 +142,7 @@ impl SharedChanges {
         self.limit();
     }
 
-    /// Takes those that another procedure may change.
+    /// Adds the changes of another procedure.
     pub fn add_all(&mut self, others: &SharedChanges) {
         self.any |= others.any;
         self.of_host |= others.of_host;
@@ -160,32 +160,32 @@ impl SharedChanges {
         }
     }
 
-    /// Whether there are none.
+    /// Returns whether no variable may change.
     pub fn is_empty(&self) -> bool {
         !self.any && !self.of_host && !self.in_common && self.of_modules.is_empty()
     }
 
-    /// Whether a variable is, or may be, among them; `root` says what others call it.
+    /// Returns whether a variable may change. `root` returns its program-wide identity.
     pub fn has(&self, is_in_common: bool, root: impl FnOnce() -> EntryVariable) -> bool {
         if self.any || is_in_common {
             return self.any || self.in_common;
         }
         match root() {
             EntryVariable::Global(name) => self.of_modules.contains(name.as_str()),
-            // It is not known what others call it.
+            // Its name in other units is unknown.
             EntryVariable::Dummy(_) | EntryVariable::Local => !self.is_empty(),
         }
     }
 }
 
-/// What is known of a dummy argument.
+/// The summary of a dummy argument.
 #[derive(Clone, Debug)]
 pub struct DummySummary {
     /// Its name, lower case.
     pub name: String,
-    /// Whether the procedure may give it another value.
+    /// Whether the procedure may change its value.
     pub is_changed: bool,
-    /// Its type, if it is known; those that files number are not passed on.
+    /// Its type, if it is known. Types that are numbered per file are not exported.
     pub type_: Option<SymbolType>,
     /// Whether it is an array with an explicit shape (or assumed size).
     pub is_explicit: bool,
@@ -195,29 +195,29 @@ pub struct DummySummary {
     pub footprint: Footprint,
 }
 
-/// Something that must hold on entry of a procedure, else it fails.
+/// A precondition: the procedure fails unless it holds on entry.
 #[derive(Clone, Debug)]
 pub struct Assumption {
-    /// The rule that would be broken.
+    /// The rule that would be violated.
     pub rule: &'static Rule,
-    /// The line of the statement that demands it.
+    /// The line of the statement that requires it.
     pub line: u32,
     /// The file of that line.
     pub file: PathBuf,
-    /// What is demanded, in the names of the procedure.
+    /// The text of the precondition, in the procedure's own names.
     pub text: String,
-    /// What else the statement demands that does not hold whatever the values, with the rules.
+    /// The statement's other obligations that do not always hold, with their rules.
     pub others: Vec<(&'static Rule, String)>,
-    /// Under what the statement is reached; nothing is said where that is not exact.
+    /// The path condition of the statement. It carries no information unless `is_exact` is set.
     pub guard: Condition,
-    /// What must hold then.
+    /// The condition that must hold under the guard.
     pub condition: Condition,
-    /// Whether the guard says exactly when the statement is reached. Otherwise there is nothing but the text.
+    /// Whether the guard is exactly the condition for reaching the statement. Otherwise only the text is meaningful.
     pub is_exact: bool,
 }
 
 impl Assumption {
-    /// All that the statement demands, of which perhaps one part is broken.
+    /// Formats all obligations of the statement, any one of which may be the violated one.
     pub fn all_texts(&self) -> String {
         let others = self.others.iter().map(|(_, text)| text.as_str());
         let mut texts: Vec<&str> = std::iter::once(self.text.as_str()).chain(others).collect();
@@ -229,7 +229,7 @@ impl Assumption {
     }
 }
 
-/// Demands of one statement that are reported where it is called.
+/// The maximum number of obligations of one statement that are quoted at a call.
 const MAX_TEXTS: usize = 3;
 
 /// The calls of a file, and the summaries of the procedures that they invoke.

@@ -7,7 +7,7 @@ use crate::syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, Ref
 use super::point::Point;
 
 impl Point<'_, '_> {
-    /// Whether an expression is an integer, as far as its type can be seen.
+    /// Returns whether an expression evidently has type integer.
     pub fn is_integer(&self, expression: &Expression) -> bool {
         match &expression.kind {
             ExpressionKind::Literal(literal) => matches!(literal.kind, LiteralKind::Integer(_)),
@@ -46,8 +46,8 @@ impl Point<'_, '_> {
         self.unit.resolved.type_of(self.unit.tree, self.statement, reference).is_some_and(|type_| type_.is_integer())
     }
 
-    /// Whether a logical expression is one of data: it compares characters or real numbers, or asks whether there is an
-    /// array or a target.
+    /// Returns whether a logical expression tests data: it compares characters or reals, or tests allocation or
+    /// association.
     pub(super) fn is_of_data(&self, expression: &Expression) -> bool {
         if let ExpressionKind::Reference(reference) = &expression.kind {
             let function = self.context().intrinsic(reference).map(|(function, _)| function.name);
@@ -59,7 +59,7 @@ impl Point<'_, '_> {
             && operations.operands().any(|operand| self.is_data(operand))
     }
 
-    /// Whether an expression is certainly of type character, real or complex.
+    /// Returns whether an expression certainly has type character, real or complex.
     pub fn is_data(&self, expression: &Expression) -> bool {
         match &expression.kind {
             ExpressionKind::Literal(literal) => match literal.kind {

@@ -41,7 +41,7 @@ impl SymbolicUnit<'_> {
         })
     }
 
-    /// Gives their initial values to the local scalars that have one and never change.
+    /// Assigns their initial values to the local scalars that have one and never change.
     pub(super) fn assign_unchanged_locals(&self, state: &mut SymbolicState) {
         for &symbol in self.mentioned.keys() {
             if self.resolved.symbol(symbol).is_scalar_variable()
@@ -81,13 +81,13 @@ impl SymbolicUnit<'_> {
         Some(self.initial_value(symbol).unwrap_or_else(|| place_term(self.entry_place(&key, Aspect::Value))))
     }
 
-    /// Returns whether a place is a named constant whose value is not known.
+    /// Returns whether a symbolic variable is a named constant of unknown value.
     pub fn is_named_constant(&self, place: SymbolicVariable) -> bool {
         let symbol = self.entry_symbols.get(&place).map(|&symbol| self.resolved.symbol(symbol));
         symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Parameter(_)))
     }
 
-    /// Returns whether a place is such a constant, or may be one because its declaration is missing.
+    /// Returns whether a symbolic variable is such a constant, or may be one because its declaration is missing.
     pub(super) fn may_be_named_constant(&self, place: SymbolicVariable) -> bool {
         self.is_named_constant(place)
             || self.entry_symbols.get(&place).is_some_and(|&symbol| self.resolved.symbol(symbol).is_doubtful)

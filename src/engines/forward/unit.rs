@@ -28,9 +28,9 @@ use super::summary::Callees;
 
 /// A unit under analysis.
 pub struct SymbolicUnit<'t> {
-    /// The tree.
+    /// The syntax tree of the file.
     pub tree: &'t Tree,
-    /// Its names.
+    /// The resolved names of the file.
     pub resolved: &'t Resolved,
     /// The flow of the unit.
     pub flow: &'t UnitFlow,
@@ -38,31 +38,31 @@ pub struct SymbolicUnit<'t> {
     pub declared: &'t DeclaredArrays<'t>,
     /// The initial values that the file declares.
     pub initial: &'t InitialValues<'t>,
-    /// What says what statements demand.
+    /// The analysis that generates the obligations.
     pub source: &'t dyn DemandSource,
-    /// What is known of the procedures that it calls.
+    /// The summaries of its callees.
     pub callees: &'t dyn Callees,
     /// Its dummy arguments in order.
     pub dummies: Vec<Option<SymbolId>>,
     /// Variables of this unit or its hosts that internal procedures may change.
     pub changed_by_internal: &'t BTreeSet<SymbolId>,
-    /// The scalars and arrays that it mentions, by their first name.
+    /// The scalars and arrays that it mentions, keyed by the base name.
     pub mentioned: BTreeMap<SymbolId, BTreeSet<ArrayKey>>,
-    /// Those that ASSOCIATE has made names of parts of variables, with these parts.
+    /// The associate names, each with the part of a variable that it denotes.
     pub(super) associations: Vec<(SymbolId, ArrayKey)>,
-    /// Its places.
+    /// Its symbolic variables.
     pub places: Places,
     /// Its loops.
     pub regions: LoopRegions,
-    /// What decides conditions.
+    /// The solver for conditions.
     pub solver: ConditionSolver,
-    /// Where procedures are called that may end the program, as far as procedures are known.
+    /// The positions of calls that may end the program, according to the known summaries.
     pub stopping_calls: Vec<FlowPosition>,
-    /// For the places that say whether a call that is made under some condition returns, that condition.
+    /// The guard of each conditional call, keyed by the truth variable for "the call returns".
     pub leading_to_calls: FxHashMap<SymbolicVariable, Condition>,
-    /// The first statement with a call that may end the program under conditions that are not known there.
+    /// The first statement with a call that may end the program under unknown conditions.
     pub(super) unmodelled_end: Option<StatementId>,
-    /// What must hold as calls came back.
+    /// The conditions that hold because calls returned.
     pub(super) came_back: FxHashSet<Condition>,
     /// The path condition and the state at each exit of the unit.
     pub(super) exits: Vec<(Condition, SymbolicState)>,
@@ -70,32 +70,32 @@ pub struct SymbolicUnit<'t> {
     pub(super) applied: AppliedFacts<'t>,
     /// The use of the facts of the configuration.
     pub(super) stated: StatedInUnit<'t>,
-    /// Whether what they end is left out of account for now.
+    /// Whether calls are temporarily assumed to return.
     pub takes_calls_to_return: bool,
-    /// What was noted to hold.
+    /// The facts recorded so far.
     pub facts: Facts,
     calls: FxHashMap<StatementId, Rc<StatementCalls<'t>>>,
     entry_places: FxHashMap<(ArrayKey, Aspect), SymbolicVariable>,
-    /// The variable or named constant of each place that is a value on entry.
+    /// The variable or named constant that each symbolic entry value represents.
     pub(super) entry_symbols: FxHashMap<SymbolicVariable, SymbolId>,
     /// The variables that may be arguments of functions whose declarations are missing.
     pub(super) passed_to_undeclared: OnceCell<FxHashSet<SymbolId>>,
     entry_arrays: FxHashMap<ArrayKey, Option<Dimensions>>,
     inquired_bounds: FxHashMap<(LoopRegionId, Term, Term), Term>,
-    /// The integer arrays of which elements are named, by the positions at which they may change.
+    /// The integer arrays whose elements are referenced, keyed by the positions at which they may change.
     pub(super) changed_arrays: FxHashMap<FlowPosition, Vec<ArrayKey>>,
     /// The values of array elements that were read.
     pub(super) elements: FxHashMap<ArrayElement, Term>,
     pub(super) replacements: Replacements,
-    /// Places whose definitions are not made yet.
+    /// The symbolic variables whose definitions have not been built yet.
     pub(super) deferred: FxHashMap<SymbolicVariable, Deferred>,
 }
 
-/// All that a unit is made of before it is looked at.
+/// The inputs for the analysis of a unit.
 pub struct UnitParts<'t> {
-    /// The tree.
+    /// The syntax tree of the file.
     pub tree: &'t Tree,
-    /// Its names.
+    /// The resolved names of the file.
     pub resolved: &'t Resolved,
     /// The flow of the unit.
     pub flow: &'t UnitFlow,
@@ -103,9 +103,9 @@ pub struct UnitParts<'t> {
     pub declared: &'t DeclaredArrays<'t>,
     /// The initial values that the file declares.
     pub initial: &'t InitialValues<'t>,
-    /// What says what statements demand.
+    /// The analysis that generates the obligations.
     pub source: &'t dyn DemandSource,
-    /// What is known of the procedures that it calls.
+    /// The summaries of its callees.
     pub callees: &'t dyn Callees,
     /// Its dummy arguments in order.
     pub dummies: Vec<Option<SymbolId>>,
@@ -116,7 +116,7 @@ pub struct UnitParts<'t> {
 }
 
 impl<'t> SymbolicUnit<'t> {
-    /// A unit of which nothing is known yet.
+    /// Creates a unit that has not been executed yet.
     pub fn new(parts: UnitParts<'t>, regions: LoopRegions, solver: ConditionSolver) -> Self {
         let UnitParts {
             tree,
@@ -183,12 +183,12 @@ impl<'t> SymbolicUnit<'t> {
         made
     }
 
-    /// The calls of a statement.
+    /// Returns the calls of a statement.
     pub fn calls(&self, id: StatementId) -> Rc<StatementCalls<'t>> {
         self.calls.get(&id).cloned().unwrap_or_default()
     }
 
-    /// The value of a scalar at a point; `None` if it may change without being named.
+    /// Returns the value of a scalar in a state, or `None` if it may change without being named.
     pub fn value(&mut self, state: &SymbolicState, key: &ArrayKey) -> Option<Term> {
         if !self.has_own_values(key.symbol) {
             return None;
@@ -196,7 +196,7 @@ impl<'t> SymbolicUnit<'t> {
         if let Some(term) = state.scalars.get(key) {
             return Some(term.clone());
         }
-        // A component that only called procedures name has changed with what it is a part of.
+        // A component that only callees name has changed whenever its parent has.
         let whole = |length: usize| ArrayKey { symbol: key.symbol, components: key.components[..length].to_vec() };
         let is_mentioned = || self.mentioned.get(&key.symbol).is_some_and(|keys| keys.contains(key));
         if (0..key.components.len()).any(|length| state.scalars.contains_key(&whole(length))) && !is_mentioned() {
@@ -205,13 +205,13 @@ impl<'t> SymbolicUnit<'t> {
         Some(place_term(self.entry_place(key, Aspect::Value)))
     }
 
-    /// Whether a variable changes only where it is named, or by a procedure that knows it.
+    /// Returns whether a variable changes only where it is named, or in a procedure that can access it.
     pub(super) fn has_own_values(&self, symbol: SymbolId) -> bool {
         let of = self.resolved.symbol(symbol);
         !(of.is_volatile || of.equivalenced || of.is_pointer || of.is_target)
     }
 
-    /// The place of a value that is there on entry.
+    /// Returns the symbolic variable for an entry value.
     pub fn entry_place(&mut self, key: &ArrayKey, aspect: Aspect) -> SymbolicVariable {
         if let Some(&known) = self.entry_places.get(&(key.clone(), aspect)) {
             return known;
@@ -253,7 +253,7 @@ impl<'t> SymbolicUnit<'t> {
         self.resolved.symbol(key.symbol).shape.as_ref().map(|shape| shape.rank)
     }
 
-    /// What a caller knows a variable by.
+    /// Returns the identity by which callers know a variable.
     pub fn root(&self, symbol: SymbolId) -> EntryVariable {
         if let Some(at) = self.dummies.iter().position(|dummy| *dummy == Some(symbol)) {
             return EntryVariable::Dummy(at);
@@ -267,7 +267,7 @@ impl<'t> SymbolicUnit<'t> {
         self.mentioned.keys().copied().find(|&symbol| is_this(self.root(symbol)))
     }
 
-    /// What a variable that all units know by this name is, if this one mentions it.
+    /// Returns the value of a variable with this program-wide name, if the unit mentions it.
     pub fn global(&mut self, state: &SymbolicState, name: &str, components: &[String], aspect: Aspect) -> Option<Term> {
         if aspect == Aspect::Value
             && let Some(value) = self.fixed_value(name)
@@ -285,7 +285,7 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// The dimensions of an array, or of a component, as far as they were looked at or changed.
+    /// Returns the dimensions of an array or component, if they have been evaluated or changed already.
     pub fn known_dimensions(&mut self, state: &SymbolicState, key: &ArrayKey) -> Option<Dimensions> {
         match state.arrays.get(key) {
             Some(known) => known.clone(),
@@ -294,16 +294,16 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Whether a variable lives outside of the unit, or may be changed by an internal procedure.
+    /// Returns whether a variable is non-local or may be changed by an internal procedure.
     pub fn is_shared(&self, symbol: SymbolId) -> bool {
         let of = self.resolved.symbol(symbol);
         let owner = self.resolved.scope_kind(of.scope);
         let is_of_host = matches!(owner, ScopeKind::Unit(unit) if unit != self.flow.unit);
-        // A name that may be declared in a file that is not there may be in COMMON, or in a module.
+        // A name that may be declared in a missing file may be in COMMON or in a module.
         of.is_doubtful || of.in_common || of.use_associated || is_of_host || self.changed_by_internal.contains(&symbol)
     }
 
-    /// The dimensions of the array of a reference at a point; `symbol` is what its first name means.
+    /// Returns the dimensions of a referenced array in a state. `symbol` is the symbol of the reference's first name.
     pub fn dimensions(
         &mut self,
         state: &SymbolicState,
@@ -338,12 +338,12 @@ impl<'t> SymbolicUnit<'t> {
         made
     }
 
-    /// The dimensions of an array that is a name by itself, as they are on entry.
+    /// Returns the dimensions on entry of an array that is not a component.
     pub fn entry_dimensions(&mut self, key: &ArrayKey) -> Option<Dimensions> {
         if let Some(known) = self.entry_arrays.get(key) {
             return known.clone();
         }
-        // Bounds may ask about the array itself.
+        // The bounds may refer to the array itself.
         self.entry_arrays.insert(key.clone(), None);
         let made = self.make_dimensions(key);
         self.entry_arrays.insert(key.clone(), made.clone());
@@ -371,7 +371,8 @@ impl<'t> SymbolicUnit<'t> {
                 if !is_own && known.is_none() {
                     return None;
                 }
-                // Of an array on other storage (EQUIVALENCE, a Cray pointer) the extent 1 says nothing either.
+                // For an array that overlays other storage (EQUIVALENCE, a Cray pointer), an extent of 1 is not a limit
+                // either.
                 let has_open_end =
                     is_dummy || is_overlaid || (in_common && self.declared.is_last_in_common(key.symbol));
                 self.declared_dimensions(&SymbolicState::default(), statement, spec, key, has_open_end)
@@ -382,7 +383,7 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// The dimensions that a declaration gives an array where its bounds are evaluated in this state.
+    /// Evaluates the declared dimensions of an array in a state.
     pub fn declared_dimensions(
         &mut self,
         state: &SymbolicState,
@@ -432,12 +433,12 @@ impl<'t> SymbolicUnit<'t> {
         Some(self.with_allocation_bounds(key, unknown, None))
     }
 
-    /// A point at which declarations are evaluated.
+    /// Creates a point at which declarations are evaluated.
     fn point_on_entry<'p>(&'p mut self, state: &'p SymbolicState, statement: StatementId) -> Point<'p, 't> {
         Point { unit: self, state, statement, chain: Vec::new(), reached: Condition::True, bound: Vec::new() }
     }
 
-    /// The dummy arguments that are matrices, or of higher rank, with a shape that their declarations give.
+    /// Returns the dummy arrays of rank 2 or more whose declarations specify their shape.
     pub fn shaped_dummies(&mut self) -> Vec<NamedArray> {
         let mut found = Vec::new();
         for symbol in self.dummies.clone().into_iter().flatten() {
@@ -455,7 +456,7 @@ impl<'t> SymbolicUnit<'t> {
         found
     }
 
-    /// What an inquiry for a bound gives, made where it is asked for the first time: the place and its definition.
+    /// Returns the symbolic variable for the result of a bound inquiry. The first request creates and defines it.
     pub fn inquired_bound(
         &mut self,
         of: (LoopRegionId, Term, Term),
@@ -472,13 +473,13 @@ impl<'t> SymbolicUnit<'t> {
         term
     }
 
-    /// A new region inside a statement: FORALL, an implied DO.
+    /// Adds a region inside a statement, for FORALL or an implied DO.
     pub fn local_region(&mut self, parent: LoopRegionId) -> LoopRegionId {
         let (first, end) = (FlowPosition::new(1), FlowPosition::new(0));
         self.regions.push(LoopRegion { parent: Some(parent), first, end, ..LoopRegion::default() })
     }
 
-    /// What was read for an opaque place.
+    /// Returns the inputs of an opaque variable.
     pub fn read_behind(&self, place: SymbolicVariable) -> &[SymbolicVariable] {
         match &self.places.info(place).origin {
             PlaceOrigin::Opaque(reads) | PlaceOrigin::Data(reads) => reads,
@@ -486,7 +487,7 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Places with what was read for those that are opaque, in order.
+    /// Returns variables together with the inputs of the opaque ones, sorted.
     pub(super) fn with_read_behind(&self, mut places: Vec<SymbolicVariable>) -> Vec<SymbolicVariable> {
         let behind: Vec<SymbolicVariable> = places.iter().flat_map(|&place| self.read_behind(place)).copied().collect();
         places.extend(behind);
@@ -496,29 +497,29 @@ impl<'t> SymbolicUnit<'t> {
     }
 }
 
-/// A dimension with constant bounds.
+/// Creates a dimension with constant bounds.
 fn constant_dimension(lower: i64, upper: i64) -> Option<DimensionBounds> {
     explicit_dimension(constant(lower), constant(upper))
 }
 
-/// A dimension with these bounds.
+/// Creates a dimension with these bounds.
 pub fn explicit_dimension(lower: Term, upper: Term) -> Option<DimensionBounds> {
     let extent = extent_between(&lower, &upper)?;
     Some(DimensionBounds { lower, upper: Some(upper), extent: Some(extent) })
 }
 
-/// How many integers lie between two bounds.
+/// Returns the number of integers between two bounds.
 pub fn extent_between(lower: &Term, upper: &Term) -> Option<Term> {
     maximum(vec![constant(0), difference(upper, lower)?.checked_add_constant(1)?])
 }
 
-/// A dimension with a lower bound and an extent.
+/// Creates a dimension from a lower bound and an extent.
 pub fn from_extent(lower: Term, extent: Term) -> Option<DimensionBounds> {
     let upper = crate::symbolic::sum(&lower, &extent)?.checked_add_constant(-1)?;
     Some(DimensionBounds { lower, upper: Some(upper), extent: Some(extent) })
 }
 
-/// The dimensions of an array whose lower bounds are 1.
+/// Creates dimensions with these extents and lower bounds of 1.
 pub fn dimensions_of_extents(extents: Vec<Term>) -> Option<Dimensions> {
     let made: Option<Vec<DimensionBounds>> =
         extents.into_iter().map(|extent| from_extent(constant(1), extent)).collect();

@@ -16,47 +16,47 @@ use super::point::Point;
 use super::region::LoopRegionId;
 use super::unit::SymbolicUnit;
 
-/// What is said of a statement.
+/// The result of checking a statement.
 #[derive(Clone, Debug)]
 pub enum Verdict {
-    /// Whatever the values, all holds.
+    /// All obligations hold for all values.
     Holds,
-    /// Whenever it is reached, the demand with this number fails; in these iterations, if it is one instance that does.
+    /// The obligation with this index fails whenever it is reached. The instance is set if particular iterations fail.
     Fails(usize, Option<Instance>),
-    /// No demand fails by itself, but not all hold together, or not with what earlier statements demand (`true`).
+    /// No obligation fails alone, but they contradict each other or, if `true`, those of earlier statements.
     Contradicts(bool),
-    /// All holds only if two extents of an array are equal or nearly so, or one is 1.
+    /// The obligations hold only if two extents of an array are equal or nearly equal, or if one is 1.
     OnlyIf(Equality),
-    /// It depends on values that the unit does not know.
+    /// The result depends on values that the unit does not know.
     Assumed,
-    /// No values lead to it.
+    /// The statement is unreachable.
     Unreachable,
-    /// It may be certain, but that is not known.
+    /// A failure may be certain, but that could not be shown.
     Undecided(Gap),
 }
 
-/// An equality that a statement needs.
+/// An equality that a statement requires.
 #[derive(Clone, Debug)]
 pub struct Equality {
     /// The array.
     pub array: String,
-    /// Its extents that must be equal, by dimension from 1, with their values; of one with `None` that it is 1.
+    /// The first extent: its dimension, counted from 1, and its value.
     pub left: (usize, Term),
-    /// The other one.
+    /// The second extent, or `None` if the first must be 1.
     pub right: Option<(usize, Term)>,
-    /// By how much they may differ at most: above 0 where a border is left out.
+    /// The largest allowed difference. It is positive if a border is excluded.
     pub slack: i64,
 }
 
 impl Equality {
-    /// That it holds.
+    /// Returns the equality as a condition.
     pub fn condition(&self) -> Condition {
         let other = self.right.as_ref().map_or_else(|| constant(1), |(_, term)| term.clone());
         within(&self.left.1, &other, self.slack).unwrap_or(Condition::False)
     }
 }
 
-/// That two terms differ by at most so much.
+/// Builds the condition that two terms differ by at most `slack`.
 pub(super) fn within(left: &Term, right: &Term, slack: i64) -> Option<Condition> {
     if slack == 0 {
         return Condition::equal(left, right);
@@ -65,26 +65,26 @@ pub(super) fn within(left: &Term, right: &Term, slack: i64) -> Option<Condition>
     Some(Condition::all([Condition::at_most(left, &above)?, Condition::at_most(right, &below)?]))
 }
 
-/// A statement with its demands and what became of them.
+/// A statement with its obligations and their verdict.
 #[derive(Clone, Debug)]
 pub struct CheckedStatement {
     /// The statement.
     pub statement: StatementId,
-    /// The loops around it.
+    /// The enclosing loops.
     pub chain: Vec<LoopRegionId>,
-    /// Under what it is reached.
+    /// The path condition.
     pub reached: Condition,
-    /// All that it demands.
+    /// All its obligations.
     pub demands: Vec<Obligation>,
-    /// The demands that do not hold whatever the values.
+    /// The indices of the obligations that do not always hold.
     pub open: Vec<usize>,
-    /// What follows from them all for some iterations.
+    /// The instances of these obligations for the examined iterations.
     pub parts: Vec<Condition>,
-    /// What is certainly not as it is meant.
+    /// The anomalies that are certain.
     pub oddities: Vec<Anomaly>,
     /// The verdict.
     pub verdict: Verdict,
-    /// Values for which an open demand fails: its number, and the values.
+    /// The index of an open obligation, and values for which it fails.
     pub counterexample: Option<(usize, Model)>,
     /// The arrays that it names, if the verdict is reported.
     pub arrays: Vec<NamedArray>,
@@ -92,24 +92,24 @@ pub struct CheckedStatement {
     pub proviso: Option<Condition>,
 }
 
-/// A demand with what follows from it for some iterations.
+/// An obligation with its instances for the examined iterations.
 struct InstantiatedDemand {
     number: usize,
     guard: Condition,
-    /// That it holds, in the iteration that is reached.
+    /// The obligation in the current iteration.
     here: Condition,
     instances: Vec<Instance>,
 }
 
 impl InstantiatedDemand {
-    /// What is known to hold once the statement was executed.
+    /// Returns the facts that hold after the statement has been executed.
     fn facts<'a>(&'a self, reached: &'a Condition) -> impl Iterator<Item = Implication> + 'a {
         let instances = self.instances.iter().map(|one| (&one.reached, &one.condition));
         instances.chain([(reached, &self.here)]).map(|(reached, what)| (reached.clone(), what.clone()))
     }
 }
 
-/// What demands ask together, with as many iterations as are looked at, as many of each demand; whether that is all.
+/// Combines the instances of several obligations, taking equally many from each. Also returns whether all were taken.
 fn together(asked: &[InstantiatedDemand]) -> (Vec<Condition>, bool) {
     let mut parts: Vec<Condition> = asked.iter().map(|one| one.here.clone()).collect();
     let mut size: usize = parts.iter().map(Condition::size).sum();
@@ -127,17 +127,17 @@ fn together(asked: &[InstantiatedDemand]) -> (Vec<Condition>, bool) {
     (parts, true)
 }
 
-/// That operands have elements, and that parts of a statement are executed.
+/// Returns the conditions that the operands are not empty and that the guarded parts of a statement are executed.
 fn wanted(operands: &[Term], guards: &[Condition]) -> Vec<Condition> {
     let non_empty = operands.iter().filter_map(|extent| Condition::at_most(&constant(1), extent));
     non_empty.chain(guards.iter().cloned()).filter(|condition| *condition != Condition::True).collect()
 }
 
-/// Comparisons in the demands of one statement that are looked at together, those of iterations left out otherwise.
+/// The maximum number of comparisons in the combined obligations of one statement. Instances beyond it are omitted.
 const MAX_COMPARISONS: usize = 200;
 
 impl CheckedStatement {
-    /// The array whose bounds a subscript of the statement certainly leaves.
+    /// Returns the array that the statement certainly accesses out of bounds.
     pub fn leaves_bounds_of(&self) -> Option<&str> {
         let Verdict::Fails(number, _) = &self.verdict else { return None };
         match &self.demands[*number].subject {
@@ -146,7 +146,7 @@ impl CheckedStatement {
         }
     }
 
-    /// How many subscripts of an array are not within its bounds whatever the values.
+    /// Counts the subscripts of an array that are not always within its bounds.
     pub fn open_subscripts_of(&self, name: &str) -> usize {
         let is_of_array =
             |&&number: &&usize| matches!(&self.demands[number].subject, Subject::Subscript(of) if of.array == name);
@@ -155,7 +155,7 @@ impl CheckedStatement {
 }
 
 impl<'t> SymbolicUnit<'t> {
-    /// Judges a statement; `wants_examples` asks for counterexamples.
+    /// Checks a statement. If `wants_examples` is set, also searches for a counterexample.
     pub fn judge(
         point: &mut Point<'_, 't>,
         demands: StatementObligations,
@@ -192,14 +192,14 @@ impl<'t> SymbolicUnit<'t> {
         }
         judged.oddities = unit.certain_oddities(&judged.reached, oddities);
         if !judged.open.is_empty() {
-            // An equality is reported for the array that most is demanded of.
+            // An equality is reported for the array with the most open obligations.
             arrays.sort_by_key(|array| std::cmp::Reverse(judged.open_subscripts_of(&array.name)));
             let facts = unit.decide(&mut judged, &operands, &arrays);
             if is_reported(&judged.verdict) && unit.rests_on_empty_loop(&judged) {
                 judged.verdict = Verdict::Assumed;
             }
             unit.blame_harmful(&mut judged);
-            // Where control never comes, everything is certain.
+            // In unreachable code every claim is vacuously certain.
             if is_reported(&judged.verdict) {
                 let guard = match &judged.verdict {
                     Verdict::Fails(number, _) => judged.demands[*number].guard.clone(),
@@ -219,13 +219,13 @@ impl<'t> SymbolicUnit<'t> {
             if wants_examples && matches!(judged.verdict, Verdict::Assumed) {
                 judged.counterexample = unit.counterexample(&judged);
             }
-            // What must hold here does, from here on.
+            // Later statements may assume the obligations of this one.
             facts.into_iter().for_each(|(reached, what)| unit.facts.add(reached, what));
         }
         Some(judged)
     }
 
-    /// Finds the demands that do not hold whatever the values.
+    /// Finds the obligations that do not always hold.
     fn find_open(&mut self, judged: &mut CheckedStatement) {
         for (number, demand) in judged.demands.iter().enumerate() {
             if demand.guard == Condition::False || judged.reached.evidently_implies(&demand.condition) {
@@ -257,7 +257,7 @@ impl<'t> SymbolicUnit<'t> {
         certain
     }
 
-    /// Whether an operand certainly has no elements: what conforms with it has none either.
+    /// Returns whether an operand is certainly empty. Every conformable operand is then empty too.
     fn has_empty(&mut self, reached: &Condition, operands: &[Term]) -> bool {
         operands.iter().any(|extent| {
             let has_elements = Condition::at_most(&constant(1), extent).unwrap_or(Condition::True);
@@ -266,8 +266,8 @@ impl<'t> SymbolicUnit<'t> {
         })
     }
 
-    /// The assumptions under which a statement is judged: that it is reached, and that its operands have elements, as
-    /// far as that can be.
+    /// Returns the premises for checking a statement: it is reached, and its operands are not empty where that is
+    /// possible.
     fn premises(&mut self, reached: &Condition, operands: &[Term], guards: &[Condition]) -> Vec<Condition> {
         let mut premises = vec![reached.clone()];
         let all = wanted(operands, guards);
@@ -288,7 +288,7 @@ impl<'t> SymbolicUnit<'t> {
         premises
     }
 
-    /// Finds the verdict; what is known to hold after the statement.
+    /// Sets the verdict and returns the facts that hold after the statement.
     fn decide(&mut self, judged: &mut CheckedStatement, operands: &[Term], arrays: &[NamedArray]) -> Vec<Implication> {
         judged.verdict = Verdict::Assumed;
         let open = judged.open.clone();
@@ -303,13 +303,13 @@ impl<'t> SymbolicUnit<'t> {
         let (parts, has_all) = together(&asked);
         judged.parts = parts.clone();
         let mut premises: Vec<Condition> = std::iter::once(context.clone()).chain(wanted(operands, &guards)).collect();
-        // Values with which all holds leave nothing that is certain, save equalities.
+        // If some values satisfy all obligations, only an equality can still be reported.
         let everything = self.with_known(premises.iter().chain(&parts).cloned(), true);
-        // Mostly no equality is needed either, which the same values show.
+        // Usually the same query shows that no equality is forced either.
         let unequal = self.unequal_extents(arrays, &parts);
         let needs_no_equality = self.solver.is_possible(&[everything.as_slice(), &unequal].concat());
         let can_hold = needs_no_equality || !unequal.is_empty() && self.solver.is_possible(&everything);
-        // Statements of a called procedure need not all be reached in one call.
+        // One call need not reach all statements of the callee.
         let is_own = |one: &&InstantiatedDemand| !matches!(judged.demands[one.number].subject, Subject::Callee { .. });
         let own: Vec<Condition> =
             asked.iter().filter(|one| !can_hold && is_own(one)).map(|one| one.guard.clone()).collect();
@@ -341,8 +341,8 @@ impl<'t> SymbolicUnit<'t> {
         facts
     }
 
-    /// The equality that a statement needs in a program that no procedure ends early: one that is called in a loop may
-    /// do so before the last iterations.
+    /// Returns the equality that a statement requires if no callee ends the program. A callee in a loop could otherwise
+    /// stop before the last iterations.
     fn equality_at_last(
         &mut self,
         judged: &CheckedStatement,
@@ -359,7 +359,7 @@ impl<'t> SymbolicUnit<'t> {
             judged.open.iter().map(|&number| self.asked(judged, &reached, number)).collect();
         self.takes_calls_to_return = false;
         let (parts, _) = together(&asked);
-        // Where no more is asked than before, no more follows.
+        // The same instances cannot force anything new.
         if parts == judged.parts {
             return None;
         }
@@ -368,13 +368,13 @@ impl<'t> SymbolicUnit<'t> {
         self.forced_equality(&reached, &premises, &parts, arrays)
     }
 
-    /// A demand with what follows from it for some iterations, if its statement is reached under a condition.
+    /// Instantiates an obligation under a path condition.
     fn asked(&mut self, judged: &CheckedStatement, reached: &Condition, number: usize) -> InstantiatedDemand {
         let demand = &judged.demands[number];
         let chain: Vec<LoopRegionId> = judged.chain.iter().chain(&demand.regions).copied().collect();
         let reached = Condition::all([reached.clone(), demand.guard.clone()]);
         let mut instances = self.instances(&chain, &reached, &demand.condition);
-        // They speak of the part that is executed under the guard, which others of the statement need not be.
+        // The instances apply only under the guard, which other parts of the statement need not share.
         for instance in &mut instances {
             instance.condition = Condition::implies(&demand.guard, instance.condition.clone());
         }
@@ -382,7 +382,7 @@ impl<'t> SymbolicUnit<'t> {
         InstantiatedDemand { number, guard: demand.guard.clone(), here, instances }
     }
 
-    /// The first demand that fails by itself.
+    /// Returns the first obligation that fails by itself.
     fn failing(
         &mut self,
         judged: &CheckedStatement,
@@ -398,7 +398,7 @@ impl<'t> SymbolicUnit<'t> {
             if !self.solver.is_impossible(&question) {
                 continue;
             }
-            // No iteration is to blame for what is the same in all.
+            // A loop-invariant failure is not attributed to an iteration.
             let varies = judged.demands[number]
                 .condition
                 .any_place(&mut |place| self.places.info(place).region != LoopRegionId::default());
@@ -413,7 +413,7 @@ impl<'t> SymbolicUnit<'t> {
         None
     }
 
-    /// Whether all that is demanded can't hold, by itself or with what earlier statements demand.
+    /// Returns a verdict if the obligations contradict each other or those of earlier statements.
     fn contradicting(&mut self, premises: &[Condition], parts: &[Condition], guarded: &Condition) -> Option<Verdict> {
         let mut contradicts = |with_facts: bool| {
             let question = self.with_known(premises.iter().chain(parts).cloned(), with_facts);
@@ -430,11 +430,11 @@ impl<'t> SymbolicUnit<'t> {
         Some(gap.map_or(Verdict::Contradicts(with_facts), Verdict::Undecided))
     }
 
-    /// The value of a term, if there is only one that it can have under a condition.
+    /// Returns the value of a term, if a condition determines it uniquely.
     pub fn only_value(&mut self, reached: &Condition, term: &Term) -> Option<i64> {
         let with =
             |unit: &mut Self, of_term: Condition| unit.with_definitions(Condition::all([reached.clone(), of_term]));
-        // What any value that matters is: it brings in the places of the term.
+        // This bound holds for every realistic value. It only brings the term's variables into the query.
         let any = with(self, Condition::at_most(term, &constant(1 << 40))?);
         let Satisfiable::Model(model) = self.solver.satisfiable(&any) else { return None };
         let value = value_of(term, &|place| model.get(&place).copied().unwrap_or_default())?;
@@ -442,7 +442,7 @@ impl<'t> SymbolicUnit<'t> {
         self.solver.is_impossible(&[another]).then_some(value)
     }
 
-    /// Values for which an open demand of a statement fails, small ones if there are such.
+    /// Returns values for which an open obligation fails, preferring small ones.
     fn counterexample(&mut self, judged: &CheckedStatement) -> Option<(usize, Model)> {
         for &number in &judged.open {
             let demand = &judged.demands[number];
@@ -468,7 +468,7 @@ impl<'t> SymbolicUnit<'t> {
     }
 }
 
-/// Whether a verdict is reported as certain.
+/// Returns whether a verdict is reported as certain.
 fn is_reported(verdict: &Verdict) -> bool {
     match verdict {
         Verdict::Fails(..) | Verdict::Contradicts(_) | Verdict::OnlyIf(_) => true,
@@ -476,7 +476,7 @@ fn is_reported(verdict: &Verdict) -> bool {
     }
 }
 
-/// The rule that a verdict is reported by, of a statement whose demands have rules of these codes.
+/// Returns whether all open obligations of a statement belong to `rule`.
 pub fn is_of_callee(judged: &CheckedStatement, rule: &'static Rule) -> bool {
     judged.open.iter().all(|&number| judged.demands[number].rule == rule)
 }

@@ -22,20 +22,20 @@ use super::state::SymbolicState;
 use super::step::Execution;
 use super::unit::SymbolicUnit;
 
-/// A way into a block.
+/// An edge into a block.
 struct IncomingEdge {
     source: Option<BlockId>,
     condition: Condition,
     state: SymbolicState,
 }
 
-/// What a walk meets.
+/// A visitor of the statements that symbolic execution reaches.
 pub trait PointVisitor {
-    /// A statement that may be executed, before it is.
+    /// Visits a reachable statement before it is executed.
     fn statement(&mut self, point: &mut Point<'_, '_>);
 }
 
-/// Conditions with more parts get a name.
+/// The size beyond which a condition is replaced by a named truth variable.
 const MAX_PARTS: usize = 60;
 
 /// The size beyond which the path condition gets a name within a block. Every call or check that may stop the program
@@ -43,7 +43,7 @@ const MAX_PARTS: usize = 60;
 const MAX_PARTS_IN_BLOCK: usize = 100;
 
 impl<'t> SymbolicUnit<'t> {
-    /// Walks through the unit.
+    /// Executes the unit symbolically.
     pub fn walk(&mut self, visitor: &mut dyn PointVisitor) {
         let flow = self.flow;
         let blocks = &flow.control.blocks;
@@ -116,9 +116,8 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// What variables are on entry, as far as it is not as it was: allocatable arrays of the unit are not allocated,
-    /// and have the lower bounds that an assignment would give them. Local scalars that never change have their initial
-    /// values.
+    /// Returns the state on entry. The unit's allocatable arrays are unallocated, with the lower bounds that an
+    /// assignment would set. Local scalars that never change have their initial values.
     fn state_on_entry(&mut self) -> SymbolicState {
         let mut state = SymbolicState::default();
         self.assign_unchanged_locals(&mut state);
@@ -143,7 +142,7 @@ impl<'t> SymbolicUnit<'t> {
         state
     }
 
-    /// A point at a statement.
+    /// Creates the point for a statement.
     pub fn point_at<'p>(
         &'p mut self,
         state: &'p SymbolicState,
@@ -155,7 +154,7 @@ impl<'t> SymbolicUnit<'t> {
         Point { unit: self, state, statement, chain: around.to_vec(), reached: reached.clone(), bound }
     }
 
-    /// Under what a block is reached, and with which values.
+    /// Returns the path condition and the state at the start of a block.
     fn enter(&mut self, block: BlockId, ways: Vec<IncomingEdge>) -> (Condition, SymbolicState) {
         let around = chain(&self.regions, self.flow.control.blocks[block].first);
         let innermost = around.last().copied().unwrap_or_default();
@@ -171,8 +170,8 @@ impl<'t> SymbolicUnit<'t> {
         (reached, state)
     }
 
-    /// Under what some way into a block is taken. Ways that together are all ways out of a loop are taken whenever it
-    /// is entered.
+    /// Returns the disjunction of the conditions of a block's incoming edges. All exits of a loop together are replaced
+    /// by the condition for entering it.
     fn reached(&self, block: BlockId, ways: &[IncomingEdge]) -> Condition {
         let blocks = &self.flow.control.blocks;
         let mut conditions: Vec<Option<Condition>> = ways.iter().map(|way| Some(way.condition.clone())).collect();
@@ -203,7 +202,7 @@ impl<'t> SymbolicUnit<'t> {
         Condition::any(found.into_iter().chain(conditions.into_iter().flatten()))
     }
 
-    /// Whether the end of a region's iterations leads to a block, or it has none.
+    /// Returns whether a region's normal completion leads to `block`, or the region has no normal completion.
     fn ends_here(&self, region: &super::region::LoopRegion, block: BlockId) -> bool {
         let header = self.flow.control.block_of[region.first];
         let leaves = |target: BlockId| {
@@ -213,7 +212,7 @@ impl<'t> SymbolicUnit<'t> {
         self.flow.control.successors(header).filter(|&target| leaves(target)).all(|target| target == block)
     }
 
-    /// A condition, or a truth value that is the same if it is long.
+    /// Replaces a long condition by an equivalent truth variable.
     fn named_if_long(&mut self, condition: Condition, region: LoopRegionId) -> Condition {
         if !limits::exceeds!(condition.size(), MAX_PARTS) {
             return condition;
@@ -230,7 +229,8 @@ impl<'t> SymbolicUnit<'t> {
         Condition::Logical(place, true)
     }
 
-    /// A way back to the middle of a region: it is not known under what it is taken, nor what the region has changed.
+    /// Models a backward jump into the middle of a region. Its condition and the values that the region changes are
+    /// unknown.
     fn way_back(
         &mut self,
         before: &SymbolicState,
@@ -240,7 +240,7 @@ impl<'t> SymbolicUnit<'t> {
     ) -> IncomingEdge {
         let mut state = before.clone();
         self.havoc_changed(before, &mut state, region, around);
-        // It may depend on all that there is.
+        // The condition may depend on any variable.
         let mut reads = Vec::new();
         for key in self.mentioned.values().flatten().cloned().collect::<Vec<_>>() {
             self.value(&state, &key).iter().for_each(|value| places_of(value, &mut reads));
@@ -255,7 +255,7 @@ impl<'t> SymbolicUnit<'t> {
         IncomingEdge { source: None, condition, state }
     }
 
-    /// Whether a region is a loop that counts.
+    /// Returns whether a region is a counted loop.
     fn is_counted(&self, region: LoopRegionId) -> bool {
         let Some(id) = self.regions[region].of_loop else { return false };
         let header = self.flow.loops.loops[id].header;
@@ -263,7 +263,7 @@ impl<'t> SymbolicUnit<'t> {
         matches!(control, DoControl::Counted { .. } | DoControl::Concurrent(_))
     }
 
-    /// Gives the variables that a region changes values that differ in each iteration.
+    /// Assigns fresh per-iteration values to the variables that a region changes.
     fn begin_region(&mut self, state: &mut SymbolicState, region: LoopRegionId, around: &[LoopRegionId]) {
         let before = state.clone();
         self.havoc_changed(&before, state, region, around);
@@ -295,7 +295,7 @@ impl<'t> SymbolicUnit<'t> {
         self.regions[region].first_values = first_values;
     }
 
-    /// Gives all that may change in a region new values.
+    /// Assigns fresh values to everything that may change in a region.
     fn havoc_changed(
         &mut self,
         before: &SymbolicState,
@@ -314,7 +314,7 @@ impl<'t> SymbolicUnit<'t> {
         self.havoc_assigned(before, state, &places);
     }
 
-    /// Leaves a block for those that follow it.
+    /// Propagates the state from a block to its successors.
     fn leave_block(
         &mut self,
         block: BlockId,
@@ -348,7 +348,7 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Where a loop is left early, whether it ends normally depends on what that depends on.
+    /// Records that a loop's normal completion depends on the condition of an early exit.
     fn note_early_exit(&mut self, around: &[LoopRegionId], target: BlockId, condition: &Condition) {
         let to = self.flow.control.blocks[target].first;
         for &region in around {
@@ -361,7 +361,7 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Executes the header of a loop that counts.
+    /// Executes the header of a counted loop.
     fn count(
         &mut self,
         block: BlockId,
@@ -441,7 +441,7 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// A counter of a region: the condition that an iteration is one, and the value that is counted.
+    /// Adds a counter to a region. Returns the counter's range condition and the value of the loop variable.
     pub fn counter(
         &mut self,
         region: LoopRegionId,
@@ -490,7 +490,7 @@ impl<'t> SymbolicUnit<'t> {
                 let last = self.last_iteration(region, &lower, &upper, step);
                 (in_order(parts), direct(constant(0), last, value))
             }
-            // Whether there is an iteration at all depends on the step.
+            // Whether the loop runs at all depends on the step.
             _ => {
                 let mut reads = Vec::new();
                 [&lower, &upper].into_iter().for_each(|bound| places_of(bound, &mut reads));
@@ -506,7 +506,7 @@ impl<'t> SymbolicUnit<'t> {
         (range, value)
     }
 
-    /// The number of the last iteration, from 0: how often the step fits, rounded down.
+    /// Returns the index of the last iteration, counted from 0: the range divided by the step, rounded down.
     fn last_iteration(&mut self, region: LoopRegionId, lower: &Term, upper: &Term, step: i64) -> Option<Term> {
         let distance = difference(upper, lower)?;
         if let Some(distance) = distance.as_constant() {
@@ -537,12 +537,12 @@ fn variable_is_integer(point: &Point<'_, '_>, variable: &crate::syntax::Referenc
     type_.is_some_and(|type_| type_.is_integer())
 }
 
-/// A step, if it is a constant other than 0.
+/// Returns a step that is a non-zero constant.
 pub fn step_of(point: &mut Point<'_, '_>, step: &Expression) -> Option<i64> {
     point.integer(step).as_constant().filter(|&step| step != 0)
 }
 
-/// The counters and the mask of DO CONCURRENT or FORALL.
+/// Evaluates the counters and the mask of DO CONCURRENT or FORALL.
 pub fn concurrent(point: &mut Point<'_, '_>, region: LoopRegionId, header: &ConcurrentHeader) -> Condition {
     let mut parts = Vec::new();
     for control in &header.controls {

@@ -83,7 +83,7 @@ fn enter_external_functions(layer: &mut Layer, summary: &mut ModuleSummary) {
             fingerprint: function.fingerprint,
             file: (!function.has_side_effects).then(|| summary.file.clone()),
         };
-        // Copies of one function are as good as one.
+        // Identical copies of a function count as one.
         let another = |first: &mut ExternalFile| {
             if first.fingerprint != function.fingerprint {
                 first.file = None;
@@ -111,7 +111,7 @@ fn link(base: Option<&Layer>, layer: &mut Layer, at: usize, summary: &ModuleSumm
 #[derive(Default)]
 struct ModuleCopies {
     by_content: FxHashMap<(u64, Vec<u32>), u32>,
-    /// For each module that was recorded, the module that stands for all its copies.
+    /// For each recorded module, the representative of all its copies.
     representatives: FxHashMap<u32, u32>,
 }
 
@@ -164,7 +164,7 @@ fn exports_same_data(module: &ModuleEntry, symbol: &SharedSymbol) -> bool {
         && (left.type_, &left.shape, &left.elements) == (right.type_, &right.shape, &right.elements)
 }
 
-/// The entry of a module before resolution: types have their ids, symbols no facts yet.
+/// Creates the unresolved entry of a module. Types have their ids, but symbols have no properties yet.
 fn enter(layer: &mut Layer, summary: &mut ModuleSummary) -> ModuleEntry {
     let types_from = layer.first_type + layer.types.len() as u32;
     layer.types.extend(summary.types.iter().map(|_| DerivedTypeTable::default()));
@@ -195,7 +195,7 @@ fn enter(layer: &mut Layer, summary: &mut ModuleSummary) -> ModuleEntry {
     }
 }
 
-/// The modules of a layer, used ones before their users; rings are noted at their members.
+/// Sorts the modules of a layer so that used modules come first, and records cycles at their members.
 fn dependency_order(layer: &mut Layer) -> Vec<usize> {
     let mut graph: DiGraph<(), ()> = DiGraph::with_capacity(layer.modules.len(), 0);
     for _ in &layer.modules {
@@ -220,7 +220,7 @@ fn dependency_order(layer: &mut Layer) -> Vec<usize> {
     order
 }
 
-/// Notes at the first of a strongly connected set of modules a shortest ring that leads back to it.
+/// Records a shortest cycle through the first module of a strongly connected component.
 fn note_ring(layer: &mut Layer, members: &[usize]) {
     let Some(&first) = members.first() else { return };
     let inside: FxHashSet<usize> = members.iter().copied().collect();
@@ -265,7 +265,7 @@ fn resolve_module(base: Option<&Layer>, layer: &mut Layer, at: usize, summary: &
     for &index in &summary.order {
         let Some(declared) = summary.symbols.get(index as usize) else { continue };
         let current = layer.modules[at].symbols.get(index as usize).map(|symbol| &symbol.facts.kind);
-        // A generic name is touched by each of its specific procedures, but depends on nothing.
+        // Each specific procedure mentions its generic name, but the generic name has no dependencies.
         if matches!(current, Some(SymbolKind::Generic { .. })) {
             continue;
         }

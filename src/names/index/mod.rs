@@ -31,7 +31,7 @@ pub struct ModuleIndex {
     user: PathBuf,
 }
 
-/// Modules that were indexed together; ids count on from the layer below.
+/// Modules that were indexed together. Their ids continue from the layer below.
 #[derive(Debug, Default)]
 struct Layer {
     first_module: u32,
@@ -42,13 +42,13 @@ struct Layer {
     external_functions: FxHashMap<String, ExternalFile>,
 }
 
-/// Where an external function stands.
+/// The location of an external function.
 #[derive(Debug)]
 struct ExternalFile {
-    /// Its file; `None` if nobody needs to look at it, or if several files have different ones of the name, as it is
-    /// not known which of them is meant.
+    /// Its file. This is `None` if its body needs no analysis, or if several files have different functions of this
+    /// name.
     file: Option<PathBuf>,
-    /// That of the first one.
+    /// The fingerprint of the first definition.
     fingerprint: u64,
 }
 
@@ -66,9 +66,9 @@ struct ModuleEntry {
     symbols: Vec<SharedSymbol>,
     by_name: FxHashMap<String, u32>,
     is_open: bool,
-    /// The ring of modules it is in, when it is the ring's first: `a -> b -> a`.
+    /// The cycle that starts at this module, if it is the cycle's first: `a -> b -> a`.
     ring: Option<String>,
-    /// The modules of its ring; empty when it is in none.
+    /// The modules of its cycle, if it is in one.
     ring_members: Vec<u32>,
     types_from: u32,
 }
@@ -78,40 +78,40 @@ struct ModuleEntry {
 pub struct SharedSymbol {
     /// Its name in the module.
     pub name: String,
-    /// What is known of it.
+    /// Its resolved properties.
     pub facts: EntityProperties,
     /// Its attributes.
     pub properties: Properties,
 }
 
-/// Where a USE statement leads.
+/// The module that a USE statement refers to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum UseTarget {
     /// A module of the project.
     Module(u32),
     /// A known external module.
     External(&'static External),
-    /// Nowhere.
+    /// A module that was not found.
     Missing,
 }
 
 impl UseTarget {
-    /// The module of the project.
+    /// Returns the module, if it belongs to the project.
     fn module(self) -> Option<u32> {
         if let UseTarget::Module(id) = self { Some(id) } else { None }
     }
 }
 
-/// What a look-up in a module finds.
+/// The result of looking a name up in a module.
 #[derive(Clone, Copy, Debug)]
 pub enum LookUp<'a> {
     /// A symbol of the module with this id.
     Symbol(u32, &'a SharedSymbol),
     /// A name of an external module, and its value if it is a known constant.
     External(Option<i64>),
-    /// Nothing, but a module on the way is missing, so it may exist.
+    /// Not found, but a used module is missing, so the name may exist.
     Doubtful,
-    /// Nothing.
+    /// Not found.
     Absent,
 }
 
@@ -129,25 +129,25 @@ impl LookUp<'_> {
     }
 }
 
-/// Where a name may come from that is looked up in a module.
+/// A possible source of a name that is looked up in a module.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum NameSource<'a> {
     /// A module of the project.
     Module {
         /// The module.
         id: u32,
-        /// What it declares by that name.
+        /// Its own symbol of that name.
         own: Option<&'a SharedSymbol>,
-        /// Whether it may declare more than was understood.
+        /// Whether it may declare names that were not seen.
         is_open: bool,
     },
-    /// A module of a library, by its kind, the name there, and the module's name.
+    /// A library module: its description, the name in that module, and the module's name.
     External(&'static External, &'a str, &'a str),
-    /// A module that is in none of the files.
+    /// A missing module.
     Missing(&'a str),
 }
 
-/// A view of an index, finished or in the making.
+/// A view of an index that may still be under construction.
 #[derive(Clone, Copy)]
 pub(super) struct Tables<'a> {
     base: Option<&'a Layer>,
@@ -173,8 +173,8 @@ impl<'a> Tables<'a> {
         external_module(name).map_or(UseTarget::Missing, UseTarget::External)
     }
 
-    /// Visits where a name may come from that users of a module see, nearest first, until `visit` breaks; `host_view`
-    /// sees private names too, as a submodule does.
+    /// Visits the possible sources of a name that users of a module see, nearest first, until `visit` breaks. With
+    /// `host_view`, private names are visible too, as they are to a submodule.
     pub(super) fn visit_sources<B>(
         self,
         module: u32,
@@ -184,7 +184,7 @@ impl<'a> Tables<'a> {
     ) -> ControlFlow<B> {
         let mut seen: FxHashSet<(u32, &str)> = FxHashSet::default();
         let mut pending: SmallVec<[_; 8]> = smallvec![(module, name, host_view)];
-        // Most questions end at the first module, which is therefore kept out of the set: that needs no memory then.
+        // Most lookups end at the first module. Keeping it out of the set avoids an allocation.
         let mut first = None;
         while let Some((id, name, host_view)) = pending.pop() {
             let Some(entry) = self.module(id) else { continue };
@@ -209,7 +209,8 @@ impl<'a> Tables<'a> {
         ControlFlow::Continue(())
     }
 
-    /// Looks a name up in a module and in what it uses; `host_view` sees private names too, as a submodule does.
+    /// Looks a name up in a module and the modules that it uses. With `host_view`, private names are visible too, as
+    /// they are to a submodule.
     fn find(self, module: u32, name: &'a str, host_view: bool) -> LookUp<'a> {
         let mut doubtful = false;
         let mut external = None;
@@ -238,7 +239,7 @@ impl ModuleIndex {
         Tables { base: self.base.as_deref(), own: &self.own }
     }
 
-    /// Where `use name` leads.
+    /// Returns the module that `use name` refers to.
     pub fn target(&self, name: &str) -> UseTarget {
         self.tables().target(name, &self.user)
     }
@@ -254,7 +255,7 @@ impl ModuleIndex {
         entry.symbols.get(*entry.by_name.get(name)? as usize)
     }
 
-    /// A module in none of the files from which a module may have a name.
+    /// Returns a missing module from which a module may import a name.
     pub(super) fn missing_behind<'a>(&'a self, module: u32, name: &'a str) -> Option<&'a str> {
         let found = self.tables().visit_sources(module, name, false, |source| match source {
             NameSource::Missing(module) => ControlFlow::Break(module),
@@ -264,7 +265,7 @@ impl ModuleIndex {
         found.break_value()
     }
 
-    /// A derived type of a module.
+    /// Returns a derived type of a module.
     pub(super) fn derived_type(&self, id: TypeId) -> Option<&DerivedTypeTable> {
         match id.raw().checked_sub(self.own.first_type) {
             Some(at) => self.own.types.get(at as usize),
@@ -272,18 +273,18 @@ impl ModuleIndex {
         }
     }
 
-    /// The number of derived types: the first id that is free.
+    /// Returns the number of derived types, which is the first free id.
     pub(super) fn type_count(&self) -> u32 {
         self.own.first_type + self.own.types.len() as u32
     }
 
-    /// Whether some file has an external function of this name.
+    /// Returns whether some file has an external function of this name.
     pub fn has_external_function(&self, name: &str) -> bool {
         self.external_function(name).is_some()
     }
 
-    /// The file with the external function of this name, if its body is worth a look; of several files the first if
-    /// all have the same statements, else none.
+    /// Returns the file with the external function of this name, if its body needs analysis. With several files,
+    /// returns the first if all definitions are identical, and otherwise `None`.
     pub fn file_of_external_function(&self, name: &str) -> Option<&Path> {
         self.external_function(name)?.file.as_deref()
     }
@@ -293,18 +294,18 @@ impl ModuleIndex {
         layers.into_iter().flatten().find_map(|layer| layer.external_functions.get(name))
     }
 
-    /// The name of a module and its file.
+    /// Returns the name and file of a module.
     pub(super) fn module(&self, id: u32) -> Option<(&str, &Path)> {
         self.tables().module(id).map(|entry| (entry.name.as_str(), entry.file.as_path()))
     }
 
-    /// The name of a module.
+    /// Returns the name of a module.
     pub fn module_name(&self, id: u32) -> Option<&str> {
         self.tables().module(id).map(|entry| entry.name.as_str())
     }
 
-    /// If modules use each other in a ring whose alphabetically first is `user`, and `used` is in it: the ring. A ring
-    /// may close in the layer below, through modules of other files.
+    /// Returns the cycle of modules whose alphabetically first member is `user`, if `used` is in it. A cycle may close
+    /// in the layer below, through modules of other files.
     pub(super) fn ring(&self, user: &str, used: &str) -> Option<&str> {
         [Some(&self.own), self.base.as_ref()].into_iter().flatten().find_map(|layer| {
             let at = |name: &str| layer.names.find(name, &self.user);
@@ -320,7 +321,7 @@ impl ModuleIndex {
         (!file.as_os_str().is_empty()).then_some(file)
     }
 
-    /// The modules of the project that a module uses itself, in order.
+    /// Returns the modules of the project that a module uses directly, in order.
     pub(super) fn used_modules(&self, module: &str) -> Vec<&str> {
         let tables = self.tables();
         let Some(entry) = tables.module_named(module, &self.user).and_then(|id| tables.module(id)) else {

@@ -9,7 +9,7 @@ use crate::source::{PrescanOptions, prescan};
 use crate::syntax::testing::accesses;
 use crate::syntax::{Expression, Statement, StatementId, StatementKind, nesting};
 
-/// A text in free form as a tree.
+/// Parses free-form source.
 fn tree_of(text: &str) -> Tree {
     file("test.f90", text)
 }
@@ -18,7 +18,7 @@ fn file(path: &str, text: &str) -> Tree {
     nesting::parse(prescan::prescan(path, text.as_bytes().to_vec(), &PrescanOptions::default()))
 }
 
-/// A text with what is known of its names.
+/// A source text with its resolved names.
 struct Case {
     tree: Tree,
     resolved: Resolved,
@@ -28,7 +28,7 @@ fn case(text: &str) -> Case {
     among(&[text], text)
 }
 
-/// A text in a project of other texts.
+/// Resolves a text in a project of other texts.
 fn among(project: &[&str], text: &str) -> Case {
     let index = ModuleIndex::new(project.iter().flat_map(|text| summarise(&tree_of(text))));
     resolve_in(tree_of(text), &index)

@@ -132,7 +132,7 @@ fn implicit_rules_hold_per_scope_and_pass_to_contained_ones() {
     assert_eq!(case.class("a = unseen"), PartClass::Unknown);
 }
 
-/// From every scope, every name is what a walk from scope to scope finds.
+/// Checks that lookup agrees with a plain walk through the scopes, for every scope and name.
 #[test]
 fn names_of_scopes_that_nest_deeply_are_found() {
     let mut text = "module m\nreal a(99), x0\ncontains\nsubroutine s(x1)\nreal x1, x2\n".to_owned();

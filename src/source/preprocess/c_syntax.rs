@@ -11,7 +11,8 @@ use crate::source::prescanned::SourceForm;
 use crate::source::span::Span;
 
 impl Prescanner<'_> {
-    /// The line with blanks for the end of a C comment that an earlier line began; `None` if nothing else is on it.
+    /// Blanks out the end of a C comment that began on an earlier line. Returns `None` if the line contains nothing
+    /// else.
     pub(in crate::source) fn behind_c_comment<'l>(
         &self,
         line: &'l [u8],
@@ -28,8 +29,8 @@ impl Prescanner<'_> {
         Some(Cow::Owned(rest))
     }
 
-    /// A line of code with blanks for its C comments. Where no line is a directive and the name of the file doesn't ask
-    /// for a preprocessor, only those at the beginning of a line are comments; nothing else can stand there.
+    /// Blanks out the C comments in a line of code. In a file that is not preprocessed, only a comment at the start of
+    /// a line is recognised, because no Fortran can begin like that.
     pub(in crate::source) fn without_c_comments<'l>(
         &self,
         line: Cow<'l, [u8]>,
@@ -55,7 +56,7 @@ impl Prescanner<'_> {
                 (Some(delimiter), _) => quote = (byte != delimiter).then_some(delimiter),
                 (None, b'\'' | b'"') => quote = Some(byte),
                 (None, b'!') => break,
-                // Except for `/*(…)`, the end of a FORMAT, nothing in Fortran looks so.
+                // Nothing in Fortran looks like this, except `/*(…)` at the end of a FORMAT.
                 (None, b'/') if line[at..].starts_with(b"/*") && line.get(at + 2) != Some(&b'(') => {
                     let closed = memmem::find(&line[at + 2..], b"*/").map(|length| at + length + 4);
                     let Some(end) = closed.or_else(|| frame.begin_c_comment(bytes).then_some(line.len())) else {
@@ -72,7 +73,7 @@ impl Prescanner<'_> {
         line
     }
 
-    /// Whether a line is a comment by its first sign.
+    /// Returns whether the first character of a line makes it a comment.
     pub(super) fn begins_as_comment(&self, line: &[u8]) -> bool {
         match self.form {
             SourceForm::Fixed => matches!(line.first(), Some(b'c' | b'C' | b'*' | b'd' | b'D' | b'!')),
@@ -80,8 +81,8 @@ impl Prescanner<'_> {
         }
     }
 
-    /// Whether a line that a backslash joins to a comment would be more than a comment otherwise. That is reported:
-    /// nobody means it, and not every compiler does it.
+    /// Reports a line of code that a backslash joins to a comment, and returns whether this is one. It is never
+    /// intended, and compilers differ.
     pub(in crate::source) fn is_lost_in_comment(&mut self, line: &[u8], offset: u32) -> bool {
         let is_lost = first_nonblank(line).is_some() && !self.begins_as_comment(line);
         if is_lost {
@@ -91,8 +92,8 @@ impl Prescanner<'_> {
         is_lost
     }
 
-    /// The text of a line of code without the backslash at its end, and whether there was one: then the next line goes
-    /// on where this one ends, whatever its columns.
+    /// Removes a trailing backslash from a line of code and returns whether there was one. The next line then continues
+    /// this one directly, whatever its columns.
     pub(in crate::source) fn splice<'l>(&self, text: &'l [u8]) -> (&'l [u8], bool) {
         match text.strip_suffix(b"\\") {
             Some(head) if self.preprocessor.is_used => (head, true),

@@ -11,20 +11,20 @@ const STATEMENT_FIELD: usize = 6;
 
 /// An open conditional.
 pub(in crate::source) struct Conditional {
-    /// Place of the line that opened it.
+    /// The span of the line that opened it.
     span: Span,
-    /// Whether the lines around it are part of the program.
+    /// Whether the enclosing lines are active.
     parent_active: bool,
-    /// Whether one of its branches was active already.
+    /// Whether one of its branches has already been active.
     taken: bool,
     active: bool,
-    /// Whether no `#elif` or `#else` has come.
+    /// Whether no `#elif` or `#else` has been seen.
     is_first_branch: bool,
     has_else: bool,
 }
 
 impl Conditional {
-    /// Whether the branch at hand is part of the program.
+    /// Returns whether the current branch is active.
     pub fn is_active(&self) -> bool {
         self.active
     }
@@ -39,8 +39,7 @@ pub(super) fn is_character_constant(line: &[u8]) -> bool {
 }
 
 impl Prescanner<'_> {
-    /// Takes in a directive if it is one of a conditional, and says whether it did. `next_line` is the offset behind
-    /// it.
+    /// Processes a conditional directive, and returns whether it was one. `next_line` is the offset after it.
     pub(super) fn conditional(&mut self, name: &[u8], rest: &[u8], span: Span, next_line: u32) -> bool {
         let was_skipping = self.preprocessor.is_skipping();
         match name {
@@ -68,7 +67,7 @@ impl Prescanner<'_> {
         match (was_skipping, self.preprocessor.is_skipping()) {
             (false, true) => self.preprocessor.inactive_from = Some(next_line),
             (true, false) => self.close_inactive(span.start),
-            // The next branch is inactive too: the directive between them is none of their lines.
+            // The next branch is inactive too, but the directive between the two belongs to neither.
             (true, true) if self.is_branch_of_program(name) => {
                 self.close_inactive(span.start);
                 self.preprocessor.inactive_from = Some(next_line);
@@ -78,8 +77,8 @@ impl Prescanner<'_> {
         true
     }
 
-    /// Takes in a line of a branch if it is nothing but a character constant, and says whether it did. No statement is:
-    /// it is there to stop the compiler, in words that its user will read, as `#error` would.
+    /// Processes a line in a branch that is only a character constant, and returns whether it was one. Such a line is
+    /// not a statement. It is meant to stop the compiler with a message, like `#error`.
     pub(super) fn stops_compiler(&mut self, line: &[u8], offset: u32) -> bool {
         let Some(conditional) = self.preprocessor.conditionals.last() else { return false };
         let text = line.trim_ascii();
@@ -101,8 +100,8 @@ impl Prescanner<'_> {
         true
     }
 
-    /// The macro that is to be defined so that the branch at hand is left out, where that is plain: X in `#ifndef X`,
-    /// `#if !defined(X)`, and the `#else` of `#ifdef X` and `#if defined(X)`.
+    /// Returns the macro whose definition would disable the current branch, if that is obvious: X in `#ifndef X`, `#if
+    /// !defined(X)`, and the `#else` of `#ifdef X` and `#if defined(X)`.
     fn missing_name(&self, conditional: &Conditional) -> Option<String> {
         let text = self.texts.iter().rev().find(|text| text.base <= conditional.span.start)?;
         let (start, end) = (conditional.span.start - text.base, conditional.span.end - text.base);
@@ -132,12 +131,12 @@ impl Prescanner<'_> {
         }
     }
 
-    /// Whether a conditional is open that the text at hand opened.
+    /// Returns whether the current text has opened a conditional that is still open.
     fn has_open_conditional(&self) -> bool {
         self.preprocessor.conditionals.len() > self.conditionals_before
     }
 
-    /// Whether a directive begins a branch of a conditional that is itself part of the program.
+    /// Returns whether a directive begins a branch of a conditional that is itself in active code.
     fn is_branch_of_program(&self, name: &[u8]) -> bool {
         matches!(name, b"elif" | b"else")
             && self.preprocessor.conditionals.last().is_some_and(|last| last.parent_active)

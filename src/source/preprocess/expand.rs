@@ -11,19 +11,19 @@ use super::identifier::is_word_byte;
 use super::macros::{BodyPiece, Macro, MacroTable, trim};
 use crate::source::classes::first_nonblank;
 
-/// One use of a macro becomes so many bytes at most.
+/// The maximum size of one macro expansion in bytes.
 const USE_LIMIT: usize = 1 << 16;
-/// Macros use each other this deep at most.
+/// The maximum nesting depth of macro uses.
 const DEPTH_LIMIT: usize = 100;
-/// Stands before a name that must not be expanded any more.
+/// The marker before a name that must not be expanded again.
 const HIDDEN: u8 = 0x01;
 
-/// Why a use can't be expanded.
+/// The reason why a macro use cannot be expanded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum ExpansionError {
-    /// The text ends before the argument list does, which is read so far.
+    /// The text ends inside the argument list, which has been scanned this far.
     Incomplete(ArgumentScan),
-    /// A name that is one of a function-like macro has no arguments: it stands for itself.
+    /// The name of a function-like macro has no arguments, so it is not expanded.
     NotACall,
     /// It would become too large.
     TooLarge,
@@ -31,26 +31,26 @@ pub(super) enum ExpansionError {
     ArgumentCount,
 }
 
-/// How far the argument list of a macro use is read.
+/// The progress in scanning the argument list of a macro use.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) struct ArgumentScan {
-    /// How many brackets are open; none before the list begins.
+    /// The number of open parentheses, which is 0 before the list begins.
     depth: u32,
 }
 
-/// Where an argument list ends in a text.
+/// The end of an argument list in a text.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum ListEnd {
     /// Before this index.
     Before(usize),
-    /// In text to come, perhaps.
+    /// Possibly in later text.
     Further,
-    /// There is none.
+    /// There is no argument list.
     Missing,
 }
 
 impl ArgumentScan {
-    /// Reads on in the text that follows.
+    /// Continues the scan in the following text.
     pub fn read(&mut self, text: &[u8]) -> ListEnd {
         let mut at = 0;
         if self.depth == 0 {
@@ -75,22 +75,22 @@ impl ArgumentScan {
     }
 }
 
-/// What a text becomes.
+/// The expansion of a text.
 struct Expanded {
     text: Vec<u8>,
-    /// Where in it the name of a function-like macro stands whose arguments go on in what follows the text.
+    /// The index of a function-like macro's name whose arguments continue after the text.
     open: Option<usize>,
 }
 
-/// What a macro use becomes.
+/// The expansion of a macro use.
 struct ExpandedUse {
-    /// The text; it has something open only if the arguments don't end in the text around the use.
+    /// The text. It has an open use only if the arguments do not end in the text around this use.
     expanded: Expanded,
-    /// Index behind the arguments.
+    /// The index after the arguments.
     behind: usize,
 }
 
-/// What a token is.
+/// The kind of a token.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Token {
     Name,
@@ -99,7 +99,7 @@ pub(super) enum Token {
     Other,
 }
 
-/// The token at an index, and the index behind it.
+/// Returns the token at an index, and the index after it.
 pub(super) fn token(text: &[u8], at: usize) -> (Token, usize) {
     let rest = &text[at..];
     match rest[0] {
@@ -114,7 +114,7 @@ pub(super) fn token(text: &[u8], at: usize) -> (Token, usize) {
     }
 }
 
-/// The length of the Hollerith constant that a text begins with.
+/// Returns the length of the Hollerith constant at the start of a text.
 pub(super) fn hollerith_extent(text: &[u8]) -> Option<usize> {
     let digits = text.iter().take_while(|byte| byte.is_ascii_digit()).count();
     let count: usize = std::str::from_utf8(text.get(..digits)?).ok()?.parse().ok()?;
@@ -122,7 +122,7 @@ pub(super) fn hollerith_extent(text: &[u8]) -> Option<usize> {
     (count > 0 && matches!(text.get(digits), Some(b'h' | b'H')) && extent <= text.len()).then_some(extent)
 }
 
-/// The file name of an `#include`.
+/// Returns the file name of an `#include`.
 pub(super) fn unquoted_name(text: &[u8]) -> Option<&[u8]> {
     let (open, rest) = trim(text).split_first()?;
     let close = match open {
@@ -134,7 +134,7 @@ pub(super) fn unquoted_name(text: &[u8]) -> Option<&[u8]> {
 }
 
 impl MacroTable {
-    /// The text with all its macros expanded.
+    /// Expands all macros in a text.
     pub fn expand_text(&mut self, text: &[u8]) -> Result<Vec<u8>, ExpansionError> {
         let mut expansion =
             MacroExpansion { table: self, hidden: Vec::new(), depth: 0, left: USE_LIMIT.min(self.fuel) };
@@ -145,8 +145,8 @@ impl MacroTable {
         expanded.map(|expanded| without_marks(expanded.text))
     }
 
-    /// What the macro becomes that is used by the name that ends at `name_end`, and the index behind its arguments.
-    /// With `may_go_on` more text may follow: then a use is not complete whose expansion needs that.
+    /// Expands the macro whose name ends at `name_end`, and returns the result with the index after its arguments. If
+    /// `may_go_on` is set, more text may follow, and a use that needs it is reported as incomplete.
     pub fn expand_use(
         &mut self,
         definition: &Rc<Macro>,
@@ -179,11 +179,11 @@ fn without_marks(mut text: Vec<u8>) -> Vec<u8> {
 
 struct MacroExpansion<'t> {
     table: &'t MacroTable,
-    /// The macros in whose expansion we are.
+    /// The macros that are being expanded.
     hidden: Vec<Rc<Macro>>,
-    /// How deep arguments and expansions are nested.
+    /// The nesting depth of arguments and expansions.
     depth: usize,
-    /// How many bytes may still be read and made for the use.
+    /// The number of bytes that may still be read and produced for this use.
     left: usize,
 }
 
@@ -240,8 +240,8 @@ impl MacroExpansion<'_> {
         Ok(Expanded { text: out, open })
     }
 
-    /// As [`MacroTable::expand_use`]. When the expansion ends within another use, the arguments of that go on in the
-    /// text behind this one.
+    /// Like [`MacroTable::expand_use`]. If the expansion ends inside another use, that use takes its remaining
+    /// arguments from the text after this one.
     fn expand_use(
         &mut self,
         definition: &Rc<Macro>,
@@ -264,7 +264,7 @@ impl MacroExpansion<'_> {
             let mut list = ArgumentScan::default();
             let end = match list.read(&expanded[name_end..]) {
                 ListEnd::Further => list.read(&text[behind..]),
-                // What was expanded behind the name has changed where constants end.
+                // The expansion after the name has changed where constants end.
                 ListEnd::Before(_) | ListEnd::Missing => ListEnd::Missing,
             };
             let function = self.table.get(&expanded[name..name_end]);
@@ -293,7 +293,7 @@ impl MacroExpansion<'_> {
         }
     }
 
-    /// The body with the arguments in it, not yet read again, and the index behind the arguments.
+    /// Substitutes the arguments into the body without rescanning it. Also returns the index after the arguments.
     fn replace(
         &mut self,
         definition: &Macro,
@@ -357,7 +357,7 @@ impl MacroExpansion<'_> {
     }
 }
 
-/// The argument as a character constant of Fortran.
+/// Converts an argument to a Fortran character constant.
 fn quoted(argument: &[u8]) -> Vec<u8> {
     let mut out = vec![b'"'];
     for &byte in argument.iter().filter(|&&byte| byte != HIDDEN) {
@@ -370,12 +370,12 @@ fn quoted(argument: &[u8]) -> Vec<u8> {
     out
 }
 
-/// The length of the name that a text begins with.
+/// Returns the length of the name at the start of a text.
 fn word_length(text: &[u8]) -> usize {
     text.iter().take_while(|&&byte| is_word_byte(byte)).count()
 }
 
-/// The arguments in brackets behind a name, and the index behind the closing bracket.
+/// Returns the parenthesised arguments after a name, and the index after the closing parenthesis.
 fn arguments(text: &[u8], name_end: usize) -> Result<(Vec<&[u8]>, usize), ExpansionError> {
     let text_of_list = &text[name_end..];
     let mut list = ArgumentScan::default();

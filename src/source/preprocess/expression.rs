@@ -4,10 +4,10 @@ use super::identifier::{is_word_byte, split_word};
 use super::macros::MacroTable;
 use crate::source::classes::first_nonblank;
 
-/// Brackets and signs nest this deep at most.
+/// The maximum nesting depth of parentheses and unary operators.
 const DEPTH_LIMIT: u32 = 100;
 
-/// The value of a condition, or a sentence that says what is wrong with it. Names that are not defined are 0.
+/// Evaluates a condition, in which undefined names are 0. The error is a message for the user.
 pub(super) fn evaluate(text: &[u8], macros: &mut MacroTable) -> Result<i64, String> {
     let known = replace_defined(text, macros);
     let expanded = macros.expand_text(&known).map_err(|_| "Expansion of the condition is too large".to_owned())?;
@@ -15,7 +15,7 @@ pub(super) fn evaluate(text: &[u8], macros: &mut MacroTable) -> Result<i64, Stri
     parser.conditional()
 }
 
-/// The text with 1 or 0 in place of `defined NAME` and `defined(NAME)`.
+/// Replaces `defined NAME` and `defined(NAME)` by 1 or 0.
 fn replace_defined(text: &[u8], macros: &MacroTable) -> Vec<u8> {
     let mut out = Vec::with_capacity(text.len());
     let mut at = 0;
@@ -155,7 +155,7 @@ impl ConditionParser<'_> {
             return Ok(i64::from(byte));
         }
         if rest.first() == Some(&b'"') {
-            // Strings are compared by some sources; as in C they have no value.
+            // Some sources compare strings. As in C, a string has no value.
             return Err("Condition contains a character constant".to_owned());
         }
         let (word, behind) = split_word(rest);
@@ -172,7 +172,7 @@ impl ConditionParser<'_> {
         Ok(value)
     }
 
-    /// Skips the arguments of a function-like macro that nobody defined.
+    /// Skips the arguments of an undefined function-like macro.
     fn skip_brackets(&mut self) {
         let mut depth = 0;
         while let Some(&byte) = self.text.get(self.at) {
@@ -218,7 +218,7 @@ fn apply(sign: &[u8], left: i64, right: i64) -> Result<i64, String> {
         b"+" => left.wrapping_add(right),
         b"-" => left.wrapping_sub(right),
         b"*" => left.wrapping_mul(right),
-        // As in C, what `&&` and `||` leave out may divide by zero; here it has the value 0.
+        // As in C, an operand that `&&` or `||` skips may divide by zero. Here the result is 0.
         _ if right == 0 => 0,
         b"/" => left.wrapping_div(right),
         _ => left.wrapping_rem(right),

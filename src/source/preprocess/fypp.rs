@@ -15,12 +15,11 @@ use crate::source::classes::{first_nonblank, trim_end};
 use crate::source::cook::TextOrigin;
 use crate::source::prescan::{Continuation, Prescanner, ScanFrame};
 
-/// What opens and closes text that fypp evaluates within a line.
+/// The delimiters of text that fypp evaluates within a line.
 const INLINE: [(&[u8], &[u8]); 3] = [(b"${", b"}$"), (b"@{", b"}@"), (b"#{", b"}#")];
 
 impl Prescanner<'_> {
-    /// Takes in a line if it is a directive of fypp or pFUnit, with the lines that continue it, and says whether it
-    /// did.
+    /// Processes a directive of fypp or pFUnit with its continuation lines, and returns whether the line was one.
     pub(super) fn foreign_directive(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) -> bool {
         let Some(first) = first_nonblank(line) else { return false };
         let (fypp, pfunit) = (self.preprocessor.is_fypp, self.preprocessor.is_pfunit);
@@ -49,7 +48,8 @@ impl Prescanner<'_> {
         true
     }
 
-    /// Follows `#:if` and its branches. Where each branch has another end of one statement, only the first is read.
+    /// Tracks `#:if` and its branches. If the branches are alternative endings of one statement, only the first is
+    /// read.
     fn fypp_conditional(&mut self, directive: &[u8]) {
         let is_inside = self.continuation != Continuation::None;
         let open = &mut self.preprocessor.fypp_conditionals;
@@ -65,7 +65,7 @@ impl Prescanner<'_> {
         }
     }
 
-    /// A line of code with names of the same lengths for the text that fypp evaluates in it.
+    /// Replaces each text that fypp evaluates in a line of code by a name of the same length.
     pub(in crate::source) fn with_names_for_inline<'l>(&mut self, line: Cow<'l, [u8]>) -> Cow<'l, [u8]> {
         self.cooker.line_hides = false;
         if !self.preprocessor.is_fypp || self.begins_as_comment(&line) {
@@ -86,8 +86,8 @@ impl Prescanner<'_> {
     }
 }
 
-/// The next text from a place on that fypp evaluates, its signs included. Inline conditions reach to the last sign of
-/// the line.
+/// Returns the range of the next text that fypp evaluates, including its delimiters. An inline conditional extends to
+/// the last delimiter of the line.
 fn inline(line: &[u8], from: usize) -> Option<(usize, usize)> {
     let rest = &line[from..];
     let candidates = INLINE.iter().filter_map(|(open, close)| memmem::find(rest, open).map(|at| (at, *close)));

@@ -3,12 +3,12 @@
 use crate::source::classes::first_nonblank;
 use crate::source::prescanned::is_name_byte;
 
-/// Whether a byte can be part of a macro's name.
+/// Returns whether a byte can be part of a macro's name.
 pub fn is_word_byte(byte: u8) -> bool {
     is_name_byte(byte) && !matches!(byte, b'$' | b'@')
 }
 
-/// The word at the start of a text, and what is behind it. Blanks before the word are skipped.
+/// Splits a text into its first word and the rest, skipping leading blanks.
 pub fn split_word(text: &[u8]) -> (&[u8], &[u8]) {
     let text = &text[first_nonblank(text).unwrap_or(text.len())..];
     let length = text.iter().take_while(|&&byte| is_word_byte(byte)).count();

@@ -9,15 +9,15 @@ use crate::source::prescan::{HeaderChoice, PrescanOptions, Prescanner};
 use crate::source::prescanned::{IncludeObstacle, SourceNote};
 use crate::source::span::Span;
 
-/// Texts include each other this deep at most.
+/// The maximum nesting depth of included files.
 const DEPTH_LIMIT: usize = 64;
-/// So many bytes, and so many texts, are included by one file at most: files that each include another one twice would
-/// double with each of them.
+/// The maximum number of bytes, and of texts, that one file includes. Without a limit, files that each include the next
+/// one twice would grow exponentially.
 const BYTE_LIMIT: usize = 8 << 20;
 const TEXT_LIMIT: usize = 10_000;
 
 impl Prescanner<'_> {
-    /// Opens the files that INCLUDE lines asked for. The frame at hand is on the stack.
+    /// Opens the files that INCLUDE lines have requested. The current frame is on the stack.
     pub(in crate::source) fn open_includes(&mut self) {
         let asked = std::mem::take(&mut self.cooker.includes);
         for (name, span) in asked.into_iter().rev() {
@@ -29,7 +29,7 @@ impl Prescanner<'_> {
         }
     }
 
-    /// `#include "file"`, `#include <file>`, or a macro that becomes one of them.
+    /// Processes `#include "file"`, `#include <file>`, or a macro that expands to one of these.
     pub(super) fn include_directive(&mut self, rest: &[u8], span: Span) {
         let expanded;
         let mut name = unquoted_name(rest);
@@ -71,7 +71,7 @@ impl Prescanner<'_> {
         }
     }
 
-    /// Makes one note for each file.
+    /// Reports a file that is not included, once per file.
     fn not_included(&mut self, file: String, span: Span, obstacle: IncludeObstacle) {
         if obstacle != IncludeObstacle::IncludesItself {
             self.preprocessor.missing_includes.push((span, file.clone()));
@@ -122,7 +122,8 @@ pub(super) fn find_included(
     Err(obstacle)
 }
 
-/// Where a file that another one includes may be: first in the directory of that one, then in those that were given.
+/// Returns the candidate paths of an included file: first in the directory of the including file, then in the include
+/// directories.
 pub fn paths_of_included<'a>(
     including: &'a Path,
     name: &'a str,
@@ -134,7 +135,7 @@ pub fn paths_of_included<'a>(
         .map(move |directory| plain(&directory.join(name)))
 }
 
-/// The path without `.` and, where possible, without `..`, so that one file has one name.
+/// Removes `.` and, where possible, `..` from a path, so that each file has one name.
 fn plain(path: &Path) -> PathBuf {
     let mut out = PathBuf::new();
     for component in path.components() {

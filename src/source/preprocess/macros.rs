@@ -10,7 +10,7 @@ use crate::source::classes::{first_nonblank, trim_end};
 /// A part of a macro's body.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum BodyPiece {
-    /// Text that stands for itself.
+    /// Literal text.
     Text(Vec<u8>),
     /// The argument of this index, expanded.
     Argument(usize),
@@ -32,12 +32,12 @@ pub(super) struct Macro {
 }
 
 impl Macro {
-    /// The object-like macro with this name and body.
+    /// Creates an object-like macro.
     pub fn object(name: &[u8], body: &[u8]) -> Macro {
         Macro { name: name.to_vec(), parameters: None, variadic: false, body: parse_body(body, &[]) }
     }
 
-    /// Reads what follows `#define`: name, parameters, body.
+    /// Parses the name, parameters and body after `#define`.
     pub fn parse(text: &[u8]) -> Result<Macro, &'static str> {
         let length = text.iter().take_while(|&&byte| is_word_byte(byte)).count();
         let (name, rest) = text.split_at(length);
@@ -72,7 +72,7 @@ pub(super) fn trim(text: &[u8]) -> &[u8] {
     &text[first_nonblank(text).unwrap_or(text.len())..]
 }
 
-/// Splits a body at its parameters and pasting signs.
+/// Splits a body at its parameters and pasting operators.
 fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<BodyPiece> {
     let text = trim(text);
     let mut parts = Vec::new();
@@ -142,13 +142,13 @@ pub(super) struct MacroTable {
     macros: HashMap<Vec<u8>, Rc<Macro>>,
     /// The macros that have a value in conditions only, and are not expanded in Fortran text.
     examples: HashMap<Vec<u8>, i64>,
-    /// The bytes that names begin with, and (as bits) the lengths that they have: most names are not looked up.
+    /// The first bytes of the macro names, and their lengths as a bit set. This filter avoids most lookups.
     first_bytes: [bool; 256],
     beginnings: Vec<u8>,
     lengths: u64,
     line: u32,
     file: Vec<u8>,
-    /// How many bytes may still come out of macros.
+    /// The number of bytes that macros may still produce.
     pub(super) fuel: usize,
 }
 
@@ -193,12 +193,12 @@ impl MacroTable {
         self.macros.remove(name);
     }
 
-    /// Whether a macro of this name is defined.
+    /// Returns whether a macro of this name is defined.
     pub fn is_defined(&self, name: &[u8]) -> bool {
         self.macros.contains_key(name) || self.examples.contains_key(name) || name == b"__LINE__" || name == b"__FILE__"
     }
 
-    /// Makes `__LINE__` and `__FILE__` known.
+    /// Enables `__LINE__` and `__FILE__`.
     pub fn enable_places(&mut self) {
         self.note_name(b"__LINE__");
     }
@@ -213,18 +213,18 @@ impl MacroTable {
         self.file = path.to_string_lossy().replace('"', "\"\"").into_bytes();
     }
 
-    /// Bounds what all macros together may become, by the size of the source.
+    /// Limits the total size of all expansions in proportion to the size of the source.
     pub fn set_fuel(&mut self, source_size: usize) {
         self.fuel = (1 << 22) + source_size.saturating_mul(4);
     }
 
-    /// The macro of this name.
+    /// Returns the macro of this name.
     pub fn get(&self, name: &[u8]) -> Option<Rc<Macro>> {
         if !self.may_be_macro(name) {
             return None;
         }
-        // One that is defined by name holds: so an edited text can be compared without regard to the numbers of its
-        // lines.
+        // An explicit definition takes precedence, so that an edited text can be compared regardless of its line
+        // numbers.
         if let Some(defined) = self.macros.get(name) {
             return Some(defined.clone());
         }
@@ -239,7 +239,7 @@ impl MacroTable {
         name.first().is_some_and(|&first| self.first_bytes[first as usize]) && self.lengths & length_bit(name) != 0
     }
 
-    /// Whether a name in the text, quoted or not, is that of a macro.
+    /// Returns whether any name in the text, quoted or not, is a macro.
     pub fn is_used_in(&self, text: &[u8]) -> bool {
         let is_macro_at = |at: usize| {
             let begins_word = at == 0 || !is_word_byte(text[at - 1]);
@@ -258,7 +258,7 @@ impl MacroTable {
         }
     }
 
-    /// Notes with which byte a name begins, and how long it is.
+    /// Records the first byte and the length of a name.
     fn note_name(&mut self, name: &[u8]) {
         self.lengths |= length_bit(name);
         if let Some(&first) = name.first()

@@ -43,13 +43,13 @@ use super::span::Span;
 #[derive(Default)]
 pub(super) struct Preprocessor {
     macros: MacroTable,
-    /// Whether the file is preprocessed: its name says so (`.F90`, `.fpp`), or a line begins with `#`.
+    /// Whether the file is preprocessed, judging by its name (`.F90`, `.fpp`) or by a line that begins with `#`.
     pub is_used: bool,
-    /// Whether it is one for fypp.
+    /// Whether the file is fypp input.
     pub is_fypp: bool,
-    /// Whether it is one for pFUnit.
+    /// Whether the file is pFUnit input.
     is_pfunit: bool,
-    /// For each `#:if` of fypp that is open, outermost first, whether it stands inside a statement.
+    /// For each open `#:if` of fypp, outermost first, whether it is inside a statement.
     fypp_conditionals: Vec<bool>,
     /// The conditionals that are open, outermost first.
     pub conditionals: Vec<Conditional>,
@@ -57,16 +57,16 @@ pub(super) struct Preprocessor {
     pub inactive: Vec<Span>,
     /// Every include line whose file could not be read, with the name of the file.
     pub missing_includes: Vec<(Span, String)>,
-    /// Where the inactive lines at hand begin.
+    /// The start of the current run of inactive lines.
     inactive_from: Option<u32>,
-    /// Text of a macro call whose arguments go on in the next line.
+    /// The text of a macro call whose arguments continue on the next line.
     pending: PendingUse,
     /// Names of files that a note was made about.
     noted_files: HashSet<String>,
 }
 
 impl Preprocessor {
-    /// Sets up what is known before the first line.
+    /// Initialises the state before the first line.
     pub fn prepare(&mut self, path: &Path, bytes: &[u8], options: &PrescanOptions) {
         self.is_fypp = is_fypp(path, bytes);
         self.is_pfunit = is_pfunit(path, bytes);
@@ -94,17 +94,17 @@ impl Preprocessor {
         self.macros.set_fuel(bytes.len());
     }
 
-    /// Notes that the lines to come are those of the file with this name.
+    /// Records that the following lines belong to this file.
     pub fn enter(&mut self, path: &Path) {
         self.macros.set_file(path);
     }
 
-    /// Whether the lines at hand are not part of the program.
+    /// Returns whether the current lines are inactive.
     fn is_skipping(&self) -> bool {
         self.conditionals.last().is_some_and(|conditional| !conditional.is_active())
     }
 
-    /// Whether text may use a macro.
+    /// Returns whether a text may use a macro.
     pub fn uses_macro(&self, text: &[u8]) -> bool {
         self.macros.is_used_in(text)
     }
@@ -119,7 +119,7 @@ impl Preprocessor {
 }
 
 impl Prescanner<'_> {
-    /// Takes a line in if the preprocessor is responsible for it, and says whether it did.
+    /// Processes a line that belongs to the preprocessor, and returns whether it was one.
     pub(super) fn preprocess(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) -> bool {
         if (self.preprocessor.is_fypp || self.preprocessor.is_pfunit)
             && self.foreign_directive(line, offset, bytes, frame)
@@ -183,8 +183,8 @@ impl Prescanner<'_> {
     }
 }
 
-/// Whether a line is one for the preprocessor. Some preprocessors take a `#` that is indented, too; in free form, and
-/// in the label field of fixed form, it can't be anything else.
+/// Returns whether a line is a preprocessor directive. Some preprocessors also accept an indented `#`, which cannot be
+/// anything else in free form or in the label field of fixed form.
 fn is_directive_line(line: &[u8], form: SourceForm) -> bool {
     if line.first() == Some(&b'#') {
         return true;
@@ -207,13 +207,13 @@ const DIRECTIVES: [&[u8]; 13] = [
     b"pragma", b"line",
 ];
 
-/// A directive line with those that a backslash at its end adds to it.
+/// Joins a directive line with the lines that trailing backslashes add to it.
 fn join_lines<'b>(line: &'b [u8], bytes: &'b [u8], frame: &mut ScanFrame) -> Cow<'b, [u8]> {
     let Some(head) = trim_end(line).strip_suffix(b"\\") else { return Cow::Borrowed(line) };
     let mut joined = head.to_vec();
     while frame.position < bytes.len() {
         let (next, _) = frame.next_line(bytes);
-        // As if they were one line: a name may go on in the next.
+        // The lines are joined directly, so a name may continue on the next line.
         match trim_end(next).strip_suffix(b"\\") {
             Some(part) => joined.extend_from_slice(part),
             None => {
@@ -225,8 +225,8 @@ fn join_lines<'b>(line: &'b [u8], bytes: &'b [u8], frame: &mut ScanFrame) -> Cow
     Cow::Owned(joined)
 }
 
-/// The text without C comments, and whether the last of them isn't closed. In a macro's body an empty comment pastes
-/// what stands on its sides, so it stays.
+/// Removes C comments from a text, and returns whether the last one is unclosed. In a macro's body an empty comment
+/// pastes its neighbours together, so it is preserved.
 fn without_c_comments(text: &[u8], keep_empty: bool) -> (Cow<'_, [u8]>, bool) {
     if memmem::find(text, b"/*").is_none() {
         return (Cow::Borrowed(text), false);

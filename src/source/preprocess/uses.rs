@@ -7,7 +7,7 @@ use crate::source::prescan::Prescanner;
 use crate::source::prescanned::SourceForm;
 use crate::source::span::{Span, line_end};
 
-/// The arguments of one use may be so many bytes long when they go over several lines.
+/// The maximum size in bytes of an argument list that spans several lines.
 const PENDING_LIMIT: usize = 1 << 14;
 
 /// A macro use whose argument list is not closed yet.
@@ -15,15 +15,15 @@ const PENDING_LIMIT: usize = 1 << 14;
 pub(super) struct PendingUse {
     text: Vec<u8>,
     origins: Vec<u32>,
-    /// How far the argument list is read.
+    /// The progress in scanning the argument list.
     list: ArgumentScan,
     /// The delimiter of the character constant that the text ends in.
     quote: Option<u8>,
 }
 
 impl Prescanner<'_> {
-    /// Takes in statement text in which macros may be used. Says where it ends, as
-    /// [`crate::source::cook::Cooker::cook`] does.
+    /// Processes statement text that may use macros. Returns where it ends, as [`crate::source::cook::Cooker::cook`]
+    /// does.
     pub(in crate::source) fn feed_expanded(&mut self, text: &[u8], offset: u32) -> CookingEnd {
         let quote = match self.cooker.context {
             _ if self.cooker.awaiting => self.preprocessor.pending.quote,
@@ -48,18 +48,17 @@ impl Prescanner<'_> {
         };
         self.preprocessor.pending.quote = quote;
         match (ended, stop) {
-            // The last macro becomes text that ends in the sign.
+            // The expansion of the last macro ends in the ampersand.
             (CookingEnd::Ampersand(_), CookingEnd::End) => CookingEnd::Ampersand(text.len()),
             (CookingEnd::Ampersand(_), CookingEnd::Comment(sign)) => CookingEnd::Ampersand(sign - 1),
-            // It becomes a comment, which the sign behind it belongs to.
+            // The macro expands to a comment, which swallows the ampersand after it.
             (CookingEnd::Comment(_), CookingEnd::Ampersand(_)) => CookingEnd::End,
             _ => stop,
         }
     }
 
-    /// Whether a macro use that waits for its arguments gets them from the next lines, the first of which is at
-    /// `offset`, though nothing continues its own line. They are joined as the preprocessor does, which knows no
-    /// continuation.
+    /// Returns whether a pending macro use gets its arguments from the lines at `offset`, although its own line is not
+    /// continued. The preprocessor joins such lines, because it knows nothing of Fortran continuation.
     pub(in crate::source) fn arguments_go_on(&mut self, offset: u32) -> bool {
         let pending = &self.preprocessor.pending;
         if !self.cooker.awaiting || pending.quote.is_some() || pending.text.len() > PENDING_LIMIT {
@@ -84,7 +83,7 @@ impl Prescanner<'_> {
             (code, _, quote) = code_extent(line, 0, quote, self.form);
             end = list.read(trim_end(&line[..code]));
         }
-        // What was looked at in vain is not looked at for ever.
+        // Failed lookahead consumes fuel, so that its total cost is bounded.
         self.preprocessor.macros.fuel = self.preprocessor.macros.fuel.saturating_sub(read);
         let goes_on = matches!(end, ListEnd::Before(_));
         if goes_on {
@@ -94,7 +93,7 @@ impl Prescanner<'_> {
         goes_on
     }
 
-    /// Cooks the text of a macro use that the end of its statement has left without arguments.
+    /// Cooks the text of a macro use whose statement ended before its arguments.
     pub(in crate::source) fn flush_awaiting(&mut self) {
         if std::mem::take(&mut self.cooker.awaiting) {
             let pending = std::mem::take(&mut self.preprocessor.pending);
@@ -102,8 +101,8 @@ impl Prescanner<'_> {
         }
     }
 
-    /// Cooks code with its macros expanded, and says whether it ends in a comment or a continuation sign of theirs. If
-    /// the last use is not complete and `may_hold`, it waits for the next line.
+    /// Cooks code with its macros expanded, and returns whether an expansion ends it with a comment or continuation. If
+    /// `may_hold` is set, an incomplete last use waits for the next line.
     fn expand_code(&mut self, code: &[u8], origin: TextOrigin, may_hold: bool) -> CookingEnd {
         let mut at = self.constant_end(code);
         let mut cooked_to = 0;
@@ -132,7 +131,7 @@ impl Prescanner<'_> {
                     self.hold(&code[at..], origin.from(at), list);
                     return CookingEnd::End;
                 }
-                // The name of a function-like macro, and nothing behind it: no use.
+                // The name of a function-like macro with nothing after it is not a use.
                 Err(ExpansionError::Incomplete(_)) if first_nonblank(&code[end..]).is_none() => at = end,
                 Err(failure) => {
                     self.note_failure(failure, &definition.name, place);
@@ -144,7 +143,7 @@ impl Prescanner<'_> {
         CookingEnd::End
     }
 
-    /// Index behind the constant that the last line left open.
+    /// Returns the index after the constant that the previous line left open.
     fn constant_end(&self, code: &[u8]) -> usize {
         match self.cooker.context {
             LexicalContext::Code => 0,
@@ -172,8 +171,8 @@ impl Prescanner<'_> {
     }
 }
 
-/// Where the code of a line, less a Hollerith constant up to `start`, ends, why, and the delimiter of the character
-/// constant that it ends in.
+/// Scans the code of a line from `start`, which is after any Hollerith constant. Returns its end, the reason for the
+/// end, and the delimiter of a character constant that is still open.
 fn code_extent(text: &[u8], start: usize, quote: Option<u8>, form: SourceForm) -> (usize, CookingEnd, Option<u8>) {
     let mut quote = quote;
     let mut at = start;

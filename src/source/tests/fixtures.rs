@@ -17,7 +17,7 @@ fn fixture(name: &str) -> Prescanned {
     prescan(name, bytes, &PrescanOptions { read, ..PrescanOptions::default() })
 }
 
-/// Checks that these are among the statements of a fixture, and that there are so many in all.
+/// Checks that a fixture has `count` statements, including these.
 #[track_caller]
 fn holds(name: &str, count: usize, expected: &[&str]) {
     let found = statements(&fixture(name));
@@ -155,10 +155,11 @@ fn spans_hold_their_statements() {
         for statement in prescanned.statements.iter().filter(|one| !one.from_macro && !one.hides) {
             let alone = prescanned.texts.bytes(statement.span);
             if memchr::memmem::find(alone, b"\n#").is_some() {
-                // Conditions inside of the statement ask for what was defined before it.
+                // Conditionals inside the statement depend on earlier definitions.
                 continue;
             }
-            // The text keeps its column: constants are padded and cut by it. A label stands in its field already.
+            // The text keeps its column, which determines how constants are padded and cut. A label is already in its
+            // field.
             let (_, start, _) = prescanned.texts.locate(statement.span);
             let column = if statement.position_on_line == 0 { start.column as usize - 1 } else { margin.len() };
             let text = prescanned.texts.text_at(statement.span.start);

@@ -29,7 +29,7 @@ fn options_with_files(form: FormChoice, files: &'static [(&'static str, &'static
     PrescanOptions { form, read, ..PrescanOptions::default() }
 }
 
-/// The cooked statements as `label|text`, or `text` for those without a label. Bytes show as Latin-1.
+/// The cooked statements as `label|text`, or as `text` without a label. Bytes are shown as Latin-1.
 fn statements(prescanned: &Prescanned) -> Vec<String> {
     let text = |bytes: &[u8]| bytes.iter().map(|&byte| char::from(byte)).collect::<String>();
     let one = |statement| {
@@ -39,7 +39,7 @@ fn statements(prescanned: &Prescanned) -> Vec<String> {
     prescanned.statements.iter().map(one).collect()
 }
 
-/// Checks that a source has these statements, and that nothing is noted.
+/// Checks that a source has these statements and no notes.
 #[track_caller]
 fn cooked(form: FormChoice, source: &str, expected: &[&str]) {
     cooked_with(&options(form), source, expected);

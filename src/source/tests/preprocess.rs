@@ -126,7 +126,7 @@ fn macro_arguments_go_over_lines_that_nothing_continues() {
     check(Free, "P\n  (a, b)\nc = 1\n", &["call g(a,b)", "c=1"]);
     check(Free, "P(a b,\r\n  b)\r\nc = 1\r\n", &["call g(a b,b)", "c=1"]);
     check(Fixed, "      P(a,\nC inside\n        b)\n      c = 1\n", &["callg(a,b)", "c=1"]);
-    // Lines that don't close the list stay what they are.
+    // Lines that do not close the list are unchanged.
     let stays = |form, source: &str, expected: &[&str]| {
         let prescanned = prescan("main.f90", format!("{define}{source}").into_bytes(), &options(form));
         assert_eq!(statements(&prescanned), expected);
@@ -277,7 +277,7 @@ fn an_included_file_is_read_in_its_own_form_where_that_is_evident() {
     cooked_with(&options, "      X = 1\n#include \"free.inc\"\n      Y = 2\n     &3\n", expected);
     let options = options_with_files(Free, &[("fixed.inc", FIXED)]);
     cooked_with(&options, "x = 1\ninclude 'fixed.inc'\ny = &\n 2\n", &["x=1", "z=1+2", "calls(z)", "y=2"]);
-    // What may be in both forms is in that of the file that includes it.
+    // A file that is valid in both forms is read in the form of the including file.
     let options = options_with_files(Fixed, &[("both.inc", "      A = 1\n      B = 2\n")]);
     cooked_with(&options, "      INCLUDE 'both.inc'\n", &["a=1", "b=2"]);
 }
@@ -303,7 +303,7 @@ fn c_comments_are_blanks_in_preprocessed_files() {
         "#\n   10 FORMAT(1X,/*(I5))\n      X = 1 /* no end\n",
         &["10|format(1x,/*(i5))", "x=1/*noend"],
     );
-    // Without a sign of a preprocessor only what stands at the beginning of a line.
+    // Without a preprocessor, only a C comment at the start of a line is recognised.
     cooked_with(&free, "/* header */\nx = 1 /* 2 */\n", &["x=1/*2*/"]);
 }
 
@@ -327,12 +327,12 @@ fn code_behind_a_comment_that_ends_in_a_backslash_is_part_of_it() {
     assert_eq!(reasons(Free, &[], text), [lost("x = 1 \\"), lost("+ 2"), lost("z = 3")]);
     assert_eq!(prescan("test.F90", text.into(), &options(Free)).cooked, b"y=2w=4");
     assert_eq!(reasons(Fixed, &[], "C \\\n      W = 1\n"), [lost("      W = 1")]);
-    // Not beyond the end of a file, and not in what the preprocessor does not see.
+    // Lines are not joined past the end of a file, or in text that the preprocessor does not see.
     let options = options_with_files(Free, &[("last.h", "! C:\\\n"), ("plain.inc", "! C:\\\ny = 2\n")]);
     cooked_with(&options, "#include \"last.h\"\nx = 1\ninclude 'plain.inc'\n", &["x=1", "y=2"]);
 }
 
-/// What is said of a text, preprocessed, with some macros.
+/// Returns the messages for a text that is preprocessed with some macros.
 fn reasons(form: FormChoice, defines: &[&str], text: &str) -> Vec<String> {
     let defines = defines.iter().map(|&define| define.to_owned()).collect();
     let options = PrescanOptions { defines, ..options(form) };
@@ -359,7 +359,7 @@ fn a_branch_of_words_stops_the_compiler() {
     assert_eq!(free("#if A < 3\n'No'\n#endif\n"), ["'No': Compilation fails here: 'No'"]);
     assert_eq!(free("#ifndef A\n#elif 1\n\"Use it\"\n#endif\n").len(), 0, "A is not defined");
     assert_eq!(reasons(Free, &["A"], "#ifndef A\n\"Use it\"\n#endif\n").len(), 0);
-    // What belongs to a statement is none.
+    // A character constant that is part of a statement is not a message.
     assert_eq!(free("#ifndef A\nprint *, &\n'No'\n#endif\n").len(), 0);
     let continued = reasons(Fixed, &[], "      print *,\n#ifndef A\n     'x'\n#endif\n");
     assert!(continued.iter().all(|reason| !reason.contains("Compilation fails")), "{continued:?}");

@@ -79,7 +79,7 @@ fn check(prescanned: &Prescanned, size: usize) -> Result<(), TestCaseError> {
     Ok(())
 }
 
-/// What the property below found once.
+/// A regression that the property test below once found.
 #[test]
 fn arguments_that_go_over_an_odd_line_are_prescanned() {
     let source = b"\n\n#define F(x) x##M #x \"\n)4H = F(include 'x'\n&".to_vec();

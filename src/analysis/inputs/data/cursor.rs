@@ -5,10 +5,10 @@
 
 use std::io::Read;
 
-/// How many bytes are read at once.
+/// The number of bytes that are read at once.
 const CHUNK: usize = 1 << 16;
 
-/// A place in a data file: both count from 1, columns in bytes.
+/// A position in a data file. Both numbers count from 1, and columns count bytes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct DataPosition {
     /// The line.
@@ -17,7 +17,7 @@ pub struct DataPosition {
     pub column: u32,
 }
 
-/// A data file, and how far it was read.
+/// A data file and the position in it.
 pub struct Cursor<'r> {
     reader: Box<dyn Read + Send + 'r>,
     window: Vec<u8>,
@@ -27,16 +27,16 @@ pub struct Cursor<'r> {
     line: u32,
     /// The offset in the window (perhaps before it) of the first byte of the line.
     line_start: isize,
-    /// The same of the line before, if that is known.
+    /// The same offset for the previous line, if it is known.
     line_before: Option<isize>,
-    /// Whether the line before stays in the window.
+    /// Whether the previous line stays in the window.
     keeps_lines: bool,
     /// The error that ended the file, if one did.
     failure: Option<std::io::Error>,
 }
 
 impl<'r> Cursor<'r> {
-    /// The beginning of a file.
+    /// Creates a cursor at the start of a file.
     pub fn new(reader: impl Read + Send + 'r) -> Self {
         Cursor {
             reader: Box::new(reader),
@@ -51,18 +51,18 @@ impl<'r> Cursor<'r> {
         }
     }
 
-    /// Keeps the line before the one that is read, for [`Self::back`].
+    /// Retains the previous line from now on, for [`Self::back`].
     pub fn keep_lines(&mut self) {
         self.keeps_lines = true;
     }
 
-    /// Whether it does.
+    /// Returns whether the previous line is retained.
     pub fn keeps_lines(&self) -> bool {
         self.keeps_lines
     }
 
-    /// Goes back to the beginning of the line before; of the last line, where that has no end. False if that is not
-    /// known.
+    /// Moves to the start of the previous line, or of the last line if that is unterminated. Returns false if it is
+    /// unknown.
     pub fn back(&mut self) -> bool {
         let is_line_begun = self.at as isize != self.line_start;
         let start = match (is_line_begun, self.peek()) {
@@ -87,7 +87,7 @@ impl<'r> Cursor<'r> {
         self.line_start = self.at as isize;
     }
 
-    /// The next byte, which stays; `None` at the end of the file.
+    /// Returns the next byte without consuming it, or `None` at the end of the file.
     #[inline]
     pub fn peek(&mut self) -> Option<u8> {
         match self.window.get(self.at) {
@@ -96,7 +96,7 @@ impl<'r> Cursor<'r> {
         }
     }
 
-    /// The byte so many behind the next.
+    /// Returns the byte `count` positions after the next.
     #[inline]
     pub fn ahead(&mut self, count: usize) -> Option<u8> {
         while self.at + count >= self.window.len() {
@@ -118,7 +118,8 @@ impl<'r> Cursor<'r> {
         }
     }
 
-    /// Consumes bytes as long as they are of a kind, to which ends of lines must not belong; hands them on in pieces.
+    /// Consumes bytes while they satisfy a predicate, and passes them on in pieces. The predicate must reject line
+    /// ends.
     #[inline]
     pub fn consume_while(&mut self, is_of_kind: impl Fn(u8) -> bool, mut take: impl FnMut(&[u8])) {
         while self.peek().is_some_and(&is_of_kind) {
@@ -129,12 +130,12 @@ impl<'r> Cursor<'r> {
         }
     }
 
-    /// Consumes so many bytes.
+    /// Consumes `count` bytes.
     pub fn skip(&mut self, count: usize) {
         (0..count).for_each(|_| self.advance());
     }
 
-    /// Consumes and gives the next byte.
+    /// Consumes and returns the next byte.
     #[inline]
     pub fn next_byte(&mut self) -> Option<u8> {
         let byte = self.peek();
@@ -142,13 +143,13 @@ impl<'r> Cursor<'r> {
         byte
     }
 
-    /// The place of the next byte.
+    /// Returns the position of the next byte.
     #[inline]
     pub fn place(&self) -> DataPosition {
         DataPosition { line: self.line, column: (self.at as isize - self.line_start) as u32 + 1 }
     }
 
-    /// The place of the byte so many behind the next.
+    /// Returns the position of the byte `count` positions after the next.
     pub fn place_of(&mut self, count: usize) -> DataPosition {
         let DataPosition { mut line, mut column } = self.place();
         for offset in 0..count {
@@ -157,18 +158,17 @@ impl<'r> Cursor<'r> {
         DataPosition { line, column }
     }
 
-    /// Why the file could not be read to its end, if so.
+    /// Returns the error that prevented reading the whole file, if any.
     pub fn take_failure(&mut self) -> Option<std::io::Error> {
         self.failure.take()
     }
 
-    /// Consumes the rest of the line and what ends it. Gives false when the file ends before the line does.
+    /// Consumes the rest of the line and its terminator. Returns false if the file ends first.
     pub fn skip_line(&mut self) -> bool {
         self.consume_line(&mut |_| {})
     }
 
-    /// Consumes the rest of the line, which it gives, and what ends it. Gives false when the file ends before the line
-    /// does.
+    /// Moves the rest of the line into `line` and consumes its terminator. Returns false if the file ends first.
     pub fn take_line(&mut self, line: &mut Vec<u8>) -> bool {
         self.consume_line(&mut |bytes| line.extend_from_slice(bytes))
     }
@@ -193,7 +193,7 @@ impl<'r> Cursor<'r> {
         }
     }
 
-    /// Reads more bytes behind the window; false when there are none.
+    /// Reads more bytes into the window. Returns false if there are none.
     #[cold]
     fn fill(&mut self) -> bool {
         if self.is_exhausted {

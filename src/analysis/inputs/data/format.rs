@@ -3,27 +3,27 @@
 /// A format specification.
 #[derive(Clone, PartialEq, Debug)]
 pub struct FormatSpecification {
-    /// What stands between the outer brackets.
+    /// The items between the outer parentheses.
     pub items: Vec<FormatItem>,
 }
 
 /// An item of a format, with its repeat count; `None` repeats without limit.
 #[derive(Clone, PartialEq, Debug)]
 pub struct FormatItem {
-    /// How often it is there.
+    /// The repeat count.
     pub repeat: Option<u32>,
-    /// What it is.
+    /// The edit descriptor.
     pub edit: EditDescriptor,
 }
 
 /// An edit descriptor, or a group of them.
 #[derive(Clone, PartialEq, Debug)]
 pub enum EditDescriptor {
-    /// A group in brackets.
+    /// A group in parentheses.
     Group(Vec<FormatItem>),
     /// A data edit descriptor.
     Data(DataEdit),
-    /// `nX`, `TRn`: columns to pass over.
+    /// `nX`, `TRn`: columns to skip.
     Right(u32),
     /// `TLn`: columns to go back.
     Left(u32),
@@ -39,28 +39,28 @@ pub enum EditDescriptor {
     DecimalComma(bool),
     /// `kP`.
     Scale(i32),
-    /// What only output minds: S, SP, SS, RU, …
+    /// A descriptor that affects only output: S, SP, SS, RU, …
     Ignored,
-    /// Characters, which can't be read.
+    /// A character string, which is not allowed on input.
     Text,
 }
 
-/// A data edit descriptor: its letter in lower case, width and digits behind the decimal sign.
+/// A data edit descriptor: its letter in lower case, its width and its number of decimal places.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct DataEdit {
     /// `i b o z f e d g l a`; `EN`, `ES`, `EX` read as `e`.
     pub letter: u8,
-    /// `w`; `None` where it is left out or zero.
+    /// `w`, or `None` if it is omitted or zero.
     pub width: Option<u32>,
     /// `d`.
     pub digits: u32,
 }
 
-/// How deep groups may be nested.
+/// The maximum nesting depth of groups.
 const MAX_DEPTH: usize = 32;
 
 impl FormatSpecification {
-    /// The format with this text, brackets included; `None` when it is not understood.
+    /// Parses a format, including its outer parentheses. Returns `None` if it is invalid or unsupported.
     pub fn parse(text: &str) -> Option<FormatSpecification> {
         let start = text.find('(')?;
         if !text[..start].trim().is_empty() {
@@ -78,7 +78,7 @@ struct FormatParser<'t> {
 }
 
 impl FormatParser<'_> {
-    /// The next character that is no blank, in lower case.
+    /// Returns the next non-blank character, in lower case.
     fn peek(&mut self) -> Option<u8> {
         while self.text.get(self.at) == Some(&b' ') {
             self.at += 1;
@@ -101,7 +101,7 @@ impl FormatParser<'_> {
         value
     }
 
-    /// The items up to the closing bracket, which is consumed.
+    /// Parses the items up to the closing parenthesis, and consumes it.
     fn group(&mut self, depth: usize) -> Option<Vec<FormatItem>> {
         let mut items = Vec::new();
         loop {
@@ -187,7 +187,7 @@ impl FormatParser<'_> {
         Some(FormatItem { repeat, edit: EditDescriptor::Group(self.group(depth + 1)?) })
     }
 
-    /// The number behind `T`, `TL` or `TR`, whose last letter is next.
+    /// Parses the number after `T`, `TL` or `TR`, starting at the descriptor's last letter.
     fn column(&mut self, edit: fn(u32) -> EditDescriptor) -> Option<FormatItem> {
         self.at += 1;
         let edit = edit(self.number()?);
@@ -222,13 +222,12 @@ impl FormatParser<'_> {
 }
 
 impl FormatSpecification {
-    /// Where reading goes on when the format is used up and items are left: the index of the last group of the
-    /// outermost level, else the beginning.
+    /// Returns the index at which format reversion restarts: the last outermost group, or else the beginning.
     pub fn reversion(&self) -> usize {
         self.items.iter().rposition(|item| matches!(item.edit, EditDescriptor::Group(_))).unwrap_or(0)
     }
 
-    /// Whether it has a data edit descriptor from an index of its outermost items on.
+    /// Returns whether there is a data edit descriptor in the outermost items from index `from` on.
     pub fn has_data(&self, from: usize) -> bool {
         fn any(items: &[FormatItem]) -> bool {
             items.iter().any(|item| match &item.edit {

@@ -8,25 +8,25 @@ use super::number::{self, NumberFault};
 use super::scanned::{Fault, FaultKind, Field, Loss, Scanned, quoted};
 use crate::analysis::inputs::value::{DataType, Value, trimmed};
 
-/// A format as a row of steps, with jumps for its groups.
+/// A format as a flat sequence of steps, with jumps for its groups.
 #[derive(Clone, PartialEq, Debug)]
 pub struct FormatSteps {
     steps: Vec<FormatAction>,
-    /// The step at which a format that is used up begins again; `None` when no item could follow.
+    /// The step at which format reversion restarts, or `None` if no item could follow.
     again: Option<usize>,
 }
 
 #[derive(Clone, PartialEq, Debug)]
 enum FormatAction {
     Edit(EditDescriptor),
-    /// Begins a group that is there so many times.
+    /// Begins a group with this repeat count.
     Open(u32),
-    /// Ends the group that begins there.
+    /// Ends the group that begins at this step.
     Close(usize),
 }
 
 impl FormatSteps {
-    /// The steps of a format.
+    /// Flattens a format.
     pub fn new(format: &FormatSpecification) -> Self {
         let mut steps = Vec::new();
         let mut again = 0;
@@ -59,22 +59,22 @@ fn push(steps: &mut Vec<FormatAction>, item: &FormatItem) {
 #[derive(Debug)]
 pub struct FormattedReader {
     record: Vec<u8>,
-    /// The place of the record's first character; `None` before it is read.
+    /// The position of the record's first character, or `None` before it is read.
     start: Option<DataPosition>,
-    /// Whether the record is the file's last and no end of a line ends it.
+    /// Whether the record is the file's last and is unterminated.
     is_open: bool,
     /// Whether anything was read from it.
     is_used: bool,
     /// The column of the next field, from 0.
     at: usize,
-    /// How many fields of the record a comma ended: the runtime does not count these commas as columns.
+    /// The number of fields in the record that a comma ended. The runtime does not count these commas as columns.
     commas: usize,
     step: usize,
-    /// How often each group that was begun is still to come.
+    /// The remaining repetitions of each open group.
     rounds: Vec<u32>,
     blank_zero: bool,
     decimal_comma: bool,
-    /// Whether an item was asked for.
+    /// Whether an item has been requested.
     has_begun: bool,
     scale: i32,
 }
@@ -82,11 +82,11 @@ pub struct FormattedReader {
 /// The largest exponent that a field may hold.
 const MAX_EXPONENT: i64 = 9999;
 
-/// What the runtime says of a number in a field.
+/// The result of converting a numeric field.
 type Number<T> = Result<T, NumberFault>;
 
 impl FormattedReader {
-    /// The reader of a READ statement.
+    /// Creates a reader.
     pub fn new() -> Self {
         FormattedReader {
             record: Vec::new(),
@@ -104,7 +104,7 @@ impl FormattedReader {
         }
     }
 
-    /// Makes it the reader of another READ statement.
+    /// Resets the reader for another READ statement.
     pub fn restart(&mut self, decimal_comma: bool, blank_zero: bool) {
         self.start = None;
         self.step = 0;
@@ -115,9 +115,10 @@ impl FormattedReader {
         self.scale = 0;
     }
 
-    /// The next item.
+    /// Reads the next item.
     pub fn item(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps, item: DataType) -> Scanned {
-        // The runtime looks at the decimal mode before it does what stands in front of an item, but for the first.
+        // Except for the first item, the runtime reads the decimal mode before it executes the preceding control
+        // descriptors.
         let mode_before = self.decimal_comma;
         let edit = self.next_edit(cursor, format);
         let decimal_comma = if std::mem::replace(&mut self.has_begun, true) { mode_before } else { self.decimal_comma };
@@ -139,13 +140,13 @@ impl FormattedReader {
         self.scan(start..end, edit, item)
     }
 
-    /// Ends the READ: what the format has left in front of the next item, and the rest of the record. Gives false at
-    /// the end of the file.
+    /// Ends the READ: executes the control descriptors before the next item, and skips the rest of the record. Returns
+    /// false at the end of the file.
     pub fn finish(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps) -> bool {
         self.rest(cursor, format) && self.skip_record(cursor)
     }
 
-    /// Passes over the rest of the record; false at the end of the file.
+    /// Skips the rest of the record. Returns false at the end of the file.
     fn skip_record(&mut self, cursor: &mut Cursor<'_>) -> bool {
         let is_there = self.has_record(cursor) && (self.is_used || !self.is_open);
         self.start = None;
@@ -177,8 +178,8 @@ impl FormattedReader {
         true
     }
 
-    /// Does what stands in front of the next data edit descriptor, and gives it. `None` when none comes, and at the
-    /// end of the file.
+    /// Executes the control descriptors before the next data edit descriptor, and returns that descriptor. Returns
+    /// `None` if there is none, or at the end of the file.
     fn next_edit(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps) -> Option<DataEdit> {
         let mut has_reverted = false;
         loop {
@@ -205,7 +206,7 @@ impl FormattedReader {
         }
     }
 
-    /// Goes behind a group that was just begun.
+    /// Skips a group that has just been opened.
     fn skip_group(&mut self, format: &FormatSteps) {
         let open = self.step - 1;
         let is_end = |step: &FormatAction| *step == FormatAction::Close(open);
@@ -224,8 +225,8 @@ impl FormattedReader {
         }
     }
 
-    /// The control edit descriptors behind the last item, up to a colon or a data edit descriptor; false at the end of
-    /// the file.
+    /// Executes the control descriptors after the last item, up to a colon or a data edit descriptor. Returns false at
+    /// the end of the file.
     fn rest(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps) -> bool {
         while let Some(step) = format.steps.get(self.step) {
             self.step += 1;
@@ -244,7 +245,7 @@ impl FormattedReader {
         true
     }
 
-    /// Does what a control edit descriptor says; false at the end of the file.
+    /// Executes a control edit descriptor. Returns false at the end of the file.
     fn control(&mut self, cursor: &mut Cursor<'_>, edit: &EditDescriptor) -> bool {
         match *edit {
             EditDescriptor::NextRecord => {
@@ -274,7 +275,7 @@ impl FormattedReader {
         true
     }
 
-    /// The columns of the next field, and what follows it becomes the next. A comma may end the field of a number.
+    /// Returns the columns of the next field and advances past it. A comma may end a numeric field.
     fn field(&mut self, width: usize, may_end_at_comma: bool) -> (usize, usize) {
         let start = self.at.min(self.record.len());
         let end = self.at.saturating_add(width).min(self.record.len()).max(start);
@@ -283,7 +284,7 @@ impl FormattedReader {
             self.commas += 1;
             return (start, start + comma);
         }
-        // A record that ends too early is blank behind its end, but its end is where the next column is counted from.
+        // A short record is padded with blanks, but the next column is counted from its real end.
         self.at = end;
         (start, end)
     }
@@ -331,7 +332,7 @@ impl FormattedReader {
         }
     }
 
-    /// A text: of a field that is wider than the variable the last characters count.
+    /// Reads a string. If the field is wider than the variable, its last characters are used.
     fn text(&self, text: &[u8], start: usize, length: Option<u32>) -> Scanned {
         let skipped = length.map_or(0, |length| text.len().saturating_sub(length as usize));
         let (cut, kept) = text.split_at(skipped);
@@ -353,7 +354,7 @@ impl FormattedReader {
             return Err(NumberFault::Malformed);
         }
         let largest = DataType::largest_integer(kind);
-        // What is written as usual needs no wide arithmetic.
+        // Fast path: a short decimal number needs no wide arithmetic.
         if radix == 10 && rest.len() <= 9 && rest.iter().all(u8::is_ascii_digit) {
             let value = rest.iter().fold(0i64, |value, byte| 10 * value + i64::from(byte - b'0'));
             let value = i128::from(if is_negative { -value } else { value });
@@ -381,7 +382,7 @@ impl FormattedReader {
         Ok(if is_negative { -value } else { value })
     }
 
-    /// A real number: an implied decimal sign, blanks, exponents without a letter.
+    /// Reads a real number, allowing an implied decimal point, blanks, and an exponent without a letter.
     fn real(&self, text: &[u8], digits: u32, kind: u8) -> Number<(Option<f64>, Option<Loss>)> {
         let text = &text[text.iter().take_while(|&&byte| byte == b' ').count()..];
         if text.is_empty() {
@@ -396,7 +397,7 @@ impl FormattedReader {
             let loss = value.filter(|value| value.is_infinite()).map(|_| Loss::Infinite);
             (value, loss)
         };
-        // Most are written as C writes them, and nothing is left to be said of them.
+        // Fast path: most numbers are written as in C.
         if self.scale == 0 && is_plain(rest) {
             return number::real(text, kind).map(with_loss);
         }
@@ -412,7 +413,7 @@ impl FormattedReader {
             let infinity = Ok((Some(if sign == "-" { f64::NEG_INFINITY } else { f64::INFINITY }), None));
             return match name.as_slice() {
                 b"inf" | b"infinity" => infinity,
-                // What follows behind a blank the runtime takes for part of the name, or not, as it happens.
+                // The runtime is inconsistent about whether text after a blank belongs to the name.
                 _ if name.starts_with(b"inf ") || name.starts_with(b"infinity ") => infinity,
                 _ if is_nan => Ok((Some(f64::NAN), None)),
                 _ => Err(NumberFault::Malformed),
@@ -434,7 +435,7 @@ impl FormattedReader {
         number::real(&written, kind).map(with_loss)
     }
 
-    /// The digits in front of the exponent, in C's notation.
+    /// Converts the digits before the exponent to C's notation.
     fn mantissa<'t>(&self, text: &'t [u8], written: &mut Vec<u8>) -> Number<Mantissa<'t>> {
         let mut has_point = false;
         let mut has_digits = false;
@@ -506,7 +507,7 @@ impl Default for FormattedReader {
 
 struct Mantissa<'t> {
     has_point: bool,
-    /// What follows the letter of the exponent, or begins with its sign.
+    /// The text of the exponent, after its letter or from its sign.
     exponent: Option<&'t [u8]>,
 }
 
@@ -514,7 +515,7 @@ fn column(edit: &EditDescriptor) -> u32 {
     if let EditDescriptor::Tab(column) = edit { *column } else { 1 }
 }
 
-/// The width of a descriptor without one.
+/// Returns the default width of a descriptor.
 fn default_width(edit: DataEdit, item: DataType) -> usize {
     match (edit.letter, item) {
         (b'a' | b'g', DataType::Character(Some(length))) => length as usize,
@@ -524,7 +525,7 @@ fn default_width(edit: DataEdit, item: DataType) -> usize {
     }
 }
 
-/// Whether a text is made of digits and one decimal point.
+/// Returns whether a text consists of digits and one decimal point.
 fn is_plain(text: &[u8]) -> bool {
     let mut points = 0;
     let is_number = text.iter().all(|byte| {

@@ -8,7 +8,7 @@ use super::cursor::{Cursor, DataPosition};
 use super::scanned::{Fault, FaultKind, Field, Loss, Scanned, quoted};
 use crate::analysis::inputs::value::{DataType, Value};
 
-/// How far the text of a bad value is looked at for a message.
+/// The maximum number of bytes of a bad value that are read for a message.
 const LOOKED_AT: usize = 64;
 
 /// Reads the items of one list-directed READ, or of one namelist group.
@@ -16,28 +16,28 @@ const LOOKED_AT: usize = 64;
 pub struct ListReader {
     /// Whether `,` is the decimal sign (DECIMAL='COMMA').
     pub(super) decimal_comma: bool,
-    /// Whether values belong to a namelist: comments, and records that end nowhere.
+    /// Whether the values belong to a namelist, which allows comments and spans records.
     pub(super) in_namelist: bool,
     is_first: bool,
-    /// A slash was met: what follows keeps its value.
+    /// Whether a slash was seen. The remaining items keep their values.
     is_complete: bool,
     pub(super) met_line_end: bool,
     met_comma: bool,
-    /// Whether the character behind the last separator was looked at: the runtime loses it if the READ fails there.
+    /// Whether the character after the last separator was peeked at. The runtime loses it if the READ fails there.
     looked_ahead: bool,
-    /// How many more items the last value is for, and the value: none for a repeated null.
+    /// The number of further items that take the last value. A repeated null has no value.
     pub(super) repeat: u32,
     saved: Option<(DataType, Field)>,
-    /// What of a bad value is still to be passed over.
+    /// The part of a bad value that remains to be skipped.
     pub(super) unread: Unread,
-    /// Whether a bad value can't be a name of a namelist that follows.
+    /// Whether a bad value cannot be the next name of a namelist.
     pub(super) is_no_name: bool,
     /// The characters of the value so far, and where they began.
     pub(super) token: Vec<u8>,
     pub(super) start: DataPosition,
 }
 
-/// What the runtime passes over when a READ fails at a value.
+/// The input that the runtime skips when a READ fails at a value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Unread {
     /// Nothing: the value was read to its end.
@@ -48,26 +48,26 @@ pub(super) enum Unread {
     Line,
 }
 
-/// How reading a value ended otherwise than with one.
+/// The ways in which reading a value can end without one.
 pub(super) enum ReadEnd {
-    /// There is none.
+    /// A null value.
     Null,
     /// At the end of the file.
     End,
-    /// At something else.
+    /// An invalid value.
     Bad(FaultKind),
 }
 
-/// A part of a value.
+/// The result of reading part of a value.
 pub(super) type PartResult<T> = Result<T, ReadEnd>;
 
-/// Whether a byte, or the end of the file, ends a value.
+/// Returns whether a byte, or the end of the file, ends a value.
 pub fn is_separator(byte: Option<u8>) -> bool {
     matches!(byte, None | Some(b' ' | b',' | b'/' | b'\n' | b'\t' | b'\r' | b';'))
 }
 
 impl ListReader {
-    /// The reader of a READ statement.
+    /// Creates a reader for a list-directed READ.
     pub fn new(decimal_comma: bool) -> Self {
         ListReader {
             decimal_comma,
@@ -86,12 +86,12 @@ impl ListReader {
         }
     }
 
-    /// The reader of values of a namelist.
+    /// Creates a reader for the values of a namelist.
     pub fn of_namelist(decimal_comma: bool) -> Self {
         ListReader { in_namelist: true, is_first: false, ..ListReader::new(decimal_comma) }
     }
 
-    /// Makes it the reader of another READ statement.
+    /// Resets the reader for another READ statement.
     pub fn restart(&mut self, decimal_comma: bool) {
         self.decimal_comma = decimal_comma;
         self.is_first = true;
@@ -104,23 +104,23 @@ impl ListReader {
         self.unread = Unread::Nothing;
     }
 
-    /// Whether the list was ended by a slash.
+    /// Returns whether a slash has ended the list.
     pub fn is_complete(&self) -> bool {
         self.is_complete
     }
 
-    /// How many more items the last value, or null value, is for.
+    /// Returns the number of further items that take the last value or null value.
     pub fn pending(&self) -> u32 {
         self.repeat
     }
 
-    /// Forgets what the last value was still for.
+    /// Discards the remaining repeats of the last value.
     pub fn drop_pending(&mut self) {
         self.repeat = 0;
         self.saved = None;
     }
 
-    /// The next item.
+    /// Reads the next item.
     pub fn item(&mut self, cursor: &mut Cursor<'_>, item: DataType) -> Scanned {
         if self.is_first {
             self.is_first = false;
@@ -197,14 +197,14 @@ impl ListReader {
         }
     }
 
-    /// The value that is there already, for one more item.
+    /// Repeats the last value for one more item.
     fn repeated(&mut self, item: DataType) -> Scanned {
         self.repeat -= 1;
         let Some((of, field)) = &self.saved else { return Scanned::Null };
         let is_same = match (*of, item) {
             (DataType::Character(one), DataType::Character(other)) if one != other => {
                 let mut field = field.clone();
-                // What was cut for a shorter variable is not known for a longer one.
+                // A string that was truncated for a shorter variable is unknown for a longer one.
                 field.value = match &field.value {
                     Some(Value::Character(text)) if field.loss.is_none() => fitted(text, other).0,
                     _ => None,
@@ -226,7 +226,7 @@ impl ListReader {
         Scanned::Value(field.clone())
     }
 
-    /// Ends the READ: the rest of the record is passed over. Gives false where the runtime meets the end of the file.
+    /// Ends the READ and skips the rest of the record. Returns false if the runtime would reach the end of the file.
     pub fn finish(&mut self, cursor: &mut Cursor<'_>) -> bool {
         self.saved = None;
         self.repeat = 0;
@@ -243,7 +243,7 @@ impl ListReader {
         true
     }
 
-    /// Ends a READ that failed at a value, as the runtime does: mostly it passes over the rest of the line.
+    /// Ends a READ that failed at a value as the runtime does, usually by skipping the rest of the line.
     pub fn abandon(&mut self, cursor: &mut Cursor<'_>) {
         match std::mem::replace(&mut self.unread, Unread::Nothing) {
             Unread::Line => {
@@ -255,7 +255,7 @@ impl ListReader {
         }
     }
 
-    /// Goes on behind a bad value as if it were one.
+    /// Continues after a bad value as if it were valid.
     pub fn recover(&mut self, cursor: &mut Cursor<'_>) {
         if std::mem::replace(&mut self.unread, Unread::Nothing) == Unread::Nothing {
             return;
@@ -272,19 +272,19 @@ impl ListReader {
         self.separator(cursor);
     }
 
-    /// Skips blanks, and sees whether the line ends behind them.
+    /// Skips blanks and records whether the line ends after them.
     #[inline]
     pub(super) fn skip_blanks(&mut self, cursor: &mut Cursor<'_>) {
         cursor.consume_while(|byte| matches!(byte, b' ' | b'\t' | b'\r'), |_| {});
         self.met_line_end = matches!(cursor.peek(), None | Some(b'\n'));
     }
 
-    /// Whether the end of the line that was met was only looked at.
+    /// Returns whether the line end that was seen has not been consumed yet.
     fn is_line_end_ahead(&self, cursor: &mut Cursor<'_>) -> bool {
         self.met_comma && cursor.peek() == Some(b'\n')
     }
 
-    /// What stands between two values, up to the end of the line.
+    /// Skips the separator between two values, up to the end of the line.
     pub fn separator(&mut self, cursor: &mut Cursor<'_>) {
         self.skip_blanks(cursor);
         self.met_comma = false;
@@ -315,7 +315,7 @@ impl ListReader {
         }
     }
 
-    /// Blanks, ends of lines and comments of a namelist.
+    /// Skips blanks, line ends and namelist comments.
     pub fn skip_blank_lines(&mut self, cursor: &mut Cursor<'_>) {
         loop {
             match cursor.peek() {
@@ -328,7 +328,7 @@ impl ListReader {
         }
     }
 
-    /// What stands between two values where the first is at the end of a line. Gives false at the end of the file.
+    /// Skips the rest of a separator after a value at the end of a line. Returns false at the end of the file.
     pub(super) fn finish_separator(&mut self, cursor: &mut Cursor<'_>) -> bool {
         loop {
             self.skip_blanks(cursor);
@@ -357,7 +357,7 @@ impl ListReader {
         }
     }
 
-    /// The fault of a value that ends before the next character.
+    /// Returns the fault for a value that ends before the next character.
     fn bad(&mut self, cursor: &mut Cursor<'_>, kind: FaultKind) -> Scanned {
         if self.unread != Unread::Nothing {
             let mut offset = 0;
@@ -378,13 +378,13 @@ impl ListReader {
         Scanned::Bad(Fault { place: self.start, text: quoted(&self.token), kind })
     }
 
-    /// A malformed value: the next character is the one that does not fit.
+    /// Fails with a malformed value. The next character is the offending one.
     pub(super) fn malformed<T>(&mut self, cursor: &mut Cursor<'_>) -> PartResult<T> {
         self.unread = Unread::Line;
         Err(if cursor.peek().is_none() { ReadEnd::End } else { ReadEnd::Bad(FaultKind::Malformed) })
     }
 
-    /// A null value.
+    /// Ends with a null value.
     pub(super) fn null<T>(&mut self, cursor: &mut Cursor<'_>) -> PartResult<T> {
         if cursor.peek().is_none() {
             return Err(ReadEnd::End);
@@ -397,7 +397,7 @@ impl ListReader {
         Field { value, place: self.start, loss: None }
     }
 
-    /// Takes the next character into the value.
+    /// Appends the next character to the value.
     #[inline]
     pub(super) fn take(&mut self, cursor: &mut Cursor<'_>) -> Option<u8> {
         let byte = cursor.next_byte();
@@ -405,7 +405,7 @@ impl ListReader {
         byte
     }
 
-    /// Takes digits.
+    /// Appends digits to the value.
     #[inline]
     pub(super) fn digits(&mut self, cursor: &mut Cursor<'_>) -> usize {
         let before = self.token.len();
@@ -413,18 +413,18 @@ impl ListReader {
         self.token.len() - before
     }
 
-    /// Whether a byte ends a value that is not a real.
+    /// Returns whether a byte ends a value that is not a real.
     pub(super) fn ends_word(&self, byte: Option<u8>) -> bool {
         is_separator(byte) || (self.in_namelist && byte == Some(b'!'))
     }
 
-    /// Whether a byte ends a real value.
+    /// Returns whether a byte ends a real value.
     pub(super) fn ends_value(&self, byte: Option<u8>) -> bool {
         self.ends_word(byte) && !(self.decimal_comma && byte == Some(b','))
     }
 }
 
-/// A text in a variable of a length.
+/// Fits a string into a variable of this length.
 pub fn fitted(text: &[u8], length: Option<u32>) -> (Option<Value>, Option<Loss>) {
     match length {
         Some(length) if text.len() > length as usize => {

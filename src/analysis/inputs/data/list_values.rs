@@ -10,7 +10,7 @@ use crate::analysis::inputs::value::Value;
 const MAX_REPEATS: u32 = 200_000_000;
 
 impl ListReader {
-    /// The digits and the `*` that were taken are a repeat count.
+    /// Treats the digits and the `*` that were read as a repeat count.
     fn set_repeat(&mut self) -> PartResult<()> {
         let digits = self.token.strip_suffix(b"*").unwrap_or(&self.token);
         let count = std::str::from_utf8(digits).ok().and_then(|digits| digits.parse::<u32>().ok());
@@ -100,7 +100,7 @@ impl ListReader {
         Ok(Field { value: number::real_value(value, kind), place: self.start, loss })
     }
 
-    /// A sign, then a number, an infinity or a NaN.
+    /// Reads a sign, followed by a number, an infinity or a NaN.
     fn real_text(&mut self, cursor: &mut Cursor<'_>, from: usize) -> PartResult<()> {
         if matches!(cursor.peek(), Some(b'+' | b'-')) {
             self.take(cursor);
@@ -117,7 +117,7 @@ impl ListReader {
         }
     }
 
-    /// What follows the digits in front of the decimal sign.
+    /// Reads the rest of a number after its integer digits.
     fn mantissa(&mut self, cursor: &mut Cursor<'_>, has_digits: bool) -> PartResult<()> {
         let mut has_digits = has_digits;
         let point = cursor.peek();
@@ -151,7 +151,7 @@ impl ListReader {
         if self.is_no_name { self.malformed(cursor) } else { Ok(()) }
     }
 
-    /// INF, INFINITY, NAN, NAN(…).
+    /// Reads INF, INFINITY, NAN or NAN(…).
     fn named(&mut self, cursor: &mut Cursor<'_>, from: usize) -> PartResult<()> {
         while matches!(cursor.peek(), Some(byte) if byte.is_ascii_alphabetic()) {
             self.take(cursor);
@@ -179,7 +179,7 @@ impl ListReader {
         }
     }
 
-    /// The value of the characters taken from an offset on.
+    /// Converts the characters that were read, from an offset on.
     fn convert_real(
         &mut self,
         from: usize,
@@ -200,7 +200,7 @@ impl ListReader {
         }
     }
 
-    /// A repeat count in front of a logical or complex value. Null values end here.
+    /// Reads a repeat count before a logical or complex value. Null values end here.
     fn repeat_count(&mut self, cursor: &mut Cursor<'_>) -> PartResult<()> {
         match cursor.peek() {
             Some(b'0'..=b'9') => {
@@ -210,7 +210,7 @@ impl ListReader {
                         Err(ReadEnd::Bad(_)) => Err(ReadEnd::Bad(FaultKind::Repeat)),
                         fault => fault,
                     };
-                    // The runtime passes over a line from here on, whether or not this one ends here.
+                    // The runtime skips a line from here, whether or not the current one ends here.
                     if cursor.peek() == Some(b'\n') {
                         cursor.advance();
                     }
@@ -226,7 +226,7 @@ impl ListReader {
         }
     }
 
-    /// Takes digits until they are too many for a count.
+    /// Reads digits until there are too many for a count.
     fn digits_of_count(&mut self, cursor: &mut Cursor<'_>) -> PartResult<()> {
         let mut count = 0;
         while let Some(byte @ b'0'..=b'9') = cursor.peek() {
@@ -256,7 +256,7 @@ impl ListReader {
             self.take(cursor);
         }
         if is_word && !self.in_namelist {
-            // Behind `true` the runtime takes one character, whichever it is, for all that separates values.
+            // After `true`, the runtime consumes any one character as the whole separator.
             self.met_line_end = matches!(cursor.peek(), None | Some(b'\n'));
             cursor.advance();
         } else {
@@ -290,7 +290,7 @@ impl ListReader {
         Ok(Field { value, place: self.start, loss: first.or(second) })
     }
 
-    /// One part of a complex value, with blanks and line ends around it.
+    /// Reads one part of a complex value, with the blanks and line ends around it.
     fn part(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<(Option<f64>, Option<Loss>)> {
         self.skip_blanks_and_lines(cursor);
         let from = self.token.len();
@@ -346,7 +346,7 @@ impl ListReader {
         self.quoted_text(cursor, from, quote, length)
     }
 
-    /// A text in quotes. What is too long for the variable is not kept.
+    /// Reads a quoted string. Characters that do not fit into the variable are dropped.
     fn quoted_text(
         &mut self,
         cursor: &mut Cursor<'_>,
@@ -388,7 +388,7 @@ impl ListReader {
         if !keeps_blank_only {
             loss = Some(Loss::Cut);
         }
-        // Of a text that never ends only that is worth reporting.
+        // For an unterminated string, only the missing quote is worth reporting.
         let loss = loss.filter(|_| is_closed);
         Ok(Field { value, place: self.start, loss })
     }

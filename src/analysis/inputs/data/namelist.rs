@@ -7,27 +7,27 @@ use super::namelist_names::{NameAhead, NameFault, NameMeaning, NamelistVariable,
 use super::scanned::{Fault, FaultKind, Scanned, quoted};
 use crate::analysis::inputs::value::DataType;
 
-/// What a value of a group is for.
+/// The target of a value in a group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct NamelistElement {
     /// The index of the variable.
     pub variable: usize,
-    /// The number of the element in array element order; `None` where that is not known.
+    /// The index of the element in array element order, if it is known.
     pub number: Option<usize>,
-    /// The characters that are meant, if not all: the first and the last, from 1.
+    /// The substring range, if any: its first and last character, from 1.
     pub substring: Option<(usize, usize)>,
 }
 
-/// What is met in a group.
+/// An event while reading a group.
 #[derive(Clone, PartialEq, Debug)]
 pub enum NamelistEvent {
-    /// What stands there for an element of a variable.
+    /// The value for an element of a variable.
     Value(NamelistElement, Scanned),
     /// A name that is not in the group.
     UnknownName(DataPosition, String),
-    /// A subscript of a variable that is outside of its bounds, or a bracket behind a scalar.
+    /// A subscript that is out of bounds, or a parenthesis after a scalar.
     Subscript(usize, DataPosition, String),
-    /// A value more than a variable has elements.
+    /// More values than a variable has elements.
     TooMany(usize, DataPosition, String),
     /// Something that is neither a name nor a value.
     Malformed(DataPosition, String),
@@ -44,12 +44,12 @@ pub enum GroupEnd {
     Open,
 }
 
-/// What the runtime meets where something is wrong with a group.
+/// The condition that the runtime raises for a faulty group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Fails {
     /// An error.
     Error,
-    /// The end of the file: it looks for a name, and there is none.
+    /// End of file, because it searches for a name and finds none.
     End,
 }
 
@@ -58,14 +58,14 @@ pub enum Fails {
 pub struct GroupRead {
     /// How it ended.
     pub end: GroupEnd,
-    /// What the runtime meets at the first thing that is wrong with it, if anything is.
+    /// The condition that the runtime raises at the first fault, if any.
     pub fails: Option<Fails>,
 }
 
-/// How far a name is looked for behind a value.
+/// The maximum lookahead for a name after a value.
 const MAX_NAME_LENGTH: usize = 200;
 
-/// Reads a group from the next place at which it stands.
+/// Reads the next occurrence of a group.
 pub fn read_group(
     cursor: &mut Cursor<'_>,
     group: &str,
@@ -80,12 +80,12 @@ pub fn read_group(
     let mut reader = GroupReader { cursor, list, variables, meet, behind: Behind::Nothing, fails: None };
     let is_closed = reader.objects();
     let fails = reader.fails;
-    // A file that ends in the line of the end of the group ends too early for the runtime.
+    // If the file ends on the group's last line without a newline, the runtime reports end of file.
     let is_complete = cursor.skip_line() && is_closed;
     GroupRead { end: if is_complete { GroupEnd::Complete } else { GroupEnd::Open }, fails }
 }
 
-/// Looks for the beginning of a group, and goes behind its name.
+/// Finds the start of a group and moves past its name.
 fn find_group(cursor: &mut Cursor<'_>, group: &str) -> bool {
     while let Some(byte) = cursor.next_byte() {
         match byte {
@@ -113,30 +113,30 @@ struct GroupReader<'g, 'r> {
     list: ListReader,
     variables: &'g [NamelistVariable],
     meet: &'g mut dyn FnMut(NamelistEvent),
-    /// What stands in front of the next word.
+    /// The input that precedes the next word.
     behind: Behind,
-    /// What the runtime meets at the first thing that is wrong.
+    /// The condition that the runtime raises at the first fault.
     fails: Option<Fails>,
 }
 
-/// What stands in front of a word.
+/// The input that precedes a word.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Behind {
     Nothing,
     /// The values of a variable.
     Values(usize),
-    /// Something that was reported as wrong.
+    /// A fault that has been reported.
     Fault,
 }
 
 impl GroupReader<'_, '_> {
-    /// Reports what is wrong.
+    /// Reports an event.
     fn emit(&mut self, event: NamelistEvent) {
         self.fails.get_or_insert(Fails::Error);
         (self.meet)(event);
     }
 
-    /// The runtime takes what comes next for a name: notes whether the file ends in it.
+    /// Records whether the file ends in the next word, which the runtime reads as a name.
     fn note_fault(&mut self) {
         let end = if name_ahead(self.cursor, 0).is_none() { Fails::End } else { Fails::Error };
         self.fails.get_or_insert(end);
@@ -189,7 +189,7 @@ impl GroupReader<'_, '_> {
         }
     }
 
-    /// Passes over characters up to a separator, at least one, and gives them.
+    /// Skips at least one character, up to a separator, and returns the skipped text.
     fn skip_word(&mut self) -> String {
         let mut text = Vec::new();
         while let Some(byte) = self.cursor.peek() {
@@ -241,7 +241,7 @@ impl GroupReader<'_, '_> {
         true
     }
 
-    /// Reports what is wrong with a name, and goes to what follows its `=`.
+    /// Reports a faulty name and moves past its `=`.
     fn faulty(&mut self, fault: NameFault, place: DataPosition, word: String) {
         self.emit(match fault {
             NameFault::Unknown(path) => {
@@ -272,7 +272,7 @@ impl GroupReader<'_, '_> {
         self.behind = Behind::Fault;
     }
 
-    /// Passes over a word that nothing is left for; the first of them is reported.
+    /// Skips a surplus value. Only the first is reported.
     fn surplus(&mut self, first: usize) {
         self.note_fault();
         self.cursor.skip(first);
@@ -302,7 +302,7 @@ impl GroupReader<'_, '_> {
         }
     }
 
-    /// Reads the values behind `=`, up to the next name.
+    /// Reads the values after `=`, up to the next name.
     fn values(&mut self, targets: &NameMeaning) {
         for (at, run) in targets.runs.iter().enumerate() {
             let is_last = at + 1 == targets.runs.len();
@@ -323,7 +323,7 @@ impl GroupReader<'_, '_> {
                 let is_repeated = self.list.pending() > 0;
                 let of = self.variables[run.variable].data_type;
                 let is_text = matches!(of, DataType::Character(_));
-                // The runtime leaves what is no text to the next component.
+                // The runtime leaves a value that is not a string for the next component.
                 if is_text && !is_repeated && (self.cursor.peek() == Some(b'!') || !is_last && !self.is_text_next()) {
                     break;
                 }
@@ -344,7 +344,7 @@ impl GroupReader<'_, '_> {
         }
     }
 
-    /// Whether a value comes next: no name, and no end of the group.
+    /// Returns whether a value comes next, rather than a name or the end of the group.
     fn is_value_next(&mut self, of: DataType) -> bool {
         if self.list.pending() > 0 {
             return true;
@@ -367,7 +367,7 @@ impl GroupReader<'_, '_> {
             return Scanned::Bad(self.unquoted());
         }
         if self.cursor.peek() == Some(b'!') {
-            // The runtime takes a comment for a null value.
+            // The runtime treats a comment as a null value.
             self.list.separator(self.cursor);
             return Scanned::Null;
         }
@@ -391,8 +391,8 @@ impl GroupReader<'_, '_> {
         scanned
     }
 
-    /// What the runtime meets because of the bad value whose characters it has read up to here: nothing, if a name of
-    /// the group, or its end, comes next.
+    /// Returns the condition that the runtime raises for the bad value read so far. There is none if a name of the
+    /// group, or its end, comes next.
     fn fails_behind(&mut self) -> Option<Fails> {
         let offset = self.separators_ahead();
         if matches!(self.cursor.ahead(offset), Some(b'/' | b'&' | b'$')) {
@@ -405,7 +405,7 @@ impl GroupReader<'_, '_> {
         }
     }
 
-    /// Where what separates values ends.
+    /// Returns the offset at which the separators end.
     fn separators_ahead(&mut self) -> usize {
         let mut offset = self.blanks_ahead(0);
         let mut has_comma = false;
@@ -439,7 +439,7 @@ impl GroupReader<'_, '_> {
         offset
     }
 
-    /// Where blanks, ends of lines and comments end.
+    /// Returns the offset at which blanks, line ends and comments end.
     fn lines_ahead(&mut self, mut offset: usize) -> usize {
         loop {
             offset = self.blanks_ahead(offset);
@@ -451,7 +451,7 @@ impl GroupReader<'_, '_> {
         }
     }
 
-    /// Where blanks end that begin so many bytes ahead.
+    /// Returns the offset at which the blanks from `offset` end.
     fn blanks_ahead(&mut self, mut offset: usize) -> usize {
         while matches!(self.cursor.ahead(offset), Some(b' ' | b'\t' | b'\r')) {
             offset += 1;
@@ -459,7 +459,7 @@ impl GroupReader<'_, '_> {
         offset
     }
 
-    /// Where the next line begins.
+    /// Returns the offset of the next line.
     fn line_ahead(&mut self, mut offset: usize) -> usize {
         while let Some(byte) = self.cursor.ahead(offset) {
             offset += 1;
@@ -470,13 +470,13 @@ impl GroupReader<'_, '_> {
         offset
     }
 
-    /// Whether what comes next is read as a text: it is in quotes, begins with a digit, or is nothing.
+    /// Returns whether the next value is read as a string: it is quoted, begins with a digit, or is null.
     fn is_text_next(&mut self) -> bool {
         let first = self.cursor.peek();
         matches!(first, Some(b'\'' | b'"' | b'0'..=b'9')) || is_separator(first)
     }
 
-    /// What is read as no text.
+    /// Returns the fault for a value that is not read as a string.
     fn unquoted(&mut self) -> Fault {
         self.note_fault();
         let place = self.cursor.place();
@@ -485,7 +485,7 @@ impl GroupReader<'_, '_> {
         Fault { place, text, kind: FaultKind::Malformed }
     }
 
-    /// The word that begins so many bytes ahead.
+    /// Returns the word that begins `first` bytes ahead.
     fn word_ahead(&mut self, first: usize) -> String {
         let mut text = Vec::new();
         let is_of_word = |byte: &u8| !is_separator(Some(*byte)) && !matches!(byte, b'=' | b'!');
@@ -498,7 +498,7 @@ impl GroupReader<'_, '_> {
         quoted(&text)
     }
 
-    /// Whether a name and `=` come next, and not a value.
+    /// Returns whether a name and `=` come next, rather than a value.
     fn is_name_ahead(&mut self, of: DataType) -> bool {
         let Some(first) = self.cursor.peek().filter(|&byte| is_name_start(byte)) else { return false };
         let may_be_value = match of {
@@ -507,7 +507,7 @@ impl GroupReader<'_, '_> {
             DataType::Integer(_) | DataType::Complex(_) | DataType::Character(_) => false,
         };
         if may_be_value && matches!(of, DataType::Logical(_)) {
-            // The runtime looks for `=` behind one word only.
+            // The runtime looks for `=` only after one word.
             let end = (0..MAX_NAME_LENGTH)
                 .find(|&at| matches!(self.cursor.ahead(at), Some(b'=')) || is_separator(self.cursor.ahead(at)));
             let next = end.map(|end| self.lines_ahead(end));
@@ -517,14 +517,14 @@ impl GroupReader<'_, '_> {
         self.is_assigned(0) || (!may_be_value && name_ahead(self.cursor, 0).is_some_and(is_known))
     }
 
-    /// Whether a real is to be read, and what comes next is a word, but none for an infinity or NaN.
+    /// Returns whether a real is expected but the next word is not an infinity or NaN.
     fn is_word_of_a_name(&mut self, of: DataType) -> bool {
         let letters = self.letters_ahead();
         let is_number = matches!(letters.as_str(), "" | "inf" | "infinity" | "nan");
         matches!(of, DataType::Real(_)) && !is_number
     }
 
-    /// The letters that come next, lower case.
+    /// Returns the next letters, in lower case.
     fn letters_ahead(&mut self) -> String {
         let mut text = String::new();
         while let Some(byte) = self.cursor.ahead(text.len()).filter(u8::is_ascii_alphabetic) {
@@ -533,7 +533,7 @@ impl GroupReader<'_, '_> {
         text
     }
 
-    /// Whether a word so many bytes ahead is followed by `=`, perhaps with brackets and components between.
+    /// Returns whether the word `first` bytes ahead is followed by `=`, possibly after subscripts and components.
     fn is_assigned(&mut self, first: usize) -> bool {
         let mut offset = first;
         let mut depth = 0;
@@ -552,7 +552,7 @@ impl GroupReader<'_, '_> {
     }
 }
 
-/// Whether a variable, or a structure, of the group has this name.
+/// Returns whether a variable or structure of the group has this name.
 fn is_known(variables: &[NamelistVariable], name: &str) -> bool {
     variables.iter().any(|it| it.name.split('%').next() == Some(name))
 }

@@ -5,11 +5,11 @@ use super::cursor::{Cursor, DataPosition};
 use super::list::is_separator;
 use crate::analysis::inputs::value::DataType;
 
-/// The most elements that a name stands for.
+/// The maximum number of elements that a name denotes.
 const MAX_ELEMENTS: usize = 1 << 22;
-/// How far a name is looked for.
+/// The maximum lookahead for a name.
 const MAX_NAME_LENGTH: usize = 200;
-/// The most digits of a subscript.
+/// The maximum number of digits in a subscript.
 const MAX_DIGITS: usize = 18;
 
 /// A variable of a group: a scalar or an array of an intrinsic type.
@@ -25,14 +25,14 @@ pub struct NamelistVariable {
     pub dimensions: Vec<usize>,
 }
 
-/// A subscript triplet as it is written, each number with its place.
+/// A subscript triplet as it is written, with the position of each number.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Triplet {
     start: Option<(i64, DataPosition)>,
     end: Option<(i64, DataPosition)>,
     step: Option<i64>,
     is_section: bool,
-    /// Whether the last index is that of the dimension though no colon says so.
+    /// Whether it extends to the end of the dimension although it has no colon.
     is_open: bool,
 }
 
@@ -44,49 +44,49 @@ struct Indices {
     step: i64,
 }
 
-/// Elements of a variable that follow each other; an end of repeat counts.
+/// Consecutive elements of a variable. A repeat count does not extend beyond them.
 #[derive(Clone, Debug)]
 pub(super) struct ElementRun {
     /// The index of the variable.
     pub variable: usize,
-    /// Their numbers in array element order; `None` where they are not known.
+    /// Their indices in array element order, if they are known.
     pub elements: Option<Vec<usize>>,
 }
 
-/// What a name means.
+/// The elements that a name denotes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct NameMeaning {
     /// Elements, in order.
     pub runs: Vec<ElementRun>,
-    /// The characters of each that are meant, if not all: the first and the last, from 1.
+    /// The substring range of each, if any: its first and last character, from 1.
     pub substring: Option<(usize, usize)>,
 }
 
-/// What is wrong with a name.
+/// A fault in a name.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) enum NameFault {
     /// It is not in the group.
     Unknown(String),
-    /// A subscript of a variable.
+    /// An invalid subscript of a variable.
     Subscript(usize, DataPosition, String),
-    /// It is written like none.
+    /// It is not a valid name.
     Malformed(DataPosition),
     /// The file ends in it.
     End,
 }
 
-/// A name without its brackets, which stays.
+/// A name that was peeked at, without its parentheses.
 pub(super) struct NameAhead {
-    /// Its letters, lower case, without what stands between them.
+    /// Its letters in lower case, without the separators between them.
     pub text: String,
-    /// How many bytes to its first letter.
+    /// The offset of its first letter.
     pub first: usize,
-    /// How many bytes to what follows.
+    /// The offset of the text after it.
     pub end: usize,
 }
 
-/// The name that begins so many bytes ahead: the runtime passes over separators in it. `None` where the file ends in
-/// it.
+/// Peeks at the name that begins `from` bytes ahead, skipping separators in it as the runtime does. Returns `None` if
+/// the file ends in it.
 pub(super) fn name_ahead(cursor: &mut Cursor<'_>, from: usize) -> Option<NameAhead> {
     let mut ahead = NameAhead { text: String::new(), first: from, end: from };
     loop {
@@ -105,11 +105,11 @@ pub(super) fn name_ahead(cursor: &mut Cursor<'_>, from: usize) -> Option<NameAhe
     }
 }
 
-/// Reads a name with its brackets, and finds what it means.
+/// Reads a name with its subscripts and resolves it.
 ///
 /// # Errors
 ///
-/// What is wrong with it; the cursor is where that was found.
+/// When the name is faulty. The cursor is then at the fault.
 pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable]) -> Result<NameMeaning, NameFault> {
     let mut path = String::new();
     let mut ranges: Vec<Option<Vec<Triplet>>> = Vec::new();
@@ -175,12 +175,12 @@ impl NamelistNode {
         Some(NamelistNode { variable, is_leaf: of.name == path, rank, dimension })
     }
 
-    /// The bounds of its dimensions.
+    /// Returns the bounds of its dimensions.
     fn bounds<'v>(&self, of: &'v NamelistVariable) -> &'v [Option<(i64, i64)>] {
         &of.bounds[self.dimension..self.dimension + self.rank]
     }
 
-    /// The length of a character variable, if it is one and that is known.
+    /// Returns the length of a character variable, if it is known.
     fn length(&self, variables: &[NamelistVariable]) -> Option<u32> {
         match variables[self.variable].data_type {
             DataType::Character(length) if self.is_leaf => length,
@@ -211,7 +211,7 @@ impl NamelistNode {
     }
 }
 
-/// Whether a path of components leads to a variable.
+/// Returns whether a path of components leads to a variable.
 fn is_part(name: &str, path: &str) -> bool {
     name.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('%'))
 }
@@ -222,7 +222,7 @@ fn skip_blanks(cursor: &mut Cursor<'_>) {
     }
 }
 
-/// Reads a subscript and what closes it: a comma or a bracket.
+/// Reads a subscript and the comma or parenthesis that ends it.
 fn triplet(cursor: &mut Cursor<'_>, bracket: DataPosition) -> Result<(Triplet, u8), NameFault> {
     let malformed = || NameFault::Malformed(bracket);
     let mut made = Triplet::default();
@@ -240,7 +240,7 @@ fn triplet(cursor: &mut Cursor<'_>, bracket: DataPosition) -> Result<(Triplet, u
         }
         made.is_section |= closing == b':';
         if is_closed {
-            // The runtime takes a blank behind an index for a colon.
+            // The runtime treats a blank after an index as a colon.
             made.is_open = part > 0 && made.end.is_none();
             return Ok((made, closing));
         }
@@ -248,7 +248,7 @@ fn triplet(cursor: &mut Cursor<'_>, bracket: DataPosition) -> Result<(Triplet, u
     Err(malformed())
 }
 
-/// A number, if one stands there, and what ends it: `:`, `,`, `)` or a blank.
+/// Reads an optional number and its terminator: `:`, `,`, `)` or a blank.
 fn subscript_number(
     cursor: &mut Cursor<'_>,
     bracket: DataPosition,
@@ -277,11 +277,11 @@ fn subscript_number(
 }
 
 impl Triplet {
-    /// Whether it lies in the bounds of its dimension.
+    /// Checks the triplet against the bounds of its dimension.
     ///
     /// # Errors
     ///
-    /// What does not, and where it stands.
+    /// When an index is out of bounds. The error has its text and position.
     fn check(&self, (lowest, highest): (i64, i64)) -> Result<(), (String, Option<DataPosition>)> {
         for (value, place) in [self.start, self.end].into_iter().flatten() {
             if !(lowest..=highest).contains(&value) {
@@ -293,7 +293,8 @@ impl Triplet {
         if is_wrong { Err((format!("{start}:{end}:{step}"), self.start.map(|it| it.1))) } else { Ok(()) }
     }
 
-    /// The indices that it means; `is_expanded`: values behind that of one element are for those behind it.
+    /// Returns the indices that it denotes. With `is_expanded`, further values after a single element go to the
+    /// following elements.
     fn indices(&self, (lowest, highest): (i64, i64), is_expanded: bool) -> Indices {
         let start = self.start.map_or(lowest, |it| it.0);
         let end = match self.end {
@@ -305,7 +306,7 @@ impl Triplet {
     }
 }
 
-/// Reads the bracket of a part of a text.
+/// Reads a substring range.
 fn substring(cursor: &mut Cursor<'_>, variable: usize, length: u32) -> Result<(usize, usize), NameFault> {
     let bracket = cursor.place();
     let wrong = |text: String| NameFault::Subscript(variable, bracket, text);
@@ -323,8 +324,8 @@ fn substring(cursor: &mut Cursor<'_>, variable: usize, length: u32) -> Result<(u
     }
 }
 
-/// Adds the elements of all variables that a path with subscripts means: structures one after the other, each with its
-/// components in order; the first subscript varies fastest.
+/// Adds the elements of all variables that a path with subscripts denotes. Structures come one after the other, each
+/// with its components in order, and the first subscript varies fastest.
 fn expand(variables: &[NamelistVariable], path: &str, given: &[Option<Vec<Triplet>>], targets: &mut NameMeaning) {
     let mut room = MAX_ELEMENTS;
     let mut expansion = NameExpansion { variables, path, given, runs: &mut targets.runs, room: &mut room };
@@ -341,7 +342,7 @@ struct NameExpansion<'e> {
 }
 
 impl NameExpansion<'_> {
-    /// Adds the elements of a node; `indices`: those of what is around it.
+    /// Adds the elements of a node. `indices` are the subscripts of the enclosing structures.
     fn node(&mut self, name: &str, depth: usize, indices: &mut Vec<i64>) {
         let Some(node) = NamelistNode::from_variables(self.variables, name, depth) else { return };
         let of = &self.variables[node.variable];
@@ -356,7 +357,7 @@ impl NameExpansion<'_> {
         };
         let ranges: Option<Vec<Indices>> = (0..node.rank).map(range).collect();
         let Some(ranges) = ranges else {
-            // Nothing is known of the elements of any variable below.
+            // The elements of all variables below are unknown.
             let below = (0..self.variables.len()).filter(|&it| is_part(&self.variables[it].name, self.path));
             self.runs.extend(below.map(|variable| ElementRun { variable, elements: None }));
             return;
@@ -379,7 +380,7 @@ impl NameExpansion<'_> {
         }
     }
 
-    /// The paths of the components of a structure: the one that is named, or all.
+    /// Returns the paths of a structure's components: the named one, or all.
     fn components(&self, name: &str) -> Vec<String> {
         let mut found: Vec<String> = Vec::new();
         for variable in self.variables {
@@ -394,7 +395,7 @@ impl NameExpansion<'_> {
     }
 }
 
-/// All tuples of indices, the first varying fastest, no more than there is room for.
+/// Returns all tuples of indices, the first varying fastest, up to the limit `room`.
 fn tuples(ranges: &[Indices], room: &mut usize) -> Vec<Vec<i64>> {
     let mut found = Vec::new();
     let mut tuple: Vec<i64> = ranges.iter().map(|range| range.start).collect();
@@ -419,7 +420,7 @@ fn tuples(ranges: &[Indices], room: &mut usize) -> Vec<Vec<i64>> {
     found
 }
 
-/// The number of an element in array element order; `None` where bounds are not known.
+/// Returns an element's index in array element order, or `None` if the bounds are unknown.
 fn element(bounds: &[Option<(i64, i64)>], indices: &[i64]) -> Option<usize> {
     let (mut number, mut stride) = (0usize, 1usize);
     for (bounds, index) in bounds.iter().zip(indices) {

@@ -2,16 +2,16 @@
 
 use crate::analysis::inputs::value::{DataType, Value};
 
-/// Why characters are no number of a type.
+/// The reason why a text is not a valid number of a type.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NumberFault {
-    /// They are not written like one.
+    /// The syntax is wrong.
     Malformed,
     /// The integer does not fit into its kind.
     Overflow,
 }
 
-/// The integer of these digits, which fits into a kind.
+/// Converts digits to an integer of a kind.
 ///
 /// # Errors
 ///
@@ -32,11 +32,11 @@ pub fn integer(digits: &[u8], is_negative: bool, kind: u8) -> Result<i128, Numbe
     Ok(value)
 }
 
-/// The real of a kind with a text in C's notation; `None` for the value of a kind that has no representation here.
+/// Converts a text in C's notation to a real of a kind. Returns `None` for a kind that is not represented here.
 ///
 /// # Errors
 ///
-/// When it is no number.
+/// When it is not a number.
 pub fn real(text: &[u8], kind: u8) -> Result<Option<f64>, NumberFault> {
     let text = std::str::from_utf8(text).map_err(|_| NumberFault::Malformed)?;
     let value = match kind {
@@ -47,12 +47,12 @@ pub fn real(text: &[u8], kind: u8) -> Result<Option<f64>, NumberFault> {
     Ok((kind == 4 || kind == 8).then_some(value))
 }
 
-/// Whether a real value came from finite digits and is infinite: it overflowed.
+/// Returns whether finite digits were converted to an infinite value.
 pub fn is_overflow(value: f64, text: &[u8]) -> bool {
     value.is_infinite() && text.iter().any(u8::is_ascii_digit)
 }
 
-/// The value of a real of a kind.
+/// Wraps a real of a kind in a value.
 pub fn real_value(value: Option<f64>, kind: u8) -> Option<Value> {
     value.map(|value| Value::Real(value, kind))
 }

@@ -3,31 +3,31 @@
 use super::cursor::DataPosition;
 use crate::analysis::inputs::value::{DataType, Value};
 
-/// What stands in a data file where a program reads an item.
+/// The result of reading one item from a data file.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Scanned {
     /// A value.
     Value(Field),
-    /// No value: the variable keeps what it has.
+    /// A null value, which leaves the variable unchanged.
     Null,
-    /// Something that is no value of the type.
+    /// Text that is not a valid value of the type.
     Bad(Fault),
     /// The end of the file.
     End,
 }
 
-/// A value and where it stands.
+/// A value and its position.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Field {
     /// The value; `None` when its kind is not represented.
     pub value: Option<Value>,
     /// Its first character; of a blank field its first column.
     pub place: DataPosition,
-    /// What is lost though it is legal.
+    /// The information that is lost although the value is valid.
     pub loss: Option<Loss>,
 }
 
-/// What of a legal value does not arrive in its variable.
+/// A loss of information when a valid value is stored.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Loss {
     /// The text is longer than the variable.
@@ -41,29 +41,29 @@ pub enum Loss {
 pub struct Fault {
     /// Its first character.
     pub place: DataPosition,
-    /// What stands there, cut if it is long.
+    /// Its text, truncated if it is long.
     pub text: String,
-    /// What is wrong with it.
+    /// The kind of fault.
     pub kind: FaultKind,
 }
 
-/// What is wrong with a value.
+/// A kind of fault in a value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FaultKind {
     /// It is not written like a value of the type.
     Malformed,
     /// The integer is too large for its kind.
     Overflow,
-    /// A repeat count that is zero, too large, or no number.
+    /// A repeat count that is zero, too large, or not a number.
     Repeat,
     /// A repeated value of another type or kind than the item.
     RepeatedType(DataType),
 }
 
-/// The most characters of a value that a message quotes.
+/// The maximum number of characters of a value that a message quotes.
 const QUOTED: usize = 60;
 
-/// The characters that a message quotes.
+/// Returns the characters that a message quotes.
 pub fn quoted(bytes: &[u8]) -> String {
     let text = String::from_utf8_lossy(&bytes[..bytes.len().min(QUOTED)]);
     let text: String = text.chars().map(|it| if it.is_control() { '\u{fffd}' } else { it }).collect();
