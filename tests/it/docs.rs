@@ -209,7 +209,7 @@ fn comments_use_standard_terms() {
 #[test]
 fn dialect_is_found_across_lines_but_not_in_code_or_inside_words() {
     let source = "//! Gives\n//! back a value.\n/// A personal note on `anew_count`.\nfn anew() {}\n  // Begin anew.\n";
-    let found: Vec<_> = comment_blocks(source).iter().map(|one| (one.line, one.is_header, dialect_in(one))).collect();
+    let found: Vec<_> = comment_blocks(source).iter().map(|one| (one.line, dialect_in(one))).collect();
     let (returns, again) = (vec![("gives back", "returns")], vec![("anew", "again")]);
-    assert_eq!(found, [(1, true, returns), (3, false, vec![]), (5, false, again)]);
+    assert_eq!(found, [(1, returns), (3, vec![]), (5, again)]);
 }
