@@ -51,14 +51,29 @@ pub fn one_rule_per_token(tree: &Tree, findings: Vec<Finding>) -> Vec<Finding> {
 
 /// Merges each large group of findings into its first finding, which then lists the other locations.
 ///
-/// A group shares the rule, the severity, the file and the names that the message quotes. Findings that quote no name
-/// are never merged.
+/// The findings of a group have the same rule, severity and file. They either suggest a change at the same location, as
+/// when one directive lacks many private variables, or their messages quote the same names.
 pub fn merge_repeats(findings: Vec<Finding>) -> Vec<Finding> {
+    let by_change =
+        merge_groups(findings, &|finding| Some(FloodCause::Change(finding.replacement()?.location.clone())));
+    merge_groups(by_change, &|finding| {
+        let names = quoted_names(&finding.message);
+        (!names.is_empty() && finding.repeats.is_empty()).then_some(FloodCause::Names(names))
+    })
+}
+
+/// The property that the findings of a group have in common.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum FloodCause {
+    Change(Location),
+    Names(BTreeSet<String>),
+}
+
+fn merge_groups(findings: Vec<Finding>, cause: &dyn Fn(&Finding) -> Option<FloodCause>) -> Vec<Finding> {
     let mut groups: BTreeMap<_, Vec<usize>> = BTreeMap::new();
     for (index, finding) in findings.iter().enumerate().filter(|(_, finding)| is_about_code(finding)) {
-        let names = quoted_names(&finding.message);
-        if !names.is_empty() {
-            groups.entry((finding.rule, finding.severity, &finding.location.path, names)).or_default().push(index);
+        if let Some(cause) = cause(finding) {
+            groups.entry((finding.rule, finding.severity, &finding.location.path, cause)).or_default().push(index);
         }
     }
     let floods: Vec<Vec<usize>> = groups.into_values().filter(|group| group.len() > MAX_REPEATS).collect();
@@ -67,6 +82,12 @@ pub fn merge_repeats(findings: Vec<Finding>) -> Vec<Finding> {
         let others: Vec<Finding> = group[1..].iter().filter_map(|&index| findings[index].take()).collect();
         if let Some(first) = &mut findings[group[0]] {
             first.add_repeats(others.iter().map(|other| other.suspect().clone()).collect());
+            let names: BTreeSet<String> = others.iter().flat_map(|other| quoted_names(&other.message)).collect();
+            let own = quoted_names(&first.message);
+            let names: Vec<&str> = names.difference(&own).map(String::as_str).collect();
+            if !names.is_empty() {
+                first.remark(format!("The same applies to '{}'", names.join("', '")));
+            }
         }
     }
     findings.into_iter().flatten().collect()

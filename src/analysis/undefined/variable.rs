@@ -54,7 +54,7 @@ pub fn own_variables<'a>(file: &'a FileAccesses<'_>, id: UnitId) -> Vec<TrackedV
     };
     let mut variables: Vec<TrackedVariable<'a>> = Vec::new();
     let mut positions: FxHashMap<SymbolId, Option<usize>> = FxHashMap::default();
-    for access in unit.accesses.iter().filter(|access| access.guard != Condition::False) {
+    for access in unit.accesses.iter().filter(|access| !is_dead(unit, access)) {
         let position = positions.entry(access.variable.symbol).or_insert_with_key(|&symbol| {
             variables.push(track(symbol)?);
             Some(variables.len() - 1)
@@ -66,6 +66,13 @@ pub fn own_variables<'a>(file: &'a FileAccesses<'_>, id: UnitId) -> Vec<TrackedV
         variable.accesses.push(access);
     }
     variables
+}
+
+/// Tests whether an access is evidently never executed: its guard is false, or a loop around it has no iterations.
+fn is_dead(unit: &UnitAccesses, access: &DataAccess) -> bool {
+    let mut bounds = unit.chain(access.innermost).filter_map(|id| unit.loops[id].counter.as_ref()?.bounds());
+    access.guard == Condition::False
+        || bounds.any(|(lower, upper)| Condition::at_most(lower, upper) == Some(Condition::False))
 }
 
 /// Tests whether a symbol is a variable of intrinsic type that has elements and no other name.
