@@ -8,6 +8,7 @@ use crate::common::Folder;
 
 const STATE: &str = "\
 module state
+  integer, parameter :: halo = 0
   real, allocatable :: depth(:)
 end module
 ";
@@ -16,16 +17,19 @@ const SETUP: &str = "\
 subroutine setup
   use state
 #include \"size.h\"
-  allocate (depth(n))
+  allocate (depth(n+halo))
 end subroutine
 ";
 
 const MAIN: &str = "\
 program main
-  use state
   call setup
-  depth(11) = 0
+  call work
 end program
+subroutine work
+  use state
+  depth(11) = 0
+end subroutine
 ";
 
 const REPEATED: &str = "repeating the output";
@@ -99,8 +103,8 @@ fn an_edited_statement_leaves_the_facts_of_other_files_valid() {
 #[test]
 fn every_kind_of_change_is_noticed() {
     let changes = [
-        ("code/setup.F90", SETUP.replace("depth(n)", "depth(n+1)")),
-        ("code/state.f90", STATE.replace("end module", "contains\nsubroutine grow\nallocate (depth(20))\nend\nend")),
+        ("code/setup.F90", SETUP.replace("n+halo", "n+1")),
+        ("code/state.f90", STATE.replace("halo = 0", "halo = 1")),
         ("code/far/away/size.h", "integer, parameter :: n = 11\n".to_owned()),
         ("code/near/size.h", "integer, parameter :: n = 11\n".to_owned()),
         ("code/size.h", "integer, parameter :: n = 11\n".to_owned()),
