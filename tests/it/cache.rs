@@ -109,7 +109,7 @@ fn every_kind_of_change_is_noticed() {
         ("code/near/size.h", "integer, parameter :: n = 11\n".to_owned()),
         ("code/size.h", "integer, parameter :: n = 11\n".to_owned()),
         ("code/other.f90", "subroutine other\nuse state\nallocate (depth(20))\nend\n".to_owned()),
-        ("code/camfort.toml", "[rules]\nA = \"off\"\n".to_owned()),
+        ("code/camfort.toml", "[rules]\nA004 = \"off\"\n".to_owned()),
     ];
     for (name, text) in changes {
         let folder = project();
