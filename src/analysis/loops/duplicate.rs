@@ -191,7 +191,7 @@ impl<'t> DuplicateSearch<'_, 't> {
         let [(before, first), (after, second)] = self.repeated(terms.iter().map(|&(_, term)| term))?;
         let pair = [first, second];
         if terms[before].0 != terms[after].0 {
-            if terms.len() == 2 && self.is_test_for_nan(sum) {
+            if terms.len() == 2 && (self.is_test_for_nan(sum) || self.is_centre_of_table(second)) {
                 return None;
             }
             // With more terms, cancellation often comes from a general formula that is written out for a special case.
@@ -208,6 +208,17 @@ impl<'t> DuplicateSearch<'_, 't> {
         let is_slip =
             if terms.len() == 2 { self.is_halved(sum) || self.has_neighbour_sum() } else { is_broken_stencil(&terms) };
         is_slip.then(|| self.duplicate(pair, DuplicateKind::Sum, !self.is_at_boundary(second)))
+    }
+
+    /// Tests whether the two statements before this one and the two after it subtract the same element. A table of the
+    /// differences between a cell and all its neighbours often lists the cell itself too.
+    fn is_centre_of_table(&self, centre: &Expression) -> bool {
+        let subtracts_centre = |index: Option<usize>| {
+            let statement = index.and_then(|index| self.file.tree.statements.raw.get(index));
+            let Some(StatementKind::Assignment { value, .. }) = statement.map(|one| &one.kind) else { return false };
+            matches!(terms(value)[..], [(first, _), (second, term)] if first != second && form(term) == form(centre))
+        };
+        [-2, -1, 1, 2].into_iter().all(|offset| subtracts_centre(self.statement.index().checked_add_signed(offset)))
     }
 
     /// Tests whether a difference is an operand of `==` or `/=`. The test `x - x /= 0` detects NaN and infinity.
