@@ -23,7 +23,8 @@ fn the_file_holds_the_rows() {
     let corpus = root().join("corpus").display().to_string();
     assert_eq!(folder.run(&["survey", "--format", "parquet", &corpus]).status, 2, "it needs --output");
     let ran = folder.run(&["survey", "--format", "parquet", "--output", "rows.parquet", &corpus]);
-    assert_eq!((ran.status, ran.output.as_str(), ran.notes.as_str()), (0, "", ""));
+    assert_eq!((ran.status, ran.output.as_str()), (0, ""));
+    assert!(ran.notes.ends_with("100 % analysed\n") && ran.notes.lines().count() == 1, "{}", ran.notes);
     let csv = folder.run(&["survey", "--format", "rows", &corpus]).output;
     let reader = SerializedFileReader::new(File::open(folder.path("rows.parquet")).unwrap()).unwrap();
     let names: Vec<&str> = csv.lines().next().unwrap().split(',').collect();
