@@ -7,11 +7,11 @@ use std::sync::Arc;
 use rustc_hash::FxHashMap;
 
 use super::code::FileCode;
-use super::conditions::Flow;
+use super::infer::{Flow, plan, thread_statuses};
+use super::inline::{Sources, assemble};
 use super::lower::lower_file;
 use super::plan::Plan;
-use super::program::{Sources, assemble};
-use super::{rules, statuses, structure};
+use super::rules;
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::Rule;
 use crate::engines::backward::FailureOptions;
@@ -78,10 +78,10 @@ impl Analysis for Inputs {
         let mains = own.procedures.iter().filter(|procedure| procedure.is_main);
         let plans = mains.map(|main| {
             let mut program = assemble(main, &sources);
-            statuses::thread_statuses(&mut program);
+            thread_statuses(&mut program);
             let flow = Flow::new(&program);
             let needs = flow.needs(self.options.approximate);
-            Plan { is_approximate: self.options.approximate, ..structure::plan(&main.name, &program, &flow, &needs) }
+            Plan { is_approximate: self.options.approximate, ..plan(&main.name, &program, &flow, &needs) }
         });
         InputsOutcome { plans: plans.collect() }
     }

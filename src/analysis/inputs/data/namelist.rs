@@ -5,7 +5,7 @@ use super::cursor::{Cursor, DataPosition};
 use super::list::{ListReader, is_separator};
 use super::namelist_names::{NameAhead, NameFault, NameMeaning, NamelistVariable, name_ahead, read_name};
 use super::scanned::{Fault, FaultKind, Scanned, quoted};
-use crate::analysis::inputs::value::DataType;
+use crate::analysis::inputs::expression::DataType;
 
 /// The target of a value in a group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -3,7 +3,7 @@
 
 use super::cursor::{Cursor, DataPosition};
 use super::list::is_separator;
-use crate::analysis::inputs::value::DataType;
+use crate::analysis::inputs::expression::DataType;
 
 /// The maximum number of elements that a name denotes.
 const MAX_ELEMENTS: usize = 1 << 22;

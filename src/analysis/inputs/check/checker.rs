@@ -1,0 +1,580 @@
+//! Validates data files against a reading plan: executes its steps, reads the data and reports the faults.
+//!
+//! An invalid value is treated as unknown from then on. Checking of a file stops once the position in it is unknown,
+//! for example after a loop count or a branch condition that could not be read.
+
+use std::fs::File;
+use std::path::PathBuf;
+use std::rc::Rc;
+
+use rustc_hash::FxHashMap;
+
+use super::facts::{Catches, DataFault, DataPath, FactKind};
+use crate::analysis::inputs::code::variable_of;
+use crate::analysis::inputs::data::{Cursor, FormatSteps, FormattedReader, ListReader};
+use crate::analysis::inputs::evaluate::{
+    Cell, Data, DataEvaluator, Store, as_real, integer_of_kind, rounded, trip_count,
+};
+use crate::analysis::inputs::expression::{DataExpression, DataType, Value};
+use crate::analysis::inputs::plan::*;
+use crate::limits;
+
+/// The way in which a sequence of steps ends.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Go {
+    /// Continue with the next step.
+    On,
+    /// Leave this number of enclosing repetitions.
+    Exit(usize),
+    /// Start the next iteration of the repetition that is this many levels out.
+    Cycle(usize),
+    /// The plan has ended.
+    End,
+    /// The rest of the enclosing steps cannot be checked.
+    Abort,
+    /// Nothing further can be checked.
+    Lost,
+}
+
+/// A data file that is being read.
+pub(super) struct OpenDataFile<'d> {
+    data: &'d DataPath,
+    pub(super) cursor: Cursor<'static>,
+    pub(super) list: ListReader,
+    pub(super) formatted: FormattedReader,
+    /// Whether anything was read.
+    pub(super) is_used: bool,
+    /// Whether anything was read, including before a rewind.
+    pub(super) was_read: bool,
+    /// Whether the position in the file is unknown.
+    pub(super) is_lost: bool,
+    /// Whether the program may have written or replaced the file, so that REWIND does not restore a known state.
+    is_changed: bool,
+    /// Whether its end was reached and handled.
+    pub(super) is_ended: bool,
+    /// Whether the last operation on it read whole records.
+    pub(super) is_behind_record: bool,
+    /// The number of backspaces, and the line that the last one returned to.
+    backspaces: (usize, u32),
+    /// The furthest line from which it moved back. All earlier lines have been read.
+    furthest: u32,
+    pub(super) decimal_comma: bool,
+    pub(super) blank_zero: bool,
+}
+
+impl OpenDataFile<'_> {
+    /// Records the furthest position before moving back.
+    fn note_furthest(&mut self) {
+        let may_be_at_end = self.is_lost || self.cursor.peek().is_none();
+        self.furthest = if may_be_at_end { u32::MAX } else { self.furthest.max(self.cursor.place().line) };
+    }
+
+    /// Moves back by one record. The result is known only after a READ, and the number of repeats is limited.
+    fn go_back(&mut self) {
+        self.note_furthest();
+        let is_possible = std::mem::take(&mut self.is_behind_record) && !self.is_ended && self.cursor.back();
+        let line = self.cursor.place().line;
+        self.backspaces = if self.backspaces.1 == line { (self.backspaces.0 + 1, line) } else { (0, line) };
+        self.is_lost |= !is_possible || limits::exceeds!(self.backspaces.0, MAX_BACKSPACES);
+    }
+}
+
+/// The result of checking data against a plan.
+#[derive(Debug, Default)]
+pub struct CheckedData {
+    /// The faults in the data.
+    pub facts: Vec<DataFault>,
+    /// Files that can't be read, and why.
+    pub unreadable: Vec<(PathBuf, String)>,
+    /// The files from which the program may read more than was checked, each with the first unchecked line.
+    pub unchecked: Vec<(PathBuf, u32)>,
+}
+
+/// The number of bits in a value's sequence number that count the elements of a namelist variable.
+pub(super) const GROUP_BITS: u32 = 24;
+/// The maximum number of backspaces to one record.
+const MAX_BACKSPACES: usize = 1000;
+/// The maximum number of consecutive iterations of an uncounted repetition that make no progress in the files.
+const MAX_IDLE_ROUNDS: usize = 1000;
+/// The maximum number of faults that are reported.
+pub(super) const MAX_FACTS: usize = 1000;
+
+/// Checks data files against a plan.
+pub fn check(plan: &Plan, data: &[DataPath]) -> CheckedData {
+    let mut checked = CheckedData::default();
+    let mut files: Vec<Option<(usize, OpenDataFile<'_>)>> = plan.files.iter().map(|_| None).collect();
+    for (index, of) in data.iter().enumerate() {
+        let Some(file) = plan.files.get(of.file) else { continue };
+        match open(of) {
+            Ok(mut cursor) => {
+                if goes_back(&plan.steps) {
+                    cursor.keep_lines();
+                }
+                let reading = OpenDataFile {
+                    data: of,
+                    cursor,
+                    list: ListReader::new(file.decimal_comma),
+                    formatted: FormattedReader::new(),
+                    is_used: false,
+                    was_read: false,
+                    is_lost: false,
+                    is_changed: false,
+                    is_ended: false,
+                    is_behind_record: false,
+                    backspaces: (0, 0),
+                    furthest: 0,
+                    decimal_comma: file.decimal_comma,
+                    blank_zero: file.blank_zero,
+                };
+                files[of.file] = Some((index, reading));
+            }
+            Err(error) => checked.unreadable.push((of.path.clone(), error.to_string())),
+        }
+    }
+    let cells = Store::new(&plan.variables);
+    let mut checker = Checker {
+        plan,
+        files,
+        cells,
+        order: 0,
+        facts: Vec::new(),
+        formats: FxHashMap::default(),
+        format: None,
+        repetitions: 0,
+        guessed: Vec::new(),
+        is_guessing: false,
+    };
+    let end = checker.outermost(&plan.steps);
+    if end && !checker.is_guessing {
+        checker.left_over();
+    }
+    for (_, file) in checker.files.iter_mut().flatten() {
+        if file.is_lost && (!file.was_read || file.cursor.peek().is_some()) {
+            checked.unchecked.push((file.data.path.clone(), file.cursor.place().line));
+        }
+        if let Some(failure) = file.cursor.take_failure() {
+            checked.unreadable.push((file.data.path.clone(), failure.to_string()));
+        }
+    }
+    checked.facts = checker.facts;
+    checked.facts.sort_by_key(|fact| (fact.data, fact.place));
+    checked
+}
+
+fn open(data: &DataPath) -> std::io::Result<Cursor<'static>> {
+    if let Some(text) = &data.text {
+        return Ok(Cursor::new(std::io::Cursor::new(text.to_string())));
+    }
+    let file = File::open(&data.path)?;
+    if file.metadata()?.is_dir() {
+        return Err(std::io::Error::other("it is a directory"));
+    }
+    Ok(Cursor::new(file))
+}
+
+pub(super) struct Checker<'p, 'd> {
+    pub(super) plan: &'p Plan,
+    pub(super) files: Vec<Option<(usize, OpenDataFile<'d>)>>,
+    pub(super) cells: Store,
+    pub(super) order: u64,
+    facts: Vec<DataFault>,
+    pub(super) formats: FxHashMap<&'p str, Rc<FormatSteps>>,
+    /// The format of the current READ.
+    pub(super) format: Option<Rc<FormatSteps>>,
+    /// The number of repetitions around the current step.
+    repetitions: usize,
+    /// The unknown conditions that were assumed to hold.
+    guessed: Vec<&'p DataExpression>,
+    /// Whether the program may not take this path.
+    is_guessing: bool,
+}
+
+impl<'p> Checker<'p, '_> {
+    pub(super) fn evaluator(&self, counts_broken: bool) -> DataEvaluator<'_> {
+        DataEvaluator { variables: &self.plan.variables, cells: &self.cells, counts_broken, bound: None }
+    }
+
+    /// Executes the outermost steps. If one is abandoned, the next is tried without the values that it would have read.
+    /// Returns whether the end was reached.
+    fn outermost(&mut self, steps: &'p [Step]) -> bool {
+        for (index, step) in steps.iter().enumerate() {
+            match self.step(step) {
+                Go::On => {}
+                Go::Abort => {
+                    // The check assumes a run that starts reading the files. Whether that run continues is unknown.
+                    self.is_guessing |= self.has_begun() && may_leave(step, 0);
+                    self.give_up(step);
+                }
+                Go::End => return true,
+                Go::Exit(_) | Go::Cycle(_) => return true,
+                Go::Lost => {
+                    steps[index..].iter().for_each(|step| self.give_up(step));
+                    return false;
+                }
+            }
+        }
+        true
+    }
+
+    pub(super) fn steps(&mut self, steps: &'p [Step]) -> Go {
+        for step in steps {
+            match self.step(step) {
+                Go::On => {}
+                // Whatever the step does, the next one follows. Inside a repetition, continuing might never terminate.
+                Go::Abort if self.repetitions == 0 && !may_leave(step, 0) => self.give_up(step),
+                go => return go,
+            }
+        }
+        Go::On
+    }
+
+    fn step(&mut self, step: &'p Step) -> Go {
+        match step {
+            Step::Read(read) => self.read(read),
+            Step::Set(place, value) => {
+                self.set(place, value);
+                Go::On
+            }
+            Step::Allocate(variable, bounds) => {
+                let evaluator = self.evaluator(false);
+                let value = |it: &DataExpression| evaluator.integer(it).and_then(|it| i64::try_from(it).ok());
+                let bounds = bounds.iter().map(|[lower, upper]| [value(lower), value(upper)]).collect();
+                self.cells.allocate(*variable, bounds);
+                Go::On
+            }
+            Step::Forget(variables) => {
+                variables.iter().for_each(|it| self.cells.forget(*it));
+                Go::On
+            }
+            Step::Repeat(repeat) => {
+                self.repetitions += 1;
+                let go = self.repeat(repeat);
+                self.repetitions -= 1;
+                go
+            }
+            Step::Block(steps) => match self.steps(steps) {
+                Go::Exit(1) => Go::On,
+                Go::Exit(level) => Go::Exit(level - 1),
+                Go::Cycle(level) => Go::Cycle(level.saturating_sub(1)),
+                go @ (Go::On | Go::End | Go::Abort | Go::Lost) => go,
+            },
+            Step::Exit(when, level) => match self.evaluator(true).truth(when) {
+                Some(true) if *level == 0 => Go::End,
+                Some(true) => Go::Exit(*level),
+                Some(false) => Go::On,
+                None => Go::Abort,
+            },
+            Step::Cycle(when, level) => match self.evaluator(true).truth(when) {
+                Some(true) => Go::Cycle(*level),
+                Some(false) => Go::On,
+                None => Go::Abort,
+            },
+            Step::Either(branches) => self.either(branches),
+            Step::Rewind(file) => {
+                self.rewind(*file);
+                Go::On
+            }
+            Step::Back(file) => {
+                if let Some((_, file)) = &mut self.files[*file] {
+                    file.go_back();
+                }
+                Go::On
+            }
+            Step::Move(_) | Step::Reopen(_) => {
+                self.give_up(step);
+                Go::On
+            }
+            Step::Lost(_) => Go::Lost,
+        }
+    }
+
+    fn rewind(&mut self, file: usize) {
+        let Some((_, file)) = &mut self.files[file] else { return };
+        file.note_furthest();
+        // Faults that were already found would be reported again.
+        file.is_lost &= file.is_changed || !self.facts.is_empty();
+        if !file.is_used {
+            return;
+        }
+        match open(file.data) {
+            Ok(mut cursor) => {
+                if file.cursor.keeps_lines() {
+                    cursor.keep_lines();
+                }
+                file.cursor = cursor;
+                file.is_ended = false;
+                file.is_used = false;
+                file.is_behind_record = false;
+            }
+            Err(_) => file.is_lost = true,
+        }
+    }
+
+    fn either(&mut self, branches: &'p [Branch]) -> Go {
+        for branch in branches {
+            match self.evaluator(false).truth(&branch.when) {
+                Some(true) => return self.steps(&branch.of),
+                Some(false) => {}
+                None if self.guesses(branch) => return self.steps(&branch.of),
+                None => {
+                    let all = || branches.iter().flat_map(|branch| &branch.of);
+                    if all().any(may_read) {
+                        return Go::Abort;
+                    }
+                    all().for_each(|step| self.give_up(step));
+                    return Go::On;
+                }
+            }
+        }
+        Go::On
+    }
+
+    /// Returns whether to take a branch whose condition is unknown. That is done if it starts reading a file under
+    /// check, or has the same condition as a branch that did.
+    fn guesses(&mut self, branch: &'p Branch) -> bool {
+        let is_again = self.guessed.contains(&&branch.when) && !branch.when.has_unknown();
+        let is_first = !is_again
+            && self.plan.is_approximate
+            && self.repetitions == 0
+            && branch.of.iter().any(|step| self.reads_given(step));
+        self.guessed.extend(is_first.then_some(&branch.when));
+        self.is_guessing |= is_first;
+        is_again || is_first
+    }
+
+    /// Returns whether anything has been read from the files under check.
+    fn has_begun(&self) -> bool {
+        self.files.iter().flatten().any(|(_, file)| file.was_read)
+    }
+
+    /// Returns whether a file is under check and certainly unread.
+    fn is_untouched(&self, file: usize) -> bool {
+        matches!(&self.files[file], Some((_, file)) if !file.is_lost && !file.was_read)
+    }
+
+    /// Returns whether a step may start reading a file under check.
+    fn reads_given(&self, step: &Step) -> bool {
+        matches!(step, Step::Read(read) if self.is_untouched(read.file))
+            || step.parts().into_iter().flatten().any(|step| self.reads_given(step))
+    }
+
+    fn repeat(&mut self, repeat: &'p Repeat) -> Go {
+        let rounds = match &repeat.count {
+            None => None,
+            Some(count) => {
+                let evaluator = self.evaluator(false);
+                let range = evaluator.integer(&count.lower).zip(evaluator.integer(&count.upper));
+                let Some((lower, rounds)) =
+                    range.and_then(|(lower, upper)| Some((lower, trip_count(lower, upper, count.step.into())?)))
+                else {
+                    return Go::Abort;
+                };
+                Some((count, lower, rounds))
+            }
+        };
+        let mut round = 0;
+        let (mut most_lines, mut idle_rounds) = (0, 0);
+        loop {
+            if let Some((count, lower, rounds)) = rounds {
+                let value = lower + round * i128::from(count.step);
+                if let Some(cell) = self.cells.cell_mut(count.variable, 0) {
+                    *cell = Cell { value: Some(Value::Integer(value)), ..Default::default() };
+                }
+                if round >= rounds {
+                    return Go::On;
+                }
+            }
+            round += 1;
+            let before = self.order;
+            match self.steps(&repeat.of) {
+                Go::On | Go::Cycle(1) => {}
+                Go::Exit(1) => return Go::On,
+                Go::Exit(level) => return Go::Exit(level - 1),
+                Go::Cycle(level) => return Go::Cycle(level - 1),
+                go @ (Go::End | Go::Abort | Go::Lost) => return go,
+            }
+            // An uncounted repetition never ends if it reads nothing new.
+            if rounds.is_none() {
+                let lines: u64 = self.files.iter().flatten().map(|(_, file)| u64::from(file.cursor.place().line)).sum();
+                (most_lines, idle_rounds) = if lines > most_lines { (lines, 0) } else { (most_lines, idle_rounds + 1) };
+                if self.order == before || limits::exceeds!(idle_rounds, MAX_IDLE_ROUNDS) {
+                    return Go::Abort;
+                }
+            }
+        }
+    }
+
+    /// Forgets everything that a step might have changed.
+    fn give_up(&mut self, step: &'p Step) {
+        match step {
+            Step::Read(read) => {
+                self.lose(read.file);
+                self.forget_items(read);
+                read.then.iter().for_each(|step| self.give_up(step));
+                for caught in [&read.end, &read.error].into_iter().flatten() {
+                    if let Some(steps) = caught.steps() {
+                        steps.iter().for_each(|step| self.give_up(step));
+                    }
+                }
+            }
+            Step::Set(place, _) => variable_of(place).iter().for_each(|it| self.cells.forget(*it)),
+            Step::Allocate(variable, _) => self.cells.forget(*variable),
+            Step::Forget(variables) => variables.iter().for_each(|it| self.cells.forget(*it)),
+            Step::Block(steps) => steps.iter().for_each(|step| self.give_up(step)),
+            Step::Repeat(repeat) => {
+                repeat.count.iter().for_each(|count| self.cells.forget(count.variable));
+                repeat.of.iter().for_each(|step| self.give_up(step));
+            }
+            Step::Either(branches) => {
+                branches.iter().flat_map(|branch| &branch.of).for_each(|step| self.give_up(step));
+            }
+            // At the start of a file these have no effect.
+            Step::Rewind(file) | Step::Reopen(file) if self.is_untouched(*file) => {}
+            Step::Rewind(file) | Step::Back(file) => self.lose(*file),
+            Step::Move(file) | Step::Reopen(file) => self.lose_for_good(*file),
+            Step::Lost(_) if self.plan.is_approximate && !self.has_begun() => self.is_guessing = true,
+            // Unmodelled code may read any of the files.
+            Step::Lost(_) => (0..self.files.len()).for_each(|file| self.lose_for_good(file)),
+            Step::Exit(..) | Step::Cycle(..) => {}
+        }
+    }
+
+    pub(super) fn lose(&mut self, file: usize) {
+        if let Some(Some((_, file))) = self.files.get_mut(file) {
+            file.is_lost = true;
+        }
+    }
+
+    fn lose_for_good(&mut self, file: usize) {
+        if let Some((_, file)) = &mut self.files[file] {
+            (file.is_lost, file.is_changed) = (true, true);
+        }
+    }
+
+    pub(super) fn forget_items(&mut self, read: &'p ReadStep) {
+        fn each(item: &PlanItem, cells: &mut Store) {
+            match item {
+                PlanItem::Value(place, _) => variable_of(place).iter().for_each(|it| cells.forget(*it)),
+                PlanItem::Loop(variable, .., items) => {
+                    cells.forget(*variable);
+                    items.iter().for_each(|item| each(item, cells));
+                }
+                PlanItem::Unknown(_) => {}
+            }
+        }
+        read.items.iter().for_each(|item| each(item, &mut self.cells));
+        if let PlannedForm::Namelist(_, variables) = &read.form {
+            variables.iter().for_each(|it| self.cells.forget(it.variable));
+        }
+    }
+
+    fn set(&mut self, place: &DataExpression, value: &DataExpression) {
+        let data = self.evaluator(false).data(value);
+        let Some(variable) = variable_of(place) else { return };
+        let of = &self.plan.variables[variable.index()];
+        let numbers = match place {
+            DataExpression::Variable(_) if of.bounds.is_empty() => Some(vec![0]),
+            _ => self.evaluator(false).element_numbers(place),
+        };
+        let Some(numbers) = numbers.filter(|_| !of.is_opaque) else {
+            self.cells.forget(variable);
+            return;
+        };
+        for (index, number) in numbers.into_iter().enumerate() {
+            let value = match &data {
+                Data::Scalar(value) => value.as_ref(),
+                Data::Array(values) => values.get(index).and_then(Option::as_ref),
+            };
+            let value = value.and_then(|value| converted(value, of.data_type?));
+            if let Some(cell) = self.cells.cell_mut(variable, number) {
+                *cell = Cell { value, ..Default::default() };
+            }
+        }
+    }
+
+    /// Reports unread data at the end of the files.
+    fn left_over(&mut self) {
+        for index in 0..self.files.len() {
+            let Some((data, file)) = &mut self.files[index] else { continue };
+            if file.is_lost || file.is_ended {
+                continue;
+            }
+            let data = *data;
+            let mut start = file.cursor.place();
+            while let Some(byte) = file.cursor.peek() {
+                if byte == b'\n' {
+                    file.cursor.advance();
+                    start = file.cursor.place();
+                } else if byte.is_ascii_whitespace() || start.line < file.furthest {
+                    file.cursor.advance();
+                } else {
+                    let read = PlanSite { source: 0, line: 0 };
+                    let (found, kind) = (String::new(), FactKind::LeftOver);
+                    self.facts.push(DataFault {
+                        data,
+                        place: start,
+                        found,
+                        kind,
+                        read,
+                        failure: None,
+                        catches: Catches::Not,
+                        is_approximate: false,
+                    });
+                    break;
+                }
+            }
+        }
+    }
+
+    pub(super) fn add(&mut self, fact: DataFault) {
+        if !limits::reached!(MAX_FACTS, self.facts.len() >= MAX_FACTS) {
+            self.facts.push(DataFault { is_approximate: fact.is_approximate || self.is_guessing, ..fact });
+        }
+    }
+}
+
+/// Returns whether steps move back in a file.
+fn goes_back(steps: &[Step]) -> bool {
+    steps.iter().any(|step| matches!(step, Step::Back(_)) || step.parts().into_iter().any(goes_back))
+}
+
+/// Returns whether a step may end the program, or leave more than `around` enclosing repetitions and blocks.
+fn may_leave(step: &Step, around: usize) -> bool {
+    let inside = around + usize::from(matches!(step, Step::Repeat(_) | Step::Block(_)));
+    match step {
+        Step::Exit(_, level) | Step::Cycle(_, level) => *level == 0 || *level > around,
+        _ => step.parts().into_iter().flatten().any(|step| may_leave(step, inside)),
+    }
+}
+
+/// Returns whether a step reads or may transfer control.
+fn may_read(step: &Step) -> bool {
+    match step {
+        Step::Set(..) | Step::Allocate(..) | Step::Forget(_) => false,
+        Step::Either(branches) => branches.iter().any(|branch| branch.of.iter().any(may_read)),
+        Step::Read(_)
+        | Step::Block(_)
+        | Step::Repeat(_)
+        | Step::Exit(..)
+        | Step::Cycle(..)
+        | Step::Rewind(_)
+        | Step::Back(_)
+        | Step::Move(_)
+        | Step::Reopen(_)
+        | Step::Lost(_) => true,
+    }
+}
+
+/// Converts a value to the type of a variable.
+fn converted(value: &Value, to: DataType) -> Option<Value> {
+    Some(match (to, value) {
+        (DataType::Integer(kind), Value::Integer(_) | Value::Real(..)) => integer_of_kind(value, kind)?,
+        (DataType::Real(kind @ (4 | 8)), Value::Integer(_) | Value::Real(..)) => rounded(as_real(value, kind)?, kind),
+        (DataType::Complex(to), Value::Complex(_, _, from)) if to == *from => value.clone(),
+        (DataType::Logical(_), Value::Logical(_)) => value.clone(),
+        (DataType::Character(Some(length)), Value::Character(text)) => {
+            Value::text(&text[..text.len().min(length as usize)])
+        }
+        _ => return None,
+    })
+}

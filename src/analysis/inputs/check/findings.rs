@@ -1,0 +1,103 @@
+//! Turns the faults in data files into findings.
+
+use super::facts::{Catches, DataFault, DataPath, FactKind};
+use crate::analysis::inputs::expression::DataType;
+use crate::analysis::inputs::plan::{FailurePoint, Plan, PlanSite, place};
+use crate::analysis::inputs::rules;
+use crate::diagnostics::{Finding, Location, Severity};
+use crate::source::LineColumn;
+
+/// Converts the faults in data files to findings.
+pub fn findings(plan: &Plan, data: &[DataPath], facts: &[DataFault]) -> Vec<Finding> {
+    facts.iter().filter_map(|fact| Some(finding(plan, data.get(fact.data)?, fact))).collect()
+}
+
+fn finding(plan: &Plan, data: &DataPath, fact: &DataFault) -> Finding {
+    let found = &fact.found;
+    let (rule, message) = match &fact.kind {
+        FactKind::NotAValue(name, Some(of)) => {
+            (&rules::NOT_A_VALUE_OF_ITS_TYPE, format!("'{found}' is not a valid {} value for '{name}'", type_name(*of)))
+        }
+        FactKind::NotAValue(_, None) => (
+            &rules::NOT_A_VALUE_OF_ITS_TYPE,
+            format!("'{found}' is neither a variable of the namelist group nor a value"),
+        ),
+        FactKind::Breaks(condition) => {
+            (&rules::BREAKS_CONDITION, format!("{} violates the condition '{condition}'", quoted(found)))
+        }
+        FactKind::EndsEarly(wanted) => (&rules::DATA_ENDS_EARLY, format!("The file ends before {wanted} can be read")),
+        FactKind::LeftOver => (&rules::DATA_LEFT_OVER, "The program ends without reading this data".to_owned()),
+        FactKind::UnknownName(group, _) => {
+            (&rules::UNKNOWN_NAMELIST_VARIABLE, format!("'{found}' is not a variable of the namelist group '{group}'"))
+        }
+        FactKind::Subscript(name, true) => {
+            (&rules::NAMELIST_SUBSCRIPT, format!("Too many values for '{name}': '{found}' is the first extra one"))
+        }
+        FactKind::Subscript(name, false) if found == "(" => {
+            (&rules::NAMELIST_SUBSCRIPT, format!("Invalid subscripts for '{name}'"))
+        }
+        FactKind::Subscript(name, false) => {
+            (&rules::NAMELIST_SUBSCRIPT, format!("The subscript {found} is outside the bounds of '{name}'"))
+        }
+        FactKind::Overflows(name, Some(of @ DataType::Integer(_)), _) => {
+            (&rules::VALUE_OVERFLOWS, format!("{found} does not fit into '{name}', which is {of}"))
+        }
+        FactKind::Overflows(name, Some(of @ DataType::Character(_)), _) => {
+            (&rules::VALUE_OVERFLOWS, format!("The string is truncated: '{name}' is {of}"))
+        }
+        FactKind::Overflows(name, ..) => {
+            (&rules::VALUE_OVERFLOWS, format!("The value of '{name}' overflows to infinity"))
+        }
+    };
+    let start = LineColumn { line: fact.place.line, column: fact.place.column };
+    let length = u32::try_from(found.len()).unwrap_or(u32::MAX);
+    let end = LineColumn { line: start.line, column: start.column.saturating_add(length) };
+    let mut finding = Finding::new(rule, Location { path: data.path.clone(), start, end }, message);
+    if let FactKind::UnknownName(_, Some(nearest)) = &fact.kind {
+        finding.remark(format!("Did you mean '{nearest}'?"));
+    }
+    if let Some(failure) = &fact.failure {
+        finding.remark(fails(plan, failure, fact.read));
+    }
+    if fact.is_approximate {
+        finding.remark("Whether the program reaches this point depends on an unknown value");
+        finding.severity = Severity::Warning;
+    }
+    if fact.catches != Catches::Not {
+        finding.remark(match fact.catches {
+            Catches::Ends => "The program handles this error and ends",
+            Catches::Perhaps => "The program handles this error, and may or may not continue",
+            Catches::GoesOn | Catches::Not => "The program handles this error and continues",
+        });
+        finding.severity = Severity::Note;
+    } else if matches!(fact.kind, FactKind::Overflows(.., false)) {
+        finding.severity = Severity::Warning;
+    }
+    if fact.read.line > 0 {
+        finding.record("read", &place(plan, fact.read));
+    }
+    finding
+}
+
+/// Quotes a value for a message.
+fn quoted(found: &str) -> String {
+    if found.starts_with('\'') { found.to_owned() } else { format!("'{found}'") }
+}
+
+fn type_name(of: DataType) -> &'static str {
+    match of {
+        DataType::Integer(_) => "integer",
+        DataType::Real(_) => "real",
+        DataType::Complex(_) => "complex",
+        DataType::Logical(_) => "logical",
+        DataType::Character(_) => "character",
+    }
+}
+
+fn fails(plan: &Plan, failure: &FailurePoint, read: PlanSite) -> String {
+    if failure.at == read {
+        return format!("The READ at {} fails", place(plan, read));
+    }
+    let message = if failure.message.is_empty() { String::new() } else { format!(" (\"{}\")", failure.message) };
+    format!("The program stops at {}{message}; the value is read at {}", place(plan, failure.at), place(plan, read))
+}

@@ -1,0 +1,13 @@
+//! The intermediate form of procedures: graphs of assignments, branches, loops, calls, READs and failures.
+
+mod definitions;
+mod graph;
+mod renaming;
+
+pub use definitions::{changed_variables, defined_variables, variable_of};
+pub use graph::{
+    ActualArgument, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, DoLoop, FileCode, GroupVariable, InputItem,
+    Invocation, Module, NodeKind, Open, Owner, Positioning, Presence, ProcedureCode, ReadForm, ReadStatement,
+    UNKNOWN_GROUP, UsedGroup, in_order, successors,
+};
+pub use renaming::{is_alike, renamed, renamed_by, renamed_item};

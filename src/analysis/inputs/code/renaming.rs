@@ -1,0 +1,56 @@
+//! Maps the variables of a procedure to those of the inlined program.
+
+use super::graph::InputItem;
+use crate::analysis::inputs::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId};
+
+/// Returns whether two declarations of a variable number its elements alike.
+pub fn is_alike(one: &DataVariable, other: &DataVariable) -> bool {
+    let is_bound_alike = |one: Option<i64>, other: Option<i64>| one == other || one.is_none() || other.is_none();
+    let types = match (one.data_type, other.data_type) {
+        (Some(DataType::Character(None)), Some(DataType::Character(_)))
+        | (Some(DataType::Character(_)), Some(DataType::Character(None))) => true,
+        (one, other) => one == other,
+    };
+    types
+        && one.bounds.len() == other.bounds.len()
+        && one.bounds.iter().zip(&other.bounds).all(|(one, other)| one[0] == other[0])
+        && (one.bounds.len() < 2
+            || one.bounds.iter().zip(&other.bounds).all(|(one, other)| is_bound_alike(one[1], other[1])))
+}
+
+/// Maps an expression to the variables of the program.
+pub fn renamed(expression: &DataExpression, mapped: &[DataVariableId]) -> DataExpression {
+    renamed_by(expression, &|it| mapped.get(it.index()).copied().unwrap_or(it))
+}
+
+/// Renames the variables of an expression.
+pub fn renamed_by(expression: &DataExpression, variable: &dyn Fn(DataVariableId) -> DataVariableId) -> DataExpression {
+    let each = |parts: &[DataExpression]| parts.iter().map(|part| renamed_by(part, variable)).collect();
+    expression.replaced(&|part| match part {
+        DataExpression::Variable(it) => Some(DataExpression::Variable(variable(*it))),
+        DataExpression::Element(it, parts) => Some(DataExpression::Element(variable(*it), each(parts))),
+        DataExpression::Section(it, subscripts) => {
+            let part = |it: &Option<DataExpression>| it.as_ref().map(|it| renamed_by(it, variable));
+            let subscripts = subscripts.iter().map(|subscript| match subscript {
+                DataSubscript::Index(index) => DataSubscript::Index(renamed_by(index, variable)),
+                DataSubscript::Range(lower, upper, step) => DataSubscript::Range(part(lower), part(upper), part(step)),
+            });
+            Some(DataExpression::Section(variable(*it), subscripts.collect()))
+        }
+        _ => None,
+    })
+}
+
+pub fn renamed_item(item: &InputItem, mapped: &[DataVariableId]) -> InputItem {
+    match item {
+        InputItem::Reference(place, of) => InputItem::Reference(renamed(place, mapped), *of),
+        InputItem::Loop { variable, lower, upper, step, items } => InputItem::Loop {
+            variable: mapped.get(variable.index()).copied().unwrap_or(*variable),
+            lower: renamed(lower, mapped),
+            upper: renamed(upper, mapped),
+            step: renamed(step, mapped),
+            items: items.iter().map(|item| renamed_item(item, mapped)).collect(),
+        },
+        InputItem::Unknown(written) => InputItem::Unknown(written.clone()),
+    }
+}

@@ -1,0 +1,136 @@
+//! The known values of variables while a data file is being checked.
+
+use crate::analysis::inputs::data::DataPosition;
+use crate::analysis::inputs::expression::{DataVariable, DataVariableId, Value};
+use crate::limits;
+
+/// The maximum number of elements that are stored for an array.
+const MAX_ELEMENTS: usize = 1 << 24;
+
+/// The location from which a value was read.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct ReadOrigin {
+    /// Its sequence number among the values read.
+    pub order: u64,
+    /// The index of the data file.
+    pub file: u32,
+    /// Its position in that file.
+    pub place: DataPosition,
+}
+
+/// The state of a scalar or an element.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Cell {
+    /// Its value, if it is known.
+    pub value: Option<Value>,
+    /// Where it was read, if it was.
+    pub origin: Option<ReadOrigin>,
+    /// Whether it violated a condition. The intended value is then unknown.
+    pub is_broken: bool,
+}
+
+/// The state of a variable.
+#[derive(Clone, Debug)]
+enum Storage {
+    Scalar(Cell),
+    /// The elements in array element order, up to the last one that was defined.
+    Array(Vec<Cell>),
+}
+
+/// The state of all variables.
+#[derive(Clone, Debug)]
+pub struct Store {
+    storage: Vec<Storage>,
+    /// The bounds of the dimensions of each.
+    bounds: Vec<Vec<[Option<i64>; 2]>>,
+}
+
+impl Store {
+    /// Creates a store in which all values are unknown.
+    pub fn new(variables: &[DataVariable]) -> Self {
+        let storage = |variable: &DataVariable| {
+            if variable.bounds.is_empty() { Storage::Scalar(Cell::default()) } else { Storage::Array(Vec::new()) }
+        };
+        Store {
+            storage: variables.iter().map(storage).collect(),
+            bounds: variables.iter().map(|variable| variable.bounds.clone()).collect(),
+        }
+    }
+
+    /// Returns the bounds of a variable.
+    pub fn bounds(&self, variable: DataVariableId) -> &[[Option<i64>; 2]] {
+        self.bounds.get(variable.index()).map_or(&[], Vec::as_slice)
+    }
+
+    /// Sets the bounds of an array and forgets its elements.
+    pub fn allocate(&mut self, variable: DataVariableId, bounds: Vec<[Option<i64>; 2]>) {
+        self.forget(variable);
+        if let Some(there) = self.bounds.get_mut(variable.index()).filter(|there| there.len() == bounds.len()) {
+            *there = bounds;
+        }
+    }
+
+    /// Returns the scalar or element that was read from a location.
+    pub fn find(&mut self, variable: DataVariableId, origin: ReadOrigin) -> Option<&mut Cell> {
+        let cells = match self.storage.get_mut(variable.index())? {
+            Storage::Scalar(cell) => std::slice::from_mut(cell),
+            Storage::Array(cells) => cells.as_mut_slice(),
+        };
+        cells.iter_mut().find(|cell| cell.origin == Some(origin))
+    }
+
+    /// Returns an element by its index in array element order, or `None` if it was never defined.
+    pub fn element(&self, variable: DataVariableId, number: usize) -> Option<&Cell> {
+        match self.storage.get(variable.index())? {
+            Storage::Array(cells) => cells.get(number),
+            Storage::Scalar(cell) => (number == 0).then_some(cell),
+        }
+    }
+
+    /// Returns a scalar or element for modification, or `None` if its index exceeds the limit.
+    pub fn cell_mut(&mut self, variable: DataVariableId, number: usize) -> Option<&mut Cell> {
+        match self.storage.get_mut(variable.index())? {
+            Storage::Scalar(cell) => Some(cell),
+            Storage::Array(cells) => {
+                if limits::reached!(MAX_ELEMENTS, number >= MAX_ELEMENTS) {
+                    return None;
+                }
+                if number >= cells.len() {
+                    cells.resize_with(number + 1, Cell::default);
+                }
+                cells.get_mut(number)
+            }
+        }
+    }
+
+    /// Forgets the value of a variable.
+    pub fn forget(&mut self, variable: DataVariableId) {
+        match self.storage.get_mut(variable.index()) {
+            Some(Storage::Scalar(cell)) => *cell = Cell::default(),
+            Some(Storage::Array(cells)) => cells.clear(),
+            None => {}
+        }
+    }
+}
+
+/// Returns an element's index in array element order, if the subscripts are within the bounds.
+pub fn element_number(bounds: &[[Option<i64>; 2]], subscripts: &[i128]) -> Option<usize> {
+    if bounds.len() != subscripts.len() {
+        return None;
+    }
+    let (mut number, mut stride) = (0usize, 1usize);
+    for (bounds, &subscript) in bounds.iter().zip(subscripts) {
+        let lower = i128::from(bounds[0]?);
+        let offset = usize::try_from(subscript - lower).ok()?;
+        if bounds[1].is_some_and(|upper| subscript > i128::from(upper)) {
+            return None;
+        }
+        number = number.checked_add(offset.checked_mul(stride)?)?;
+        // The extent of the last dimension does not count.
+        stride = match bounds[1] {
+            Some(upper) => stride.checked_mul(usize::try_from(upper - bounds[0]? + 1).ok()?)?,
+            None => 0,
+        };
+    }
+    Some(number)
+}

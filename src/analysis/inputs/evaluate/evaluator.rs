@@ -1,0 +1,359 @@
+//! Evaluates expressions on data as the compiled program would. Integers respect their kind, reals of kinds 4 and 8 are
+//! rounded after each operation, and strings are compared as if padded with blanks.
+//!
+//! Anything that depends on an unknown value is unknown, so a condition that is false here is false in the program.
+//! Processor-dependent results, such as integer overflow and inexact functions, are also unknown.
+
+use smallvec::SmallVec;
+
+use super::arithmetic::{Data, both, each, operation};
+use super::cells::{ReadOrigin, Store, element_number};
+use super::functions;
+use crate::analysis::inputs::expression::{
+    DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value, type_of,
+};
+use crate::limits;
+
+/// The maximum number of elements for which a condition is evaluated.
+const MAX_ELEMENTS: i128 = 1 << 22;
+
+/// Evaluates expressions.
+#[derive(Clone, Copy, Debug)]
+pub struct DataEvaluator<'c> {
+    /// The variables.
+    pub variables: &'c [DataVariable],
+    /// Their values.
+    pub cells: &'c Store,
+    /// Whether a value that violated a condition is used. Otherwise it is unknown.
+    pub counts_broken: bool,
+    /// The variables of the enclosing quantifiers.
+    pub bound: Option<&'c BoundVariable<'c>>,
+}
+
+/// The value of the variable of a quantifier.
+#[derive(Clone, Copy, Debug)]
+pub struct BoundVariable<'b> {
+    variable: DataVariableId,
+    value: i64,
+    outer: Option<&'b BoundVariable<'b>>,
+}
+
+impl<'c> DataEvaluator<'c> {
+    /// Returns an evaluator with one more bound variable.
+    fn with_bound<'b>(&self, bound: &'b BoundVariable<'b>) -> DataEvaluator<'b>
+    where
+        'c: 'b,
+    {
+        DataEvaluator {
+            variables: self.variables,
+            cells: self.cells,
+            counts_broken: self.counts_broken,
+            bound: Some(bound),
+        }
+    }
+
+    /// Returns the value of a variable that a quantifier binds.
+    fn bound_value(&self, variable: DataVariableId) -> Option<i64> {
+        let mut bound = self.bound;
+        while let Some(one) = bound {
+            if one.variable == variable {
+                return Some(one.value);
+            }
+            bound = one.outer;
+        }
+        None
+    }
+
+    /// Evaluates a condition, if its value is known.
+    pub fn truth(&self, condition: &DataExpression) -> Option<bool> {
+        match condition {
+            DataExpression::And(parts) => self.connected(parts, false),
+            DataExpression::Or(parts) => self.connected(parts, true),
+            DataExpression::Not(of) => self.truth(of).map(|value| !value),
+            DataExpression::All { variable, lower, upper, step, condition } => {
+                let mut all = Some(true);
+                for value in self.range(lower, upper, *step)? {
+                    let bound = BoundVariable { variable: *variable, value, outer: self.bound };
+                    match self.with_bound(&bound).truth(condition) {
+                        Some(false) => return Some(false),
+                        None => all = None,
+                        Some(true) => {}
+                    }
+                }
+                all
+            }
+            _ => match self.scalar(condition)? {
+                Value::Logical(value) => Some(value),
+                _ => None,
+            },
+        }
+    }
+
+    /// Returns the values of a quantifier's variable.
+    fn range(
+        &self,
+        lower: &DataExpression,
+        upper: &DataExpression,
+        step: i64,
+    ) -> Option<impl Iterator<Item = i64> + use<>> {
+        let (lower, upper) = (self.integer(lower)?, self.integer(upper)?);
+        let count = trip_count(lower, upper, step.into())?;
+        let (lower, step) = (i64::try_from(lower).ok()?, step);
+        let count = i64::try_from(count).ok().filter(|&count| !limits::exceeds!(i128::from(count), MAX_ELEMENTS))?;
+        Some((0..count).map(move |round| lower + round * step))
+    }
+
+    /// Evaluates a conjunction (`decides` is false) or a disjunction (true).
+    fn connected(&self, parts: &[DataExpression], decides: bool) -> Option<bool> {
+        let mut result = Some(!decides);
+        for part in parts {
+            match self.truth(part) {
+                Some(value) if value == decides => return Some(decides),
+                None => result = None,
+                Some(_) => {}
+            }
+        }
+        result
+    }
+
+    /// Evaluates a scalar expression, if its value is known.
+    pub fn scalar(&self, expression: &DataExpression) -> Option<Value> {
+        match self.data(expression) {
+            Data::Scalar(value) => value,
+            Data::Array(_) => None,
+        }
+    }
+
+    /// Evaluates an integer expression, if its value is known.
+    pub fn integer(&self, expression: &DataExpression) -> Option<i128> {
+        match self.scalar(expression)? {
+            Value::Integer(value) => Some(value),
+            _ => None,
+        }
+    }
+
+    fn variable(&self, variable: DataVariableId) -> Option<&DataVariable> {
+        self.variables.get(variable.index())
+    }
+
+    /// Returns an element by its index.
+    fn element(&self, variable: DataVariableId, number: usize) -> Option<Value> {
+        let cell = self.cells.element(variable, number)?;
+        if cell.is_broken && !self.counts_broken { None } else { cell.value.clone() }
+    }
+
+    /// Returns the index of the element with these subscripts, if they are known.
+    pub fn element_of(&self, variable: DataVariableId, subscripts: &[DataExpression]) -> Option<usize> {
+        let subscripts: Option<SmallVec<[i128; 4]>> = subscripts.iter().map(|it| self.integer(it)).collect();
+        element_number(self.cells.bounds(variable), &subscripts?)
+    }
+
+    /// Returns the indices of the elements that a reference denotes, if they are known.
+    pub fn element_numbers(&self, reference: &DataExpression) -> Option<Vec<usize>> {
+        match reference {
+            DataExpression::Variable(variable) => {
+                let bounds = self.cells.bounds(*variable);
+                let count = bounds.iter().try_fold(1usize, |count, bounds| {
+                    count.checked_mul(usize::try_from((bounds[1]? - bounds[0]? + 1).max(0)).ok()?)
+                });
+                Some((0..count.filter(|&count| !limits::exceeds!(count as i128, MAX_ELEMENTS))?).collect())
+            }
+            DataExpression::Element(variable, subscripts) => Some(vec![self.element_of(*variable, subscripts)?]),
+            DataExpression::Section(variable, subscripts) => self.section(self.cells.bounds(*variable), subscripts),
+            _ => None,
+        }
+    }
+
+    fn section(&self, of: &[[Option<i64>; 2]], subscripts: &[DataSubscript]) -> Option<Vec<usize>> {
+        let mut indices: Vec<Vec<i128>> = vec![Vec::new()];
+        if of.len() != subscripts.len() {
+            return None;
+        }
+        let mut ranges = Vec::new();
+        for (subscript, bounds) in subscripts.iter().zip(of) {
+            ranges.push(match subscript {
+                DataSubscript::Index(index) => vec![self.integer(index)?],
+                DataSubscript::Range(lower, upper, step) => {
+                    let bound = |given: &Option<DataExpression>, declared: Option<i64>| match given {
+                        Some(given) => self.integer(given),
+                        None => declared.map(i128::from),
+                    };
+                    let (lower, upper) = (bound(lower, bounds[0])?, bound(upper, bounds[1])?);
+                    let step = step.as_ref().map_or(Some(1), |step| self.integer(step))?;
+                    let count =
+                        trip_count(lower, upper, step).filter(|&count| !limits::exceeds!(count, MAX_ELEMENTS))?;
+                    (0..count).map(|round| lower + round * step).collect()
+                }
+            });
+        }
+        // The first subscript varies fastest.
+        for range in ranges.iter().rev() {
+            if limits::exceeds!((indices.len() as i128).checked_mul(range.len() as i128)?, MAX_ELEMENTS) {
+                return None;
+            }
+            let mut longer = Vec::with_capacity(indices.len() * range.len());
+            for behind in &indices {
+                for &index in range {
+                    longer.push([&[index], behind.as_slice()].concat());
+                }
+            }
+            indices = longer;
+        }
+        indices.iter().map(|index| element_number(of, index)).collect()
+    }
+
+    /// Evaluates an expression of any rank.
+    pub fn data(&self, expression: &DataExpression) -> Data {
+        match expression {
+            DataExpression::Constant(value) => Data::Scalar(Some(value.clone())),
+            DataExpression::Variable(variable) if self.variable(*variable).is_some_and(|it| it.bounds.is_empty()) => {
+                let bound = self.bound_value(*variable).map(|value| Value::Integer(value.into()));
+                Data::Scalar(bound.or_else(|| self.element(*variable, 0)))
+            }
+            DataExpression::Variable(variable) | DataExpression::Section(variable, _) => {
+                match self.element_numbers(expression) {
+                    Some(numbers) => Data::Array(numbers.into_iter().map(|it| self.element(*variable, it)).collect()),
+                    None => Data::Scalar(None),
+                }
+            }
+            DataExpression::Element(variable, subscripts) => {
+                let number = self.element_of(*variable, subscripts);
+                Data::Scalar(number.and_then(|number| self.element(*variable, number)))
+            }
+            DataExpression::Substring(of, from, to) => Data::Scalar(self.substring(of, from, to.as_deref())),
+            DataExpression::And(_) | DataExpression::Or(_) | DataExpression::All { .. } => {
+                Data::Scalar(self.truth(expression).map(Value::Logical))
+            }
+            DataExpression::Not(of) => each(self.data(of), &|value| match value {
+                Value::Logical(value) => Some(Value::Logical(!value)),
+                _ => None,
+            }),
+            DataExpression::Negate(of) => each(self.data(of), &|value| {
+                Some(match value {
+                    Value::Integer(value) => Value::Integer(-value),
+                    Value::Real(value, kind) => Value::Real(-value, *kind),
+                    Value::Complex(re, im, kind) => Value::Complex(-re, -im, *kind),
+                    Value::Logical(_) | Value::Character(_) => return None,
+                })
+            }),
+            DataExpression::Binary(operator, left, right) => {
+                let kind = match type_of(expression, self.variables) {
+                    Some(DataType::Integer(kind @ (1 | 2))) => kind,
+                    _ => 16,
+                };
+                // The overflow of short integers depends on the compiler.
+                let is_representable = |value: &Value| match value {
+                    Value::Integer(value) => DataType::integer_of_kind(*value, kind) == *value,
+                    _ => true,
+                };
+                both(self.data(left), self.data(right), &|left, right| {
+                    operation(*operator, left, right).filter(is_representable)
+                })
+            }
+            DataExpression::Call(name, arguments) => {
+                functions::call(name, arguments.iter().map(|argument| self.data(argument)).collect())
+            }
+            DataExpression::Array(parts) => {
+                let mut elements = Vec::new();
+                for part in parts {
+                    match self.data(part) {
+                        Data::Scalar(value) => elements.push(value),
+                        Data::Array(more) => elements.extend(more),
+                    }
+                }
+                Data::Array(elements)
+            }
+            DataExpression::Unknown => Data::Scalar(None),
+        }
+    }
+
+    fn substring(&self, of: &DataExpression, from: &DataExpression, to: Option<&DataExpression>) -> Option<Value> {
+        let Value::Character(text) = self.scalar(of)? else { return None };
+        let from = usize::try_from(self.integer(from)?).ok()?.checked_sub(1)?;
+        let to = match to {
+            Some(to) => usize::try_from(self.integer(to)?.max(0)).ok()?,
+            None => text.len(),
+        };
+        // A string is blank after its last stored character.
+        Some(Value::text(text.get(from..to.min(text.len())).unwrap_or_default()))
+    }
+
+    /// Returns the most recently read of the values that make a condition false.
+    pub fn witness(&self, condition: &DataExpression) -> Option<ReadOrigin> {
+        match condition {
+            // One part that is false is enough.
+            DataExpression::And(parts) => {
+                let broken = parts.iter().filter(|part| self.truth(part) == Some(false));
+                broken.filter_map(|part| self.witness(part)).min()
+            }
+            DataExpression::All { variable, lower, upper, step, condition } => {
+                let broken = self.range(lower, upper, *step)?.find(|&value| {
+                    let bound = BoundVariable { variable: *variable, value, outer: self.bound };
+                    self.with_bound(&bound).truth(condition) == Some(false)
+                });
+                let bound = BoundVariable { variable: *variable, value: broken?, outer: self.bound };
+                self.with_bound(&bound).witness(condition)
+            }
+            DataExpression::Call(name, arguments) if name == "all" => self.element_witness(arguments.first()?),
+            _ => self.last_origin(condition),
+        }
+    }
+
+    /// Returns the most recently read value in the first false element of a mask.
+    fn element_witness(&self, mask: &DataExpression) -> Option<ReadOrigin> {
+        let Data::Array(elements) = self.data(mask) else { return self.last_origin(mask) };
+        let broken = elements.iter().position(|it| *it == Some(Value::Logical(false)))?;
+        let single = mask.replaced(&|part| match part {
+            DataExpression::Variable(variable) | DataExpression::Section(variable, _) => {
+                let numbers = self.element_numbers(part).filter(|numbers| numbers.len() == elements.len())?;
+                let subscripts = self.subscripts(*variable, *numbers.get(broken)?)?;
+                Some(DataExpression::Element(*variable, subscripts))
+            }
+            _ => None,
+        });
+        self.last_origin(&single)
+    }
+
+    /// Returns the subscripts of an element.
+    fn subscripts(&self, variable: DataVariableId, number: usize) -> Option<Vec<DataExpression>> {
+        let mut left = i64::try_from(number).ok()?;
+        let mut subscripts = Vec::new();
+        for bounds in self.cells.bounds(variable) {
+            let lower = bounds[0]?;
+            match bounds[1] {
+                Some(upper) if upper >= lower => {
+                    subscripts.push(DataExpression::integer(lower + left % (upper - lower + 1)));
+                    left /= upper - lower + 1;
+                }
+                _ => subscripts.push(DataExpression::integer(lower + left)),
+            }
+        }
+        (!subscripts.is_empty()).then_some(subscripts)
+    }
+
+    /// Returns the most recently read value that an expression mentions.
+    fn last_origin(&self, expression: &DataExpression) -> Option<ReadOrigin> {
+        let own = match expression {
+            DataExpression::Variable(variable)
+            | DataExpression::Element(variable, _)
+            | DataExpression::Section(variable, _) => {
+                let numbers = match self.variable(*variable) {
+                    _ if self.bound_value(*variable).is_some() => Vec::new(),
+                    Some(it) if it.bounds.is_empty() => vec![0],
+                    _ => self.element_numbers(expression).unwrap_or_default(),
+                };
+                numbers.iter().filter_map(|&number| self.cells.element(*variable, number)?.origin).max()
+            }
+            _ => None,
+        };
+        let mut last = own;
+        expression.each_part(&mut |part| last = last.max(self.last_origin(part)));
+        last
+    }
+}
+
+/// Returns the trip count of a loop.
+pub fn trip_count(lower: i128, upper: i128, step: i128) -> Option<i128> {
+    let distance = upper.checked_sub(lower)?.checked_add(step)?;
+    distance.checked_div(step).map(|count| count.max(0))
+}

@@ -1,0 +1,13 @@
+//! Values, types and expressions over the variables that a program reads, with their simplification and their text.
+
+mod simplify;
+mod text;
+mod tree;
+mod types;
+mod value;
+
+pub use simplify::simplified;
+pub use text::text;
+pub use tree::{DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId};
+pub use types::{converted, type_of};
+pub use value::{DataType, Value, trimmed};

@@ -1,0 +1,141 @@
+//! Prints expressions as Fortran text.
+
+use super::tree::{DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId};
+use crate::engines::backward::BindingStrength;
+
+/// Formats an expression. With `is_loose`, a negated comparison is written as its opposite, ignoring NaNs.
+pub fn text(expression: &DataExpression, variables: &[DataVariable], is_loose: bool) -> String {
+    Printer { variables, is_loose }.text(expression, BindingStrength::Equivalence)
+}
+
+struct Printer<'v> {
+    variables: &'v [DataVariable],
+    is_loose: bool,
+}
+
+impl Printer<'_> {
+    fn name(&self, variable: DataVariableId) -> &str {
+        self.variables.get(variable.index()).map_or("?", |variable| &variable.name)
+    }
+
+    fn text(&self, expression: &DataExpression, around: BindingStrength) -> String {
+        let (text, strength) = self.piece(expression);
+        if strength < around { format!("({text})") } else { text }
+    }
+
+    fn list(&self, parts: &[DataExpression]) -> String {
+        parts.iter().map(|part| self.text(part, BindingStrength::Equivalence)).collect::<Vec<_>>().join(", ")
+    }
+
+    fn joined(&self, parts: &[DataExpression], word: &str, strength: BindingStrength) -> (String, BindingStrength) {
+        let parts: Vec<String> = parts.iter().map(|part| self.text(part, strength)).collect();
+        (parts.join(word), strength)
+    }
+
+    fn piece(&self, expression: &DataExpression) -> (String, BindingStrength) {
+        match expression {
+            DataExpression::Constant(value) => {
+                let text = value.to_string();
+                let strength = if text.starts_with('-') { BindingStrength::Sum } else { BindingStrength::Primary };
+                (text, strength)
+            }
+            DataExpression::Variable(variable) => (self.name(*variable).to_owned(), BindingStrength::Primary),
+            DataExpression::Element(variable, subscripts) => {
+                let subscripts: Vec<_> =
+                    subscripts.iter().map(|it| self.text(it, BindingStrength::Equivalence)).collect();
+                (subscripted(self.name(*variable), &subscripts), BindingStrength::Primary)
+            }
+            DataExpression::Section(variable, subscripts) => {
+                let subscripts: Vec<_> = subscripts.iter().map(|it| self.subscript(it)).collect();
+                (subscripted(self.name(*variable), &subscripts), BindingStrength::Primary)
+            }
+            DataExpression::Substring(of, from, to) => {
+                let of = self.text(of, BindingStrength::Primary);
+                let from = self.text(from, BindingStrength::Equivalence);
+                let to = to.as_ref().map_or(String::new(), |to| self.text(to, BindingStrength::Equivalence));
+                (format!("{of}({from}:{to})"), BindingStrength::Primary)
+            }
+            DataExpression::Not(of) => self.negated(of),
+            DataExpression::Negate(of) => {
+                (format!("-{}", self.text(of, BindingStrength::Product)), BindingStrength::Sum)
+            }
+            DataExpression::Binary(operator, left, right) => self.operation(*operator, left, right),
+            DataExpression::And(parts) => self.joined(parts, " .and. ", BindingStrength::And),
+            DataExpression::Or(parts) => self.joined(parts, " .or. ", BindingStrength::Or),
+            DataExpression::Call(name, arguments) => {
+                (format!("{name}({})", self.list(arguments)), BindingStrength::Primary)
+            }
+            DataExpression::Array(parts) => (format!("[{}]", self.list(parts)), BindingStrength::Primary),
+            DataExpression::All { variable, lower, upper, step, condition } => {
+                let inner = self.text(condition, BindingStrength::Equivalence);
+                let (lower, upper) =
+                    (self.text(lower, BindingStrength::Equivalence), self.text(upper, BindingStrength::Equivalence));
+                let step = if *step == 1 { String::new() } else { format!(", {step}") };
+                (
+                    format!("all([({inner}, {} = {lower}, {upper}{step})])", self.name(*variable)),
+                    BindingStrength::Primary,
+                )
+            }
+            DataExpression::Unknown => ("?".to_owned(), BindingStrength::Primary),
+        }
+    }
+
+    fn negated(&self, of: &DataExpression) -> (String, BindingStrength) {
+        if self.is_loose
+            && let DataExpression::Binary(operator, left, right) = of
+            && let Some(opposite) = operator.opposite()
+        {
+            return self.operation(opposite, left, right);
+        }
+        (format!(".not. {}", self.text(of, BindingStrength::Comparison)), BindingStrength::Not)
+    }
+
+    fn operation(
+        &self,
+        operator: DataOperator,
+        left: &DataExpression,
+        right: &DataExpression,
+    ) -> (String, BindingStrength) {
+        let (strength, space) = match operator {
+            DataOperator::Add | DataOperator::Subtract => (BindingStrength::Sum, " "),
+            DataOperator::Multiply | DataOperator::Divide => (BindingStrength::Product, ""),
+            DataOperator::Power => (BindingStrength::Power, ""),
+            DataOperator::Equivalent | DataOperator::NotEquivalent => (BindingStrength::Equivalence, " "),
+            _ => (BindingStrength::Comparison, " "),
+        };
+        let above = match strength {
+            BindingStrength::Equivalence => BindingStrength::Or,
+            BindingStrength::Comparison => BindingStrength::Sum,
+            BindingStrength::Sum => BindingStrength::Product,
+            BindingStrength::Product => BindingStrength::Power,
+            _ => BindingStrength::Primary,
+        };
+        // Sums and products associate to the left. Powers are always parenthesised.
+        let first = if matches!(strength, BindingStrength::Sum | BindingStrength::Product) { strength } else { above };
+        let (left, right) = (self.text(left, first), self.text(right, above));
+        (format!("{left}{space}{}{space}{right}", operator.text()), strength)
+    }
+
+    fn subscript(&self, subscript: &DataSubscript) -> String {
+        match subscript {
+            DataSubscript::Index(index) => self.text(index, BindingStrength::Equivalence),
+            DataSubscript::Range(lower, upper, step) => {
+                let text = |part: &Option<DataExpression>| {
+                    part.as_ref().map_or(String::new(), |part| self.text(part, BindingStrength::Equivalence))
+                };
+                let step =
+                    step.as_ref().map_or(String::new(), |step| format!(":{}", self.text(step, BindingStrength::Sum)));
+                format!("{}:{}{step}", text(lower), text(upper))
+            }
+        }
+    }
+}
+
+/// Formats a name with subscripts. For an array of structures, they follow the structure's name.
+fn subscripted(name: &str, subscripts: &[String]) -> String {
+    let list = subscripts.join(", ");
+    match name.split_once("()") {
+        Some((before, behind)) => format!("{before}({list}){behind}"),
+        None => format!("{name}({list})"),
+    }
+}

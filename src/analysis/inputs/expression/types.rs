@@ -1,0 +1,89 @@
+//! The types of expressions, and the conversion of values on assignment.
+
+use super::tree::{DataExpression, DataOperator, DataVariable};
+use super::value::{DataType, Value};
+use crate::intrinsics::{self, ResultType};
+
+/// Returns the type of an expression, if it is known.
+pub fn type_of(expression: &DataExpression, variables: &[DataVariable]) -> Option<DataType> {
+    match expression {
+        DataExpression::Constant(value) => Some(match value {
+            Value::Integer(_) => DataType::Integer(4),
+            Value::Real(_, kind) => DataType::Real(*kind),
+            Value::Complex(_, _, kind) => DataType::Complex(*kind),
+            Value::Logical(_) => DataType::Logical(4),
+            Value::Character(text) => DataType::Character(u32::try_from(text.len()).ok()),
+        }),
+        DataExpression::Variable(variable)
+        | DataExpression::Element(variable, _)
+        | DataExpression::Section(variable, _) => variables.get(variable.index())?.data_type,
+        DataExpression::Not(_) | DataExpression::And(_) | DataExpression::Or(_) | DataExpression::All { .. } => {
+            Some(DataType::Logical(4))
+        }
+        DataExpression::Negate(of) => type_of(of, variables),
+        DataExpression::Binary(operator, left, right) => match operator {
+            DataOperator::Add
+            | DataOperator::Subtract
+            | DataOperator::Multiply
+            | DataOperator::Divide
+            | DataOperator::Power => {
+                let (left, right) = (type_of(left, variables)?, type_of(right, variables)?);
+                Some(match (left, right) {
+                    (DataType::Integer(one), DataType::Integer(other)) => DataType::Integer(one.max(other)),
+                    (DataType::Real(one), DataType::Real(other)) => DataType::Real(one.max(other)),
+                    (DataType::Real(kind), DataType::Integer(_)) | (DataType::Integer(_), DataType::Real(kind)) => {
+                        DataType::Real(kind)
+                    }
+                    _ => return None,
+                })
+            }
+            _ => Some(DataType::Logical(4)),
+        },
+        DataExpression::Array(parts) => type_of(parts.first()?, variables),
+        DataExpression::Call(name, arguments) => {
+            let function = intrinsics::function(name)?;
+            let kind = match function.position("kind").and_then(|at| arguments.get(at)) {
+                Some(DataExpression::Constant(Value::Integer(kind))) => Some(u8::try_from(*kind).ok()?),
+                Some(_) => return None,
+                None => None,
+            };
+            match function.result {
+                ResultType::OfArgument => type_of(arguments.first()?, variables),
+                ResultType::Integer => Some(DataType::Integer(kind.unwrap_or(4))),
+                // Without KIND, REAL of a complex number has the kind of its argument.
+                ResultType::Real => kind.map(DataType::Real),
+                ResultType::Double => Some(DataType::Real(8)),
+                ResultType::Logical => Some(DataType::Logical(kind.unwrap_or(4))),
+                ResultType::Character | ResultType::Other => None,
+            }
+        }
+        DataExpression::Substring(..) | DataExpression::Unknown => None,
+    }
+}
+
+/// Converts a value to the type of the variable to which it is assigned. The result may be unknown.
+pub fn converted(value: &DataExpression, to: Option<DataType>, variables: &[DataVariable]) -> DataExpression {
+    let Some(from) = type_of(value, variables) else { return DataExpression::Unknown };
+    match (to, from) {
+        (Some(DataType::Integer(to)), DataType::Integer(from)) if from <= to => value.clone(),
+        (Some(DataType::Logical(_)), DataType::Logical(_)) => value.clone(),
+        (Some(DataType::Integer(to)), DataType::Integer(_)) if holds(to, value) => value.clone(),
+        (Some(DataType::Integer(4)), DataType::Real(_)) => DataExpression::Call("int".to_owned(), vec![value.clone()]),
+        (Some(DataType::Integer(to)), DataType::Integer(_) | DataType::Real(_)) => {
+            DataExpression::Call("int".to_owned(), vec![value.clone(), DataExpression::integer(to.into())])
+        }
+        (Some(DataType::Real(to)), DataType::Real(from)) if to == from => value.clone(),
+        (Some(DataType::Real(to)), DataType::Integer(_) | DataType::Real(_)) => {
+            DataExpression::Call("real".to_owned(), vec![value.clone(), DataExpression::integer(to.into())])
+        }
+        (Some(DataType::Complex(to)), DataType::Complex(from)) if to == from => value.clone(),
+        (Some(DataType::Character(Some(to))), DataType::Character(Some(from))) if from <= to => value.clone(),
+        _ => DataExpression::Unknown,
+    }
+}
+
+/// Returns whether an expression is a constant that fits into integers of a kind.
+fn holds(kind: u8, value: &DataExpression) -> bool {
+    let DataExpression::Constant(Value::Integer(value)) = value else { return false };
+    DataType::integer_of_kind(*value, kind) == *value
+}

@@ -1,0 +1,532 @@
+//! Computes the conditions that must hold after each READ for the program not to fail. They are weakest preconditions,
+//! propagated backward over the program's graph until they reach a READ.
+//!
+//! Each failure point is analysed separately, assuming that the others pass. So the second of two consecutive tests
+//! does not mention the first. A condition moves above a READ only if the READ assigns none of its variables and an
+//! error in the READ stops the program.
+//!
+//! A condition is propagated around a loop with READs a fixed number of times. This can only weaken it, so a reported
+//! violation is always real. A loop without READs yields a condition for all values of its variable, or only for the
+//! first iteration if the loop can exit early. Only paths from a READ to the failure point are visited.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use fixedbitset::FixedBitSet;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::analysis::inputs::code::{
+    CodeLine, CodeNodeId, DoLoop, NodeKind, ReadStatement, changed_variables, defined_variables, successors,
+    variable_of,
+};
+use crate::analysis::inputs::evaluate::{DataEvaluator, Store};
+use crate::analysis::inputs::expression::{DataExpression, DataOperator, DataVariableId, Value, converted, simplified};
+use crate::analysis::inputs::inline::InlinedProgram;
+use crate::limits;
+
+/// The maximum number of passes that propagate conditions around loops.
+const PASSES: usize = 3;
+/// The maximum number of nodes in a condition. Larger ones are dropped.
+const MAX_SIZE: usize = 200;
+
+/// A condition that must hold after a READ, and the failure that occurs otherwise.
+#[derive(Clone, PartialEq, Debug)]
+pub struct DataCondition {
+    /// The condition.
+    pub condition: DataExpression,
+    /// The line of the failure.
+    pub site: CodeLine,
+    /// The message of the failure.
+    pub message: String,
+    /// Whether unknown parts were dropped, so that the full condition may still hold.
+    pub is_approximate: bool,
+}
+
+/// The conditions after each READ.
+pub type Needs = FxHashMap<CodeNodeId, Vec<DataCondition>>;
+
+/// A program with the control-flow information that its conditions need.
+pub struct Flow<'p> {
+    /// The program.
+    pub program: &'p InlinedProgram,
+    /// The reachable nodes, in topological order apart from loops.
+    pub order: Vec<CodeNodeId>,
+    /// The position of each node in that order.
+    pub position: Vec<usize>,
+    /// The nodes from which every path leads to a failure without a READ.
+    pub is_dead: Vec<bool>,
+    /// The nodes after which nothing is read.
+    pub is_end: Vec<bool>,
+    /// The predecessors of each node.
+    pub predecessors: Vec<Vec<CodeNodeId>>,
+    /// The DO loops by their heads.
+    loops: FxHashMap<CodeNodeId, Rounds>,
+}
+
+/// The properties of a DO loop's body.
+struct Rounds {
+    /// Whether the body reads or repositions a file.
+    reads: bool,
+    /// The variables that the body may change.
+    changed: FxHashSet<DataVariableId>,
+    /// Whether the body may leave the loop other than by a failure.
+    may_be_left: bool,
+}
+
+impl<'p> Flow<'p> {
+    /// Analyses the control flow of a program.
+    pub fn new(program: &'p InlinedProgram) -> Self {
+        let order = program.order();
+        let mut predecessors = vec![Vec::new(); program.nodes.len()];
+        for &node in &order {
+            for next in successors(&program.nodes[node].kind) {
+                predecessors[next].push(node);
+            }
+        }
+        let mut is_dead = vec![false; program.nodes.len()];
+        let mut pending: Vec<CodeNodeId> =
+            order.iter().copied().filter(|&it| matches!(program.nodes[it].kind, NodeKind::Fail(_))).collect();
+        while let Some(node) = pending.pop() {
+            if std::mem::replace(&mut is_dead[node], true) {
+                continue;
+            }
+            for &before in &predecessors[node] {
+                let kind = &program.nodes[before].kind;
+                let is_read = matches!(kind, NodeKind::Read(_));
+                if !is_read && successors(kind).iter().all(|&next| is_dead[next]) {
+                    pending.push(before);
+                }
+            }
+        }
+        let mut position = vec![0; program.nodes.len()];
+        order.iter().enumerate().for_each(|(index, &node)| position[node] = index);
+        let is_end = vec![false; program.nodes.len()];
+        let mut flow = Flow { program, order, position, is_dead, is_end, predecessors, loops: FxHashMap::default() };
+        flow.find_ends();
+        let is_loop = |node: &&CodeNodeId| matches!(program.nodes[**node].kind, NodeKind::Do(_));
+        flow.loops = flow.order.iter().filter(is_loop).map(|&head| (head, flow.rounds(head))).collect();
+        flow
+    }
+
+    fn find_ends(&mut self) {
+        let nodes = &self.program.nodes;
+        let reads = |node: &&CodeNodeId| matches!(nodes[**node].kind, NodeKind::Read(_) | NodeKind::Lost);
+        let targets: Vec<CodeNodeId> = self.order.iter().filter(reads).copied().collect();
+        let before = self.reaching(&targets, None);
+        for &node in &self.order {
+            self.is_end[node] = !before.contains(&node);
+        }
+    }
+
+    /// Returns the nodes from which `targets` can be reached without passing `without`.
+    pub fn reaching(&self, targets: &[CodeNodeId], without: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
+        let mut found = FxHashSet::default();
+        let mut pending = targets.to_vec();
+        while let Some(node) = pending.pop() {
+            if Some(node) != without && found.insert(node) {
+                pending.extend(&self.predecessors[node]);
+            }
+        }
+        found
+    }
+
+    /// Returns the nodes whose conditions depend on that of `node`: its predecessors, and the ends of their loop
+    /// bodies.
+    fn depending(&self, node: CodeNodeId) -> impl Iterator<Item = CodeNodeId> {
+        self.predecessors[node].iter().flat_map(|&before| self.ends_of_rounds(before).chain([before]))
+    }
+
+    /// Returns the nodes that lead back to the head of a DO loop.
+    fn ends_of_rounds(&self, head: CodeNodeId) -> impl Iterator<Item = CodeNodeId> {
+        let is_again =
+            move |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::Again(to) if to == head);
+        self.predecessors[head].iter().copied().filter(is_again)
+    }
+
+    /// Analyses the body of a DO loop.
+    fn rounds(&self, head: CodeNodeId) -> Rounds {
+        let again: Vec<CodeNodeId> = self.ends_of_rounds(head).collect();
+        let nodes = self.reaching(&again, Some(head));
+        let leaves = |node: &CodeNodeId| {
+            let next = successors(&self.program.nodes[*node].kind);
+            next.iter().any(|next| *next != head && !nodes.contains(next) && !self.is_dead[*next])
+        };
+        let may_be_left = nodes.iter().any(leaves);
+        Rounds { reads: self.has_reads(&nodes), changed: self.changed(&nodes), may_be_left }
+    }
+
+    /// Returns whether the body of a DO loop reads or repositions a file.
+    pub fn reads_in_rounds(&self, head: CodeNodeId) -> bool {
+        self.loops.get(&head).is_some_and(|rounds| rounds.reads)
+    }
+
+    /// Returns the variables that nodes may change.
+    pub fn changed(&self, nodes: &FxHashSet<CodeNodeId>) -> FxHashSet<DataVariableId> {
+        nodes.iter().flat_map(|&node| changed_variables(&self.program.nodes[node].kind)).collect()
+    }
+
+    /// Returns whether any of the nodes reads or repositions a file.
+    pub fn has_reads(&self, nodes: &FxHashSet<CodeNodeId>) -> bool {
+        nodes.iter().any(|&node| {
+            matches!(
+                self.program.nodes[node].kind,
+                NodeKind::Read(_) | NodeKind::Open(_) | NodeKind::Position(..) | NodeKind::Lost
+            )
+        })
+    }
+
+    /// Returns the failure sites with their nodes. A line with several messages counts as several sites.
+    fn failures(&self) -> Vec<(CodeLine, Vec<CodeNodeId>)> {
+        let mut found: Vec<(CodeLine, Vec<CodeNodeId>)> = Vec::new();
+        let mut known: FxHashMap<(CodeLine, &str), usize> = FxHashMap::default();
+        for &node in &self.order {
+            let NodeKind::Fail(message) = &self.program.nodes[node].kind else { continue };
+            let site = self.program.nodes[node].site;
+            let at = *known.entry((site, message)).or_insert_with(|| {
+                found.push((site, Vec::new()));
+                found.len() - 1
+            });
+            found[at].1.push(node);
+        }
+        found
+    }
+
+    /// Returns the READs and the nodes that are reachable from them.
+    fn behind_reads(&self) -> FixedBitSet {
+        let mut found = FixedBitSet::with_capacity(self.program.nodes.len());
+        let is_read = |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::Read(_));
+        let mut pending: Vec<CodeNodeId> = self.order.iter().copied().filter(is_read).collect();
+        while let Some(node) = pending.pop() {
+            if !found.put(node) {
+                pending.extend(successors(&self.program.nodes[node].kind));
+            }
+        }
+        found
+    }
+
+    /// Returns the conditions after all READs. With `approximate`, partly unknown conditions are included.
+    pub fn needs(&self, approximate: bool) -> Needs {
+        let mut needs = Needs::default();
+        let behind_reads = self.behind_reads();
+        for (site, nodes) in self.failures() {
+            if !nodes.iter().any(|&node| behind_reads.contains(node)) {
+                continue;
+            }
+            let message = match &self.program.nodes[nodes[0]].kind {
+                NodeKind::Fail(message) => message.clone(),
+                _ => String::new(),
+            };
+            for (read, conditions) in FailurePropagation::conditions(self, &nodes, &behind_reads, approximate) {
+                let of_read = needs.entry(read).or_default();
+                for condition in conditions {
+                    let is_approximate = !can_be(&condition, false);
+                    let condition = if is_approximate { known_part(&condition) } else { Some(condition) };
+                    let condition = condition.filter(|it| !is_approximate || approximate && can_be(it, false));
+                    let condition = condition.map(|it| simplified(&it, &self.program.variables));
+                    let Some(condition) = condition.filter(|it| !always_holds(it)) else { continue };
+                    let need = DataCondition { condition, site, message: message.clone(), is_approximate };
+                    if !of_read.contains(&need) {
+                        of_read.push(need);
+                    }
+                }
+            }
+        }
+        for of_read in needs.values_mut() {
+            // The simplest conditions come first, because a value that violates one becomes unknown for the others.
+            of_read.sort_by_key(|need| (need.is_approximate, variable_count(&need.condition), need.site));
+        }
+        needs
+    }
+}
+
+/// The backward propagation of conditions from one failure site.
+struct FailurePropagation<'f, 'p> {
+    flow: &'f Flow<'p>,
+    targets: &'f [CodeNodeId],
+    /// The conditions before nodes. Most nodes have none.
+    conditions: FxHashMap<CodeNodeId, Rc<DataExpression>>,
+    /// The conditions that are attached to READs.
+    kept: BTreeMap<CodeNodeId, Vec<DataExpression>>,
+    /// The condition of nodes that are not visited.
+    nothing: Rc<DataExpression>,
+}
+
+impl<'f, 'p> FailurePropagation<'f, 'p> {
+    /// Returns the conditions that are attached to READs. Only the predecessors of changed nodes are visited, last
+    /// first, so the work stops where the condition does.
+    fn conditions(
+        flow: &'f Flow<'p>,
+        targets: &'f [CodeNodeId],
+        behind_reads: &FixedBitSet,
+        approximate: bool,
+    ) -> BTreeMap<CodeNodeId, Vec<DataExpression>> {
+        let nothing = Rc::new(DataExpression::logical(true));
+        let mut backward =
+            FailurePropagation { flow, targets, conditions: FxHashMap::default(), kept: BTreeMap::new(), nothing };
+        let mut next_pass: BTreeSet<usize> = targets.iter().map(|&node| flow.position[node]).collect();
+        for _ in 0..PASSES {
+            let mut pending = std::mem::take(&mut next_pass);
+            while let Some(position) = pending.pop_last() {
+                let node = flow.order[position];
+                if behind_reads.contains(node) && backward.update(node, approximate) {
+                    for before in flow.depending(node).map(|before| flow.position[before]) {
+                        if before < position {
+                            pending.insert(before)
+                        } else {
+                            next_pass.insert(before)
+                        };
+                    }
+                }
+            }
+        }
+        backward.kept
+    }
+
+    /// Recomputes the condition before a node, and returns whether it changed.
+    fn update(&mut self, node: CodeNodeId, approximate: bool) -> bool {
+        let mut condition = self.before(node);
+        let is_new = Rc::strong_count(&condition) == 1;
+        if is_new && (limits::exceeds!(condition.size(), MAX_SIZE) || !approximate && !can_be(&condition, false)) {
+            condition = Rc::clone(&self.nothing);
+        }
+        let has_changed = condition != self.condition_before(node);
+        self.conditions.insert(node, condition);
+        has_changed
+    }
+
+    /// Returns the current condition before a node.
+    fn condition_before(&self, node: CodeNodeId) -> Rc<DataExpression> {
+        Rc::clone(self.conditions.get(&node).unwrap_or(&self.nothing))
+    }
+
+    /// Returns the condition before a node, with some variables made unknown.
+    fn without(&self, node: CodeNodeId, is_one: &impl Fn(DataVariableId) -> bool) -> Rc<DataExpression> {
+        let condition = self.condition_before(node);
+        if condition.mentions(is_one) { Rc::new(condition.without(is_one)) } else { condition }
+    }
+
+    fn before(&mut self, node: CodeNodeId) -> Rc<DataExpression> {
+        let program = self.flow.program;
+        match &program.nodes[node].kind {
+            NodeKind::Pass(next) | NodeKind::Position(_, _, next) => self.condition_before(*next),
+            NodeKind::Again(head) => Rc::new(self.next_round(*head)),
+            NodeKind::Assign(place, value, next) => self.assigned(place, value, *next),
+            NodeKind::Allocate(variable, _, next) => self.without(*next, &|it| it == *variable),
+            NodeKind::Forget(variables, next) => self.without(*next, &|it| variables.binary_search(&it).is_ok()),
+            NodeKind::Open(open) => self.without(open.next, &|it| Some(it) == open.new_unit),
+            NodeKind::Branch(condition, then, otherwise) => self.branch(condition, *then, *otherwise),
+            NodeKind::Do(of) => Rc::new(self.loop_of(node, of)),
+            NodeKind::Read(read) => Rc::new(self.read(node, read)),
+            NodeKind::Fail(_) if self.targets.contains(&node) => Rc::new(DataExpression::logical(false)),
+            NodeKind::Fail(_) | NodeKind::Stop | NodeKind::Return | NodeKind::Lost | NodeKind::Call(_) => {
+                Rc::clone(&self.nothing)
+            }
+        }
+    }
+
+    fn assigned(&self, place: &DataExpression, value: &DataExpression, next: CodeNodeId) -> Rc<DataExpression> {
+        let after = self.condition_before(next);
+        let variables = &self.flow.program.variables;
+        let Some(variable) = variable_of(place) else { return after };
+        if !after.mentions(&|it| it == variable) {
+            return after;
+        }
+        let of = &variables[variable.index()];
+        let value = match value {
+            _ if of.is_opaque => DataExpression::Unknown,
+            value => converted(value, of.data_type, variables),
+        };
+        Rc::new(match place {
+            DataExpression::Variable(_) if of.bounds.is_empty() => after.with_value(variable, &value),
+            DataExpression::Element(_, indices) => after.replaced(&|part| match part {
+                DataExpression::Element(it, others) if *it == variable => {
+                    let is_constant = |it: &DataExpression| matches!(it, DataExpression::Constant(_));
+                    if others == indices {
+                        Some(value.clone())
+                    } else if others.iter().chain(indices).all(is_constant) {
+                        Some(part.clone())
+                    } else {
+                        Some(DataExpression::Unknown)
+                    }
+                }
+                DataExpression::Variable(it) | DataExpression::Section(it, _) if *it == variable => {
+                    Some(DataExpression::Unknown)
+                }
+                _ => None,
+            }),
+            _ => after.without(&|it| it == variable),
+        })
+    }
+
+    fn branch(&self, condition: &DataExpression, then: CodeNodeId, otherwise: CodeNodeId) -> Rc<DataExpression> {
+        let (first, second) = (self.condition_before(then), self.condition_before(otherwise));
+        if Rc::ptr_eq(&first, &second) || first == second {
+            return first;
+        }
+        if !self.flow.is_dead[then] && !self.flow.is_dead[otherwise] {
+            // A conjunct that both branches need is needed unconditionally.
+            let [first, second] = [first, second].map(|of| Rc::unwrap_or_clone(of).conjuncts());
+            let of_first = first
+                .iter()
+                .map(|it| if second.contains(it) { it.clone() } else { guarded(|| condition.clone().not(), it) });
+            let of_second = second.iter().filter(|it| !first.contains(it)).map(|it| guarded(|| condition.clone(), it));
+            return Rc::new(of_first.chain(of_second).fold(DataExpression::logical(true), DataExpression::and));
+        }
+        // Code after another site's failure is unreachable, so the path that avoids it needs no guard.
+        let first = match self.flow.is_dead[otherwise] {
+            true if second.is_logical(true) => return first,
+            true => first.as_ref().clone(),
+            false => guarded(|| condition.clone().not(), &first),
+        };
+        let second = match self.flow.is_dead[then] {
+            true => second.as_ref().clone(),
+            false => guarded(|| condition.clone(), &second),
+        };
+        Rc::new(first.and(second))
+    }
+
+    /// Returns the condition before a loop.
+    fn loop_of(&self, head: CodeNodeId, of: &DoLoop) -> DataExpression {
+        let is_own = |it: DataVariableId| it == of.variable;
+        if of.lower.mentions(&is_own) || of.upper.mentions(&is_own) {
+            return DataExpression::logical(true);
+        }
+        let Some(rounds) = self.flow.loops.get(&head) else { return DataExpression::logical(true) };
+        let Some(step) = of.step else { return DataExpression::logical(true) };
+        let compare = if step > 0 { DataOperator::LessEqual } else { DataOperator::GreaterEqual };
+        let runs = || DataExpression::binary(compare, of.lower.clone(), of.upper.clone());
+        let (body, after) = (self.condition_before(of.body), self.condition_before(of.after));
+        if rounds.reads {
+            let first = body.with_value(of.variable, &of.lower);
+            return guarded(|| runs().not(), &first).and(guarded(runs, &after.with_value(of.variable, &of.lower)));
+        }
+        let is_changed = |it: DataVariableId| rounds.changed.contains(&it);
+        let after = if rounds.may_be_left {
+            DataExpression::logical(true)
+        } else {
+            after.without(&|it| is_changed(it) || it == of.variable)
+        };
+        let body = body.without(&|it| is_changed(it) && it != of.variable);
+        let body = if rounds.may_be_left || is_changed(of.variable) || !body.mentions(&is_own) {
+            guarded(|| runs().not(), &body.with_value(of.variable, &of.lower))
+        } else {
+            every(of, step, body)
+        };
+        body.and(after)
+    }
+
+    /// Returns the condition at the end of an iteration of a loop that reads.
+    fn next_round(&self, head: CodeNodeId) -> DataExpression {
+        let NodeKind::Do(of) = &self.flow.program.nodes[head].kind else { return DataExpression::logical(true) };
+        let rounds = self.flow.loops.get(&head).filter(|rounds| rounds.reads);
+        let (Some(Rounds { changed, .. }), Some(step)) = (rounds, of.step) else {
+            return DataExpression::logical(true);
+        };
+        let is_fixed = !of.upper.mentions(&|it| changed.contains(&it) || it == of.variable);
+        if !is_fixed || changed.contains(&of.variable) {
+            return DataExpression::logical(true);
+        }
+        let next = DataExpression::binary(
+            DataOperator::Add,
+            DataExpression::Variable(of.variable),
+            DataExpression::integer(step),
+        );
+        let compare = if step > 0 { DataOperator::LessEqual } else { DataOperator::GreaterEqual };
+        let runs = || DataExpression::binary(compare, next.clone(), of.upper.clone());
+        let (body, after) = (
+            self.condition_before(of.body).with_value(of.variable, &next),
+            self.condition_before(of.after).with_value(of.variable, &next),
+        );
+        guarded(|| runs().not(), &body).and(guarded(runs, &after))
+    }
+
+    /// Returns the condition before a READ: the conjuncts on variables that it does not define, provided that it cannot
+    /// continue without reading.
+    fn read(&mut self, node: CodeNodeId, read: &ReadStatement) -> DataExpression {
+        self.kept.remove(&node);
+        let defined = defined_variables(read);
+        let is_caught = read.end.is_some() || read.error.is_some();
+        let mut passed = DataExpression::logical(true);
+        for condition in self.condition_before(read.next).as_ref().clone().conjuncts() {
+            if !is_caught && !condition.mentions(&|it| defined.contains(&it)) {
+                passed = passed.and(condition);
+            } else {
+                self.kept.entry(node).or_default().push(condition);
+            }
+        }
+        passed
+    }
+}
+
+/// Returns whether a condition holds for all values, as when it tests a default value.
+fn always_holds(condition: &DataExpression) -> bool {
+    DataEvaluator { variables: &[], cells: &Store::new(&[]), counts_broken: true, bound: None }
+        .truth(&condition.without(&|_| true))
+        == Some(true)
+}
+
+/// Counts the variables in a condition.
+fn variable_count(condition: &DataExpression) -> usize {
+    let mut found = FxHashSet::default();
+    condition.variables(&mut |variable| {
+        found.insert(variable);
+    });
+    found.len()
+}
+
+/// Builds "guard or condition", conjunct by conjunct.
+fn guarded(guard: impl FnOnce() -> DataExpression, condition: &DataExpression) -> DataExpression {
+    if condition.is_logical(true) {
+        return condition.clone();
+    }
+    let guard = guard();
+    if guard.is_logical(true) {
+        return guard;
+    }
+    let parts = condition.clone().conjuncts().into_iter();
+    parts.fold(DataExpression::logical(true), |all, part| all.and(guard.clone().or(part)))
+}
+
+/// Quantifies a condition over the values of a loop variable, conjunct by conjunct.
+fn every(of: &DoLoop, step: i64, condition: DataExpression) -> DataExpression {
+    let parts = condition.conjuncts().into_iter();
+    parts.fold(DataExpression::logical(true), |all, condition| {
+        all.and(DataExpression::All {
+            variable: of.variable,
+            lower: Box::new(of.lower.clone()),
+            upper: Box::new(of.upper.clone()),
+            step,
+            condition: Box::new(condition),
+        })
+    })
+}
+
+/// Drops the unknown alternatives and conjuncts of a condition. Returns `None` if nothing remains.
+fn known_part(condition: &DataExpression) -> Option<DataExpression> {
+    match condition {
+        DataExpression::Or(parts) => parts.iter().filter_map(known_part).reduce(DataExpression::or),
+        DataExpression::And(parts) => parts.iter().filter_map(known_part).reduce(DataExpression::and),
+        DataExpression::All { variable, lower, upper, step, condition } => Some(DataExpression::All {
+            variable: *variable,
+            lower: lower.clone(),
+            upper: upper.clone(),
+            step: *step,
+            condition: Box::new(known_part(condition)?),
+        }),
+        other => (!other.has_unknown()).then(|| other.clone()),
+    }
+}
+
+/// Returns whether a condition can evaluate to `truth` for some values.
+fn can_be(condition: &DataExpression, truth: bool) -> bool {
+    match condition {
+        DataExpression::Constant(Value::Logical(value)) => *value == truth,
+        DataExpression::And(parts) if truth => parts.iter().all(|part| can_be(part, truth)),
+        DataExpression::And(parts) => parts.iter().any(|part| can_be(part, truth)),
+        DataExpression::Or(parts) if truth => parts.iter().any(|part| can_be(part, truth)),
+        DataExpression::Or(parts) => parts.iter().all(|part| can_be(part, truth)),
+        DataExpression::Not(of) => can_be(of, !truth),
+        DataExpression::All { condition, .. } => can_be(condition, truth),
+        other => !other.has_unknown(),
+    }
+}

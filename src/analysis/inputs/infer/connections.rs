@@ -1,0 +1,146 @@
+//! A dataflow analysis that finds the OPEN statements that may have connected each unit.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use rustc_hash::FxHashMap;
+
+use crate::analysis::inputs::code::{CodeNodeId, NodeKind};
+use crate::analysis::inputs::expression::{DataExpression, DataVariableId};
+use crate::analysis::inputs::inline::InlinedProgram;
+
+/// An input/output unit.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub enum IoUnit {
+    /// A unit with a known number.
+    Number(i128),
+    /// The unit that a node assigned to a variable, by NEWUNIT or as an unknown number.
+    Given(CodeNodeId, DataVariableId),
+}
+
+impl IoUnit {
+    /// Unit 5, which is the same as `*` even after an OPEN connects it to another file.
+    pub const STANDARD_INPUT: IoUnit = IoUnit::Number(5);
+}
+
+/// The origin of a unit's connection.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub enum ConnectionSource {
+    /// No OPEN so far.
+    Never,
+    /// This OPEN.
+    Open(CodeNodeId),
+    /// The unit was closed.
+    Closed,
+}
+
+/// The file names in a program's OPEN statements.
+#[derive(Debug, Default)]
+pub struct FileNames {
+    of: Vec<DataExpression>,
+    by_node: FxHashMap<CodeNodeId, usize>,
+    by_variable: FxHashMap<DataVariableId, Vec<usize>>,
+}
+
+impl FileNames {
+    /// Collects the file names of a program.
+    pub fn new(program: &InlinedProgram) -> Self {
+        let mut names = FileNames::default();
+        for (node, of) in program.nodes.iter().enumerate() {
+            let NodeKind::Open(open) = &of.kind else { continue };
+            let Some(file) = open.file.as_ref().filter(|file| !file.has_unknown()) else { continue };
+            let index = names.of.iter().position(|known| known == file).unwrap_or_else(|| {
+                names.of.push(file.clone());
+                file.variables(&mut |variable| names.by_variable.entry(variable).or_default().push(names.of.len() - 1));
+                names.of.len() - 1
+            });
+            names.by_node.insert(node, index);
+        }
+        names
+    }
+}
+
+/// The OPENs that have used a file name with its current value.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+struct Opened {
+    nodes: BTreeSet<CodeNodeId>,
+    /// Whether the name may have changed since an earlier one.
+    has_changed: bool,
+}
+
+/// The connections of all units.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Connections {
+    units: Rc<BTreeMap<IoUnit, Rc<BTreeSet<ConnectionSource>>>>,
+    opened: Rc<BTreeMap<usize, Opened>>,
+}
+
+impl Connections {
+    /// Returns the possible origins of a unit's connection.
+    pub fn sources(&self, unit: IoUnit) -> Rc<BTreeSet<ConnectionSource>> {
+        self.units.get(&unit).cloned().unwrap_or_else(|| Rc::new([ConnectionSource::Never].into()))
+    }
+
+    /// Connects a unit.
+    pub fn connect(&mut self, unit: IoUnit, source: ConnectionSource) {
+        Rc::make_mut(&mut self.units).insert(unit, Rc::new([source].into()));
+    }
+
+    /// Resets a unit to never connected.
+    pub fn forget(&mut self, unit: IoUnit) {
+        if self.units.contains_key(&unit) {
+            Rc::make_mut(&mut self.units).remove(&unit);
+        }
+    }
+
+    /// Connects a unit by an OPEN. `is_constant` says whether its FILE= is a constant.
+    pub fn open(&mut self, unit: IoUnit, node: CodeNodeId, is_constant: bool, names: &FileNames) {
+        self.connect(unit, ConnectionSource::Open(node));
+        let Some(&name) = names.by_node.get(&node).filter(|_| !is_constant) else { return };
+        let opened = Rc::make_mut(&mut self.opened).entry(name).or_default();
+        if opened.has_changed {
+            *opened = Opened::default();
+        }
+        opened.nodes.insert(node);
+    }
+
+    /// Records that a variable may have changed.
+    pub fn change(&mut self, variable: DataVariableId, names: &FileNames) {
+        for name in names.by_variable.get(&variable).into_iter().flatten() {
+            if self.opened.get(name).is_some_and(|opened| !opened.has_changed) {
+                Rc::make_mut(&mut self.opened).entry(*name).or_default().has_changed = true;
+            }
+        }
+    }
+
+    /// Returns the earlier OPENs with the same file name as this one, if the name has not changed since.
+    pub fn earlier(&self, node: CodeNodeId, names: &FileNames) -> Option<BTreeSet<CodeNodeId>> {
+        match self.opened.get(names.by_node.get(&node)?) {
+            None => Some(BTreeSet::new()),
+            Some(opened) => (!opened.has_changed).then(|| opened.nodes.clone()),
+        }
+    }
+
+    /// Merges the connections of two paths.
+    pub fn merge(&self, other: &Connections) -> Connections {
+        let mut merged = self.clone();
+        if self.units != other.units {
+            for &unit in other.units.keys().chain(self.units.keys().filter(|unit| !other.units.contains_key(unit))) {
+                let (known, more) = (self.sources(unit), other.sources(unit));
+                if known != more && !more.is_subset(&known) {
+                    let all = if known.is_subset(&more) { more } else { Rc::new(&*known | &*more) };
+                    Rc::make_mut(&mut merged.units).insert(unit, all);
+                }
+            }
+        }
+        if self.opened != other.opened {
+            let opened = Rc::make_mut(&mut merged.opened);
+            for (name, of) in other.opened.iter() {
+                let there = opened.entry(*name).or_default();
+                there.nodes.extend(&of.nodes);
+                there.has_changed |= of.has_changed;
+            }
+        }
+        merged
+    }
+}

@@ -1,0 +1,292 @@
+//! Propagates constants through the graph to find the unit of each READ statement.
+//!
+//! An unknown value, such as a unit from a function or from NEWUNIT, is identified by the statement that produced it.
+//! An OPEN and a READ with the same such value refer to the same unit.
+
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use rustc_hash::FxHashMap;
+
+use super::connections::{ConnectionSource, Connections, FileNames, IoUnit};
+use crate::analysis::inputs::code::{
+    CodeNodeId, NodeKind, Open, Positioning, defined_variables, renamed_by, successors, variable_of,
+};
+use crate::analysis::inputs::evaluate::{DataEvaluator, Store};
+use crate::analysis::inputs::expression::{DataExpression, DataVariable, DataVariableId, Value};
+use crate::analysis::inputs::inline::InlinedProgram;
+
+use super::conditions::Flow;
+
+/// The values of scalars that are constant on every path.
+pub type ConstantValues = FxHashMap<DataVariableId, Value>;
+
+/// The maximum number of visits to a node.
+const MAX_VISITS: usize = 60;
+
+/// The state before a node.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct ConstantState {
+    /// The values of scalars.
+    pub values: Rc<ConstantValues>,
+    /// The variables that hold the value which a node assigned to a variable.
+    symbols: Rc<FxHashMap<DataVariableId, (CodeNodeId, DataVariableId)>>,
+    /// The connections of the units.
+    pub connections: Connections,
+}
+
+impl ConstantState {
+    /// Returns the unit that an expression denotes, if it is known. No expression means standard input.
+    pub fn unit(&self, program: &InlinedProgram, unit: Option<&DataExpression>) -> Option<IoUnit> {
+        let Some(unit) = unit else { return Some(IoUnit::STANDARD_INPUT) };
+        if let DataExpression::Variable(variable) = unit
+            && let Some(&(node, of)) = self.symbols.get(variable)
+        {
+            return Some(IoUnit::Given(node, of));
+        }
+        match value(program, unit, &self.values) {
+            Some(Value::Integer(unit)) => Some(IoUnit::Number(unit)),
+            _ => None,
+        }
+    }
+
+    /// Merges the states of two paths.
+    fn merge(&self, other: &ConstantState) -> ConstantState {
+        ConstantState {
+            values: common(&self.values, &other.values),
+            symbols: common(&self.symbols, &other.symbols),
+            connections: self.connections.merge(&other.connections),
+        }
+    }
+
+    fn forget(&mut self, variable: DataVariableId, names: &FileNames) {
+        if self.values.contains_key(&variable) {
+            Rc::make_mut(&mut self.values).remove(&variable);
+        }
+        if self.symbols.contains_key(&variable) {
+            Rc::make_mut(&mut self.symbols).remove(&variable);
+        }
+        self.connections.change(variable, names);
+    }
+
+    /// Records that a node assigns an unknown value to a variable, which gets an identity of its own.
+    fn give(&mut self, node: CodeNodeId, variable: DataVariableId, flow: &ConstantFlow<'_>) {
+        self.forget(variable, flow.names);
+        if !flow.units[variable.index()] || !flow.is_followed(variable) {
+            return;
+        }
+        // An earlier execution of the node assigned a different value.
+        Rc::make_mut(&mut self.symbols).retain(|_, symbol| *symbol != (node, variable));
+        self.connections.forget(IoUnit::Given(node, variable));
+        Rc::make_mut(&mut self.symbols).insert(variable, (node, variable));
+    }
+}
+
+/// Returns the entries that two maps share.
+fn common<V: Clone + PartialEq>(
+    one: &Rc<FxHashMap<DataVariableId, V>>,
+    other: &Rc<FxHashMap<DataVariableId, V>>,
+) -> Rc<FxHashMap<DataVariableId, V>> {
+    let is_common = |(key, value): &(&DataVariableId, &V)| other.get(key) == Some(value);
+    if Rc::ptr_eq(one, other) || one.iter().all(|entry| is_common(&entry)) {
+        return Rc::clone(one);
+    }
+    Rc::new(one.iter().filter(is_common).map(|(key, value)| (*key, value.clone())).collect())
+}
+
+/// The constant propagation over a program.
+struct ConstantFlow<'p> {
+    program: &'p InlinedProgram,
+    names: &'p FileNames,
+    /// The variables that are tracked.
+    interesting: Vec<bool>,
+    /// The subset on which unit numbers depend.
+    units: Vec<bool>,
+}
+
+impl ConstantFlow<'_> {
+    fn is_followed(&self, variable: DataVariableId) -> bool {
+        self.interesting[variable.index()] && !self.program.variables[variable.index()].is_opaque
+    }
+
+    /// Returns the state after a node.
+    fn behind(&self, node: CodeNodeId, mut state: ConstantState) -> ConstantState {
+        match &self.program.nodes[node].kind {
+            NodeKind::Assign(DataExpression::Variable(target), of, _) => self.assign(node, *target, of, &mut state),
+            NodeKind::Assign(place, ..) => {
+                variable_of(place).iter().for_each(|it| state.forget(*it, self.names));
+            }
+            NodeKind::Forget(variables, _) => variables.iter().for_each(|it| state.give(node, *it, self)),
+            NodeKind::Do(of) => state.give(node, of.variable, self),
+            NodeKind::Read(read) => {
+                defined_variables(read).into_iter().for_each(|it| state.give(node, it, self));
+            }
+            NodeKind::Open(open) => self.open(node, open, &mut state),
+            NodeKind::Position(unit, Positioning::Close, _) => {
+                if let Some(unit) = state.unit(self.program, Some(unit)) {
+                    state.connections.connect(unit, ConnectionSource::Closed);
+                }
+            }
+            _ => {}
+        }
+        state
+    }
+
+    fn assign(&self, node: CodeNodeId, target: DataVariableId, of: &DataExpression, state: &mut ConstantState) {
+        if !self.is_followed(target) {
+            return state.forget(target, self.names);
+        }
+        let symbol = match of {
+            DataExpression::Variable(from) => state.symbols.get(from).copied(),
+            _ => None,
+        };
+        match (symbol, value(self.program, of, &state.values)) {
+            (Some(symbol), _) => {
+                state.forget(target, self.names);
+                Rc::make_mut(&mut state.symbols).insert(target, symbol);
+            }
+            (None, Some(value)) => {
+                state.forget(target, self.names);
+                Rc::make_mut(&mut state.values).insert(target, value);
+            }
+            (None, None) => state.give(node, target, self),
+        }
+    }
+
+    fn open(&self, node: CodeNodeId, open: &Open, state: &mut ConstantState) {
+        let unit = match open.new_unit {
+            Some(variable) => {
+                state.give(node, variable, self);
+                Some(IoUnit::Given(node, variable))
+            }
+            None => open.unit.as_ref().and_then(|unit| state.unit(self.program, Some(unit))),
+        };
+        let Some(unit) = unit else { return };
+        let is_connected = state.connections.sources(unit).iter().all(|it| matches!(it, ConnectionSource::Open(_)));
+        if open.file.is_some() || !is_connected {
+            let is_constant = value_of_name(self.program, open, state).is_some();
+            state.connections.open(unit, node, is_constant, self.names);
+        }
+    }
+}
+
+/// Returns the value of FILE=, if it is a constant.
+pub fn value_of_name(program: &InlinedProgram, open: &Open, state: &ConstantState) -> Option<String> {
+    match value(program, open.file.as_ref()?, &state.values)? {
+        Value::Character(text) => Some(String::from_utf8_lossy(&text).into_owned()),
+        _ => None,
+    }
+}
+
+/// Computes the state before each node.
+pub fn states(graph: &Flow<'_>, names: &FileNames) -> Vec<Option<ConstantState>> {
+    let Flow { program, order, position: place, .. } = graph;
+    let flow = ConstantFlow { program, names, interesting: interesting(graph, true), units: interesting(graph, false) };
+    let mut before: Vec<Option<ConstantState>> = vec![None; program.nodes.len()];
+    let mut behind = before.clone();
+    let mut pending = BTreeSet::from([place[program.entry]]);
+    // Work in passes: following a back edge at once would revisit all code after a loop for each iteration.
+    for _ in 0..MAX_VISITS {
+        let mut next_pass = BTreeSet::new();
+        while let Some(index) = pending.pop_first() {
+            let node = order[index];
+            let from = &graph.predecessors[node];
+            let is_come_back_to = from.iter().any(|&it| place[it] >= index);
+            let earlier = before[node].as_ref().filter(|_| is_come_back_to);
+            let mut ways = earlier.into_iter().chain(from.iter().filter_map(|&it| behind[it].as_ref()));
+            let first = ways.next().cloned().unwrap_or_default();
+            let state = ways.fold(first, |state, other| state.merge(other));
+            if (from.len() > 1 || is_come_back_to) && before[node].as_ref() == Some(&state) {
+                continue;
+            }
+            behind[node] = Some(flow.behind(node, state.clone()));
+            before[node] = Some(state);
+            for next in successors(&program.nodes[node].kind) {
+                if place[next] > index {
+                    pending.insert(place[next])
+                } else {
+                    next_pass.insert(place[next])
+                };
+            }
+        }
+        pending = next_pass;
+    }
+    before
+}
+
+/// Returns the variables on which units depend. With `with_values`, also includes those of file names and of the bounds
+/// of loops that read.
+fn interesting(graph: &Flow<'_>, with_values: bool) -> Vec<bool> {
+    let program = graph.program;
+    let mut found = vec![false; program.variables.len()];
+    let mark = |expression: &DataExpression, found: &mut Vec<bool>| {
+        expression.variables(&mut |variable| found[variable.index()] = true);
+    };
+    for &node in &graph.order {
+        match &program.nodes[node].kind {
+            NodeKind::Read(read) => read.unit.iter().for_each(|unit| mark(unit, &mut found)),
+            NodeKind::Position(unit, ..) => mark(unit, &mut found),
+            NodeKind::Do(of) if with_values && graph.reads_in_rounds(node) => {
+                [&of.lower, &of.upper].into_iter().for_each(|it| mark(it, &mut found))
+            }
+            NodeKind::Open(open) => {
+                open.unit.iter().chain(open.file.iter().filter(|_| with_values)).for_each(|it| mark(it, &mut found));
+                if let Some(unit) = open.new_unit {
+                    found[unit.index()] = true;
+                }
+            }
+            _ => {}
+        }
+    }
+    for _ in 0..8 {
+        let before = found.clone();
+        for node in &program.nodes {
+            if let NodeKind::Assign(DataExpression::Variable(target), value, _) = &node.kind
+                && found[target.index()]
+            {
+                mark(value, &mut found);
+            }
+        }
+        if before == found {
+            break;
+        }
+    }
+    found
+}
+
+/// Evaluates an expression with the known values. It uses a small table of its own, because a program has thousands of
+/// variables.
+pub fn evaluated<R>(
+    program: &InlinedProgram,
+    expression: &DataExpression,
+    known: &ConstantValues,
+    ask: impl Fn(&DataEvaluator<'_>, &DataExpression) -> R,
+) -> R {
+    let mut own = Vec::new();
+    expression.variables(&mut |variable| own.push(variable));
+    let number = |variable| DataVariableId(own.iter().position(|it| *it == variable).unwrap_or_default() as u32);
+    let variables: Vec<DataVariable> = own.iter().map(|variable| program.variables[variable.index()].clone()).collect();
+    let mut cells = Store::new(&variables);
+    for &variable in &own {
+        if let Some(cell) = cells.cell_mut(number(variable), 0) {
+            cell.value = known.get(&variable).cloned();
+        }
+    }
+    ask(
+        &DataEvaluator { variables: &variables, cells: &cells, counts_broken: true, bound: None },
+        &renamed_by(expression, &number),
+    )
+}
+
+/// Returns the value of an expression, if it is constant.
+pub fn value(program: &InlinedProgram, expression: &DataExpression, known: &ConstantValues) -> Option<Value> {
+    if let DataExpression::Constant(value) = expression {
+        return Some(value.clone());
+    }
+    let mut is_known = true;
+    expression.variables(&mut |variable| is_known &= known.contains_key(&variable));
+    if !is_known || expression.has_unknown() {
+        return None;
+    }
+    evaluated(program, expression, known, |evaluator, it| evaluator.scalar(it))
+}

@@ -1,0 +1,308 @@
+//! Assigns the READ statements of a plan to files, and finds where a file is reopened.
+//!
+//! A READ belongs to the OPEN statements that may have connected its unit. Two OPEN statements refer to the same file
+//! of the plan if they share a READ, or have the same unit and FILE= value.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use rustc_hash::FxHashMap;
+
+use super::conditions::Flow;
+use super::connections::{ConnectionSource, FileNames, IoUnit};
+use super::constants::{self, ConstantState};
+use crate::analysis::inputs::code::{CodeNodeId, NodeKind, Open, Positioning};
+use crate::analysis::inputs::inline::InlinedProgram;
+use crate::analysis::inputs::plan::{PlanFile, Step};
+
+/// The files of a plan, and which READ reads which.
+#[derive(Default)]
+pub struct DataFiles {
+    /// The files.
+    pub files: Vec<PlanFile>,
+    /// Which of them are text files that are read from the start.
+    is_text: Vec<bool>,
+    of_read: FxHashMap<CodeNodeId, usize>,
+    steps: FxHashMap<CodeNodeId, Vec<Step>>,
+}
+
+impl DataFiles {
+    /// Finds the files of a program.
+    pub fn new(flow: &Flow<'_>, states: &[Option<ConstantState>], names: &FileNames) -> Self {
+        let mut search = FileSearch {
+            flow,
+            states,
+            names,
+            connections: Vec::new(),
+            joined: Vec::new(),
+            same_name: Vec::new(),
+            reads: Vec::new(),
+        };
+        search.join_named();
+        search.join_read();
+        search.files()
+    }
+
+    /// Returns the file that a READ reads, if it is known.
+    pub fn of_read(&self, node: CodeNodeId) -> Option<usize> {
+        self.of_read.get(&node).copied()
+    }
+
+    /// Returns whether a file is a text file that is read from the start.
+    pub fn is_text(&self, file: usize) -> bool {
+        self.is_text.get(file).is_some_and(|it| *it)
+    }
+
+    /// Returns the effects of an OPEN or a positioning statement on the input files.
+    pub fn steps(&self, node: CodeNodeId) -> &[Step] {
+        self.steps.get(&node).map_or(&[], Vec::as_slice)
+    }
+}
+
+/// A connection that a READ may use: an OPEN, or the preconnected file of a unit.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Connection {
+    Open(CodeNodeId),
+    Default(IoUnit),
+}
+
+/// The search for the files of a program.
+struct FileSearch<'s, 'p> {
+    flow: &'s Flow<'p>,
+    states: &'s [Option<ConstantState>],
+    names: &'s FileNames,
+    connections: Vec<Connection>,
+    /// A union-find structure over the connections to the same file.
+    joined: Vec<usize>,
+    /// A union-find structure that joins only OPENs with the same name.
+    same_name: Vec<usize>,
+    /// The READs, each with a connection that it uses.
+    reads: Vec<(CodeNodeId, usize)>,
+}
+
+impl FileSearch<'_, '_> {
+    fn program(&self) -> &InlinedProgram {
+        self.flow.program
+    }
+
+    fn find(&self, connection: Connection) -> Option<usize> {
+        self.connections.iter().position(|it| *it == connection)
+    }
+
+    fn index(&mut self, connection: Connection) -> usize {
+        if let Some(known) = self.find(connection) {
+            return known;
+        }
+        self.connections.push(connection);
+        self.joined.push(self.joined.len());
+        self.joined.len() - 1
+    }
+
+    /// Returns the representative of a connection's file.
+    fn root(&self, mut of: usize) -> usize {
+        while self.joined[of] != of {
+            of = self.joined[of];
+        }
+        of
+    }
+
+    fn join(&mut self, one: usize, other: usize) {
+        let (one, other) = (self.root(one), self.root(other));
+        let (first, second) = (one.min(other), one.max(other));
+        self.joined[second] = first;
+    }
+
+    fn unit_of_open(&self, node: CodeNodeId, open: &Open) -> Option<IoUnit> {
+        match open.new_unit {
+            Some(variable) => Some(IoUnit::Given(node, variable)),
+            None => self.states[node].as_ref()?.unit(self.program(), Some(open.unit.as_ref()?)),
+        }
+    }
+
+    /// Joins the OPENs that one READ may use.
+    fn join_read(&mut self) {
+        let program = self.flow.program;
+        for &node in &self.flow.order {
+            let NodeKind::Read(read) = &program.nodes[node].kind else { continue };
+            let Some(state) = &self.states[node] else { continue };
+            let Some(unit) = state.unit(program, read.unit.as_ref()) else { continue };
+            let sources = state.connections.sources(unit);
+            let opens =
+                sources.iter().filter_map(|it| if let ConnectionSource::Open(open) = it { Some(*open) } else { None });
+            let opens: Vec<usize> = opens.map(|open| self.index(Connection::Open(open))).collect();
+            let of = match (opens.first(), unit) {
+                // Standard input, or a file that replaces it (`prog -in file`), is the program's input either way,
+                // unless standard input is read as well.
+                (Some(&first), IoUnit::STANDARD_INPUT) if opens.len() < sources.len() => {
+                    let default = self.find(Connection::Default(unit));
+                    if default.is_some_and(|default| self.root(default) != self.root(first)) {
+                        continue;
+                    }
+                    self.index(Connection::Default(unit))
+                }
+                (Some(&first), _) => first,
+                (None, IoUnit::Number(_)) => self.index(Connection::Default(unit)),
+                (None, IoUnit::Given(..)) => continue,
+            };
+            opens.iter().for_each(|&other| self.join(of, other));
+            self.reads.push((node, of));
+        }
+    }
+
+    fn opens(&self) -> Vec<(CodeNodeId, &Open)> {
+        let open = |&node: &CodeNodeId| match &self.flow.program.nodes[node].kind {
+            NodeKind::Open(open) => Some((node, open.as_ref())),
+            _ => None,
+        };
+        self.flow.order.iter().filter_map(open).collect()
+    }
+
+    /// Joins the OPENs of one unit with the same name.
+    fn join_named(&mut self) {
+        let mut known: BTreeMap<(Option<i128>, Option<String>), usize> = BTreeMap::new();
+        let program = self.flow.program;
+        for &node in &self.flow.order {
+            let NodeKind::Open(open) = &program.nodes[node].kind else { continue };
+            let Some(state) = &self.states[node] else { continue };
+            let unit = match self.unit_of_open(node, open) {
+                Some(IoUnit::Number(number)) => Some(number),
+                Some(IoUnit::Given(..)) => None,
+                None => continue,
+            };
+            let index = self.index(Connection::Open(node));
+            let name = constants::value_of_name(program, open, state);
+            if open.file.is_none() && unit.is_none() {
+                continue;
+            }
+            if open.file.is_none() || name.is_some() {
+                let other = *known.entry((unit, name)).or_insert(index);
+                self.join(other, index);
+                continue;
+            }
+            for earlier in state.connections.earlier(node, self.names).into_iter().flatten() {
+                let NodeKind::Open(other) = &program.nodes[earlier].kind else { continue };
+                if self.unit_of_open(earlier, other) == self.unit_of_open(node, open) {
+                    let other = self.index(Connection::Open(earlier));
+                    self.join(other, index);
+                }
+            }
+        }
+        self.same_name = (0..self.joined.len()).map(|index| self.root(index)).collect();
+    }
+
+    /// Returns the files that are read.
+    fn files(mut self) -> DataFiles {
+        let mut files = DataFiles::default();
+        let mut of_root: BTreeMap<usize, usize> = BTreeMap::new();
+        for (node, of) in std::mem::take(&mut self.reads) {
+            let file = *of_root.entry(self.root(of)).or_insert_with(|| {
+                let unit = match self.connections[of] {
+                    Connection::Default(IoUnit::STANDARD_INPUT) => "*".to_owned(),
+                    Connection::Default(IoUnit::Number(unit)) => unit.to_string(),
+                    Connection::Default(IoUnit::Given(..)) | Connection::Open(_) => String::new(),
+                };
+                files.files.push(PlanFile { unit, ..PlanFile::default() });
+                files.is_text.push(true);
+                files.files.len() - 1
+            });
+            files.of_read.insert(node, file);
+        }
+        let opens = self.opens();
+        let file_of = |node: CodeNodeId| {
+            let index = self.find(Connection::Open(node))?;
+            of_root.get(&self.root(index)).copied()
+        };
+        let mut names: Vec<BTreeSet<usize>> = vec![BTreeSet::new(); files.files.len()];
+        for &(node, open) in &opens {
+            let Some((file, index)) = file_of(node).zip(self.find(Connection::Open(node))) else { continue };
+            let of = &mut files.files[file];
+            if let Some(IoUnit::Number(unit)) = self.unit_of_open(node, open)
+                && of.unit != "*"
+            {
+                of.unit = unit.to_string();
+            }
+            names[file].insert(self.same_name[index]);
+            let name =
+                self.states[node].as_ref().and_then(|state| constants::value_of_name(self.program(), open, state));
+            (of.name, of.expression) = match (names[file].len(), name) {
+                (1, Some(name)) => (Some(name), None),
+                (1, None) => (None, open.file_text.clone()),
+                _ => (None, None),
+            };
+            of.is_scratch |= open.is_scratch;
+            of.decimal_comma |= open.decimal_comma;
+            of.blank_zero |= open.blank_zero;
+            files.is_text[file] &= open.is_text;
+        }
+        for &(node, open) in &opens {
+            if let Some(file) = file_of(node) {
+                let step = self.opened(node, open, names[file].len() == 1, &|it| file_of(it) == Some(file));
+                files.steps.extend(step.map(|step| (node, vec![step(file)])));
+            }
+        }
+        self.position(&mut files, &of_root, &file_of);
+        files
+    }
+
+    /// Returns the effect of an OPEN on its file. `is_one` says whether all its OPENs have the same name.
+    fn opened(
+        &self,
+        node: CodeNodeId,
+        open: &Open,
+        is_one: bool,
+        is_same: &dyn Fn(CodeNodeId) -> bool,
+    ) -> Option<fn(usize) -> Step> {
+        let state = self.states[node].as_ref()?;
+        let unit = self.unit_of_open(node, open)?;
+        let before = state.connections.sources(unit);
+        let is_still = |it: &ConnectionSource| matches!(it, ConnectionSource::Open(other) if is_same(*other));
+        let is_constant = open.file.is_none() || constants::value_of_name(self.program(), open, state).is_some();
+        let is_known = is_constant || state.connections.earlier(node, self.names).is_some();
+        if open.file.is_none() && before.iter().all(|it| matches!(it, ConnectionSource::Open(_))) {
+            return None;
+        }
+        if !is_one || !is_known {
+            return Some(Step::Reopen);
+        }
+        if before.iter().any(is_still) {
+            // Reopening a file that is still connected does not change its position.
+            let is_sure = before.iter().all(|it| is_still(it) || *it == ConnectionSource::Never);
+            return if is_sure { None } else { Some(Step::Move) };
+        }
+        Some(Step::Rewind)
+    }
+
+    /// Determines the effects of REWIND, BACKSPACE, ENDFILE and WRITE on files.
+    fn position(
+        &self,
+        files: &mut DataFiles,
+        of_root: &BTreeMap<usize, usize>,
+        file_of: &dyn Fn(CodeNodeId) -> Option<usize>,
+    ) {
+        for &node in &self.flow.order {
+            let NodeKind::Position(unit, positioning, _) = &self.program().nodes[node].kind else { continue };
+            let Some(state) = &self.states[node] else { continue };
+            let Some(unit) = state.unit(self.program(), Some(unit)) else {
+                if matches!(positioning, Positioning::Rewind | Positioning::Back) {
+                    files.steps.insert(node, (0..files.files.len()).map(Step::Move).collect());
+                }
+                continue;
+            };
+            let sources = state.connections.sources(unit);
+            let found = sources.iter().filter_map(|&source| match source {
+                ConnectionSource::Open(open) => file_of(open),
+                ConnectionSource::Never | ConnectionSource::Closed => {
+                    let index = self.find(Connection::Default(unit))?;
+                    of_root.get(&self.root(index)).copied()
+                }
+            });
+            let found: BTreeSet<usize> = found.collect();
+            let step = match positioning {
+                Positioning::Close => continue,
+                Positioning::Rewind if found.len() == 1 => Step::Rewind,
+                Positioning::Back if found.len() == 1 => Step::Back,
+                Positioning::Rewind | Positioning::Back | Positioning::Unknown => Step::Move,
+            };
+            files.steps.insert(node, found.into_iter().map(step).collect());
+        }
+    }
+}

@@ -1,0 +1,119 @@
+//! Finds the point where the paths after a branch join, even if some bypass it, and whether they always fail.
+
+use std::collections::VecDeque;
+
+use fixedbitset::FixedBitSet;
+use rustc_hash::FxHashSet;
+
+use super::structure::{Common, MergePoint, Structure};
+use crate::analysis::inputs::code::{CodeNodeId, NodeKind, successors};
+
+/// The number of nodes after a READ that are tried before a full search.
+const NEAR: usize = 200;
+
+/// The maximum number of non-reading nodes that are duplicated when both paths after a branch share them.
+const MAX_REPEATED: usize = 48;
+
+impl Structure<'_, '_> {
+    /// Returns the nodes that the paths after a node share, unless they are to be duplicated.
+    pub(super) fn common(&self, node: CodeNodeId, ways: [CodeNodeId; 2], join: Option<CodeNodeId>) -> Option<Common> {
+        if ways.iter().any(|&way| Some(way) == join || self.is_terminal[way]) {
+            return None;
+        }
+        let [first, second] = ways.map(|way| self.reached(way, join));
+        let common: FxHashSet<CodeNodeId> = first.intersection(&second).copied().collect();
+        if !self.flow.has_reads(&common) {
+            let is_tangle =
+                common.len() > MAX_REPEATED && !self.flow.has_reads(&first) && !self.flow.has_reads(&second);
+            return is_tangle.then(|| Common::Tangle(&first | &second));
+        }
+        let before: FxHashSet<CodeNodeId> = first.union(&second).filter(|it| !common.contains(it)).copied().collect();
+        let enters = |from: &CodeNodeId| successors(&self.program.nodes[*from].kind).into_iter();
+        let mut entries: Vec<CodeNodeId> = ways.into_iter().filter(|it| common.contains(it)).collect();
+        entries.extend(before.iter().flat_map(enters).filter(|it| common.contains(it)));
+        let at = *entries.first()?;
+        if entries.iter().any(|&other| other != at) || before.contains(&node) || common.contains(&node) {
+            return None;
+        }
+        let is_join = |it: CodeNodeId| {
+            let to = self.through(it, join);
+            Some(to) == join && self.jump(to).is_none()
+        };
+        let is_passed = before.iter().flat_map(enters).chain(ways).any(is_join);
+        Some(Common::Merge(MergePoint { at, before, behind: common, is_passed }))
+    }
+
+    /// Returns the nodes that are reachable from a node before a join, the end or an enclosing loop.
+    pub(super) fn reached(&self, from: CodeNodeId, join: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
+        let mut found = FxHashSet::default();
+        let mut pending = vec![from];
+        while let Some(node) = pending.pop() {
+            if found.contains(&node) {
+                continue;
+            }
+            let to = self.through(node, join);
+            let is_outside = Some(to) == join || self.is_terminal[node] || self.is_around(to);
+            if !is_outside {
+                let mut at = node;
+                while found.insert(at) && at != to {
+                    at = successors(&self.program.nodes[at].kind)[0];
+                }
+                pending.extend(successors(&self.program.nodes[to].kind));
+            }
+        }
+        found
+    }
+
+    /// Skips nodes that do nothing, up to a join or an enclosing loop.
+    fn through(&self, from: CodeNodeId, join: Option<CodeNodeId>) -> CodeNodeId {
+        let mut node = from;
+        for _ in 0..self.program.nodes.len() {
+            match &self.program.nodes[node].kind {
+                _ if Some(node) == join || self.is_around(node) => return node,
+                NodeKind::Pass(next) | NodeKind::Again(next) => node = *next,
+                _ => return node,
+            }
+        }
+        from
+    }
+
+    /// Returns whether a node is the head or the exit target of an enclosing loop.
+    pub(super) fn is_around(&self, node: CodeNodeId) -> bool {
+        self.around.iter().any(|around| around.after == Some(node) || around.head == Some(node))
+    }
+
+    /// Returns whether a path from a node may fail before it reaches the code after `next`, or the next READ.
+    pub(super) fn may_fail(&self, from: CodeNodeId, next: CodeNodeId) -> bool {
+        // Usually the paths join at once.
+        [NEAR, usize::MAX].into_iter().all(|most| self.fails_outside(from, &self.behind(next, most)))
+    }
+
+    /// Returns whether a path from a node fails without passing a READ or one of some nodes.
+    fn fails_outside(&self, from: CodeNodeId, behind: &FixedBitSet) -> bool {
+        let mut met = FxHashSet::default();
+        let mut pending = vec![from];
+        while let Some(node) = pending.pop() {
+            let kind = &self.program.nodes[node].kind;
+            if matches!(kind, NodeKind::Fail(_)) {
+                return true;
+            }
+            if !behind.contains(node) && met.insert(node) && !matches!(kind, NodeKind::Read(_)) {
+                pending.extend(successors(kind));
+            }
+        }
+        false
+    }
+
+    /// Returns the nodes that are reachable from a node in at most `most` steps, including itself.
+    fn behind(&self, from: CodeNodeId, most: usize) -> FixedBitSet {
+        let mut found = FixedBitSet::with_capacity(self.program.nodes.len());
+        let mut pending = VecDeque::from([from]);
+        for _ in 0..most {
+            let Some(node) = pending.pop_front() else { break };
+            if !found.put(node) {
+                pending.extend(successors(&self.program.nodes[node].kind));
+            }
+        }
+        found
+    }
+}

@@ -1,0 +1,142 @@
+//! Builds the steps for loops. A loop with READs becomes a repetition. After a loop without READs, the variables that
+//! it changes and the exit that it takes are unknown.
+
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use rustc_hash::FxHashSet;
+
+use super::constants;
+use super::structure::{Enclosure, Structure};
+use crate::analysis::inputs::code::{CodeNodeId, NodeKind, successors};
+use crate::analysis::inputs::expression::{DataExpression, DataVariableId, Value};
+use crate::analysis::inputs::plan::{Count, Repeat, Step};
+
+impl Structure<'_, '_> {
+    /// Adds the steps of the loop that begins at a node, and returns the next node.
+    pub(super) fn repetition(&mut self, head: CodeNodeId, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
+        let nodes = Rc::clone(&self.loops[&head]);
+        let (exits, join) = (self.exits(&nodes), self.join_of_exits(head));
+        let after = match &self.program.nodes[head].kind {
+            NodeKind::Do(of) if !self.is_dead(of.after) => Some(of.after),
+            _ if self.flow.has_reads(&nodes) => join,
+            _ => exits.iter().copied().max_by_key(|&exit| !self.is_terminal[exit]),
+        };
+        let is_inside =
+            |node: CodeNodeId| self.around.last().is_none_or(|it| it.nodes.contains(&node) || it.join == node);
+        match after.zip(join) {
+            // Some exits skip the code after the loop, as in a search. The loop and that code form a block that these
+            // exits leave.
+            Some((after, join)) if after != join && is_inside(join) && !self.is_around(join) => {
+                let behind = exits.iter().flat_map(|&exit| self.reached(exit, Some(join)));
+                let nodes: Rc<FxHashSet<CodeNodeId>> = Rc::new(behind.chain(nodes.iter().copied()).collect());
+                let mut of = Vec::new();
+                self.around.push(Enclosure {
+                    nodes: nodes.clone(),
+                    join,
+                    head: None,
+                    after: Some(join),
+                    is_level: true,
+                });
+                self.rounds(head, Some(after), &mut of);
+                of.extend(self.sequence(after, Some(join)));
+                self.around.pop();
+                steps.push(if is_silent(&of, 1) { self.forgotten(&nodes) } else { Step::Block(of) });
+                Some(join)
+            }
+            _ => {
+                self.rounds(head, after, steps);
+                after
+            }
+        }
+    }
+
+    /// Returns the targets of the edges that leave some nodes, excluding failures.
+    fn exits(&self, nodes: &FxHashSet<CodeNodeId>) -> BTreeSet<CodeNodeId> {
+        let next = nodes.iter().flat_map(|&node| successors(&self.program.nodes[node].kind));
+        next.filter(|next| !nodes.contains(next) && !self.is_dead(*next)).collect()
+    }
+
+    /// Returns the node at which the exits of a loop join.
+    fn join_of_exits(&self, head: CodeNodeId) -> Option<CodeNodeId> {
+        let mut behind = self.postdominators.dominators(head).into_iter().flatten();
+        let join = behind.find(|it| !self.loops[&head].contains(it)).filter(|&it| it < self.program.nodes.len());
+        match self.around.last() {
+            // The loop exits to the continuation of the enclosing block.
+            Some(around) if around.head.is_none() => Some(around.confined(join)),
+            _ => join,
+        }
+    }
+
+    /// Adds the steps of a loop, up to a node after it.
+    fn rounds(&mut self, head: CodeNodeId, after: Option<CodeNodeId>, steps: &mut Vec<Step>) {
+        let nodes = Rc::clone(&self.loops[&head]);
+        if !self.flow.has_reads(&nodes) {
+            return match after {
+                Some(after) => self.pass_over(&nodes, after, steps),
+                None => steps.push(self.lost(head)),
+            };
+        }
+        self.around.push(Enclosure { nodes: Rc::clone(&nodes), join: head, head: Some(head), after, is_level: true });
+        let repeat = match &self.program.nodes[head].kind {
+            NodeKind::Do(of) => {
+                let body = self.sequence(of.body, Some(head));
+                let count = of.step.map(|step| Count {
+                    variable: of.variable,
+                    lower: self.known(head, &of.lower),
+                    upper: self.known(head, &of.upper),
+                    step,
+                });
+                match count {
+                    None => self.lost(head),
+                    Some(_) if is_silent(&body, 0) => self.forgotten(&nodes),
+                    Some(_) => Step::Repeat(Repeat { count, of: body }),
+                }
+            }
+            _ => {
+                let mut of = Vec::new();
+                if let Some(next) = self.step(head, &mut of) {
+                    of.extend(self.sequence(next, Some(head)));
+                }
+                Step::Repeat(Repeat { count: None, of })
+            }
+        };
+        self.around.pop();
+        steps.push(repeat);
+    }
+
+    /// Adds the steps for nodes that read nothing, up to a node after them. Any of their exits may be taken.
+    pub(super) fn pass_over(&mut self, nodes: &FxHashSet<CodeNodeId>, after: CodeNodeId, steps: &mut Vec<Step>) {
+        steps.push(self.forgotten(nodes));
+        for exit in self.exits(nodes).into_iter().filter(|&exit| exit != after) {
+            self.ways(&DataExpression::Unknown, exit, after, Some(after), steps);
+        }
+    }
+
+    /// Returns a step that forgets the variables that some nodes change.
+    fn forgotten(&self, nodes: &FxHashSet<CodeNodeId>) -> Step {
+        let mut changed: Vec<DataVariableId> = self.flow.changed(nodes).into_iter().collect();
+        changed.sort_unstable();
+        Step::Forget(changed)
+    }
+
+    /// Replaces an expression by its value, if it is constant before a node.
+    fn known(&self, node: CodeNodeId, of: &DataExpression) -> DataExpression {
+        let value = self.states[node].as_ref().and_then(|state| constants::value(self.program, of, &state.values));
+        match value {
+            Some(value @ Value::Integer(_)) => DataExpression::Constant(value),
+            _ => of.clone(),
+        }
+    }
+}
+
+/// Returns whether steps only change variables and leave at most `around` enclosing repetitions and blocks.
+fn is_silent(steps: &[Step], around: usize) -> bool {
+    steps.iter().all(|step| match step {
+        Step::Set(..) | Step::Allocate(..) | Step::Forget(_) => true,
+        Step::Either(branches) => branches.iter().all(|branch| is_silent(&branch.of, around)),
+        Step::Repeat(Repeat { of, .. }) | Step::Block(of) => is_silent(of, around + 1),
+        Step::Exit(_, level) | Step::Cycle(_, level) => (1..=around).contains(level),
+        Step::Read(_) | Step::Rewind(_) | Step::Back(_) | Step::Move(_) | Step::Reopen(_) | Step::Lost(_) => false,
+    })
+}

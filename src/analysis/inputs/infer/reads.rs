@@ -1,0 +1,154 @@
+//! Builds READ steps: the file, the items, the conditions that follow, and the program's error handling.
+
+use super::structure::Structure;
+use crate::analysis::inputs::code::{
+    CodeLine, CodeNodeId, InputItem, NodeKind, ReadForm, ReadStatement, defined_variables, successors,
+};
+use crate::analysis::inputs::data::FormatSpecification;
+use crate::analysis::inputs::expression::{DataExpression, text};
+use crate::analysis::inputs::plan::*;
+
+impl Structure<'_, '_> {
+    /// Adds the step of a READ and returns the next node.
+    pub(super) fn read(&mut self, node: CodeNodeId, read: &ReadStatement, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
+        let file = self.files.of_read(node);
+        let form = self.form(read, file.is_none_or(|file| self.files.is_text(file)));
+        let Some(file) = file else {
+            // These forms do not read text files, so the text files can still be checked.
+            if matches!(read.form, ReadForm::Other("unformatted" | "direct access" | "stream access")) {
+                return self.read_otherwise(node, read, steps);
+            }
+            steps.push(self.lost(node));
+            return None;
+        };
+        let join = self.join(node);
+        let end = read.end.map(|end| self.caught(end, join, read.next));
+        let error = read.error.map(|error| self.caught(error, join, read.next));
+        let site = self.program.nodes[node].site;
+        let needs = self.needs.get(&node).map_or(&[] as &[_], Vec::as_slice);
+        // A condition for the case in which the branch to the READ is not taken is not worth reporting here.
+        let defined = defined_variables(read);
+        let is_tested = |part: &DataExpression| {
+            self.tested.contains(part) && !part.has_unknown() && !part.mentions(&|it| defined.contains(&it))
+        };
+        let needs = needs
+            .iter()
+            .filter(|need| !matches!(&need.condition, DataExpression::Or(parts) if parts.iter().any(is_tested)))
+            .map(|need| PlanNeed {
+                text: text(&need.condition, &self.program.variables, false),
+                condition: need.condition.clone(),
+                failure: FailurePoint { at: plan_site(need.site), message: need.message.clone() },
+                is_approximate: need.is_approximate,
+            });
+        let items = read.items.iter().map(plan_item).collect();
+        let mut step = ReadStep {
+            at: plan_site(site),
+            file,
+            form,
+            decimal_comma: read.decimal_comma,
+            items,
+            needs: needs.collect(),
+            end,
+            error,
+            then: Vec::new(),
+        };
+        let comes_back = |caught: &Option<Caught>| match caught {
+            Some(caught) => caught.steps().is_some_and(|steps| !steps.last().is_some_and(Step::is_jump)),
+            None => false,
+        };
+        if !comes_back(&step.end) && !comes_back(&step.error) {
+            steps.push(Step::Read(Box::new(step)));
+            return Some(read.next);
+        }
+        step.then = self.sequence(read.next, join);
+        steps.push(Step::Read(Box::new(step)));
+        join
+    }
+
+    /// Returns the step "unknown from here on". If the node leads only to unmodelled code, that code is named as the
+    /// cause.
+    pub(super) fn lost(&self, mut node: CodeNodeId) -> Step {
+        let leads_there = |next: &CodeNodeId| !self.flow.is_end[*next];
+        while self.is_terminal[node]
+            && let Some(next) = successors(&self.program.nodes[node].kind).into_iter().find(leads_there)
+        {
+            node = next;
+        }
+        Step::Lost(plan_site(self.program.nodes[node].site))
+    }
+
+    /// Handles a READ of a file that is not text. Only the variables that it defines and its successors matter.
+    fn read_otherwise(&mut self, node: CodeNodeId, read: &ReadStatement, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
+        steps.push(Step::Forget(defined_variables(read)));
+        if read.end.is_none() && read.error.is_none() {
+            return Some(read.next);
+        }
+        let join = self.join(node);
+        let mut branches = Vec::new();
+        for target in [read.end, read.error].into_iter().flatten() {
+            if self.is_dead(target) {
+                continue;
+            }
+            branches.push(Branch { when: DataExpression::Unknown, of: self.sequence(target, join) });
+        }
+        branches.push(Branch { when: DataExpression::logical(true), of: self.sequence(read.next, join) });
+        steps.push(Step::Either(branches));
+        join
+    }
+
+    fn caught(&mut self, target: CodeNodeId, join: Option<CodeNodeId>, next: CodeNodeId) -> Caught {
+        if self.is_dead(target) {
+            return Caught::Fails(self.failure(target));
+        }
+        let steps = self.sequence(target, join);
+        if self.may_fail(target, next) { Caught::Perhaps(steps) } else { Caught::Steps(steps) }
+    }
+
+    /// Returns the first of the failures to which all paths from a node lead.
+    fn failure(&self, from: CodeNodeId) -> FailurePoint {
+        let mut node = from;
+        for _ in 0..self.program.nodes.len() {
+            if let NodeKind::Fail(message) = &self.program.nodes[node].kind {
+                return FailurePoint { at: plan_site(self.program.nodes[node].site), message: message.clone() };
+            }
+            let Some(&next) = successors(&self.program.nodes[node].kind).first() else { break };
+            node = next;
+        }
+        FailurePoint { at: plan_site(self.program.nodes[from].site), message: String::new() }
+    }
+
+    fn form(&self, read: &ReadStatement, is_text: bool) -> PlannedForm {
+        match &read.form {
+            ReadForm::UsedNamelist(group) => PlannedForm::Other(format!("&{}", group.name)),
+            ReadForm::Other(why) => PlannedForm::Other((*why).to_owned()),
+            _ if !is_text => PlannedForm::Other("not read from the start of a string".to_owned()),
+            ReadForm::List => PlannedForm::List,
+            ReadForm::Formatted(format) if FormatSpecification::parse(format).is_none() => {
+                PlannedForm::Other("a format".to_owned())
+            }
+            ReadForm::Formatted(format) => PlannedForm::Format(format.clone()),
+            ReadForm::Namelist(group, variables) => {
+                let variables = variables.iter().map(|it| PlanGroupVariable {
+                    name: it.name.clone(),
+                    variable: it.variable,
+                    dimensions: it.dimensions.clone(),
+                });
+                PlannedForm::Namelist(group.clone(), variables.collect())
+            }
+        }
+    }
+}
+
+fn plan_site(site: CodeLine) -> PlanSite {
+    PlanSite { source: site.file, line: site.line }
+}
+
+fn plan_item(item: &InputItem) -> PlanItem {
+    match item {
+        InputItem::Reference(place, of) => PlanItem::Value(place.clone(), *of),
+        InputItem::Loop { variable, lower, upper, step, items } => {
+            PlanItem::Loop(*variable, lower.clone(), upper.clone(), step.clone(), items.iter().map(plan_item).collect())
+        }
+        InputItem::Unknown(written) => PlanItem::Unknown(written.clone()),
+    }
+}

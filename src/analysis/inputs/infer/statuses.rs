@@ -1,0 +1,144 @@
+//! Jump threading for IOSTAT: a path on which the status is known bypasses the tests of that status.
+
+use rustc_hash::FxHashMap;
+
+use super::constants::{ConstantValues, evaluated, value};
+use crate::analysis::inputs::code::{CodeNodeId, NodeKind, changed_variables, successors};
+use crate::analysis::inputs::expression::{DataExpression, DataType, DataVariableId, Value};
+use crate::analysis::inputs::inline::InlinedProgram;
+use crate::limits;
+
+/// The maximum number of nodes that are copied after a READ to resolve the tests of its IOSTAT.
+const MAX_COPIED: usize = 12;
+/// The maximum number of nodes that are visited to see whether all paths fail.
+const MAX_LOOKED_AT: usize = 2_000;
+
+/// Threads the paths after READs, on which IOSTAT is known, past the branches that it decides.
+pub fn thread_statuses(program: &mut InlinedProgram) {
+    for node in 0..program.nodes.len() {
+        let NodeKind::Read(read) = &program.nodes[node].kind else { continue };
+        let ways = [read.end, read.error].map(|way| certain_failure(program, way?).or(way));
+        if let NodeKind::Read(read) = &mut program.nodes[node].kind {
+            [read.end, read.error] = ways;
+        }
+    }
+    for node in 0..program.nodes.len() {
+        let NodeKind::Assign(DataExpression::Variable(status), DataExpression::Constant(value), next) =
+            &program.nodes[node].kind
+        else {
+            continue;
+        };
+        let (status, value, next) = (*status, value.clone(), *next);
+        if let Some(target) = threaded(program, next, status, &value)
+            && let NodeKind::Assign(_, _, next) = &mut program.nodes[node].kind
+        {
+            *next = target;
+        }
+    }
+}
+
+/// Returns the target of a path on which a variable's known value decides a branch, directly or indirectly. The nodes
+/// in between are copied.
+fn threaded(
+    program: &mut InlinedProgram,
+    from: CodeNodeId,
+    variable: DataVariableId,
+    value: &Value,
+) -> Option<CodeNodeId> {
+    let mut known: ConstantValues = std::iter::once((variable, value.clone())).collect();
+    let mut between = Vec::new();
+    let mut node = from;
+    let mut target = None;
+    for _ in 0..2 * MAX_COPIED {
+        match &program.nodes[node].kind {
+            NodeKind::Pass(next) => node = *next,
+            NodeKind::Branch(condition, then, otherwise) => {
+                match decided(program, condition, &known) {
+                    Some(is_true) => node = if is_true { *then } else { *otherwise },
+                    None => break,
+                }
+                target = Some((node, between.len()));
+            }
+            NodeKind::Assign(_, _, next) | NodeKind::Forget(_, next) => {
+                execute(program, node, &mut known);
+                between.push(node);
+                node = *next;
+            }
+            _ => break,
+        }
+        if known.is_empty() || limits::exceeds!(between.len(), MAX_COPIED) {
+            break;
+        }
+    }
+    let (mut target, count) = target?;
+    for &node in between[..count].iter().rev() {
+        let mut copy = program.nodes[node].clone();
+        if let NodeKind::Assign(_, _, next) | NodeKind::Forget(_, next) = &mut copy.kind {
+            *next = target;
+        }
+        program.nodes.push(copy);
+        target = program.nodes.len() - 1;
+    }
+    Some(target)
+}
+
+/// Evaluates a condition that depends only on known variables.
+fn decided(program: &InlinedProgram, condition: &DataExpression, known: &ConstantValues) -> Option<bool> {
+    if !condition.mentions(&|variable| known.contains_key(&variable)) {
+        return None;
+    }
+    evaluated(program, condition, known, |evaluator, it| evaluator.truth(it))
+}
+
+/// Applies the effect of a node to the known values.
+fn execute(program: &InlinedProgram, node: CodeNodeId, known: &mut ConstantValues) {
+    let kind = &program.nodes[node].kind;
+    let given = match kind {
+        NodeKind::Assign(DataExpression::Variable(variable), assigned, _)
+            if holds_default_integers(program, *variable) =>
+        {
+            value(program, assigned, known).filter(|it| matches!(it, Value::Integer(_))).map(|value| (*variable, value))
+        }
+        _ => None,
+    };
+    let changed = changed_variables(kind);
+    known.retain(|variable, _| !changed.contains(variable));
+    known.extend(given);
+}
+
+/// Returns the failure to which a status leads, if all paths from the node that sets it fail. The test may come long
+/// after the READ, where the reading process rejoins the others.
+fn certain_failure(program: &InlinedProgram, from: CodeNodeId) -> Option<CodeNodeId> {
+    let mut met: FxHashMap<CodeNodeId, ConstantValues> = FxHashMap::default();
+    // Each entry also records whether the last branch on its path was decided.
+    let mut pending = vec![(from, ConstantValues::default(), false)];
+    let mut found = None;
+    for _ in 0..MAX_LOOKED_AT {
+        let Some((node, mut known, is_decided)) = pending.pop() else { return found };
+        if let Some(before) = met.get(&node) {
+            known.retain(|variable, value| before.get(variable) == Some(value));
+            if known.len() == before.len() {
+                continue;
+            }
+        }
+        met.insert(node, known.clone());
+        execute(program, node, &mut known);
+        match &program.nodes[node].kind {
+            NodeKind::Fail(_) => found = found.or(is_decided.then_some(node)),
+            NodeKind::Read(_) if known.is_empty() => return None,
+            NodeKind::Stop | NodeKind::Lost => return None,
+            NodeKind::Branch(condition, then, otherwise) => match decided(program, condition, &known) {
+                Some(is_true) => pending.push((if is_true { *then } else { *otherwise }, known, true)),
+                None => pending.extend([(*then, known.clone(), false), (*otherwise, known, false)]),
+            },
+            kind => pending.extend(successors(kind).into_iter().map(|next| (next, known.clone(), is_decided))),
+        }
+    }
+    None
+}
+
+/// Returns whether a variable is a scalar that can hold every default integer.
+fn holds_default_integers(program: &InlinedProgram, variable: DataVariableId) -> bool {
+    let of = &program.variables[variable.index()];
+    of.bounds.is_empty() && !of.is_opaque && matches!(of.data_type, Some(DataType::Integer(4 | 8)))
+}

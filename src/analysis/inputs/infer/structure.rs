@@ -1,0 +1,458 @@
+//! Turns the graph of a program into a reading plan. Loops become repetitions, branches that read differently become
+//! alternatives, and jumps out of a loop become exits. Code that no READ depends on is omitted.
+//!
+//! Paths that always fail are omitted too, because they are already represented by the conditions after the READs. The
+//! plan ends where the graph is not structured, such as at a jump into a loop.
+
+use std::rc::Rc;
+
+use petgraph::algo::dominators::{self, Dominators};
+use petgraph::graphmap::DiGraphMap;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::conditions::{Flow, Needs};
+use super::connections::FileNames;
+use super::constants::{self, ConstantState};
+use super::files::DataFiles;
+use crate::analysis::inputs::code::{CodeNodeId, NodeKind, successors};
+use crate::analysis::inputs::expression::DataExpression;
+use crate::analysis::inputs::inline::InlinedProgram;
+use crate::analysis::inputs::plan::*;
+use crate::limits;
+
+/// The maximum number of steps in a plan.
+const MAX_STEPS: usize = 50_000;
+
+/// An enclosing loop, or a block of nodes from which some paths skip the following code.
+#[derive(Clone, Debug)]
+pub(super) struct Enclosure {
+    pub(super) nodes: Rc<FxHashSet<CodeNodeId>>,
+    /// The node at which its exits join.
+    pub(super) join: CodeNodeId,
+    /// The head of a loop.
+    pub(super) head: Option<CodeNodeId>,
+    /// The target of its exits, if it has any.
+    pub(super) after: Option<CodeNodeId>,
+    /// Whether it counts as a level for exits.
+    pub(super) is_level: bool,
+}
+
+impl Enclosure {
+    /// Confines a join node, or the absence of one, to this enclosure.
+    pub(super) fn confined(&self, join: Option<CodeNodeId>) -> CodeNodeId {
+        join.filter(|it| self.nodes.contains(it)).unwrap_or(self.join)
+    }
+}
+
+/// A node at which some paths after a branch join, while others bypass it.
+pub(super) struct MergePoint {
+    pub(super) at: CodeNodeId,
+    /// The nodes before it.
+    pub(super) before: FxHashSet<CodeNodeId>,
+    /// The nodes from it to the join of all paths.
+    pub(super) behind: FxHashSet<CodeNodeId>,
+    /// Whether one path leads directly to the join of all paths.
+    pub(super) is_passed: bool,
+}
+
+/// The nodes that the paths after a branch share before their join.
+pub(super) enum Common {
+    /// The shared nodes read input.
+    Merge(MergePoint),
+    /// These nodes read nothing, and too many of them would be duplicated.
+    Tangle(FxHashSet<CodeNodeId>),
+}
+
+/// Builds the plan of a program.
+pub fn plan(name: &str, program: &InlinedProgram, flow: &Flow<'_>, needs: &Needs) -> Plan {
+    let names = FileNames::new(program);
+    let states = constants::states(flow, &names);
+    let files = DataFiles::new(flow, &states, &names);
+    let end = program.nodes.len();
+    let (loops, is_terminal) = (loops(flow), terminal(flow));
+    let structure = Structure {
+        program,
+        flow,
+        needs,
+        files: &files,
+        states: &states,
+        postdominators: postdominators(flow, &is_terminal, &loops, end),
+        is_terminal: &is_terminal,
+        loops: loops.into_iter().map(|(head, nodes)| (head, Rc::new(nodes))).collect(),
+        count: 0,
+        under_way: FxHashSet::default(),
+        around: Vec::new(),
+        tested: Vec::new(),
+    };
+    let mut structure = structure;
+    let mut steps = structure.sequence(program.entry, None);
+    slice(&mut steps);
+    let files = in_order(files.files, &mut steps);
+    Plan {
+        program: name.to_owned(),
+        sources: program.files.clone(),
+        files,
+        variables: program.variables.clone(),
+        steps,
+        not_given: program.not_given.clone(),
+        is_approximate: false,
+    }
+}
+
+/// Sorts the files by their first READ. Files without a known first READ come last.
+fn in_order(files: Vec<PlanFile>, steps: &mut [Step]) -> Vec<PlanFile> {
+    let mut order = Vec::new();
+    each_file(steps, &mut |file, is_read| {
+        if is_read && !order.contains(file) {
+            order.push(*file);
+        }
+    });
+    order.extend((0..files.len()).filter(|file| !order.contains(file)).collect::<Vec<_>>());
+    each_file(steps, &mut |file, _| *file = order.iter().position(|it| it == file).unwrap_or(*file));
+    order.into_iter().map(|file| files[file].clone()).collect()
+}
+
+/// Visits the files that steps mention; `true` for those that are read.
+fn each_file(steps: &mut [Step], visit: &mut dyn FnMut(&mut usize, bool)) {
+    for step in steps {
+        match step {
+            Step::Read(read) => visit(&mut read.file, true),
+            Step::Rewind(file) | Step::Back(file) | Step::Move(file) | Step::Reopen(file) => visit(file, false),
+            _ => {}
+        }
+        step.parts_mut().into_iter().for_each(|part| each_file(part, visit));
+    }
+}
+
+/// Returns the nodes that lead without a READ to the end of the program, a failure or unmodelled code.
+fn terminal(flow: &Flow<'_>) -> Vec<bool> {
+    let mut is_terminal: Vec<bool> = flow.is_end.iter().zip(&flow.is_dead).map(|(end, dead)| *end || *dead).collect();
+    // Visit successors first.
+    for &node in flow.order.iter().rev() {
+        let kind = &flow.program.nodes[node].kind;
+        let is_read = matches!(kind, NodeKind::Read(_));
+        is_terminal[node] |= !is_read && successors(kind).iter().all(|&next| is_terminal[next]);
+    }
+    is_terminal
+}
+
+/// Returns the node at which the paths after each node join. A loop whose exits all lead to the end of input ends at
+/// its head.
+fn postdominators(
+    flow: &Flow<'_>,
+    is_terminal: &[bool],
+    loops: &FxHashMap<CodeNodeId, FxHashSet<CodeNodeId>>,
+    end: CodeNodeId,
+) -> Dominators<CodeNodeId> {
+    let mut graph: DiGraphMap<CodeNodeId, ()> = DiGraphMap::new();
+    graph.add_node(end);
+    let nodes: Vec<CodeNodeId> = flow.order.iter().copied().filter(|&node| !is_terminal[node]).collect();
+    for &node in &nodes {
+        let mut next = successors(&flow.program.nodes[node].kind);
+        next.retain(|next| !is_terminal[*next]);
+        if next.is_empty() {
+            graph.add_edge(end, node, ());
+        }
+        for next in next {
+            graph.add_edge(next, node, ());
+        }
+    }
+    for (&head, nodes) in loops {
+        let leaves = |&node: &CodeNodeId| {
+            let next = successors(&flow.program.nodes[node].kind);
+            next.into_iter().any(|next| !is_terminal[next] && !nodes.contains(&next))
+        };
+        if !nodes.iter().any(leaves) {
+            graph.add_edge(end, head, ());
+        }
+    }
+    dominators::simple_fast(&graph, end)
+}
+
+/// Returns the nodes of each loop, keyed by its head.
+fn loops(flow: &Flow<'_>) -> FxHashMap<CodeNodeId, FxHashSet<CodeNodeId>> {
+    let mut graph: DiGraphMap<CodeNodeId, ()> = DiGraphMap::new();
+    graph.add_node(flow.program.entry);
+    for &node in &flow.order {
+        for next in successors(&flow.program.nodes[node].kind) {
+            graph.add_edge(node, next, ());
+        }
+    }
+    let dominated = dominators::simple_fast(&graph, flow.program.entry);
+    let mut back: FxHashMap<CodeNodeId, Vec<CodeNodeId>> = FxHashMap::default();
+    for &node in &flow.order {
+        for next in successors(&flow.program.nodes[node].kind) {
+            // The dominators of a node precede it.
+            let above = dominated.dominators(node).into_iter().flatten();
+            if above.take_while(|&it| flow.position[it] >= flow.position[next]).any(|it| it == next) {
+                back.entry(next).or_default().push(node);
+            }
+        }
+    }
+    back.into_iter()
+        .map(|(head, from)| {
+            let mut nodes = flow.reaching(&from, Some(head));
+            nodes.insert(head);
+            (head, nodes)
+        })
+        .collect()
+}
+
+pub(super) struct Structure<'s, 'p> {
+    pub(super) program: &'p InlinedProgram,
+    pub(super) flow: &'s Flow<'p>,
+    pub(super) needs: &'s Needs,
+    pub(super) files: &'s DataFiles,
+    pub(super) states: &'s [Option<ConstantState>],
+    pub(super) is_terminal: &'s [bool],
+    pub(super) postdominators: Dominators<CodeNodeId>,
+    pub(super) loops: FxHashMap<CodeNodeId, Rc<FxHashSet<CodeNodeId>>>,
+    count: usize,
+    /// The nodes whose steps are being built.
+    under_way: FxHashSet<CodeNodeId>,
+    pub(super) around: Vec<Enclosure>,
+    /// The conditions of the enclosing branches.
+    pub(super) tested: Vec<DataExpression>,
+}
+
+impl Structure<'_, '_> {
+    pub(super) fn is_dead(&self, node: CodeNodeId) -> bool {
+        self.flow.is_dead[node]
+    }
+
+    /// Returns the node at which the paths after a node join, if that is before the end of the enclosing loop.
+    pub(super) fn join(&self, node: CodeNodeId) -> Option<CodeNodeId> {
+        let join = self.postdominators.immediate_dominator(node).filter(|&it| it < self.program.nodes.len());
+        match self.around.last() {
+            // Code after a loop that is never left does not end the paths before it.
+            Some(around) if around.head.is_none() => Some(around.confined(join)),
+            Some(around) => join.map(|join| around.confined(Some(join))),
+            None => join,
+        }
+    }
+
+    /// Returns the jump to a node that is the end of the program or belongs to an enclosing loop.
+    pub(super) fn jump(&self, node: CodeNodeId) -> Option<Step> {
+        let always = DataExpression::logical(true);
+        let mut level = 0;
+        for around in self.around.iter().rev() {
+            level += usize::from(around.is_level);
+            if around.after == Some(node) {
+                return Some(Step::Exit(always, level));
+            }
+            if around.head == Some(node) {
+                return Some(Step::Cycle(always, level));
+            }
+        }
+        None
+    }
+
+    /// Builds the steps from one node up to another.
+    pub(super) fn sequence(&mut self, from: CodeNodeId, until: Option<CodeNodeId>) -> Vec<Step> {
+        let mut steps = Vec::new();
+        let mut node = from;
+        loop {
+            self.count += 1;
+            if Some(node) == until {
+                return steps;
+            }
+            if limits::exceeds!(self.count, MAX_STEPS) || self.is_dead(node) {
+                steps.push(self.lost(node));
+                return steps;
+            }
+            if let Some(jump) = self.jump(node) {
+                steps.push(jump);
+                return steps;
+            }
+            if self.is_terminal[node] {
+                let is_end = self.flow.is_end[node];
+                steps.push(if is_end { Step::Exit(DataExpression::logical(true), 0) } else { self.lost(node) });
+                return steps;
+            }
+            // A cycle with several entries is not a loop, and would be unrolled for ever.
+            if !self.under_way.insert(node) {
+                steps.push(self.lost(node));
+                return steps;
+            }
+            let is_loop = self.loops.contains_key(&node);
+            let next = if is_loop { self.repetition(node, &mut steps) } else { self.step(node, &mut steps) };
+            self.under_way.remove(&node);
+            match next {
+                Some(next) => node = next,
+                None => return steps,
+            }
+        }
+    }
+
+    /// Adds the step of a node and returns the next node.
+    pub(super) fn step(&mut self, node: CodeNodeId, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
+        let program = self.program;
+        match &program.nodes[node].kind {
+            NodeKind::Pass(next) | NodeKind::Again(next) => return Some(*next),
+            NodeKind::Assign(place, value, next) => {
+                steps.push(Step::Set(place.clone(), value.clone()));
+                return Some(*next);
+            }
+            NodeKind::Allocate(variable, bounds, next) => {
+                steps.push(Step::Allocate(*variable, bounds.clone()));
+                return Some(*next);
+            }
+            NodeKind::Forget(variables, next) => {
+                steps.push(Step::Forget(variables.clone()));
+                return Some(*next);
+            }
+            NodeKind::Branch(condition, then, otherwise) => {
+                return self.branch(node, condition, *then, *otherwise, steps);
+            }
+            NodeKind::Do(of) => {
+                // No iteration of it completes.
+                steps.push(Step::Forget(vec![of.variable]));
+                return self.branch(node, &DataExpression::Unknown, of.body, of.after, steps);
+            }
+            NodeKind::Read(read) => return self.read(node, read, steps),
+            NodeKind::Open(open) => {
+                steps.extend_from_slice(self.files.steps(node));
+                if let Some(unit) = open.new_unit {
+                    steps.push(Step::Forget(vec![unit]));
+                }
+                return Some(open.next);
+            }
+            NodeKind::Position(_, _, next) => {
+                steps.extend_from_slice(self.files.steps(node));
+                return Some(*next);
+            }
+            NodeKind::Stop | NodeKind::Return => steps.push(Step::Exit(DataExpression::logical(true), 0)),
+            NodeKind::Fail(_) | NodeKind::Lost | NodeKind::Call(_) => steps.push(self.lost(node)),
+        }
+        None
+    }
+
+    fn branch(
+        &mut self,
+        node: CodeNodeId,
+        condition: &DataExpression,
+        then: CodeNodeId,
+        otherwise: CodeNodeId,
+        steps: &mut Vec<Step>,
+    ) -> Option<CodeNodeId> {
+        if self.is_dead(then) {
+            return Some(otherwise);
+        }
+        if self.is_dead(otherwise) || then == otherwise {
+            return Some(then);
+        }
+        let join = self.join(node);
+        let merge = match (self.common(node, [then, otherwise], join), join) {
+            (Some(Common::Merge(merge)), _) => merge,
+            (Some(Common::Tangle(nodes)), Some(after)) => {
+                self.pass_over(&nodes, after, steps);
+                return join;
+            }
+            _ => {
+                self.ways(condition, then, otherwise, join, steps);
+                return join;
+            }
+        };
+        let mut around = Enclosure {
+            nodes: Rc::new(merge.before),
+            join: merge.at,
+            head: None,
+            after: None,
+            is_level: merge.is_passed,
+        };
+        let (true, Some(join)) = (merge.is_passed, join) else {
+            self.around.push(around);
+            self.ways(condition, then, otherwise, Some(merge.at), steps);
+            self.around.pop();
+            return Some(merge.at);
+        };
+        // Some paths skip the READs, so these form a block that the paths leave.
+        around.after = Some(join);
+        self.around.push(around.clone());
+        let mut of = Vec::new();
+        self.ways(condition, then, otherwise, Some(merge.at), &mut of);
+        self.around.pop();
+        self.around.push(Enclosure { nodes: Rc::new(merge.behind), join, ..around });
+        of.extend(self.sequence(merge.at, Some(join)));
+        self.around.pop();
+        steps.push(Step::Block(of));
+        Some(join)
+    }
+
+    /// Adds the steps of the two paths after a branch, up to their join.
+    pub(super) fn ways(
+        &mut self,
+        condition: &DataExpression,
+        then: CodeNodeId,
+        otherwise: CodeNodeId,
+        join: Option<CodeNodeId>,
+        steps: &mut Vec<Step>,
+    ) {
+        self.tested.push(condition.clone());
+        let first = self.sequence(then, join);
+        self.tested.pop();
+        let second = self.sequence(otherwise, join);
+        let negated = condition.clone().not();
+        match (jumps_under(&first, condition), jumps_under(&second, &negated)) {
+            // After an unconditional jump in the branch, the condition is known to be false.
+            (Some(jumps), _) if first.last().is_some_and(Step::is_jump) => {
+                steps.extend(jumps);
+                steps.extend(second);
+            }
+            (_, Some(jumps)) if second.last().is_some_and(Step::is_jump) => {
+                steps.extend(jumps);
+                steps.extend(first);
+            }
+            (Some(jumps), Some(others)) => steps.extend(jumps.into_iter().chain(others)),
+            (Some(jumps), None) if !jumps.is_empty() || !is_chain(&second) => {
+                steps.extend(jumps);
+                steps.push(Step::Either(vec![Branch { when: negated, of: second }]));
+            }
+            (None, Some(jumps)) => {
+                steps.extend(jumps);
+                steps.push(Step::Either(vec![Branch { when: condition.clone(), of: first }]));
+            }
+            (Some(_) | None, None) => {
+                let other = self.only_condition(otherwise);
+                steps.push(alternatives(condition, first, other, second));
+            }
+        }
+    }
+
+    /// Returns the condition without which the paths from a node fail.
+    fn only_condition(&self, mut node: CodeNodeId) -> DataExpression {
+        while let NodeKind::Pass(next) = &self.program.nodes[node].kind {
+            node = *next;
+        }
+        match &self.program.nodes[node].kind {
+            NodeKind::Branch(condition, _, otherwise) if self.is_dead(*otherwise) => condition.clone(),
+            _ => DataExpression::logical(true),
+        }
+    }
+}
+
+/// Returns whether steps are a single list of branches.
+fn is_chain(steps: &[Step]) -> bool {
+    matches!(steps, [Step::Either(_)])
+}
+
+/// Builds the alternatives for two paths that both do more than jump.
+fn alternatives(condition: &DataExpression, first: Vec<Step>, other: DataExpression, mut second: Vec<Step>) -> Step {
+    let mut branches = vec![Branch { when: condition.clone(), of: first }];
+    match second.as_mut_slice() {
+        // A chain of conditions is one list of branches.
+        [Step::Either(more)] => branches.append(more),
+        _ => branches.push(Branch { when: other, of: second }),
+    }
+    Step::Either(branches)
+}
+
+/// Guards steps by a condition, if they consist only of jumps.
+fn jumps_under(steps: &[Step], condition: &DataExpression) -> Option<Vec<Step>> {
+    let under = |step: &Step| match step {
+        Step::Exit(when, level) => Some(Step::Exit(condition.clone().and(when.clone()), *level)),
+        Step::Cycle(when, level) => Some(Step::Cycle(condition.clone().and(when.clone()), *level)),
+        _ => None,
+    };
+    steps.iter().map(under).collect()
+}

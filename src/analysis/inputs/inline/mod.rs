@@ -1,0 +1,7 @@
+//! Inlines the callees of a main program into one graph. The entry point is [`assemble`].
+
+mod program;
+mod targets;
+mod unfollowed;
+
+pub use program::{InlinedProgram, Sources, assemble};

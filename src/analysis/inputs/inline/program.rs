@@ -1,0 +1,533 @@
+//! Inlines the callees of a main program into one graph with one table of variables.
+//!
+//! A large program is too big to inline completely, and most of it does no I/O. Calls are visited in execution order.
+//! Calls that lead to I/O are inlined until the size limit is reached. Other calls are inlined only shortly after a
+//! READ, where its values are likely to be checked.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::targets::{CallTarget, SideEffects, TargetKey};
+use crate::analysis::inputs::code::{
+    ActualArgument, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, GroupVariable, Invocation,
+    NodeKind, Owner, Presence, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, in_order, is_alike, renamed,
+    renamed_item, variable_of,
+};
+use crate::analysis::inputs::expression::{DataExpression, DataVariable, DataVariableId};
+use crate::limits;
+
+/// The maximum number of nodes of a program. Further calls are not inlined.
+const MAX_NODES: usize = 20_000;
+/// The number of nodes after a READ, and at the start, within which procedures without input/output are inlined.
+const NEAR: usize = 3_000;
+/// The maximum depth of inlined calls.
+const MAX_DEPTH: usize = 24;
+
+/// A main program with its callees inlined.
+#[derive(Clone, Debug, Default)]
+pub struct InlinedProgram {
+    /// The source files.
+    pub files: Vec<String>,
+    /// The variables.
+    pub variables: Vec<DataVariable>,
+    /// The graph, without calls. A failure in a procedure that reads nothing is located at its call.
+    pub nodes: Vec<CodeNode>,
+    /// The entry node.
+    pub entry: CodeNodeId,
+    /// The procedures that it calls and that are not among the files.
+    pub not_given: Vec<String>,
+}
+
+/// The lowered code of a project's files. Repeated requests return the same code.
+pub trait Sources {
+    /// Returns the code of a file.
+    fn of_path(&self, path: &str) -> Option<Arc<FileCode>>;
+
+    /// Returns the code of the file that defines an external subroutine, or of several files if that is ambiguous.
+    fn of_external(&self, name: &str) -> Vec<Arc<FileCode>>;
+}
+
+/// Inlines the callees of a main program.
+pub fn assemble(main: &ProcedureCode, sources: &dyn Sources) -> InlinedProgram {
+    let mut assembly = Assembly {
+        sources,
+        last_read: 0,
+        own_deeds: FxHashMap::default(),
+        file_numbers: FxHashMap::default(),
+        program: InlinedProgram::default(),
+        known: FxHashMap::default(),
+        shared: Vec::new(),
+        under_way: Vec::new(),
+        deeds: FxHashMap::default(),
+        passed: Vec::new(),
+        indirect: Vec::new(),
+        unknown_calls: Vec::new(),
+        initial: BTreeMap::new(),
+        layouts: FxHashMap::default(),
+        in_blocks: Vec::new(),
+    };
+    let stop = assembly.add(CodeLine { file: 0, line: 0 }, NodeKind::Stop);
+    let entry = assembly.procedure(main, &[], &[], stop, None);
+    assembly.call_passed();
+    assembly.program.entry = assembly.begin(entry);
+    assembly.unshare_blocks();
+    assembly.keep_units();
+    for node in std::mem::take(&mut assembly.unknown_calls) {
+        if let NodeKind::Forget(variables, _) = &mut assembly.program.nodes[node].kind {
+            variables.extend(&assembly.shared);
+        }
+    }
+    assembly.forget_components();
+    assembly.program
+}
+
+/// The meaning of a dummy argument in an inlined call.
+#[derive(Clone, Debug)]
+pub(super) enum DummyMeaning {
+    /// A variable of the caller, identified by the prefix of its key.
+    Alias(String),
+    /// A variable of its own.
+    Own,
+}
+
+/// The call to which a failure is attributed: its site, and the string that is passed to it.
+#[derive(Clone, Debug)]
+struct Outer {
+    site: CodeLine,
+    message: String,
+}
+
+/// A procedure that is being inlined.
+#[derive(Clone, Copy)]
+struct Activation<'a> {
+    of: &'a ProcedureCode,
+    /// Its variables in the program.
+    mapped: &'a [DataVariableId],
+    bindings: &'a [DummyMeaning],
+    /// Which of its dummy arguments are present, where that is known.
+    presence: &'a [Option<bool>],
+    /// The index of its first node.
+    first: CodeNodeId,
+    /// The node after the call.
+    after: CodeNodeId,
+    outer: Option<&'a Outer>,
+}
+
+impl Activation<'_> {
+    /// Simplifies a condition using the known presence of arguments.
+    fn decided(&self, condition: &DataExpression) -> DataExpression {
+        condition.replaced(&|part| match part {
+            DataExpression::Call(name, arguments) if name == "present" => Some(match arguments.as_slice() {
+                [DataExpression::Variable(variable)] => {
+                    match self.of.variables.get(variable.index()).map(|it| &it.owner) {
+                        Some(Owner::Dummy(position)) => match self.presence.get(*position) {
+                            Some(Some(is_present)) => DataExpression::logical(*is_present),
+                            _ => DataExpression::Unknown,
+                        },
+                        _ => DataExpression::Unknown,
+                    }
+                }
+                _ => DataExpression::Unknown,
+            }),
+            _ => None,
+        })
+    }
+
+    /// Returns whether a dummy argument is present in a procedure that this one calls.
+    fn presence_of(&self, call: &Invocation, position: usize) -> Option<bool> {
+        match call.presence.0.get(position).unwrap_or(&call.presence.1) {
+            Presence::Given => Some(true),
+            Presence::Absent => Some(false),
+            Presence::As(position) => self.presence.get(*position).copied().flatten(),
+            Presence::Unknown => None,
+        }
+    }
+}
+
+/// A statement with a call that is not inlined.
+#[derive(Clone, Debug)]
+pub(super) struct Unfollowed {
+    pub(super) site: CodeLine,
+    /// The variables that it may change through its arguments.
+    pub(super) changes: Vec<DataVariableId>,
+    pub(super) next: CodeNodeId,
+}
+
+pub(super) struct Assembly<'f> {
+    pub(super) sources: &'f dyn Sources,
+    file_numbers: FxHashMap<String, u32>,
+    /// The number of nodes when the last READ was reached.
+    last_read: usize,
+    pub(super) program: InlinedProgram,
+    pub(super) known: FxHashMap<String, DataVariableId>,
+    shared: Vec<DataVariableId>,
+    under_way: Vec<TargetKey>,
+    /// The side effects of procedures, including those of their callees.
+    pub(super) deeds: FxHashMap<TargetKey, Rc<SideEffects>>,
+    /// The direct side effects of procedures, and their callees.
+    pub(super) own_deeds: FxHashMap<TargetKey, Rc<(SideEffects, Vec<CallTarget>)>>,
+    /// The procedures that are named, so that others may call them.
+    pub(super) passed: Vec<CallTarget>,
+    /// The indirect calls, which may call any of these.
+    pub(super) indirect: Vec<(CodeNodeId, Unfollowed)>,
+    pub(super) unknown_calls: Vec<CodeNodeId>,
+    /// The values that variables have when the program begins.
+    initial: BTreeMap<DataVariableId, DataExpression>,
+    /// The layouts of COMMON blocks by name, and the variables in them.
+    pub(super) layouts: FxHashMap<String, FxHashSet<String>>,
+    in_blocks: Vec<(String, DataVariableId)>,
+}
+
+impl Assembly<'_> {
+    /// Assigns the initial values before the first statement.
+    fn begin(&mut self, entry: CodeNodeId) -> CodeNodeId {
+        let site = self.program.nodes[entry].site;
+        let mut entry = entry;
+        for (variable, value) in std::mem::take(&mut self.initial) {
+            entry = self.add(site, NodeKind::Assign(DataExpression::Variable(variable), value, entry));
+        }
+        entry
+    }
+
+    /// Preserves the variables that hold unit numbers, because unknown procedures are assumed not to touch the
+    /// program's files.
+    fn keep_units(&mut self) {
+        let units = self.program.nodes.iter().filter_map(|node| match &node.kind {
+            NodeKind::Read(read) => variable_of(read.unit.as_ref()?),
+            NodeKind::Open(open) => variable_of(open.unit.as_ref()?),
+            _ => None,
+        });
+        let units: FxHashSet<DataVariableId> = units.collect();
+        self.shared.retain(|variable| !units.contains(variable));
+    }
+
+    /// Makes the variables of a COMMON block unknown if units lay it out differently.
+    fn unshare_blocks(&mut self) {
+        for (block, variable) in &self.in_blocks {
+            if self.layouts.get(block).is_some_and(|layouts| layouts.len() > 1) {
+                self.program.variables[variable.index()].is_opaque = true;
+            }
+        }
+    }
+
+    pub(super) fn add(&mut self, site: CodeLine, kind: NodeKind) -> CodeNodeId {
+        self.program.nodes.push(CodeNode { site, kind });
+        self.program.nodes.len() - 1
+    }
+
+    fn file(&mut self, path: &str) -> u32 {
+        self.file_numbers.get(path).copied().unwrap_or_else(|| {
+            let number = u32::try_from(self.program.files.len()).unwrap_or(u32::MAX);
+            self.program.files.push(path.to_owned());
+            self.file_numbers.insert(path.to_owned(), number);
+            number
+        })
+    }
+
+    /// Maps a line of a procedure's file, or of an included file, to a site of the program.
+    fn site(&mut self, of: &ProcedureCode, site: CodeLine) -> CodeLine {
+        let path = usize::try_from(site.file).ok().filter(|&file| file > 0).and_then(|file| of.paths.get(file));
+        CodeLine { file: self.file(path.unwrap_or(&of.path)), ..site }
+    }
+
+    /// Returns the prefix of a variable's key.
+    fn key(path: &str, procedure: &str, owner: &Owner, bindings: &[DummyMeaning]) -> String {
+        match owner {
+            Owner::Unit(scope) => format!("{path}#{scope}#"),
+            Owner::Module(module) => format!("{module}::"),
+            Owner::Common(block) => format!("/{block}/"),
+            Owner::Dummy(position) => match bindings.get(*position) {
+                Some(DummyMeaning::Alias(key)) => key.clone(),
+                Some(DummyMeaning::Own) | None => format!("{path}#{procedure}#{position}"),
+            },
+        }
+    }
+
+    /// Maps a variable of a procedure to the corresponding variable of the inlined program.
+    pub(super) fn variable(
+        &mut self,
+        procedure: &ProcedureCode,
+        of: &CodeVariable,
+        bindings: &[DummyMeaning],
+    ) -> DataVariableId {
+        let key = format!("{}{}", Self::key(&procedure.path, &procedure.key, &of.owner, bindings), of.path);
+        if let Some(&known) = self.known.get(&key) {
+            if let Some(value) = &of.initial {
+                self.initial.entry(known).or_insert_with(|| value.clone());
+            }
+            let there = &mut self.program.variables[known.index()];
+            // An array that is seen with other bounds has differently numbered elements.
+            if of.variable.is_opaque || !is_alike(there, &of.variable) {
+                there.is_opaque = true;
+            }
+            return known;
+        }
+        let id = DataVariableId(u32::try_from(self.program.variables.len()).unwrap_or(u32::MAX));
+        self.program.variables.push(of.variable.clone());
+        if of.is_shared && !matches!(of.owner, Owner::Dummy(_)) {
+            self.shared.push(id);
+        }
+        self.known.insert(key, id);
+        self.initial.extend(of.initial.clone().or_else(|| self.initial_in_module(of)).map(|value| (id, value)));
+        if let Owner::Common(block) = &of.owner {
+            self.in_blocks.push((block.clone(), id));
+        }
+        id
+    }
+
+    /// Returns the initial value that a variable's module declares.
+    fn initial_in_module(&self, of: &CodeVariable) -> Option<DataExpression> {
+        let Owner::Module(module) = &of.owner else { return None };
+        self.sources.of_path(of.module_file.as_ref()?)?.modules.get(module)?.initial.get(&of.path).cloned()
+    }
+
+    /// Resolves the variables of a module's namelist group that a procedure reads.
+    fn used_group(&mut self, procedure: &ProcedureCode, group: &UsedGroup) -> Option<ReadForm> {
+        let code = self.sources.of_path(&group.file)?;
+        let module = code.modules.get(&group.module)?;
+        let mut variables = module.groups.get(&group.name)?.clone();
+        for of in &mut variables {
+            of.variable = self.variable(procedure, &module.variables[of.variable.index()], &[]);
+        }
+        Some(ReadForm::Namelist(group.name.clone(), variables))
+    }
+
+    /// Adds the graph of a procedure and returns its entry node. `presence` says which dummy arguments are present, if
+    /// known.
+    fn procedure(
+        &mut self,
+        of: &ProcedureCode,
+        bindings: &[DummyMeaning],
+        presence: &[Option<bool>],
+        after: CodeNodeId,
+        outer: Option<&Outer>,
+    ) -> CodeNodeId {
+        self.file(&of.path);
+        for (block, layout) in &of.blocks {
+            self.layouts.entry(block.clone()).or_default().insert(layout.clone());
+        }
+        let mapped: Vec<DataVariableId> = of.variables.iter().map(|it| self.variable(of, it, bindings)).collect();
+        let first = self.program.nodes.len();
+        for node in &of.nodes {
+            let site = self.site(of, node.site);
+            self.add(site, NodeKind::Lost);
+        }
+        // The graph was built backwards.
+        let mut reached = in_order(&of.nodes, of.entry);
+        reached.sort_unstable_by(|one, other| other.cmp(one));
+        for index in reached {
+            let node = &of.nodes[index];
+            let frame = Activation { of, mapped: &mapped, bindings, presence, first, after, outer };
+            let kind = self.node(frame, node);
+            self.program.nodes[first + index].kind = kind;
+            if let (NodeKind::Fail(_), Some(outer)) = (&node.kind, outer) {
+                self.program.nodes[first + index].site = outer.site;
+            }
+        }
+        first + of.entry
+    }
+
+    fn node(&mut self, frame: Activation<'_>, node: &CodeNode) -> NodeKind {
+        let Activation { mapped, first, after, outer, .. } = frame;
+        let at = |node: &CodeNodeId| first + node;
+        let variable = |it: &DataVariableId| mapped.get(it.index()).copied().unwrap_or(*it);
+        let expression = |it: &DataExpression| renamed(it, mapped);
+        match &node.kind {
+            NodeKind::Pass(next) => NodeKind::Pass(at(next)),
+            NodeKind::Again(head) => NodeKind::Again(at(head)),
+            NodeKind::Assign(target, value, next) => NodeKind::Assign(expression(target), expression(value), at(next)),
+            NodeKind::Allocate(of, bounds, next) => {
+                let bounds = bounds.iter().map(|[lower, upper]| [expression(lower), expression(upper)]).collect();
+                NodeKind::Allocate(variable(of), bounds, at(next))
+            }
+            NodeKind::Forget(variables, next) => NodeKind::Forget(variables.iter().map(variable).collect(), at(next)),
+            NodeKind::Branch(condition, then, otherwise) => match expression(&frame.decided(condition)) {
+                condition if condition.is_logical(true) => NodeKind::Pass(at(then)),
+                condition if condition.is_logical(false) => NodeKind::Pass(at(otherwise)),
+                condition => NodeKind::Branch(condition, at(then), at(otherwise)),
+            },
+            NodeKind::Do(of) => {
+                let mut of = of.clone();
+                (of.variable, of.lower, of.upper) =
+                    (variable(&of.variable), expression(&of.lower), expression(&of.upper));
+                (of.body, of.after) = (at(&of.body), at(&of.after));
+                NodeKind::Do(of)
+            }
+            NodeKind::Read(read) => {
+                let mut read = read.clone();
+                read.unit = read.unit.as_ref().map(expression);
+                read.items = read.items.iter().map(|it| renamed_item(it, mapped)).collect();
+                if let ReadForm::Namelist(_, variables) = &mut read.form {
+                    variables.iter_mut().for_each(|it: &mut GroupVariable| it.variable = variable(&it.variable));
+                }
+                read.next = at(&read.next);
+                (read.end, read.error) = (read.end.as_ref().map(at), read.error.as_ref().map(at));
+                if let ReadForm::UsedNamelist(group) = &read.form {
+                    read.form = self.used_group(frame.of, group).unwrap_or_else(|| {
+                        let site = self.site(frame.of, node.site);
+                        read.next = self.add(site, NodeKind::Forget(Vec::new(), read.next));
+                        self.unknown_calls.push(read.next);
+                        UNKNOWN_GROUP
+                    });
+                }
+                if !matches!(read.form, ReadForm::Other(_)) {
+                    self.last_read = self.program.nodes.len();
+                }
+                NodeKind::Read(read)
+            }
+            NodeKind::Open(open) => {
+                let mut open = open.clone();
+                open.unit = open.unit.as_ref().map(expression);
+                open.file = open.file.as_ref().map(expression);
+                open.new_unit = open.new_unit.as_ref().map(variable);
+                open.next = at(&open.next);
+                NodeKind::Open(open)
+            }
+            NodeKind::Position(unit, positioning, next) => NodeKind::Position(expression(unit), *positioning, at(next)),
+            NodeKind::Call(call) => self.call(frame, call, node.site),
+            NodeKind::Fail(message) => match outer {
+                // The message of the call takes precedence over a numeric STOP code.
+                Some(outer) if !outer.message.is_empty() && is_code(message) => NodeKind::Fail(outer.message.clone()),
+                _ => NodeKind::Fail(message.clone()),
+            },
+            NodeKind::Stop => NodeKind::Stop,
+            NodeKind::Return => NodeKind::Pass(after),
+            NodeKind::Lost => NodeKind::Lost,
+        }
+    }
+
+    fn call(&mut self, frame: Activation<'_>, call: &Invocation, site: CodeLine) -> NodeKind {
+        let Activation { of, mapped, first, outer, .. } = frame;
+        let next = first + call.next;
+        let site = self.site(of, site);
+        let renamed: Vec<DataVariableId> =
+            call.changes.iter().filter_map(|it| mapped.get(it.index())).copied().collect();
+        let targets = self.targets(call);
+        let result = call.result.map(|result| self.add(site, NodeKind::Forget(vec![mapped[result.index()]], next)));
+        let unfollowed = Unfollowed { site, changes: renamed, next: result.unwrap_or(next) };
+        if self.is_separate(call) {
+            return NodeKind::Lost;
+        }
+        let target = match (call.kind, targets.as_slice()) {
+            (CallKind::Indirect, _) => return self.indirect(unfollowed),
+            (CallKind::Passed, []) => return NodeKind::Pass(next),
+            (CallKind::Call | CallKind::Reference, []) => {
+                // It may change every variable that it can access, and is assumed to read nothing.
+                if !call.written.is_empty() && !self.program.not_given.contains(&call.written) {
+                    self.program.not_given.push(call.written.clone());
+                }
+                return self.forget(unfollowed, true);
+            }
+            (CallKind::Call, [target]) if !target.is_entry => target.clone(),
+            (CallKind::Call | CallKind::Reference | CallKind::Passed, _) => {
+                return self.unfollowed(&targets, call.kind, unfollowed);
+            }
+        };
+        let callee = target.procedure();
+        let reads = self.deeds(&target).reads;
+        let is_far = self.program.nodes.len() > self.last_read + NEAR;
+        let is_too_much = limits::reached!(MAX_DEPTH, self.under_way.len() >= MAX_DEPTH)
+            || self.under_way.contains(&target.key())
+            || limits::exceeds!(self.program.nodes.len() + callee.nodes.len(), MAX_NODES)
+            || is_far && !reads;
+        if is_too_much {
+            return self.unfollowed(&targets, call.kind, unfollowed);
+        }
+        let mut own = outer.cloned().unwrap_or(Outer { site, message: String::new() });
+        if !call.message.is_empty() {
+            own.message.clone_from(&call.message);
+        }
+        let outer = if reads { outer } else { Some(&own) };
+        let (inner, values, back) = self.bind(frame, callee, call);
+        let mut after = next;
+        if let Some(variable) = call.result {
+            let result = callee.result.map(|result| self.variable(callee, &callee.variables[result.index()], &inner));
+            let value = result.map_or(DataExpression::Unknown, DataExpression::Variable);
+            after = self.add(site, NodeKind::Assign(DataExpression::Variable(mapped[variable.index()]), value, after));
+        }
+        // For a partly passed variable, only an element passed to a scalar dummy argument is copied back.
+        let is_given_back = |it: DataVariableId| {
+            let is_of = |argument: &&ActualArgument| matches!(argument, ActualArgument::Value(place) if variable_of(place).is_some_and(|of| mapped[of.index()] == it));
+            back.iter().filter(|(place, _)| variable_of(place) == Some(it)).count()
+                >= call.arguments.iter().filter(is_of).count().max(1)
+        };
+        let parts = call.parts.iter().filter_map(|it| mapped.get(it.index())).copied();
+        let parts: Vec<DataVariableId> = parts.filter(|&it| !is_given_back(it)).collect();
+        if !parts.is_empty() {
+            after = self.add(site, NodeKind::Forget(parts, after));
+        }
+        for (place, value) in back {
+            after = self.add(site, NodeKind::Assign(place, value, after));
+        }
+        let presence: Vec<Option<bool>> = (0..callee.dummies).map(|index| frame.presence_of(call, index)).collect();
+        self.under_way.push(target.key());
+        let mut entry = self.procedure(callee, &inner, &presence, after, outer);
+        self.under_way.pop();
+        // Local variables start undefined, unless they have an initial value and are therefore saved.
+        let locals: Vec<DataVariableId> = callee
+            .variables
+            .iter()
+            .filter(|it| !it.is_shared && it.initial.is_none())
+            .map(|it| self.variable(callee, it, &inner))
+            .collect();
+        for (variable, value) in values {
+            entry = self.add(site, NodeKind::Assign(DataExpression::Variable(variable), value, entry));
+        }
+        if !locals.is_empty() {
+            entry = self.add(site, NodeKind::Forget(locals, entry));
+        }
+        NodeKind::Pass(entry)
+    }
+
+    /// Binds the arguments of a call. Returns the meanings of the dummy arguments, the assignments on entry, and those
+    /// on return.
+    #[allow(clippy::type_complexity, reason = "three lists")]
+    fn bind(
+        &mut self,
+        frame: Activation<'_>,
+        callee: &ProcedureCode,
+        call: &Invocation,
+    ) -> (Vec<DummyMeaning>, Vec<(DataVariableId, DataExpression)>, Vec<(DataExpression, DataExpression)>) {
+        let Activation { of, mapped, bindings, .. } = frame;
+        let mut inner = Vec::new();
+        for position in 0..callee.dummies {
+            inner.push(match call.arguments.get(position) {
+                Some(ActualArgument::Variable(owner, path)) => {
+                    DummyMeaning::Alias(format!("{}{path}", Self::key(&of.path, &of.key, owner, bindings)))
+                }
+                _ => DummyMeaning::Own,
+            });
+        }
+        let (mut values, mut back) = (Vec::new(), Vec::new());
+        for (position, argument) in call.arguments.iter().enumerate() {
+            let ActualArgument::Value(value) = argument else { continue };
+            let is_own = |it: &&CodeVariable| it.owner == Owner::Dummy(position) && it.path.is_empty();
+            let Some(dummy) = callee.variables.iter().find(is_own) else { continue };
+            if !dummy.variable.bounds.is_empty() {
+                continue;
+            }
+            let dummy = self.variable(callee, dummy, &inner);
+            let value = renamed(value, mapped);
+            if matches!(value, DataExpression::Element(..)) {
+                back.push((value.clone(), DataExpression::Variable(dummy)));
+            }
+            values.push((dummy, value));
+        }
+        (inner, values, back)
+    }
+}
+
+/// Returns whether the message of a STOP is only a number.
+fn is_code(message: &str) -> bool {
+    message.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+impl InlinedProgram {
+    /// Returns the reachable nodes, in topological order apart from loops.
+    pub fn order(&self) -> Vec<CodeNodeId> {
+        in_order(&self.nodes, self.entry)
+    }
+}

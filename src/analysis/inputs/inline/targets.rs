@@ -1,0 +1,92 @@
+//! The possible callees of a call, and the side effects of callees that are not inlined.
+
+use std::sync::Arc;
+
+use rustc_hash::FxHashSet;
+
+use crate::analysis::inputs::code::{CodeNodeId, CodeVariable, FileCode, Invocation, Owner, ProcedureCode, in_order};
+use crate::analysis::inputs::expression::DataVariableId;
+
+/// A possible callee.
+#[derive(Clone, Debug)]
+pub(super) struct CallTarget {
+    code: Arc<FileCode>,
+    index: usize,
+    /// Whether it is entered at one of its ENTRY statements.
+    pub(super) is_entry: bool,
+}
+
+/// The identity of a procedure, and whether it is entered at an ENTRY statement.
+pub(super) type TargetKey = (usize, bool);
+
+impl CallTarget {
+    pub(super) fn procedure(&self) -> &ProcedureCode {
+        &self.code.procedures[self.index]
+    }
+
+    /// Returns its identity among the procedures of a program. It is stable because all files stay in memory during
+    /// inlining.
+    pub(super) fn key(&self) -> TargetKey {
+        (std::ptr::from_ref(self.procedure()).addr(), self.is_entry)
+    }
+}
+
+/// The possible side effects of procedures.
+#[derive(Clone, Debug, Default)]
+pub(super) struct SideEffects {
+    /// Whether they read, or execute unmodelled code.
+    pub(super) reads: bool,
+    /// Whether they end the program without a failure.
+    pub(super) stops: bool,
+    /// Whether they call procedures that are not known.
+    pub(super) is_unknown: bool,
+    /// Whether they call some indirectly, through dummy procedures or pointers.
+    pub(super) is_indirect: bool,
+    /// Whether the procedure itself changes its arguments.
+    pub(super) changes_arguments: bool,
+    pub(super) changed: FxHashSet<DataVariableId>,
+}
+
+impl SideEffects {
+    pub(super) fn add(&mut self, other: &SideEffects) {
+        self.reads |= other.reads;
+        self.stops |= other.stops;
+        self.is_unknown |= other.is_unknown;
+        self.is_indirect |= other.is_indirect;
+        self.changes_arguments |= other.changes_arguments;
+        self.changed.extend(&other.changed);
+    }
+}
+
+/// Returns whether other procedures can access a variable other than as an argument.
+pub(super) fn is_known_outside(of: &ProcedureCode, code: &CodeVariable) -> bool {
+    match &code.owner {
+        Owner::Unit(scope) => *scope != of.key || code.is_shared,
+        Owner::Module(_) | Owner::Common(_) => true,
+        Owner::Dummy(_) => false,
+    }
+}
+
+/// Returns the reachable nodes of a procedure, or all its nodes if it is entered at an ENTRY statement.
+pub(super) fn reached(of: &ProcedureCode, is_entry: bool) -> Vec<CodeNodeId> {
+    if is_entry { (0..of.nodes.len()).collect() } else { in_order(&of.nodes, of.entry) }
+}
+
+/// Returns the possible callees of a call in some files.
+pub(super) fn targets_in(files: Vec<Arc<FileCode>>, call: &Invocation) -> Vec<CallTarget> {
+    let mut found = Vec::new();
+    if call.name.is_empty() {
+        return found;
+    }
+    for code in files {
+        let is_reached = |it: &ProcedureCode| (it.module.is_some() || it.is_external) && it.module == call.module;
+        let is_meant = |it: &ProcedureCode| it.key == call.name || is_reached(it) && it.name == call.name;
+        let is_entry = |it: &ProcedureCode| is_reached(it) && it.entries.contains(&call.name);
+        let place = code.procedures.iter().position(is_meant).map(|index| (index, false));
+        let place = place.or_else(|| code.procedures.iter().position(is_entry).map(|index| (index, true)));
+        if let Some((index, is_entry)) = place {
+            found.push(CallTarget { code, index, is_entry });
+        }
+    }
+    found
+}

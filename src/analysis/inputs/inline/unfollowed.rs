@@ -1,0 +1,219 @@
+//! Computes the side effects of callees that are not inlined: functions, recursive procedures and ambiguous callees. It
+//! finds whether they read input, whether they end the program, and which tracked variables they change.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use rustc_hash::FxHashSet;
+
+use super::program::{Assembly, Unfollowed};
+use super::targets::{CallTarget, SideEffects, is_known_outside, reached, targets_in};
+use crate::analysis::inputs::code::{
+    CallKind, CodeNodeId, FileCode, Invocation, NodeKind, Owner, Positioning, changed_variables,
+};
+use crate::analysis::inputs::expression::{DataExpression, DataVariableId};
+
+impl Assembly<'_> {
+    /// Returns the possible callees of a call.
+    pub(super) fn targets(&self, call: &Invocation) -> Vec<CallTarget> {
+        let mut found = targets_in(self.files_of(call), call);
+        let is_external = |code: &Arc<FileCode>| !code.separate.iter().any(|(_, name)| *name == call.name);
+        if found.is_empty() && call.module.is_some() && self.files_of(call).iter().all(is_external) {
+            // The module may only have its interface.
+            let external = Invocation { file: String::new(), module: None, ..call.clone() };
+            found = targets_in(self.files_of(&external), &external);
+        }
+        found
+    }
+
+    /// Returns the files that may define the callee.
+    fn files_of(&self, call: &Invocation) -> Vec<Arc<FileCode>> {
+        match (call.file.as_str(), call.name.as_str()) {
+            ("", "") => Vec::new(),
+            ("", name) => self.sources.of_external(name),
+            (path, _) => self.sources.of_path(path).into_iter().collect(),
+        }
+    }
+
+    /// Returns whether the callee is a module procedure that a submodule defines.
+    pub(super) fn is_separate(&self, call: &Invocation) -> bool {
+        let Some(module) = &call.module else { return false };
+        let is_meant = |(of, name): &(String, String)| of == module && *name == call.name;
+        self.files_of(call).iter().any(|code| code.separate.iter().any(is_meant))
+    }
+
+    /// Models a call of an unknown procedure.
+    pub(super) fn forget(&mut self, call: Unfollowed, changes_shared: bool) -> NodeKind {
+        if !changes_shared && call.changes.is_empty() {
+            return NodeKind::Pass(call.next);
+        }
+        let node = self.add(call.site, NodeKind::Forget(call.changes, call.next));
+        if changes_shared {
+            self.unknown_calls.push(node);
+        }
+        NodeKind::Pass(node)
+    }
+
+    /// Models a call that has several possible callees or cannot be inlined.
+    pub(super) fn unfollowed(&mut self, targets: &[CallTarget], kind: CallKind, mut call: Unfollowed) -> NodeKind {
+        if kind == CallKind::Passed {
+            for target in targets {
+                if self.passed.iter().all(|known| known.key() != target.key()) {
+                    self.passed.push(target.clone());
+                }
+            }
+        }
+        let mut deeds = SideEffects::default();
+        for target in targets {
+            deeds.add(&self.deeds(target));
+        }
+        if deeds.reads {
+            return NodeKind::Lost;
+        }
+        if !deeds.changes_arguments && targets.iter().all(|target| !target.is_entry) {
+            call.changes.clear();
+        }
+        call.changes.extend(deeds.changed.iter().copied());
+        if deeds.is_indirect {
+            let node = self.add(call.site, NodeKind::Lost);
+            let rest = self.indirect(call);
+            self.program.nodes[node].kind = rest;
+            return self.perhaps_stop(deeds.stops, node);
+        }
+        let site = call.site;
+        let rest = self.forget(call, deeds.is_unknown);
+        let node = self.add(site, rest);
+        self.perhaps_stop(deeds.stops, node)
+    }
+
+    /// Models a point at which the program may end or continue at `next`.
+    fn perhaps_stop(&mut self, stops: bool, next: CodeNodeId) -> NodeKind {
+        if !stops {
+            return NodeKind::Pass(next);
+        }
+        let stop = self.add(self.program.nodes[next].site, NodeKind::Stop);
+        NodeKind::Branch(DataExpression::Unknown, stop, next)
+    }
+
+    /// Records a call of a dummy procedure or a pointer. Its possible callees are known only at the end.
+    pub(super) fn indirect(&mut self, call: Unfollowed) -> NodeKind {
+        let node = self.add(call.site, NodeKind::Pass(call.next));
+        self.indirect.push((node, call));
+        NodeKind::Pass(node)
+    }
+
+    /// Applies the effects of all named procedures to the calls of dummy procedures and pointers.
+    pub(super) fn call_passed(&mut self) {
+        let mut deeds = SideEffects::default();
+        let mut index = 0;
+        while let Some(target) = self.passed.get(index).cloned() {
+            deeds.add(&self.deeds(&target));
+            index += 1;
+        }
+        for (node, mut call) in std::mem::take(&mut self.indirect) {
+            if deeds.reads {
+                self.program.nodes[node].kind = NodeKind::Lost;
+                continue;
+            }
+            call.changes.extend(deeds.changed.iter().copied());
+            let rest = self.forget(call, true);
+            let site = self.program.nodes[node].site;
+            let rest = self.add(site, rest);
+            self.program.nodes[node].kind = self.perhaps_stop(deeds.stops, rest);
+        }
+    }
+
+    /// Returns the side effects of a procedure and its callees.
+    pub(super) fn deeds(&mut self, target: &CallTarget) -> Rc<SideEffects> {
+        let key = target.key();
+        if let Some(known) = self.deeds.get(&key) {
+            return Rc::clone(known);
+        }
+        let mut deeds = SideEffects::default();
+        let mut met = FxHashSet::from_iter([key]);
+        let mut pending = vec![target.clone()];
+        // Once a procedure is known to read, nothing else matters.
+        while !deeds.reads
+            && let Some(target) = pending.pop()
+        {
+            if let Some(known) = self.deeds.get(&target.key()) {
+                deeds.add(known);
+                continue;
+            }
+            let (own, called) = &*self.own_deeds(&target);
+            deeds.add(own);
+            pending.extend(called.iter().filter(|called| met.insert(called.key())).cloned());
+        }
+        deeds.changes_arguments = self.own_deeds(target).0.changes_arguments;
+        let deeds = Rc::new(deeds);
+        self.deeds.insert(key, Rc::clone(&deeds));
+        deeds
+    }
+
+    /// Returns the direct side effects of a procedure, and its callees.
+    fn own_deeds(&mut self, target: &CallTarget) -> Rc<(SideEffects, Vec<CallTarget>)> {
+        if let Some(known) = self.own_deeds.get(&target.key()) {
+            return Rc::clone(known);
+        }
+        let mut deeds = SideEffects::default();
+        let of = target.procedure();
+        for (block, layout) in &of.blocks {
+            self.layouts.entry(block.clone()).or_default().insert(layout.clone());
+        }
+        let mut called = Vec::new();
+        let mut changed: FxHashSet<DataVariableId> = FxHashSet::default();
+        for node in reached(of, target.is_entry) {
+            match &of.nodes[node].kind {
+                NodeKind::Read(_) | NodeKind::Open(_) | NodeKind::Lost => deeds.reads = true,
+                NodeKind::Position(_, positioning, _) => deeds.reads |= *positioning != Positioning::Unknown,
+                NodeKind::Stop => deeds.stops = true,
+                NodeKind::Call(call) => {
+                    changed.extend(&call.changes);
+                    let targets = self.targets(call);
+                    match call.kind {
+                        CallKind::Indirect => deeds.is_indirect = true,
+                        _ if self.is_separate(call) => deeds.reads = true,
+                        CallKind::Call | CallKind::Reference => deeds.is_unknown |= targets.is_empty(),
+                        CallKind::Passed => {
+                            let is_new = |it: &&CallTarget| self.passed.iter().all(|known| known.key() != it.key());
+                            let new: Vec<CallTarget> = targets.iter().filter(is_new).cloned().collect();
+                            self.passed.extend(new);
+                        }
+                    }
+                    called.extend(targets);
+                }
+                kind => changed.extend(changed_variables(kind)),
+            }
+        }
+        for (variable, code) in (0..).map(DataVariableId).zip(&of.variables) {
+            let is_changed = changed.contains(&variable);
+            deeds.changes_arguments |= is_changed && matches!(code.owner, Owner::Dummy(_));
+            if is_changed && is_known_outside(of, code) {
+                deeds.changed.insert(self.variable(of, code, &[]));
+            }
+        }
+        Rc::clone(self.own_deeds.entry(target.key()).or_insert(Rc::new((deeds, called))))
+    }
+
+    /// Extends each change of a structure to its components, and sorts the lists of forgotten variables.
+    pub(super) fn forget_components(&mut self) {
+        let by_key: BTreeMap<&String, DataVariableId> = self.known.iter().map(|(key, &id)| (key, id)).collect();
+        let is_structure = |id: &DataVariableId| self.program.variables[id.index()].data_type.is_none();
+        let mut components: BTreeMap<DataVariableId, Vec<DataVariableId>> = BTreeMap::new();
+        for (&key, id) in by_key.iter().filter(|(_, id)| is_structure(id)) {
+            let behind = by_key.range::<String, _>(key..).skip(1).take_while(|(other, _)| other.starts_with(key));
+            let is_part = |other: &str| other[key.len()..].starts_with(['%', '(']);
+            let parts = behind.filter(|(other, _)| is_part(other)).map(|(_, &id)| id);
+            components.insert(*id, parts.collect());
+        }
+        for node in &mut self.program.nodes {
+            let NodeKind::Forget(variables, _) = &mut node.kind else { continue };
+            let more: Vec<DataVariableId> =
+                variables.iter().filter_map(|it| components.get(it)).flatten().copied().collect();
+            variables.extend(more);
+            variables.sort_unstable();
+            variables.dedup();
+        }
+    }
+}

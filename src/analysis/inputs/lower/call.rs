@@ -1,0 +1,261 @@
+//! Lowers a CALL: its callee, its arguments, and the variables that it may change.
+
+use super::expression::character;
+use super::references::ProcedureUse;
+use super::unit::Lower;
+use crate::analysis::inputs::code::{ActualArgument, CodeNodeId, Invocation, NodeKind, Presence, variable_of};
+use crate::analysis::inputs::expression::{DataExpression, DataOperator, Value};
+use crate::engines::backward::FatalArgument;
+use crate::flow::FlowPosition;
+use crate::names::{PartClass, SymbolKind};
+use crate::procedures::ProcedureLocation;
+use crate::program::calls::{CallForm, CallSite, SiteArgument};
+use crate::source::Span;
+use crate::syntax::{
+    Argument as SyntaxArgument, ArgumentValue, Expression, ExpressionKind, Identifier, Reference, StatementId,
+    StatementKind,
+};
+
+/// The maximum number of arguments of a call that are passed to an inlined procedure.
+const MAX_ARGUMENTS: usize = 1000;
+
+impl<'t> Lower<'t> {
+    /// Returns the call that makes up a whole statement, or its action, and can therefore be inlined: a CALL, a defined
+    /// assignment, or a function or defined operation whose result is assigned to a scalar, as in
+    /// `status = configure(name)`.
+    pub(super) fn principal_call(&self, id: StatementId) -> Option<&'t CallSite<'t>> {
+        let (tree, resolved) = (self.tree(), self.resolved());
+        let kind = tree.statements[id].kind.executed();
+        if let StatementKind::Call { procedure } = kind {
+            return self.calls.site(id, procedure);
+        }
+        let StatementKind::Assignment { target, value } = kind else { return None };
+        let is_value = |call: &CallSite<'_>| match &value.kind {
+            ExpressionKind::Reference(function) => call.is_made_by(function),
+            _ => call.form == CallForm::Operation && call.span == value.span,
+        };
+        let sites = self.calls.sites(id);
+        let is_scalar = || {
+            resolved.classify(tree, id, target).as_slice() == [PartClass::Scalar]
+                && self.lowering.structure(id, target).is_none()
+        };
+        let assignment = sites.last().filter(|call| call.form == CallForm::Assignment);
+        let call = assignment.or_else(|| sites.iter().find(|call| is_value(call)).filter(|_| is_scalar()))?;
+        call.known().map(|_| call)
+    }
+
+    /// Lowers the principal call of a statement.
+    pub(super) fn call(&mut self, at: FlowPosition, call: &'t CallSite<'t>, next: CodeNodeId) -> CodeNodeId {
+        let (id, site) = (call.statement, self.site(call.statement));
+        let list = call.reference.and_then(|reference| reference.parts.last()?.lists.first());
+        let items: &[SyntaxArgument] = list.map_or(&[], |list| &list.items);
+        if items.iter().any(|item| matches!(item.value, ArgumentValue::AlternateReturn(_))) {
+            return self.add(site, NodeKind::Lost);
+        }
+        let texts: Vec<String> = items.iter().filter_map(|item| self.literal_text(item.expression()?)).collect();
+        let message = texts.join(": ");
+        let fatal = self.failures.fatal.iter().find(|fatal| fatal.name == call.name);
+        let only_if = match fatal.map(|fatal| &fatal.only_if) {
+            Some(None) => return self.add(site, NodeKind::Fail(message)),
+            Some(Some(only_if)) => self.fatal_argument(call, only_if),
+            None => None,
+        };
+        if let Some(node) = self.well_known_call(at, call, items, &message, next) {
+            return node;
+        }
+        let node = match self.targets(call).as_slice() {
+            [] => self.forget(id, at, None, next),
+            [(place, kind)] => self.invocation(at, call, (place.clone(), *kind), &message, next),
+            several => several.iter().fold(next, |next, (place, kind)| {
+                let node = self.refer(id, place.clone(), kind.not_inlined(), next);
+                let symbols = self.changed(at, at + 1);
+                self.forgotten.push((node, symbols));
+                node
+            }),
+        };
+        let Some(condition) = only_if else { return node };
+        let fails = self.add(site, NodeKind::Fail(message));
+        self.add(site, NodeKind::Branch(condition, fails, node))
+    }
+
+    /// Lowers a call of a procedure whose effect is known by its name, unless the program has its own.
+    fn well_known_call(
+        &mut self,
+        at: FlowPosition,
+        call: &CallSite<'t>,
+        items: &[SyntaxArgument],
+        message: &str,
+        next: CodeNodeId,
+    ) -> Option<CodeNodeId> {
+        let id = call.statement;
+        let is_own = match call.known() {
+            Some(ProcedureLocation::Here(_)) => true,
+            Some(ProcedureLocation::OtherFile { module, .. }) => module.is_some() && call.name != "mpi_bcast",
+            None => false,
+        };
+        if call.symbol.is_none() || is_own && call.form != CallForm::Generic {
+            return None;
+        }
+        let expression = |position: usize| items.get(position).and_then(SyntaxArgument::expression);
+        Some(match call.name {
+            // The process that has read what it broadcasts keeps that.
+            "mpi_bcast" => self.broadcast(id, items, next),
+            // The process that is followed is the first one: there always is one.
+            "mpi_comm_rank" if items.get(1).is_some_and(|rank| rank.keyword.is_none()) => {
+                let next = self.set_status(id, expression(1), 0, next);
+                self.set_status(id, expression(2), 0, next)
+            }
+            "move_alloc" => {
+                let next = self.forget(id, at, None, next);
+                call.arguments
+                    .iter()
+                    .filter_map(SiteArgument::reference)
+                    .fold(next, |next, it| self.reallocate(id, it, next))
+            }
+            "abort" | "mpi_abort" => self.add(self.site(id), NodeKind::Fail(message.to_owned())),
+            // The error handler of LAPACK, unless its body is among the files.
+            "xerbla" if !self.calls.externals().is_defined(call.name) => {
+                self.add(self.site(id), NodeKind::Fail(message.to_owned()))
+            }
+            "exit" => self.stop(id, false, expression(0)),
+            _ => return None,
+        })
+    }
+
+    /// Adds the node for a call of one procedure.
+    fn invocation(
+        &mut self,
+        at: FlowPosition,
+        call: &CallSite<'t>,
+        ([file, module, name], kind): ProcedureUse,
+        message: &str,
+        next: CodeNodeId,
+    ) -> CodeNodeId {
+        let id = call.statement;
+        let (arguments, presence) = self.arguments(call);
+        let result = match self.tree().statements[id].kind.executed() {
+            StatementKind::Assignment { target, .. } if call.is_function => {
+                variable_of(&self.lowering.reference(id, target))
+            }
+            _ => None,
+        };
+        let invocation = Invocation {
+            result,
+            file,
+            module: Some(module).filter(|module| !module.is_empty()),
+            name,
+            written: if call.form == CallForm::Direct { call.name.to_owned() } else { String::new() },
+            arguments,
+            presence,
+            changes: Vec::new(),
+            parts: Vec::new(),
+            message: message.to_owned(),
+            kind,
+            next,
+        };
+        let node = self.add(self.site(id), NodeKind::Call(Box::new(invocation)));
+        let symbols = self.changed(at, at + 1);
+        self.forgotten.push((node, symbols));
+        let names = call.arguments.iter().filter_map(|argument| argument.reference()?.as_name());
+        let wholes = names.filter_map(|name| self.resolved().symbol_at(id, name.name)).collect();
+        self.wholes.insert(node, wholes);
+        node
+    }
+
+    /// Lowers MPI_BCAST, which is assumed to succeed.
+    fn broadcast(&mut self, id: StatementId, items: &[SyntaxArgument], next: CodeNodeId) -> CodeNodeId {
+        let is_status = |(position, item): &(usize, &SyntaxArgument)| match item.keyword {
+            Some(keyword) => self.text(keyword.name) == "ierror",
+            None => *position == 5,
+        };
+        let status = items.iter().enumerate().find(is_status).and_then(|(_, item)| item.expression());
+        self.set_status(id, status, 0, next)
+    }
+
+    /// Lowers the actual arguments, by position.
+    fn arguments(&mut self, call: &CallSite<'t>) -> (Vec<ActualArgument>, (Vec<Presence>, Presence)) {
+        let id = call.statement;
+        let (mut arguments, mut presence, mut others) = (Vec::new(), Vec::new(), Presence::Absent);
+        for (item, index) in call.arguments.iter().zip(call.positions()) {
+            let Some(index) = index.filter(|&index| index < MAX_ARGUMENTS) else {
+                others = Presence::Unknown;
+                continue;
+            };
+            if arguments.len() <= index {
+                arguments.resize(index + 1, ActualArgument::None);
+                presence.resize(index + 1, Presence::Absent);
+            }
+            arguments[index] =
+                match call.interface.and_then(|interface| interface.dummies.get(index)).zip(item.expression()) {
+                    // A VALUE argument is a copy, so nothing is copied back.
+                    Some((dummy, value)) if dummy.properties.value => match self.lowering.expression(id, value) {
+                        DataExpression::Element(..) => ActualArgument::Value(DataExpression::Unknown),
+                        value => ActualArgument::Value(value),
+                    },
+                    _ => self.argument(id, item.expression()),
+                };
+            presence[index] = self.presence(id, item.expression());
+        }
+        if others == Presence::Unknown {
+            presence.iter_mut().filter(|it| **it == Presence::Absent).for_each(|it| *it = others);
+        }
+        (arguments, (presence, others))
+    }
+
+    /// Returns whether an argument is present. A pointer or allocatable may count as absent.
+    fn presence(&self, id: StatementId, value: Option<&Expression>) -> Presence {
+        let Some(value) = value else { return Presence::Unknown };
+        let ExpressionKind::Reference(reference) = &value.kind else { return Presence::Given };
+        let Some(symbol) = self.resolved().symbol_at(id, reference.parts[0].name.name) else {
+            return Presence::Unknown;
+        };
+        let of = self.resolved().symbol(symbol);
+        match self.lowering.dummies.get(&symbol) {
+            _ if of.is_pointer || of.is_allocatable || reference.parts.len() > 1 => Presence::Unknown,
+            Some(&position) if reference.as_name().is_some() => Presence::As(position),
+            _ => Presence::Given,
+        }
+    }
+
+    /// Returns the condition on an argument under which a call ends the program, if one is configured.
+    fn fatal_argument(&mut self, call: &CallSite<'t>, only_if: &FatalArgument) -> Option<DataExpression> {
+        let id = call.statement;
+        let dummies = call.interface.map_or(&[][..], |interface| &interface.dummies);
+        let position = dummies.iter().position(|dummy| dummy.name == only_if.argument);
+        let is_meant = |(at, item): &(usize, &SyntaxArgument)| match item.keyword {
+            Some(keyword) => self.text(keyword.name) == only_if.argument,
+            None => position.is_some() && position == call.positions()[*at] || only_if.argument.parse() == Ok(*at + 1),
+        };
+        let given = call.reference?.arguments().enumerate().find(is_meant)?.1.expression()?;
+        let given = self.lowering.expression(id, given);
+        let value = match (only_if.value.parse::<i64>(), character(&only_if.value)) {
+            (Ok(value), _) => DataExpression::integer(value),
+            (_, Some(text)) => DataExpression::Constant(Value::text(&text)),
+            _ => {
+                let name = self.tree().names.get(&only_if.value)?;
+                self.lowering.reference(id, &Reference::of_name(Identifier { name, span: Span::default() }))
+            }
+        };
+        Some(DataExpression::binary(DataOperator::Equal, given, value))
+    }
+
+    fn argument(&mut self, id: StatementId, value: Option<&Expression>) -> ActualArgument {
+        let Some(value) = value else { return ActualArgument::None };
+        if let ExpressionKind::Reference(reference) = &value.kind
+            && reference.parts.iter().all(|part| part.lists.is_empty() && part.image.is_none())
+            && let Some(symbol) = self.resolved().symbol_at(id, reference.parts[0].name.name)
+            && matches!(self.resolved().symbol(symbol).kind, SymbolKind::Variable)
+        {
+            let path: String =
+                reference.parts[1..].iter().map(|part| format!("%{}", self.text(part.name.name))).collect();
+            // This creates its variable, if it has one.
+            self.lowering.reference(id, reference);
+            let (owner, own) = self.lowering.owner(symbol);
+            return ActualArgument::Variable(owner, format!("{own}{path}"));
+        }
+        match self.lowering.expression(id, value) {
+            DataExpression::Unknown => ActualArgument::None,
+            value => ActualArgument::Value(value),
+        }
+    }
+}

@@ -1,0 +1,589 @@
+//! Lowers syntax expressions to [`DataExpression`]s, and names to variables.
+
+use rustc_hash::FxHashMap;
+
+use super::blocks::CommonBlock;
+use crate::analysis::inputs::code::{CodeVariable, Owner};
+use crate::analysis::inputs::expression::{
+    DataExpression, DataOperator, DataSubscript, DataType, DataVariable, DataVariableId, Value, converted,
+};
+use crate::engines::forward::InitialValues;
+use crate::limits;
+use crate::names::{BaseType, Bounds, PartClass, Resolved, Shape, Symbol, SymbolId, SymbolKind, SymbolType, TypeId};
+use crate::syntax::{
+    ArgumentList, ArgumentValue, BinaryOperator, DimensionSpec, Expression as Syntax, ExpressionKind, Literal,
+    LiteralKind, Name, Operations, Reference, StatementId, Tree, UnaryOperator,
+};
+
+/// The maximum depth to which structures are split into components.
+const MAX_DEPTH: usize = 6;
+
+/// The maximum number of nodes in a declared value. Each constant in a chain can double the size of the previous one.
+const MAX_DECLARED_VALUE: usize = 20_000;
+
+/// Lowers the expressions of one unit, and collects its variables.
+pub struct Lowering<'t> {
+    /// The tree.
+    pub tree: &'t Tree,
+    /// Its names.
+    pub resolved: &'t Resolved,
+    /// The key of the unit.
+    pub key: String,
+    /// The dummy arguments by symbol.
+    pub dummies: FxHashMap<SymbolId, usize>,
+    /// The initial values of variables and the values of named constants of this file.
+    pub initial: &'t InitialValues<'t>,
+    /// The COMMON blocks of the unit.
+    pub blocks: &'t [CommonBlock],
+    /// The variables.
+    pub variables: Vec<CodeVariable>,
+    by_name: FxHashMap<(SymbolId, String), DataVariableId>,
+    /// The symbols that variables belong to.
+    pub roots: Vec<SymbolId>,
+    /// A cache of lowered declared values. An entry is `None` during lowering, because a value may refer to its own
+    /// shape.
+    declared_values: FxHashMap<SymbolId, Option<DataExpression>>,
+    /// The last upper bounds of explicit-shape dummy arguments, whose actual arguments may be longer.
+    ends: FxHashMap<SymbolId, (StatementId, &'t Syntax)>,
+}
+
+impl<'t> Lowering<'t> {
+    /// Starts lowering a unit.
+    pub fn new(
+        tree: &'t Tree,
+        resolved: &'t Resolved,
+        key: String,
+        dummies: FxHashMap<SymbolId, usize>,
+        (initial, blocks): (&'t InitialValues<'t>, &'t [CommonBlock]),
+    ) -> Self {
+        let (variables, by_name, roots) = (Vec::new(), FxHashMap::default(), Vec::new());
+        Lowering {
+            tree,
+            resolved,
+            key,
+            dummies,
+            initial,
+            blocks,
+            variables,
+            by_name,
+            roots,
+            declared_values: FxHashMap::default(),
+            ends: FxHashMap::default(),
+        }
+    }
+
+    /// Records the last upper bounds of the dummy arrays that a statement declares.
+    pub fn note_bounds(&mut self, id: StatementId) {
+        for (entity, spec) in self.tree.statements[id].kind.shapes() {
+            if let Some(DimensionSpec::Explicit(_, upper)) = spec.dimensions.last()
+                && let Some(symbol) =
+                    self.resolved.symbol_at(id, entity.name.name).filter(|it| self.dummies.contains_key(it))
+            {
+                self.ends.insert(symbol, (id, upper));
+            }
+        }
+    }
+
+    fn text(&self, name: Name) -> &'t str {
+        self.tree.names.text(name)
+    }
+
+    /// Returns the owner of a symbol's variables, and the symbol's name there.
+    pub fn owner(&self, symbol: SymbolId) -> (Owner, String) {
+        let of = self.resolved.symbol(symbol);
+        if let Some(&position) = self.dummies.get(&symbol) {
+            return (Owner::Dummy(position), String::new());
+        }
+        if of.in_common
+            && let Some((block, place)) = self.blocks.iter().find_map(|block| Some((block, block.place(symbol)?)))
+        {
+            return (Owner::Common(block.name.clone()), place.to_string());
+        }
+        if of.use_associated
+            && let Some(origin) = self.resolved.origin(self.tree, symbol)
+        {
+            return (Owner::Module(origin.module.to_owned()), origin.name.to_owned());
+        }
+        let name = self.text(of.name).to_owned();
+        match self.module_of(of) {
+            Some(module) => (Owner::Module(module), name),
+            None => (Owner::Unit(format!("{:?}", of.scope)), name),
+        }
+    }
+
+    /// Returns the module that declares a symbol.
+    fn module_of(&self, of: &Symbol) -> Option<String> {
+        let crate::names::ScopeKind::Unit(unit) = self.resolved.scope_kind(of.scope) else { return None };
+        Some(self.text(self.tree.module_name(unit)?).to_owned())
+    }
+
+    /// Returns the variable for a symbol and a path of components.
+    pub fn variable(
+        &mut self,
+        symbol: SymbolId,
+        path: &str,
+        type_: Option<SymbolType>,
+        bounds: &[Bounds],
+    ) -> DataVariableId {
+        if let Some(&known) = self.by_name.get(&(symbol, path.to_owned())) {
+            return known;
+        }
+        let id = DataVariableId(u32::try_from(self.variables.len()).unwrap_or(u32::MAX));
+        let of = self.resolved.symbol(symbol);
+        let (owner, own) = self.owner(symbol);
+        let data_type = type_.and_then(data_type);
+        // A variable that may change without being named is never known.
+        let is_opaque = of.equivalenced
+            || (of.in_common && !matches!(owner, Owner::Common(_)))
+            || of.is_pointer
+            || of.is_target
+            || of.is_volatile
+            || of.is_doubtful
+            || !matches!(of.kind, SymbolKind::Variable | SymbolKind::Function { .. } | SymbolKind::Parameter(_));
+        let is_dynamic = of.is_allocatable;
+        let bounds = bounds.iter().map(|it| if is_dynamic { [None, None] } else { [it.lower, it.upper] }).collect();
+        let name = format!("{}{path}", self.text(of.name));
+        let is_constant = matches!(of.kind, SymbolKind::Parameter(_));
+        let is_shared = !is_constant && (!matches!(owner, Owner::Unit(_)) || of.is_saved || !self.is_own(of));
+        let variable = DataVariable { name, data_type, bounds, is_opaque };
+        let origin = of.use_associated.then(|| self.resolved.origin(self.tree, symbol)).flatten();
+        let module_file = origin.map(|origin| origin.file.to_string_lossy().into());
+        self.variables.push(CodeVariable {
+            variable,
+            owner,
+            module_file,
+            path: format!("{own}{path}"),
+            is_shared,
+            initial: None,
+        });
+        self.roots.push(symbol);
+        self.by_name.insert((symbol, path.to_owned()), id);
+        if path.is_empty() {
+            self.variables[id.index()].initial = self.initial_value(symbol);
+        }
+        id
+    }
+
+    /// Returns the initial value that this file declares for a variable or named constant, and its statement.
+    fn declared_value(&self, symbol: SymbolId) -> Option<(StatementId, &'t Syntax)> {
+        self.initial.of_variable(symbol).or_else(|| match self.owner(symbol) {
+            (Owner::Module(module), name) => self.initial.of_module(&module, &name),
+            _ => None,
+        })
+    }
+
+    /// Lowers a declared value, unless it refers to itself or is too large.
+    fn value_of_declaration(&mut self, symbol: SymbolId) -> Option<DataExpression> {
+        if let Some(known) = self.declared_values.get(&symbol) {
+            return known.clone();
+        }
+        let (at, value) = self.declared_value(symbol)?;
+        self.declared_values.insert(symbol, None);
+        let value =
+            Some(self.expression(at, value)).filter(|value| !limits::exceeds!(value.size(), MAX_DECLARED_VALUE));
+        self.declared_values.insert(symbol, value.clone());
+        value
+    }
+
+    /// Returns the initial value of a variable, if its declaration specifies one.
+    pub fn initial_value(&mut self, symbol: SymbolId) -> Option<DataExpression> {
+        let value = self.value_of_declaration(symbol)?;
+        let mut is_constant = !value.has_unknown();
+        value.variables(&mut |_| is_constant = false);
+        is_constant.then_some(value)
+    }
+
+    fn is_own(&self, of: &Symbol) -> bool {
+        self.key == format!("{:?}", of.scope)
+    }
+
+    /// Returns the variables of a symbol that have been created so far.
+    pub fn variables_of(&self, symbol: SymbolId) -> Vec<DataVariableId> {
+        let of_root = self.roots.iter().enumerate().filter(|(_, root)| **root == symbol);
+        of_root.map(|(index, _)| DataVariableId(index as u32)).collect()
+    }
+
+    /// Creates a variable for a changed symbol that the unit may not otherwise mention. Other units may mention it or
+    /// its components.
+    pub fn represent(&mut self, symbol: SymbolId) {
+        let of = self.resolved.symbol(symbol);
+        if !matches!(of.kind, SymbolKind::Variable) {
+            return;
+        }
+        if of.type_.is_some_and(|type_| type_.derived().is_some()) {
+            self.variable(symbol, "", of.type_, &[]);
+        } else if of.is_dummy || of.in_common || of.use_associated || !self.is_own(of) {
+            for leaf in self.leaves(symbol).into_iter().flatten() {
+                self.variable(symbol, &leaf.path, leaf.type_, &leaf.bounds);
+            }
+        }
+    }
+
+    /// Lowers an expression of a statement.
+    pub fn expression(&mut self, at: StatementId, expression: &Syntax) -> DataExpression {
+        match &expression.kind {
+            ExpressionKind::Literal(literal) => self.literal(at, literal),
+            ExpressionKind::Complex(parts) => match (self.expression(at, &parts.0), self.expression(at, &parts.1)) {
+                (DataExpression::Constant(Value::Real(re, one)), DataExpression::Constant(Value::Real(im, other))) => {
+                    DataExpression::Constant(Value::Complex(re, im, one.max(other)))
+                }
+                _ => DataExpression::Unknown,
+            },
+            ExpressionKind::Reference(reference) => self.reference(at, reference),
+            ExpressionKind::Parenthesised(inner) => self.expression(at, inner),
+            ExpressionKind::Unary(operator, inner) => {
+                let inner = self.expression(at, inner);
+                match operator {
+                    UnaryOperator::Plus => inner,
+                    UnaryOperator::Minus => negated(inner),
+                    UnaryOperator::Not => inner.not(),
+                    UnaryOperator::Defined(_) => DataExpression::Unknown,
+                }
+            }
+            ExpressionKind::Binary(operations) => self.operations(at, operations),
+            ExpressionKind::ArrayConstructor { values, .. } => {
+                let has_loop = values.iter().any(|value| matches!(value.kind, ExpressionKind::ImpliedDo(_)));
+                if has_loop {
+                    return DataExpression::Unknown;
+                }
+                DataExpression::Array(values.iter().map(|value| self.expression(at, value)).collect())
+            }
+            ExpressionKind::Substring(..)
+            | ExpressionKind::ImpliedDo(_)
+            | ExpressionKind::Conditional(..)
+            | ExpressionKind::PercentFunction(..)
+            | ExpressionKind::Nil
+            | ExpressionKind::Star
+            | ExpressionKind::Repeat(..) => DataExpression::Unknown,
+        }
+    }
+
+    fn literal(&mut self, at: StatementId, literal: &Literal) -> DataExpression {
+        let text = self.text(literal.text);
+        match literal.kind {
+            LiteralKind::Integer(Some(value)) => DataExpression::integer(value),
+            LiteralKind::Logical(value) => DataExpression::logical(value),
+            LiteralKind::Real => self.real(at, text).map_or(DataExpression::Unknown, DataExpression::Constant),
+            LiteralKind::Character => {
+                character(text).map_or(DataExpression::Unknown, |text| DataExpression::Constant(Value::text(&text)))
+            }
+            LiteralKind::Integer(None) | LiteralKind::Boz | LiteralKind::Hollerith => DataExpression::Unknown,
+        }
+    }
+
+    /// Converts a real constant of kind 4 or 8.
+    fn real(&self, at: StatementId, text: &str) -> Option<Value> {
+        let (digits, kind) = match text.split_once('_') {
+            None if text.contains(['d', 'D']) => (text, 8),
+            None if text.contains(['q', 'Q']) => return None,
+            None => (text, 4),
+            Some((digits, kind)) => {
+                let number = || kind.parse::<i64>().ok();
+                let named = || {
+                    let symbol = self.resolved.symbol_at(at, self.tree.names.get(kind)?)?;
+                    if let SymbolKind::Parameter(value) = self.resolved.symbol(symbol).kind { value } else { None }
+                };
+                (digits, number().or_else(named)?)
+            }
+        };
+        let digits = digits.replace(['d', 'D'], "e");
+        match kind {
+            4 => Some(Value::Real(f64::from(digits.parse::<f32>().ok()?), 4)),
+            8 => Some(Value::Real(digits.parse().ok()?, 8)),
+            _ => None,
+        }
+    }
+
+    fn operations(&mut self, at: StatementId, operations: &Operations) -> DataExpression {
+        let is_power = matches!(operations.rest[0].0, BinaryOperator::Power);
+        if is_power && operations.rest.len() > 1 {
+            return DataExpression::Unknown;
+        }
+        let mut result = self.expression(at, &operations.first);
+        for (operator, operand) in &operations.rest {
+            let operand = self.expression(at, operand);
+            result = match operator {
+                BinaryOperator::And => result.and(operand),
+                BinaryOperator::Or => result.or(operand),
+                BinaryOperator::Concatenate | BinaryOperator::Defined(_) => DataExpression::Unknown,
+                BinaryOperator::Power => DataExpression::binary(DataOperator::Power, result, operand),
+                BinaryOperator::Multiply => DataExpression::binary(DataOperator::Multiply, result, operand),
+                BinaryOperator::Divide => DataExpression::binary(DataOperator::Divide, result, operand),
+                BinaryOperator::Add => DataExpression::binary(DataOperator::Add, result, operand),
+                BinaryOperator::Subtract => DataExpression::binary(DataOperator::Subtract, result, operand),
+                BinaryOperator::Equal => DataExpression::binary(DataOperator::Equal, result, operand),
+                BinaryOperator::NotEqual => DataExpression::binary(DataOperator::NotEqual, result, operand),
+                BinaryOperator::Less => DataExpression::binary(DataOperator::Less, result, operand),
+                BinaryOperator::LessEqual => DataExpression::binary(DataOperator::LessEqual, result, operand),
+                BinaryOperator::Greater => DataExpression::binary(DataOperator::Greater, result, operand),
+                BinaryOperator::GreaterEqual => DataExpression::binary(DataOperator::GreaterEqual, result, operand),
+                BinaryOperator::Equivalent => DataExpression::binary(DataOperator::Equivalent, result, operand),
+                BinaryOperator::NotEquivalent => DataExpression::binary(DataOperator::NotEquivalent, result, operand),
+            };
+        }
+        result
+    }
+
+    /// Lowers a designator or a function reference.
+    pub fn reference(&mut self, at: StatementId, reference: &Reference) -> DataExpression {
+        let first = &reference.parts[0];
+        let Some(symbol) = self.resolved.symbol_at(at, first.name.name) else {
+            return self.intrinsic(at, reference);
+        };
+        let (resolved, tree) = (self.resolved, self.tree);
+        let of = resolved.symbol(symbol);
+        match &of.kind {
+            SymbolKind::Parameter(Some(value))
+                if of.type_.is_none_or(|type_| type_.is_integer())
+                    && reference.parts.len() == 1
+                    && first.lists.is_empty() =>
+            {
+                return DataExpression::integer(*value);
+            }
+            SymbolKind::Parameter(_) if reference.as_name().is_some() => {
+                let value = self.value_of_declaration(symbol).unwrap_or(DataExpression::Unknown);
+                let type_ = of.type_.and_then(data_type);
+                return if of.shape.is_none() && matches!(type_, Some(DataType::Real(_))) {
+                    converted(&value, type_, &[])
+                } else {
+                    value
+                };
+            }
+            SymbolKind::Parameter(_) => {}
+            SymbolKind::Intrinsic => return self.intrinsic(at, reference),
+            // `z%re` is not a separate variable.
+            _ if reference.parts.len() > 1 && of.type_.is_some_and(|type_| type_.base.is_data()) => {
+                return DataExpression::Unknown;
+            }
+            SymbolKind::Variable | SymbolKind::Function { .. } => {}
+            _ => return DataExpression::Unknown,
+        }
+        let classes = resolved.classify(tree, at, reference);
+        let shapes = resolved.shapes(tree, at, reference);
+        let type_ = resolved.type_of(tree, at, reference);
+        let (mut path, mut bounds, mut subscripts, mut substring) = (String::new(), Vec::new(), Vec::new(), None);
+        let mut has_subscripts = false;
+        for (index, part) in reference.parts.iter().enumerate() {
+            if index > 0 {
+                path.push('%');
+                path.push_str(self.text(part.name.name));
+            }
+            let mut lists = part.lists.iter();
+            match classes.get(index) {
+                Some(PartClass::Scalar) => {}
+                Some(PartClass::Substring) if shapes.get(index).is_some_and(|shape| shape.is_none()) => {}
+                Some(PartClass::Array { .. } | PartClass::Substring) => {}
+                _ => return DataExpression::Unknown,
+            }
+            if part.image.is_some() {
+                return DataExpression::Unknown;
+            }
+            if let Some(shape) = shapes.get(index).copied().flatten() {
+                bounds.extend(shape_bounds(shape));
+                if index + 1 < reference.parts.len() {
+                    path.push_str("()");
+                }
+                match lists.next() {
+                    Some(list) => {
+                        has_subscripts = true;
+                        let Some(of_list) = self.subscripts(at, list) else { return DataExpression::Unknown };
+                        subscripts.extend(of_list);
+                    }
+                    None => subscripts.extend(shape.bounds.iter().map(|_| DataSubscript::Range(None, None, None))),
+                }
+            }
+            if let Some(list) = lists.next() {
+                substring = Some(list);
+            }
+            if lists.next().is_some() {
+                return DataExpression::Unknown;
+            }
+        }
+        if bounds.len() != subscripts.len() {
+            return DataExpression::Unknown;
+        }
+        // The bound is removed while it is lowered, because it may refer to the array itself.
+        if let ([_], Some(DataSubscript::Range(_, upper @ None, _))) =
+            (reference.parts.as_slice(), subscripts.last_mut())
+            && let Some((id, end)) = self.ends.remove(&symbol)
+        {
+            (*upper, has_subscripts) = (Some(self.expression(id, end)), true);
+            self.ends.insert(symbol, (id, end));
+        }
+        let variable = self.variable(symbol, &path, type_, &bounds);
+        if self.resolved.has_pointer_component(self.tree, at, reference) {
+            self.variables[variable.index()].variable.is_opaque = true;
+        }
+        let indices =
+            subscripts.iter().map(|it| if let DataSubscript::Index(index) = it { Some(index.clone()) } else { None });
+        let designator = match indices.collect::<Option<Vec<_>>>() {
+            _ if !has_subscripts => DataExpression::Variable(variable),
+            Some(indices) => DataExpression::Element(variable, indices),
+            None => DataExpression::Section(variable, subscripts),
+        };
+        match substring {
+            None => designator,
+            Some(list) => self.substring(at, designator, list),
+        }
+    }
+
+    fn substring(&mut self, at: StatementId, of: DataExpression, list: &ArgumentList) -> DataExpression {
+        let [argument] = list.items.as_slice() else { return DataExpression::Unknown };
+        let ArgumentValue::Section(section) = &argument.value else { return DataExpression::Unknown };
+        let lower = section.lower.as_ref().map_or(DataExpression::integer(1), |it| self.expression(at, it));
+        let upper = section.upper.as_ref().map(|it| Box::new(self.expression(at, it)));
+        DataExpression::Substring(Box::new(of), Box::new(lower), upper)
+    }
+
+    fn subscripts(&mut self, at: StatementId, list: &ArgumentList) -> Option<Vec<DataSubscript>> {
+        let mut subscripts = Vec::new();
+        for argument in &list.items {
+            subscripts.push(match &argument.value {
+                ArgumentValue::Expression(index) => {
+                    // A vector subscript would be several elements.
+                    if self.resolved.rank(self.tree, at, index) != Some(0) {
+                        return None;
+                    }
+                    DataSubscript::Index(self.expression(at, index))
+                }
+                ArgumentValue::Section(section) => {
+                    let mut part = |part: &Option<Box<Syntax>>| part.as_ref().map(|part| self.expression(at, part));
+                    let (lower, upper, step) = (part(&section.lower), part(&section.upper), part(&section.stride));
+                    DataSubscript::Range(lower, upper, step)
+                }
+                ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => return None,
+            });
+        }
+        Some(subscripts)
+    }
+
+    /// Lowers a reference to an intrinsic function.
+    fn intrinsic(&mut self, at: StatementId, reference: &Reference) -> DataExpression {
+        if let Some(value) = self.constant(at, reference) {
+            return DataExpression::integer(value);
+        }
+        let [part] = reference.parts.as_slice() else { return DataExpression::Unknown };
+        let [list] = part.lists.as_slice() else { return DataExpression::Unknown };
+        let mut arguments = Vec::new();
+        for argument in &list.items {
+            let Some(value) = argument.expression() else { return DataExpression::Unknown };
+            let keyword = argument.keyword.map(|keyword| self.text(keyword.name));
+            // Strings are stored without trailing blanks, but these matter in a search pattern.
+            if self.tree.ends_with_blank(value) || !matches!(keyword, None | Some("kind" | "mask" | "a")) {
+                return DataExpression::Unknown;
+            }
+            arguments.push(self.expression(at, value));
+        }
+        DataExpression::Call(self.text(part.name.name).to_owned(), arguments)
+    }
+
+    /// Evaluates an intrinsic function whose arguments are constant.
+    fn constant(&self, at: StatementId, reference: &Reference) -> Option<i64> {
+        let span = reference.parts[0].name.span;
+        let expression = Syntax { kind: ExpressionKind::Reference(reference.clone()), span };
+        self.resolved.constant(self.tree, at, &expression)
+    }
+
+    /// Splits a variable or component into its scalars and arrays of intrinsic type, in order, each with its path.
+    /// Returns `None` if some are unknown.
+    pub fn leaves(&mut self, symbol: SymbolId) -> Option<Vec<Leaf>> {
+        let of = self.resolved.symbol(symbol);
+        let bounds: Vec<Bounds> = of.shape.as_ref().map_or(Vec::new(), |shape| shape_bounds(shape).collect());
+        let mut leaves = Vec::new();
+        let start = Leaf { path: String::new(), type_: of.type_, dimensions: vec![bounds.len()], bounds };
+        self.components(start, &mut leaves, 0)?;
+        Some(leaves)
+    }
+
+    fn components(&self, of: Leaf, leaves: &mut Vec<Leaf>, depth: usize) -> Option<()> {
+        let Some(BaseType::Derived(id)) = of.type_.map(|type_| type_.base) else {
+            data_type(of.type_?)?;
+            leaves.push(of);
+            return Some(());
+        };
+        let table = self.resolved.derived_type(id)?;
+        if limits::reached!(MAX_DEPTH, depth >= MAX_DEPTH) || table.parent.is_some() || table.is_open {
+            return None;
+        }
+        for component in &table.components {
+            if component.properties.pointer || component.properties.allocatable || component.is_procedure {
+                return None;
+            }
+            let own: Vec<Bounds> = component.shape.as_ref().map_or(Vec::new(), |shape| shape_bounds(shape).collect());
+            let brackets = if of.dimensions.last().is_some_and(|&count| count > 0) { "()" } else { "" };
+            let mut dimensions = of.dimensions.clone();
+            dimensions.push(own.len());
+            let leaf = Leaf {
+                path: format!("{}{brackets}%{}", of.path, component.name),
+                type_: component.type_,
+                dimensions,
+                bounds: of.bounds.iter().copied().chain(own).collect(),
+            };
+            self.components(leaf, leaves, depth + 1)?;
+        }
+        Some(())
+    }
+
+    /// Returns the type of a reference to a structure.
+    pub fn structure(&self, at: StatementId, reference: &Reference) -> Option<TypeId> {
+        match self.resolved.type_of(self.tree, at, reference)?.base {
+            BaseType::Derived(id) | BaseType::Class(id) => Some(id),
+            _ => None,
+        }
+    }
+}
+
+/// A scalar or array of an intrinsic type that is part of a variable.
+#[derive(Clone, Debug)]
+pub struct Leaf {
+    /// The components after the variable's name.
+    pub path: String,
+    /// Its type.
+    pub type_: Option<SymbolType>,
+    /// The bounds of all dimensions.
+    pub bounds: Vec<Bounds>,
+    /// How many of them belong to each part of the name.
+    pub dimensions: Vec<usize>,
+}
+
+/// Returns the bounds of a shape. They are unknown if only the rank is known.
+fn shape_bounds(shape: &Shape) -> impl Iterator<Item = Bounds> + '_ {
+    (0..usize::from(shape.rank))
+        .map(|index| shape.bounds.get(index).copied().unwrap_or(Bounds { lower: None, upper: None }))
+}
+
+fn negated(of: DataExpression) -> DataExpression {
+    match of {
+        DataExpression::Constant(Value::Integer(value)) => DataExpression::Constant(Value::Integer(-value)),
+        DataExpression::Constant(Value::Real(value, kind)) => DataExpression::Constant(Value::Real(-value, kind)),
+        other => DataExpression::Negate(Box::new(other)),
+    }
+}
+
+/// Converts an intrinsic type with its kind.
+pub fn data_type(type_: SymbolType) -> Option<DataType> {
+    let kind = |default: u8| match type_.kind {
+        None => Some(default),
+        Some(kind) => u8::try_from(kind).ok().filter(|kind| matches!(kind, 1 | 2 | 4 | 8 | 10 | 16)),
+    };
+    Some(match type_.base {
+        BaseType::Integer => DataType::Integer(kind(4)?),
+        BaseType::Byte => DataType::Integer(1),
+        BaseType::Real => DataType::Real(kind(4)?),
+        BaseType::DoublePrecision => DataType::Real(8),
+        BaseType::Complex => DataType::Complex(kind(4)?),
+        BaseType::DoubleComplex => DataType::Complex(8),
+        BaseType::Logical => DataType::Logical(kind(4)?),
+        BaseType::Character => DataType::Character(type_.length.and_then(|length| u32::try_from(length).ok())),
+        BaseType::Derived(_) | BaseType::Class(_) | BaseType::Unlimited | BaseType::Unknown => return None,
+    })
+}
+
+/// Returns the characters of a literal.
+pub fn character(text: &str) -> Option<Vec<u8>> {
+    let start = text.find(['\'', '"'])?;
+    let quote = text[start..].chars().next()?;
+    let inner = text[start + 1..].strip_suffix(quote)?;
+    let inner = inner.replace(&format!("{quote}{quote}"), &quote.to_string());
+    Some(inner.into_bytes())
+}

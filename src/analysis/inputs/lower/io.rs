@@ -1,0 +1,369 @@
+//! Lowers READ, OPEN, CLOSE and other I/O statements to nodes.
+
+use super::expression::data_type;
+use super::unit::Lower;
+use crate::analysis::inputs::code::{
+    CallKind, CodeNodeId, InputItem, NodeKind, Open, Positioning, ReadForm, ReadStatement, UNKNOWN_GROUP,
+};
+use crate::analysis::inputs::expression::{DataExpression, DataType, Value};
+use crate::flow::FlowPosition;
+use crate::names::{BaseType, SymbolId, SymbolKind};
+use crate::syntax::{
+    BinaryOperator, Expression as Syntax, ExpressionKind, InputOutput, IoOperation, LiteralKind, Reference,
+    StatementId, StatementKind,
+};
+
+/// The control list of a statement, by keyword.
+struct Control<'t> {
+    unit: Option<&'t Syntax>,
+    format: Option<&'t Syntax>,
+    named: Vec<(&'t str, &'t Syntax)>,
+}
+
+impl<'t> Control<'t> {
+    fn get(&self, keyword: &str) -> Option<&'t Syntax> {
+        self.named.iter().find(|(name, _)| *name == keyword).map(|(_, value)| *value)
+    }
+}
+
+/// A format that is not a constant.
+const UNKNOWN_FORMAT: ReadForm = ReadForm::Other("a format");
+/// The value of IOSTAT at the end of a file.
+const END_OF_FILE: i64 = -1;
+/// A value of IOSTAT after an error.
+const ERROR: i64 = 5010;
+
+impl<'t> Lower<'t> {
+    fn control(&self, transfer: &'t InputOutput) -> Control<'t> {
+        let mut control = Control { unit: None, format: None, named: Vec::new() };
+        for (index, item) in transfer.control.iter().enumerate() {
+            let Some(value) = &item.value else { continue };
+            match item.keyword.map(|keyword| self.text(keyword.name)) {
+                Some("unit") => control.unit = Some(value),
+                Some("fmt" | "nml") => control.format = Some(value),
+                Some(keyword) => control.named.push((keyword, value)),
+                None if !transfer.bracketed && transfer.operation.is_input() => control.format = Some(value),
+                None if index == 0 => control.unit = Some(value),
+                None => control.format = Some(value),
+            }
+        }
+        control
+    }
+
+    /// Lowers an input or output statement.
+    pub fn input_output(
+        &mut self,
+        id: StatementId,
+        at: FlowPosition,
+        transfer: &'t InputOutput,
+        next: CodeNodeId,
+    ) -> CodeNodeId {
+        let control = self.control(transfer);
+        match transfer.operation {
+            IoOperation::Read | IoOperation::Accept => self.read(id, at, transfer, &control, next),
+            IoOperation::Open => self.open(id, at, &control, next),
+            operation => {
+                let succeeded = self.succeeded(id, &control, next);
+                let after = self.forget(id, at, None, succeeded);
+                let Some(positioning) = self.position(operation) else { return after };
+                let Some(unit) = control.unit.filter(|unit| !matches!(unit.kind, ExpressionKind::Star)) else {
+                    return after;
+                };
+                if self.is_internal(id, unit) {
+                    return after;
+                }
+                let unit = self.lowering.expression(id, unit);
+                let is_output = matches!(&unit, DataExpression::Constant(Value::Integer(0 | 6)));
+                if positioning == Positioning::Unknown && is_output {
+                    return after;
+                }
+                self.add(self.site(id), NodeKind::Position(unit, positioning, after))
+            }
+        }
+    }
+
+    /// Assigns the status variable, such as IOSTAT, if there is one.
+    pub(super) fn set_status(
+        &mut self,
+        id: StatementId,
+        status: Option<&Syntax>,
+        value: i64,
+        next: CodeNodeId,
+    ) -> CodeNodeId {
+        let Some(ExpressionKind::Reference(status)) = status.map(|it| &it.kind) else { return next };
+        match self.lowering.reference(id, status) {
+            place @ (DataExpression::Variable(_) | DataExpression::Element(..)) => {
+                self.add(self.site(id), NodeKind::Assign(place, DataExpression::integer(value), next))
+            }
+            _ => {
+                let symbol = self.resolved().symbol_at(id, status.parts[0].name.name);
+                self.forget_symbols(self.site(id), symbol.into_iter().collect(), next)
+            }
+        }
+    }
+
+    /// Returns the successor of a statement other than READ, which is assumed to succeed.
+    fn succeeded(&mut self, id: StatementId, control: &Control<'t>, next: CodeNodeId) -> CodeNodeId {
+        self.set_status(id, control.get("iostat"), 0, next)
+    }
+
+    /// Returns the node of the label in `err=` or `end=`.
+    fn branch(&mut self, control: &Control<'t>, keyword: &str) -> Option<CodeNodeId> {
+        let ExpressionKind::Literal(literal) = &control.get(keyword)?.kind else { return None };
+        let LiteralKind::Integer(Some(label)) = literal.kind else { return None };
+        u32::try_from(label).ok().map(|label| self.label(label))
+    }
+
+    /// Returns whether a unit is an internal file.
+    fn is_internal(&self, id: StatementId, unit: &Syntax) -> bool {
+        let ExpressionKind::Reference(reference) = &unit.kind else { return false };
+        let type_ = self.resolved().type_of(self.tree(), id, reference);
+        type_.is_some_and(|type_| type_.base == BaseType::Character)
+    }
+
+    fn text_of(&self, expression: Option<&Syntax>) -> Option<String> {
+        self.literal_text(expression?).map(|text| text.trim().to_ascii_lowercase())
+    }
+
+    fn read(
+        &mut self,
+        id: StatementId,
+        at: FlowPosition,
+        transfer: &'t InputOutput,
+        control: &Control<'t>,
+        next: CodeNodeId,
+    ) -> CodeNodeId {
+        let site = self.site(id);
+        if control.unit.is_some_and(|unit| self.is_internal(id, unit)) {
+            return self.read_internal(id, at, control, next);
+        }
+        let unit = control.unit.filter(|unit| !matches!(unit.kind, ExpressionKind::Star));
+        let unit = unit.map(|unit| self.lowering.expression(id, unit));
+        let is_advancing = matches!(self.text_of(control.get("advance")).as_deref(), Some("yes"));
+        if control.get("eor").is_some() {
+            return self.add(site, NodeKind::Lost);
+        }
+        let has = |keyword: &str| control.get(keyword).is_some();
+        let form = match self.form(id, control.format) {
+            _ if has("rec") => ReadForm::Other("direct access"),
+            _ if has("pos") => ReadForm::Other("stream access"),
+            _ if has("advance") && !is_advancing => ReadForm::Other("not advancing"),
+            _ if has("asynchronous") || has("id") => ReadForm::Other("asynchronous"),
+            form => form,
+        };
+        let (mut items, mut unknown) = (Vec::new(), Vec::new());
+        for item in &transfer.items {
+            let found = self.items(id, item);
+            if found.iter().any(InputItem::has_unknown) {
+                self.add_symbols(id, item, &mut unknown);
+            }
+            items.extend(found);
+        }
+        let has_status = has("iostat");
+        let ok = self.set_status(id, control.get("iostat"), 0, next);
+        let (end, error) = (self.branch(control, "end"), self.branch(control, "err"));
+        let end =
+            end.or(has_status.then_some(next)).map(|end| self.set_status(id, control.get("iostat"), END_OF_FILE, end));
+        let error =
+            error.or(has_status.then_some(next)).map(|error| self.set_status(id, control.get("iostat"), ERROR, error));
+        let decimal_comma = self.text_of(control.get("decimal")).map(|mode| mode == "comma");
+        // The items do not cover variables that are not represented.
+        let after = match form {
+            UNKNOWN_GROUP => {
+                let ok = self.refer(id, Default::default(), CallKind::Reference, ok);
+                self.forget(id, at, None, ok)
+            }
+            ReadForm::Other(_) => self.forget(id, at, None, ok),
+            _ => self.forget_symbols(site, unknown, ok),
+        };
+        let read = ReadStatement { unit, form, items, decimal_comma, next: after, end, error };
+        self.add(site, NodeKind::Read(Box::new(read)))
+    }
+
+    /// Lowers a READ from an internal file. Both its values and its success are unknown.
+    fn read_internal(
+        &mut self,
+        id: StatementId,
+        at: FlowPosition,
+        control: &Control<'t>,
+        next: CodeNodeId,
+    ) -> CodeNodeId {
+        let site = self.site(id);
+        let mut after = next;
+        for keyword in ["end", "err"] {
+            if let Some(label) = self.branch(control, keyword) {
+                after = self.add(site, NodeKind::Branch(DataExpression::Unknown, label, after));
+            }
+        }
+        // The variables of other modules that it defines are not known here.
+        if matches!(self.form(id, control.format), ReadForm::UsedNamelist(_)) {
+            after = self.refer(id, Default::default(), CallKind::Reference, after);
+        }
+        self.forget(id, at, None, after)
+    }
+
+    fn form(&mut self, id: StatementId, format: Option<&'t Syntax>) -> ReadForm {
+        let Some(format) = format else { return ReadForm::Other("unformatted") };
+        match &format.kind {
+            ExpressionKind::Star => ReadForm::List,
+            ExpressionKind::Literal(literal) => match literal.kind {
+                LiteralKind::Integer(Some(label)) => self.format_of(label).map_or(UNKNOWN_FORMAT, ReadForm::Formatted),
+                LiteralKind::Character => self.literal_text(format).map_or(UNKNOWN_FORMAT, ReadForm::Formatted),
+                _ => UNKNOWN_FORMAT,
+            },
+            ExpressionKind::Reference(reference) => {
+                if let Some(name) = reference.as_name()
+                    && let Some(symbol) = self.resolved().symbol_at(id, name.name)
+                {
+                    let of = self.resolved().symbol(symbol);
+                    if matches!(of.kind, SymbolKind::Namelist) {
+                        return self.namelist(id, name.name);
+                    }
+                }
+                match self.lowering.expression(id, format) {
+                    DataExpression::Constant(Value::Character(text)) => {
+                        ReadForm::Formatted(String::from_utf8_lossy(&text).into_owned())
+                    }
+                    _ => UNKNOWN_FORMAT,
+                }
+            }
+            _ => UNKNOWN_FORMAT,
+        }
+    }
+
+    /// Returns the text of a FORMAT statement of the unit.
+    fn format_of(&self, label: i64) -> Option<String> {
+        let label = u32::try_from(label).ok()?;
+        let statements = self.statements().iter().map(|&id| &self.tree().statements[id]);
+        let found = statements
+            .filter(|statement| statement.label == Some(label))
+            .find_map(|statement| if let StatementKind::Format(text) = &statement.kind { Some(*text) } else { None });
+        found.map(|text| format!("({})", self.text(text)))
+    }
+
+    /// Collects the variables of an input item.
+    fn add_symbols(&self, id: StatementId, item: &Syntax, found: &mut Vec<SymbolId>) {
+        match &item.kind {
+            ExpressionKind::Reference(of) => found.extend(self.resolved().symbol_at(id, of.parts[0].name.name)),
+            ExpressionKind::Parenthesised(inner) => self.add_symbols(id, inner, found),
+            ExpressionKind::ImpliedDo(implied) => {
+                implied.items.iter().for_each(|item| self.add_symbols(id, item, found));
+            }
+            _ => {}
+        }
+    }
+
+    /// Lowers an expression of an input list to items.
+    fn items(&mut self, id: StatementId, item: &'t Syntax) -> Vec<InputItem> {
+        match &item.kind {
+            ExpressionKind::Reference(reference) => {
+                self.reference_items(id, reference).unwrap_or_else(|| vec![InputItem::Unknown(self.written(item))])
+            }
+            ExpressionKind::Parenthesised(inner) => self.items(id, inner),
+            ExpressionKind::ImpliedDo(implied) => {
+                let variable = self.lowering.reference(id, &Reference::of_name(implied.variable));
+                let DataExpression::Variable(variable) = variable else {
+                    return vec![InputItem::Unknown(self.written(item))];
+                };
+                let lower = self.lowering.expression(id, &implied.lower);
+                let upper = self.lowering.expression(id, &implied.upper);
+                let step =
+                    implied.step.as_ref().map_or(DataExpression::integer(1), |it| self.lowering.expression(id, it));
+                let items = implied.items.iter().map(|item| self.items(id, item)).collect::<Vec<_>>().concat();
+                vec![InputItem::Loop { variable, lower, upper, step, items }]
+            }
+            _ => vec![InputItem::Unknown(self.written(item))],
+        }
+    }
+
+    /// Lowers a designator to items, or returns `None` if they are unknown.
+    fn reference_items(&mut self, id: StatementId, reference: &'t Reference) -> Option<Vec<InputItem>> {
+        if self.lowering.structure(id, reference).is_some() {
+            let name = reference.as_name();
+            let symbol = name.and_then(|name| self.resolved().symbol_at(id, name.name));
+            let symbol = symbol.filter(|&symbol| self.resolved().symbol(symbol).shape.is_none())?;
+            let leaves = self.lowering.leaves(symbol)?;
+            let mut items = Vec::new();
+            for leaf in leaves {
+                let of = leaf.type_.and_then(data_type)?;
+                let variable = self.lowering.variable(symbol, &leaf.path, leaf.type_, &leaf.bounds);
+                items.push(InputItem::Reference(DataExpression::Variable(variable), of));
+            }
+            return Some(items);
+        }
+        let type_ = self.resolved().type_of(self.tree(), id, reference).and_then(data_type);
+        let place = self.lowering.reference(id, reference);
+        match (place, type_) {
+            (DataExpression::Unknown, _) | (_, None) => None,
+            (place @ DataExpression::Substring(..), Some(_)) => {
+                let length = substring_length(&place)?;
+                Some(vec![InputItem::Reference(place, DataType::Character(Some(length)))])
+            }
+            (place, Some(of)) => Some(vec![InputItem::Reference(place, of)]),
+        }
+    }
+
+    /// Lowers FILE= of an OPEN. Concatenations have no value here, but can be compared with each other.
+    fn name_of_file(&mut self, id: StatementId, name: &'t Syntax) -> DataExpression {
+        let ExpressionKind::Binary(operations) = &name.kind else { return self.lowering.expression(id, name) };
+        let is_joined = |(operator, _): &(BinaryOperator, Syntax)| matches!(operator, BinaryOperator::Concatenate);
+        if !operations.rest.iter().all(is_joined) {
+            return DataExpression::Unknown;
+        }
+        let parts = std::iter::once(&operations.first).chain(operations.rest.iter().map(|(_, part)| part));
+        DataExpression::Call("//".to_owned(), parts.map(|part| self.lowering.expression(id, part)).collect())
+    }
+
+    /// Returns the source text of an expression.
+    fn written(&self, expression: &Syntax) -> String {
+        let text = String::from_utf8_lossy(self.tree().source.texts.bytes(expression.span)).into_owned();
+        text.split('&').map(str::trim).collect::<Vec<_>>().concat()
+    }
+
+    fn open(&mut self, id: StatementId, at: FlowPosition, control: &Control<'t>, next: CodeNodeId) -> CodeNodeId {
+        let after = self.succeeded(id, control, next);
+        let unit_name = control.get("newunit").and_then(|unit| {
+            let ExpressionKind::Reference(reference) = &unit.kind else { return None };
+            self.resolved().symbol_at(id, reference.parts[0].name.name)
+        });
+        let after = self.forget(id, at, unit_name, after);
+        let new_unit = control.get("newunit").and_then(|unit| {
+            let ExpressionKind::Reference(reference) = &unit.kind else { return None };
+            if let DataExpression::Variable(variable) = self.lowering.reference(id, reference) {
+                Some(variable)
+            } else {
+                None
+            }
+        });
+        let unit = control.unit.map(|unit| self.lowering.expression(id, unit));
+        let file = control.get("file").or(control.get("name"));
+        let file_text = file.map(|file| self.written(file));
+        let file = file.map(|file| self.name_of_file(id, file));
+        let is = |keyword: &str, value: &str| self.text_of(control.get(keyword)).as_deref() == Some(value);
+        let is_stream = is("access", "stream") && !is("form", "formatted");
+        let is_other = is("form", "unformatted") || is("access", "direct") || is_stream;
+        let open = Open {
+            unit,
+            new_unit,
+            file,
+            file_text,
+            is_scratch: is("status", "scratch"),
+            decimal_comma: is("decimal", "comma"),
+            blank_zero: is("blank", "zero"),
+            is_text: !is_other && !is("position", "append"),
+            next: after,
+        };
+        self.add(self.site(id), NodeKind::Open(Box::new(open)))
+    }
+}
+
+/// Returns the length of a substring whose bounds are constant.
+fn substring_length(place: &DataExpression) -> Option<u32> {
+    let DataExpression::Substring(_, from, to) = place else { return None };
+    match (from.as_ref(), to.as_deref()?) {
+        (DataExpression::Constant(Value::Integer(from)), DataExpression::Constant(Value::Integer(to))) => {
+            u32::try_from((to - from + 1).max(0)).ok()
+        }
+        _ => None,
+    }
+}

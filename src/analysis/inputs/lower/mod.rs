@@ -1,0 +1,12 @@
+//! Lowers the syntax tree of a file to the intermediate form. The entry point is [`lower_file`].
+
+mod blocks;
+mod call;
+mod expression;
+mod flow;
+mod io;
+mod module;
+mod references;
+mod unit;
+
+pub use unit::lower_file;

@@ -1,0 +1,64 @@
+//! Lowers namelist groups, and collects the groups and initial values that a module exports to other files.
+
+use super::expression::Leaf;
+use super::unit::Lower;
+use crate::analysis::inputs::code::{GroupVariable, Module, ReadForm, UNKNOWN_GROUP, UsedGroup};
+use crate::procedures::namelist_symbols;
+use crate::syntax::{Name, StatementId, StatementKind};
+
+impl Lower<'_> {
+    /// Returns the declarations of the module that is being lowered.
+    pub(super) fn module(mut self) -> Module {
+        let mut module = Module::default();
+        for &id in self.own {
+            match &self.tree().statements[id].kind {
+                StatementKind::Namelist(groups) => {
+                    for name in groups.iter().filter_map(|group| Some(group.name?.name)) {
+                        module.groups.extend(self.group(id, name).map(|group| (self.text(name).to_owned(), group)));
+                    }
+                }
+                StatementKind::TypeDeclaration(declaration) => {
+                    for name in declaration.entities.iter().map(|entity| entity.name.name) {
+                        let symbol = self.resolved().symbol_at(id, name);
+                        let value = symbol.and_then(|symbol| self.lowering.initial_value(symbol));
+                        module.initial.extend(value.map(|value| (self.text(name).to_owned(), value)));
+                    }
+                }
+                _ => {}
+            }
+        }
+        Module { variables: self.lowering.variables, ..module }
+    }
+
+    /// Returns the form of a READ that names a namelist group.
+    pub(super) fn namelist(&mut self, id: StatementId, name: Name) -> ReadForm {
+        if let Some(variables) = self.group(id, name) {
+            return ReadForm::Namelist(self.text(name).to_owned(), variables);
+        }
+        let symbol = self.resolved().symbol_at(id, name);
+        let Some(origin) = symbol.and_then(|symbol| self.resolved().origin(self.tree(), symbol)) else {
+            return UNKNOWN_GROUP;
+        };
+        let (file, module) = (origin.file.display().to_string(), origin.module.to_owned());
+        ReadForm::UsedNamelist(UsedGroup { file, module, name: origin.name.to_owned() })
+    }
+
+    /// Returns the variables of a namelist group that a statement's scope or its host declares.
+    fn group(&mut self, id: StatementId, name: Name) -> Option<Vec<GroupVariable>> {
+        let mut variables = Vec::new();
+        for symbol in namelist_symbols(self.tree(), self.resolved(), id, name) {
+            for Leaf { path, type_, bounds, dimensions } in self.lowering.leaves(symbol)? {
+                let variable = self.lowering.variable(symbol, &path, type_, &bounds);
+                // In the data, a variable that USE renames has its original name, as gfortran reads it.
+                let origin = self.resolved().origin(self.tree(), symbol);
+                let name = format!(
+                    "{}{}",
+                    origin.map_or(self.text(self.resolved().symbol(symbol).name), |origin| origin.name),
+                    path.replace("()", "")
+                );
+                variables.push(GroupVariable { name, variable, dimensions });
+            }
+        }
+        (!variables.is_empty()).then_some(variables)
+    }
+}

@@ -1,0 +1,104 @@
+//! The calls that are not inlined, and the procedures that are passed or assigned. Only their side effects matter.
+
+use super::unit::Lower;
+use crate::analysis::inputs::code::{CallKind, CodeNodeId, Invocation, NodeKind, Presence};
+use crate::procedures::ProcedureLocation;
+use crate::program::calls::{CallForm, CallResolution, CallSite};
+use crate::syntax::visit::{Access, walk_references};
+use crate::syntax::{Reference, StatementId};
+
+/// File, module and name, or key, of a procedure, and what is done with it. All three are empty if it is unknown.
+pub(super) type ProcedureUse = ([String; 3], CallKind);
+
+impl<'t> Lower<'t> {
+    /// Adds the nodes for the procedures that a statement refers to, other than its principal call, before `next`.
+    pub(super) fn referenced(&mut self, id: StatementId, mut next: CodeNodeId) -> CodeNodeId {
+        let (tree, resolved, calls) = (self.tree(), self.resolved(), self.calls);
+        let symbol = |reference: &Reference| resolved.symbol_at(id, reference.parts[0].name.name);
+        let principal = self.principal_call(id);
+        let is_other = |call: &&CallSite<'_>| principal.is_none_or(|principal| !std::ptr::eq(principal, *call));
+        for call in calls.sites(id).iter().filter(is_other).filter(|call| call.form != CallForm::Undeclared) {
+            // An operation does not change its operands, and an assignment is lowered as a change of its target.
+            let arguments = call.arguments.iter().filter(|_| call.reference.is_some());
+            let given: Vec<_> = arguments.filter_map(|argument| symbol(argument.reference()?)).collect();
+            let targets = self.targets(call);
+            if targets.is_empty() {
+                next = self.forget_symbols(self.site(id), given.clone(), next);
+            }
+            for (place, kind) in targets {
+                next = self.refer(id, place, kind.not_inlined(), next);
+                self.forgotten.push((next, given.clone()));
+            }
+        }
+        walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
+            if access != Access::Called
+                && reference.as_name().is_some()
+                && let Some(location) = symbol(reference).and_then(|symbol| calls.named(symbol))
+            {
+                next = self.refer(id, self.place(&location), CallKind::Passed, next);
+            }
+        });
+        next
+    }
+
+    /// Returns the procedures that a call may invoke; none for a procedure that changes only its arguments.
+    pub(super) fn targets(&self, call: &CallSite<'t>) -> Vec<ProcedureUse> {
+        if matches!(call.resolution, CallResolution::Library(_) | CallResolution::Intrinsic) {
+            return Vec::new();
+        }
+        if let Some(name) = call.external.filter(|_| !matches!(call.known(), Some(ProcedureLocation::Here(_)))) {
+            // The main program determines which of several external procedures is meant.
+            return vec![match self.tree().names.get(name).and_then(|name| self.entries.get(&name)) {
+                Some(&unit) => (self.place(&ProcedureLocation::Here(unit)), CallKind::Reference),
+                None => ([String::new(), String::new(), name.to_owned()], CallKind::Call),
+            }];
+        }
+        let target = |location: Option<ProcedureLocation<'_>>| match location {
+            Some(location) => Some((self.place(&location), CallKind::Call)),
+            None if call.form == CallForm::Indirect => Some((Default::default(), CallKind::Indirect)),
+            // The operation may be intrinsic.
+            None if call.reference.is_none() => None,
+            None => Some((Default::default(), CallKind::Call)),
+        };
+        call.candidates().into_iter().filter_map(target).collect()
+    }
+
+    /// Adds a node for a procedure that is not inlined.
+    pub(super) fn refer(
+        &mut self,
+        id: StatementId,
+        [file, module, name]: [String; 3],
+        kind: CallKind,
+        next: CodeNodeId,
+    ) -> CodeNodeId {
+        let module = Some(module).filter(|module| !module.is_empty());
+        let call = Invocation {
+            file,
+            module,
+            name,
+            written: String::new(),
+            arguments: Vec::new(),
+            presence: (Vec::new(), Presence::Unknown),
+            changes: Vec::new(),
+            parts: Vec::new(),
+            result: None,
+            message: String::new(),
+            kind,
+            next,
+        };
+        self.add(self.site(id), NodeKind::Call(Box::new(call)))
+    }
+
+    pub(super) fn place(&self, location: &ProcedureLocation<'_>) -> [String; 3] {
+        match location {
+            ProcedureLocation::Here(unit) => {
+                let last = self.procedures.statements(*unit).last();
+                let key = last.map_or(String::new(), |&last| format!("{:?}", self.resolved().scope_of(last)));
+                [self.path.clone(), String::new(), key]
+            }
+            ProcedureLocation::OtherFile { file, module, name } => {
+                [file.display().to_string(), module.unwrap_or_default().to_owned(), (*name).to_owned()]
+            }
+        }
+    }
+}

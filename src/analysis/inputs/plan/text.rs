@@ -1,0 +1,466 @@
+//! Prints a reading plan as text, file by file.
+
+use std::fmt::Write;
+
+use rustc_hash::FxHashSet;
+
+use super::steps::*;
+use crate::analysis::inputs::code::variable_of;
+use crate::analysis::inputs::expression::{DataExpression, DataOperator, DataVariableId, Value, text};
+
+/// Formats a plan, file by file.
+pub fn plan_text(plan: &Plan) -> String {
+    let mut out = String::new();
+    for (index, file) in plan.files.iter().enumerate() {
+        let mut variables = FxHashSet::default();
+        add_variables(&plan.steps, index, &mut variables);
+        let mut lines = PlanWriter { plan, file: index, variables, is_begun: false, out: String::new(), depth: 1 };
+        if file.is_scratch || !lines.reads(&plan.steps) {
+            continue;
+        }
+        lines.steps(&plan.steps, false);
+        let name = match (&file.name, &file.expression) {
+            (Some(name), _) => format!(", '{name}'"),
+            (None, Some(expression)) => format!(", {expression}"),
+            (None, None) => String::new(),
+        };
+        let unit = match file.unit.as_str() {
+            "*" => "standard input".to_owned(),
+            "" => "a new unit".to_owned(),
+            unit => format!("unit {unit}"),
+        };
+        let _ = writeln!(out, "{unit}{name}");
+        out.push_str(&lines.out);
+    }
+    if out.is_empty() {
+        out = match first_lost(&plan.steps) {
+            Some(at) => format!("the input is unknown: cannot analyse {}\n", place(plan, at)),
+            None => "nothing is read\n".to_owned(),
+        };
+        not_given(plan, &mut out);
+    }
+    out
+}
+
+/// The maximum number of procedures that are named.
+const MAX_NAMED: usize = 8;
+
+/// Names the procedures that are called and are not among the files.
+fn not_given(plan: &Plan, out: &mut String) {
+    let (names, count) = (&plan.not_given, plan.not_given.len());
+    if count == 0 {
+        return;
+    }
+    let more = if count > MAX_NAMED { format!(" and {} more", count - MAX_NAMED) } else { String::new() };
+    let _ = writeln!(out, "  procedures without source: {}{more}", names[..count.min(MAX_NAMED)].join(", "));
+}
+
+/// Returns whether any step, including nested ones, satisfies a predicate.
+fn any(steps: &[Step], is_so: &dyn Fn(&Step) -> bool) -> bool {
+    steps.iter().any(|step| is_so(step) || step.parts().into_iter().any(|steps| any(steps, is_so)))
+}
+
+/// The maximum number of consecutive end conditions that are shown if none depends on the file's content. Longer runs
+/// are only counted.
+const MAX_ENDS: usize = 2;
+
+/// Adds the variables that are read from a file.
+fn add_variables(steps: &[Step], file: usize, found: &mut FxHashSet<DataVariableId>) {
+    for step in steps {
+        if let Step::Read(read) = step
+            && read.file == file
+        {
+            read.items.iter().for_each(|item| add_item(item, found));
+            if let PlannedForm::Namelist(_, variables) = &read.form {
+                found.extend(variables.iter().map(|of| of.variable));
+            }
+        }
+        step.parts().into_iter().for_each(|steps| add_variables(steps, file, found));
+    }
+}
+
+fn add_item(item: &PlanItem, found: &mut FxHashSet<DataVariableId>) {
+    match item {
+        PlanItem::Value(place, _) => found.extend(variable_of(place)),
+        PlanItem::Loop(.., items) => items.iter().for_each(|item| add_item(item, found)),
+        PlanItem::Unknown(_) => {}
+    }
+}
+
+/// Formats a source location as `file:line`.
+pub fn place(plan: &Plan, site: PlanSite) -> String {
+    let source = plan.sources.get(site.source as usize).map_or("?", String::as_str);
+    format!("{source}:{}", site.line)
+}
+
+/// Returns whether a program is known to read nothing.
+pub fn reads_nothing(plan: &Plan) -> bool {
+    !any(&plan.steps, &|step| matches!(step, Step::Read(_) | Step::Lost(_)))
+}
+
+/// Returns whether a program's input is known completely.
+pub fn is_known(plan: &Plan) -> bool {
+    !has_lost(&plan.steps)
+}
+
+fn has_lost(steps: &[Step]) -> bool {
+    first_lost(steps).is_some()
+}
+
+/// Returns the first site after which the input is unknown.
+fn first_lost(steps: &[Step]) -> Option<PlanSite> {
+    steps.iter().find_map(|step| {
+        if let Step::Lost(at) = step { Some(*at) } else { step.parts().into_iter().find_map(first_lost) }
+    })
+}
+
+/// Returns whether two conditions require different values of the same expression.
+fn excludes(one: &DataExpression, other: &DataExpression) -> bool {
+    let values = |of: &DataExpression| -> Option<Vec<(DataExpression, Value)>> {
+        let parts = if let DataExpression::Or(parts) = of { parts.as_slice() } else { std::slice::from_ref(of) };
+        let value = |part: &DataExpression| match part {
+            DataExpression::Binary(DataOperator::Equal, of, value) => match value.as_ref() {
+                DataExpression::Constant(value) => Some((of.as_ref().clone(), value.clone())),
+                _ => None,
+            },
+            _ => None,
+        };
+        parts.iter().map(value).collect()
+    };
+    let Some((one, other)) = values(one).zip(values(other)) else { return false };
+    one.iter().all(|(of, value)| other.iter().all(|(same, another)| of == same && value != another))
+}
+
+struct PlanWriter<'p> {
+    plan: &'p Plan,
+    file: usize,
+    /// The variables that are read from the file.
+    variables: FxHashSet<DataVariableId>,
+    /// Whether the file may have been read before.
+    is_begun: bool,
+    out: String,
+    depth: usize,
+}
+
+impl PlanWriter<'_> {
+    fn line(&mut self, text: &str) {
+        let _ = writeln!(self.out, "{:width$}{text}", "", width = 2 * self.depth);
+    }
+
+    /// Adds a line, unless it repeats the previous one.
+    fn once(&mut self, text: &str) {
+        if !self.out.trim_end().ends_with(text) {
+            self.line(text);
+        }
+    }
+
+    /// Returns whether a step reads nothing from the file but may leave its position unknown.
+    fn only_moves(&self, step: &Step) -> bool {
+        let steps = std::slice::from_ref(step);
+        !self.reads(steps) && any(steps, &|step| matches!(step, Step::Move(file) if *file == self.file))
+    }
+
+    fn text(&self, expression: &DataExpression) -> String {
+        text(expression, &self.plan.variables, true)
+    }
+
+    /// Returns whether steps read the file.
+    fn reads(&self, steps: &[Step]) -> bool {
+        any(steps, &|step| matches!(step, Step::Read(read) if read.file == self.file))
+    }
+
+    /// Returns whether steps are relevant to the file.
+    fn concerns(&self, steps: &[Step]) -> bool {
+        any(steps, &|step| match step {
+            Step::Read(read) => read.file == self.file,
+            Step::Rewind(file) | Step::Back(file) | Step::Move(file) | Step::Reopen(file) => *file == self.file,
+            _ => false,
+        })
+    }
+
+    /// Prints steps. `is_followed` says whether a later step is relevant to the file.
+    fn steps(&mut self, steps: &[Step], is_followed: bool) {
+        let last = steps.iter().rposition(|step| self.concerns(std::slice::from_ref(step)));
+        let (mut looked_at, mut passed_over) = (0, 0);
+        for (index, step) in steps.iter().enumerate() {
+            let is_followed = is_followed || last.is_some_and(|last| index < last);
+            if is_followed && index >= looked_at {
+                let counts: Vec<usize> = steps[index..].iter().map_while(|step| self.jumps_otherwise(step)).collect();
+                let count: usize = counts.iter().sum();
+                looked_at = index + counts.len();
+                if count > MAX_ENDS {
+                    let goes_on = |step: &Step| matches!(step, Step::Exit(_, 1..) | Step::Cycle(..));
+                    let word = if any(&steps[index..looked_at], &goes_on) { "jump" } else { "end" };
+                    self.line(&format!("may {word} ({count} conditions on other values)"));
+                    passed_over = looked_at;
+                }
+            }
+            if index < passed_over {
+                continue;
+            }
+            let concerns = self.concerns(std::slice::from_ref(step));
+            match step {
+                Step::Lost(at) => {
+                    self.line(&format!("further input is unknown: cannot analyse {}", place(self.plan, *at)))
+                }
+                // For a step that does not read this file, only the loss of information matters.
+                step if !concerns && has_lost(std::slice::from_ref(step)) => self.once("further input may be unknown"),
+                Step::Either(_) | Step::Block(_) | Step::Repeat(_) if self.only_moves(step) => {
+                    self.once("file position may be unknown from here")
+                }
+                Step::Read(read) if read.file == self.file => self.read(read, is_followed),
+                Step::Read(read) if self.concerns(&read.then) => self.steps(&read.then, is_followed),
+                Step::Repeat(repeat) if concerns => {
+                    self.is_begun = true;
+                    self.repeat(repeat);
+                }
+                Step::Block(steps) if concerns => self.block("block", steps, is_followed),
+                Step::Either(branches) if concerns || is_followed && jumps(step) => self.either(branches, is_followed),
+                Step::Exit(when, level) if is_followed => {
+                    let word = if *level == 0 { "end".to_owned() } else { levels("exit", *level) };
+                    self.jump(&word, when);
+                }
+                Step::Cycle(when, level) if is_followed => self.jump(&levels("cycle", *level), when),
+                Step::Reopen(file) if *file == self.file && (self.depth > 1 || !self.out.is_empty()) => {
+                    self.line("open")
+                }
+                Step::Rewind(file) if *file == self.file && self.is_begun => self.line("rewind"),
+                Step::Move(file) if *file == self.file => self.line("file position is unknown from here"),
+                Step::Back(file) if *file == self.file => self.line("backspace"),
+                _ => {}
+            }
+        }
+    }
+
+    /// Counts the jumps and ends in a step that is otherwise irrelevant to the file. Returns `None` if it is relevant.
+    fn jumps_otherwise(&self, step: &Step) -> Option<usize> {
+        if self.concerns(std::slice::from_ref(step)) || has_lost(std::slice::from_ref(step)) {
+            return None;
+        }
+        let is_other = |when: &DataExpression| !when.mentions(&|variable| self.variables.contains(&variable));
+        match step {
+            Step::Exit(when, _) | Step::Cycle(when, _) => is_other(when).then_some(1),
+            Step::Either(branches) => {
+                let steps = branches.iter().flat_map(|branch| &branch.of);
+                let ends = steps.map(|step| self.jumps_otherwise(step)).sum::<Option<usize>>()?;
+                (ends == 0 || branches.iter().all(|branch| is_other(&branch.when))).then_some(ends)
+            }
+            _ => Some(0),
+        }
+    }
+
+    fn jump(&mut self, word: &str, when: &DataExpression) {
+        let condition = if when.is_logical(true) { String::new() } else { format!(" if {}", self.text(when)) };
+        self.line(&format!("{word}{condition}"));
+    }
+
+    fn block(&mut self, head: &str, steps: &[Step], is_followed: bool) {
+        self.line(&format!("{head} ["));
+        self.depth += 1;
+        self.steps(steps, is_followed);
+        self.depth -= 1;
+        self.line("]");
+    }
+
+    fn repeat(&mut self, repeat: &Repeat) {
+        let count = match &repeat.count {
+            None => "*".to_owned(),
+            Some(count) => {
+                let (lower, upper) = (self.text(&count.lower), self.text(&count.upper));
+                if lower == "1" && count.step == 1 {
+                    if upper.contains(' ') { format!("({upper})") } else { upper }
+                } else {
+                    let variable = &self.plan.variables[count.variable.index()].name;
+                    let step = if count.step == 1 { String::new() } else { format!(", {}", count.step) };
+                    format!("({variable} = {lower}, {upper}{step})")
+                }
+            }
+        };
+        self.block(&format!("{count} ×"), &repeat.of, true);
+    }
+
+    fn either(&mut self, branches: &[Branch], is_followed: bool) {
+        let says = |branch: &Branch| {
+            self.concerns(&branch.of) || has_lost(&branch.of) || is_followed && branch.of.iter().any(jumps)
+        };
+        // An irrelevant branch is omitted if the later branches are for other values.
+        let is_shown = |index: usize, branch: &Branch| {
+            let mut others = branches[index + 1..].iter().filter(|other| says(other));
+            says(branch) || !others.all(|it| excludes(&branch.when, &it.when))
+        };
+        let shown: Vec<&Branch> =
+            branches.iter().enumerate().filter(|(index, it)| is_shown(*index, it)).map(|it| it.1).collect();
+        let (start, count) = (self.out.len(), shown.len());
+        for (index, branch) in shown.into_iter().enumerate() {
+            let word = if index == 0 { "if" } else { "else if" };
+            let head = match branch.when.is_logical(true) {
+                true => "else".to_owned(),
+                false => format!("{word} {}", self.text(&branch.when)),
+            };
+            self.block(&head, &branch.of, is_followed);
+        }
+        // There is nothing between the brackets.
+        if self.out[start..].lines().nth(2 * count).is_none() {
+            self.out.truncate(start);
+        }
+    }
+
+    fn read(&mut self, read: &ReadStep, is_followed: bool) {
+        self.is_begun = true;
+        let form = match &read.form {
+            PlannedForm::List => "list".to_owned(),
+            PlannedForm::Format(format) => format.clone(),
+            PlannedForm::Namelist(group, _) => format!("&{group}"),
+            PlannedForm::Other(why) => format!("not analysed: {why} "),
+        };
+        let mut head = format!("{form:<8} {}", place(self.plan, read.at));
+        for (word, caught) in [("end", &read.end), ("error", &read.error)] {
+            match caught {
+                Some(Caught::Fails(failure)) => {
+                    let _ = write!(head, "  {word}: {}", self.failure(failure));
+                }
+                Some(Caught::Perhaps(steps)) => {
+                    let known = caught_word(steps, self.concerns(&read.then));
+                    // It is unknown whether it continues or ends.
+                    let does = if matches!(known.as_str(), "goes on" | "end") { "caught" } else { &known };
+                    let _ = write!(head, "  {word}: {does}");
+                }
+                Some(Caught::Steps(steps)) => {
+                    let _ = write!(head, "  {word}: {}", caught_word(steps, self.concerns(&read.then)));
+                }
+                None => {}
+            }
+        }
+        self.line(&head);
+        self.depth += 1;
+        read.items.iter().for_each(|item| self.item(item));
+        if let PlannedForm::Namelist(_, variables) = &read.form {
+            for of in variables {
+                let variable = &self.plan.variables[of.variable.index()];
+                let shape = shape(&variable.bounds);
+                let type_ = variable.data_type.map_or("?".to_owned(), |it| it.to_string());
+                self.line(&format!("{:<24} {type_}", format!("{}{shape}", of.name)));
+            }
+        }
+        for need in &read.needs {
+            let (condition, failure) = (self.text(&need.condition), self.failure(&need.failure));
+            let word = if need.is_approximate { "approx." } else { "needs" };
+            self.line(&format!("{word} {condition:<40}  {failure}"));
+        }
+        self.depth -= 1;
+        if self.concerns(&read.then) {
+            self.block("if it was read", &read.then, is_followed);
+        }
+    }
+
+    fn failure(&self, failure: &FailurePoint) -> String {
+        let message = if failure.message.is_empty() { String::new() } else { format!(" stop \"{}\"", failure.message) };
+        format!("{}{message}", place(self.plan, failure.at))
+    }
+
+    fn item(&mut self, item: &PlanItem) {
+        match item {
+            PlanItem::Value(place, of) => {
+                let place = self.place(place);
+                self.line(&format!("{place:<24} {of}"));
+            }
+            PlanItem::Loop(.., items) => match items.as_slice() {
+                [PlanItem::Value(place, of)] => {
+                    let (place, round) = (self.place(place), self.round(item));
+                    self.line(&format!("{place:<24} {of}  ({round})"));
+                }
+                // The parentheses show which index varies fastest.
+                _ => {
+                    let mut types = Vec::new();
+                    add_types(items, &mut types);
+                    self.line(&format!("{:<24} {}", self.nested(item), types.join(", ")));
+                }
+            },
+            PlanItem::Unknown(written) => self.line(&format!("{written:<24} ?")),
+        }
+    }
+
+    /// Formats the target of an item. An array is shown with its bounds.
+    fn place(&self, place: &DataExpression) -> String {
+        let bounds = match place {
+            DataExpression::Variable(variable) => self.plan.variables[variable.index()].bounds.as_slice(),
+            _ => &[],
+        };
+        format!("{}{}", self.text(place), shape(bounds))
+    }
+
+    /// Formats the range of an implied DO.
+    fn round(&self, item: &PlanItem) -> String {
+        let PlanItem::Loop(variable, lower, upper, step, _) = item else { return String::new() };
+        let variable = &self.plan.variables[variable.index()].name;
+        let step = match self.text(step).as_str() {
+            "1" => String::new(),
+            step => format!(", {step}"),
+        };
+        format!("{variable} = {}, {}{step}", self.text(lower), self.text(upper))
+    }
+
+    /// Formats an implied DO as Fortran.
+    fn nested(&self, item: &PlanItem) -> String {
+        match item {
+            PlanItem::Value(place, _) => self.place(place),
+            PlanItem::Loop(.., items) => {
+                let items: Vec<String> = items.iter().map(|item| self.nested(item)).collect();
+                format!("({}, {})", items.join(", "), self.round(item))
+            }
+            PlanItem::Unknown(written) => written.clone(),
+        }
+    }
+}
+
+/// Adds the types of items, skipping immediate repeats.
+fn add_types(items: &[PlanItem], types: &mut Vec<String>) {
+    for item in items {
+        match item {
+            PlanItem::Value(_, of) if types.last() == Some(&of.to_string()) => {}
+            PlanItem::Value(_, of) => types.push(of.to_string()),
+            PlanItem::Loop(.., items) => add_types(items, types),
+            PlanItem::Unknown(_) => types.push("?".to_owned()),
+        }
+    }
+}
+
+/// Returns whether a step may leave an enclosing step or start its next iteration.
+fn jumps(step: &Step) -> bool {
+    match step {
+        Step::Exit(..) | Step::Cycle(..) => true,
+        Step::Either(branches) => branches.iter().any(|branch| branch.of.iter().any(jumps)),
+        _ => false,
+    }
+}
+
+/// Formats a keyword, with the number of levels if it does not refer to the innermost loop.
+fn levels(word: &str, level: usize) -> String {
+    if level < 2 { word.to_owned() } else { format!("{word} {level}") }
+}
+
+/// Describes the handler for the end of a file or an error.
+fn caught_word(steps: &[Step], skips: bool) -> String {
+    match steps.last() {
+        Some(Step::Exit(when, 0)) if when.is_logical(true) => "end".to_owned(),
+        Some(Step::Exit(when, level)) if when.is_logical(true) => levels("exit", *level),
+        Some(Step::Cycle(when, level)) if when.is_logical(true) => levels("cycle", *level),
+        Some(Step::Lost(_)) => "not known".to_owned(),
+        _ if skips => "skips".to_owned(),
+        _ => "goes on".to_owned(),
+    }
+}
+
+/// Formats the bounds of an array.
+fn shape(bounds: &[[Option<i64>; 2]]) -> String {
+    let bounds: Vec<String> = bounds.iter().map(bound_text).collect();
+    if bounds.is_empty() { String::new() } else { format!("({})", bounds.join(", ")) }
+}
+
+fn bound_text(bounds: &[Option<i64>; 2]) -> String {
+    match bounds {
+        [Some(1), Some(upper)] => upper.to_string(),
+        [Some(lower), Some(upper)] => format!("{lower}:{upper}"),
+        _ => ":".to_owned(),
+    }
+}
