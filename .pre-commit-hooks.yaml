@@ -1,5 +1,5 @@
-# Hooks for https://pre-commit.com; docs/ci.md tells how to use them.
-# They check the whole tree, not only the files that change: a change in one file can cause a finding in another.
+# Hooks for https://pre-commit.com; see docs/ci.md. They check the whole tree, because a change in one file can cause a
+# finding in another.
 - id: camfort-rs
   name: camfort-rs lint
   description: Find array bugs in Fortran code (builds the program; needs Rust and libz3)

@@ -1,4 +1,4 @@
--- What .ci/neovim has Neovim do.
+-- The steps that .ci/neovim runs in Neovim.
 local file, patience = "corpus/burgers.f90", 60000
 
 local function check(holds, message)
@@ -19,7 +19,7 @@ check(client, "the server does not start")
 vim.lsp.buf_attach_client(0, client)
 check(vim.wait(patience, function() return vim.lsp.buf_is_attached(0, client) end), "the server does not answer")
 
--- A wrong word in the first specification of 'flux'.
+-- Put a wrong word into the first specification of 'flux'.
 local line
 for number, text in ipairs(original) do
   if text:find("backward.*:: flux") then line = number break end

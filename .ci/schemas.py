@@ -1,6 +1,9 @@
-"""Holds schemas against Python's jsonschema: those of docs/ and of `requires --schema` are valid by the meta-schema (2020-12);
-the latter accept and reject the valuations of tests/fixtures/requires as these say; and the plans and findings of the programs of
-tests/fixtures/inputs, and the requirements of those of tests/fixtures/requires, are what docs/ says."""
+"""Test the JSON schemas with Python's jsonschema.
+
+- The schemas in docs/ and those from `requires --schema` are valid under the meta-schema (2020-12).
+- The schemas from `requires --schema` accept and reject the values in tests/fixtures/requires as those fixtures expect.
+- The JSON output for tests/fixtures/inputs and tests/fixtures/requires matches the schemas in docs/.
+"""
 
 import json
 import subprocess
@@ -14,20 +17,20 @@ REQUIRES, INPUTS = Path("tests/fixtures/requires"), Path("tests/fixtures/inputs"
 
 
 def run(folder, *arguments):
-    """The JSON that the program prints."""
+    """Run the program and return its JSON output."""
     ran = subprocess.run([PROGRAM, *arguments], cwd=folder, capture_output=True, text=True, check=False)
     assert ran.stdout, (arguments, ran.stderr)
     return json.loads(ran.stdout)
 
 
 def validator(schema):
-    """A schema that is one."""
+    """Check that a schema is valid, and return its validator."""
     Validator.check_schema(schema)
     return Validator(schema)
 
 
 def valuations(case, documented):
-    """How many valuations of a case its schemas judged, all as they say."""
+    """Check the values of a case against its schemas, and return their number."""
     config = ["--config", f"requires.fatal = {json.dumps(case['config']['fatal'])}"] if "config" in case else []
     documented.validate(run(REQUIRES, "requires", "--format", "json", *config, *case["sources"]))
     count = 0
@@ -43,7 +46,7 @@ def valuations(case, documented):
 
 
 def plan(program, documented):
-    """The plan of a program is what docs/ says, and not with a part changed."""
+    """Check that a program's plan matches the documented schema, and that a damaged plan does not."""
     made = run(INPUTS, "inputs", "--format", "json", *program["sources"])
     documented.validate(made)
     assert not documented.is_valid(made | {"steps": 1}) and not documented.is_valid({}), program["name"]

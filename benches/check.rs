@@ -1,5 +1,5 @@
-//! Specifications checked per second, in generated code bases that grow: the time for each must stay the same.
-//! `cargo bench --bench check`.
+//! Measures the specifications checked per second in generated code bases of increasing size. The time for each
+//! specification must stay constant. Run it with `cargo bench --bench check`.
 
 use std::fmt::Write;
 use std::hint::black_box;
@@ -12,14 +12,14 @@ use camfort_rs::solve::DecisionProcedure;
 use camfort_rs::workspace::{Project, SourceOptions};
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_main};
 
-/// As in the program.
+/// The same allocator as in the program.
 #[global_allocator]
 static ALLOCATOR: Allocator = Allocator;
 
-/// Specifications in one file.
+/// The number of specifications in one file.
 const PER_FILE: usize = 500;
 
-/// A file with as many computations, each below its specification: stencils of one to three dimensions, of 45 shapes.
+/// Returns a file of specified stencils, with one to three dimensions and 45 different shapes.
 fn file(number: usize) -> String {
     let mut text = String::from(
         "subroutine step(a1, a2, a3, b1, b2, b3, n)\n  integer :: n, i, j, k\n  real :: a1(n), a2(n,n), a3(n,n,n), b1(n), b2(n,n), b3(n,n,n)\n  do k = 9, n-9\n  do j = 9, n-9\n  do i = 9, n-9\n",
@@ -37,7 +37,7 @@ fn file(number: usize) -> String {
     text + "  end do\n  end do\n  end do\nend subroutine\n"
 }
 
-/// The number of specifications that hold in so many files, which must be all.
+/// Checks the files, asserts that all specifications hold, and returns their number.
 fn check(files: &[String], procedure: DecisionProcedure) -> usize {
     let project = Project::load(&[], SourceOptions::default());
     let stencils = StencilOptions { solver: procedure, ..StencilOptions::default() };

@@ -1,8 +1,8 @@
-//! Each phase of the analysis on pinned inputs, in bytes of source per second: `cargo bench`.
+//! Measures each phase of the analysis in bytes of source per second. Run it with `cargo bench`.
 //!
-//! The inputs are the programs of `corpus/` and the fixtures of inference, free and fixed form apart, each repeated to
-//! about a megabyte: as one file for prescanning and parsing, and file by file, as a project is read, for what comes
-//! behind.
+//! The inputs are the programs in `corpus/` and the inference fixtures, separately for free and fixed form. They are
+//! repeated to about one megabyte. Prescanning and parsing read them as one file. Later phases read them file by file,
+//! as in a project.
 
 use std::collections::BTreeSet;
 use std::hint::black_box;
@@ -20,14 +20,14 @@ use camfort_rs::syntax::nesting;
 use camfort_rs::workspace::{Project, SourceOptions};
 use criterion::{Criterion, Throughput, criterion_main};
 
-/// As in the program.
+/// The same allocator as in the program.
 #[global_allocator]
 static ALLOCATOR: Allocator = Allocator;
 
-/// Bytes of source in each input, about.
+/// The approximate size of each input, in bytes.
 const SIZE: usize = 1 << 20;
 
-/// The pinned files with one extension, with their paths.
+/// Returns the paths and contents of the input files with one extension.
 fn files(extension: &str) -> Vec<(PathBuf, Vec<u8>)> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut paths: Vec<PathBuf> = ["corpus", "tests/fixtures/infer"]

@@ -1,16 +1,16 @@
 #!/usr/bin/env python3
-"""A survey that is spread over the workers of a Dask cluster.
+"""Distribute a survey over the workers of a Dask cluster.
 
-Each package (a directory) is split into shares; a worker runs `camfort-rs survey --partial` on one of them and gives back the text of
-the partial result, and `camfort-rs survey merge` adds these up. All workers must see the packages and the program under the same
+Each package (a directory) is split into shares. A worker runs `camfort-rs survey --partial` on one share and returns
+the partial result. `camfort-rs survey merge` adds these up. All workers must see the packages and the program under the same
 paths, as on a cluster with a shared file system.
 
     pip install "dask[distributed]"
     python3 survey_dask.py --program camfort-rs --output study.json --format json all/*
     python3 survey_dask.py --scheduler tcp://head:8786 --shares 16 --output study.html --format html all/*
 
-Without --scheduler, workers are started on this machine. A package of N files gives at most N tasks; one that fails is tried again on another
-worker (--retries), and a task that was done twice does no harm, as the same file is counted once.
+Without --scheduler, workers are started on this machine. A package of N files gives at most N tasks. A failed task is
+retried on another worker (--retries). A task that runs twice does no harm, because each file is counted once.
 """
 
 import argparse
@@ -23,7 +23,7 @@ from dask.distributed import Client, LocalCluster, as_completed
 
 
 def partial_result(program, package, share):
-    """Runs one share of one package where it is called; the text of its partial result."""
+    """Analyse one share of one package, and return the text of its partial result."""
     with tempfile.TemporaryDirectory() as folder:
         partial = Path(folder) / "partial.jsonl"
         command = [program, "survey", "--quiet", "--jobs", "1", "--share", share, "--partial", str(partial), package]
@@ -34,7 +34,7 @@ def partial_result(program, package, share):
 
 
 def arguments():
-    """What was typed."""
+    """Parse the command line."""
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("packages", nargs="+", help="directories, each a package")
     parser.add_argument("--program", default="camfort-rs", help="the program, as workers find it")
@@ -48,7 +48,7 @@ def arguments():
 
 
 def main():
-    """Maps the shares over the workers and merges what they give."""
+    """Run the shares on the workers, and merge their results."""
     options = arguments()
     cluster = None if options.scheduler else LocalCluster(n_workers=options.workers, threads_per_worker=1)
     with Client(options.scheduler or cluster) as client, tempfile.TemporaryDirectory() as folder:

@@ -1,5 +1,5 @@
-# camfort-rs in an image: docker build --file packaging/Dockerfile --tag camfort-rs .
-# Use: docker run --rm --volume "$PWD:/code" camfort-rs lint
+# Build: docker build --file packaging/Dockerfile --tag camfort-rs .
+# Run: docker run --rm --volume "$PWD:/code" camfort-rs lint
 FROM rust:1.95-bookworm AS build
 RUN apt-get update && apt-get install --yes --no-install-recommends libz3-dev pkg-config g++
 COPY . /camfort-rs

@@ -1,6 +1,6 @@
-//! Bytes to what must hold, in both forms, preprocessed or not (the first bit of the first byte says which): shapes,
-//! requirements, and reading plans, each of which the bytes behind the first zero, or all of them, are held against.
-//! The P rules run too.
+//! Runs the P rules, `shapes`, `requires` and `inputs` on arbitrary bytes, in both source forms. The lowest bit of the
+//! first byte selects preprocessing. The bytes after the first zero byte, or else all bytes, are checked as a data file
+//! against each reading plan.
 
 #![no_main]
 

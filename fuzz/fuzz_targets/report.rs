@@ -1,5 +1,5 @@
-//! Bytes to report, in both forms, preprocessed or not (the first bit of the first byte says which): inference and
-//! checking, and taking what was inserted out again must give the original.
+//! Runs inference and checking on arbitrary bytes, in both source forms. The lowest bit of the first byte selects
+//! preprocessing. Removing the inserted comments must restore the original.
 
 #![no_main]
 
@@ -21,7 +21,7 @@ fuzz_target!(|bytes: &[u8]| {
         let edited = edit::apply(bytes, &result.insertions);
         assert!(edit::without_insertions(&edited, &result.insertions).as_deref() == Some(bytes));
         analyse::<Check>(&view, CheckOptions::default());
-        // With a slip in what is specified, hints are looked for.
+        // Make a specification wrong, to exercise the search for repair hints.
         if let Some(at) = edited.windows(2).rposition(|pair| pair == b"(i").filter(|_| edited.len() > bytes.len()) {
             let slipped = [&edited[..at], b"(j", &edited[at + 2..]].concat();
             analyse::<Check>(&project.view(path, slipped), CheckOptions::default());

@@ -1,5 +1,5 @@
-//! Bytes to tree, in both forms, preprocessed or not (the first bit of the first byte says which): every statement lies
-//! in its file, and what the parser understood survives being written and read again.
+//! Parses arbitrary bytes in both source forms. The lowest bit of the first byte selects preprocessing. Every statement
+//! must lie inside its file, and parsed statements must survive being printed and parsed again.
 
 #![no_main]
 
@@ -13,12 +13,12 @@ use camfort_rs::syntax::{Tree, nesting};
 use camfort_rs::workspace::{self, SourceOptions};
 use libfuzzer_sys::fuzz_target;
 
-/// Words that begin statements of templates in free form only.
+/// Keywords that begin template statements only in free form.
 const TEMPLATE_WORDS: [&[u8]; 5] = [b"require", b"instantiate", b"deferred", b"template", b"generic"];
 
 fuzz_target!(|bytes: &[u8]| {
     let path = Path::new(if bytes.first().is_some_and(|first| first % 2 == 1) { "x.F90" } else { "x.f90" });
-    // In fixed form `require :: x` declares x of a type that a macro names, in free form it belongs to a template.
+    // In fixed form, `require :: x` declares x with a macro as its type. In free form, it is a template statement.
     let text = bytes.to_ascii_lowercase();
     let is_of_template = TEMPLATE_WORDS.iter().any(|word| text.windows(word.len()).any(|part| part == *word));
     for form in [FormChoice::Free, FormChoice::Fixed] {
@@ -43,21 +43,21 @@ fuzz_target!(|bytes: &[u8]| {
     }
 });
 
-/// A tree as text, without the statements that were not understood; the tree of that text as text again: the same.
+/// Asserts that printing the parsed statements, parsing that text and printing it again gives the same text.
 fn survives(tree: &Tree) {
     let text = unparse(tree);
-    // A predefined macro would be expanded, `/*` in a format begin a comment, and `#` a directive.
+    // On the second parse, a predefined macro would be expanded, `/*` would begin a comment, and `#` a directive.
     if text.windows(2).any(|pair| pair == b"__" || pair == b"/*") || text.contains(&b'#') {
         return;
     }
     let written = lines(&text);
     let options = PrescanOptions { form: FormChoice::Free, ..PrescanOptions::default() };
-    // A blank keeps a carriage return with which a Hollerith constant ends from becoming part of the line's end.
+    // Add a blank, so that a carriage return at the end of a Hollerith constant is not read as a line ending.
     let ended = |line: &&[u8]| [*line, if line.ends_with(b"\r") { b" \n" } else { b"\n" }].concat();
     let source: Vec<u8> = written.iter().flat_map(ended).collect();
     let again = unparse(&nesting::parse(prescan("again.F90", source, &options)));
     let read = lines(&again);
-    // The nesting, and so the margin behind a label, may be another.
+    // The nesting may differ, and with it the indentation after a label.
     let differ = |(one, other): &(&&[u8], &&[u8])| !one.iter().filter(is_ink).eq(other.iter().filter(is_ink));
     if let Some((one, other)) = written.iter().zip(&read).find(differ) {
         panic!("'{}' became '{}'", String::from_utf8_lossy(one), String::from_utf8_lossy(other));
@@ -65,13 +65,13 @@ fn survives(tree: &Tree) {
     assert_eq!(written.len(), read.len(), "statements were lost");
 }
 
-/// The lines of an unparsed tree without their margin, those of statements that were not understood left out.
+/// Returns the lines of a printed tree without indentation, omitting the statements that were not parsed.
 fn lines(text: &[u8]) -> Vec<&[u8]> {
     let unknown = |line: &&[u8]| line.windows(16).any(|part| part == b"! Not understood");
     text.split(|&byte| byte == b'\n').map(<[u8]>::trim_ascii_start).filter(|line| !unknown(line)).collect()
 }
 
-/// Whether a byte is no blank of any sort: at the end of a line all are alike, in a Hollerith constant too.
+/// Returns whether a byte is not white space. Trailing white space is not compared, even in a Hollerith constant.
 fn is_ink(byte: &&u8) -> bool {
     !b" \t\x0b\x0c\r\0\x1a".contains(byte)
 }

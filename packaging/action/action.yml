@@ -2,16 +2,16 @@ name: camfort-rs
 description: Finds array bugs in Fortran code, compares array uses with an older revision, and shows findings beside the code
 inputs:
   install:
-    description: What pip installs - a name in an index, or the path or address of a wheel
+    description: The argument for pip, either a package name or the path or URL of a wheel
     default: camfort-rs
   paths:
-    description: Files and directories, below the working directory
+    description: The files and directories to analyse, relative to the working directory
     default: .
   guard-base:
-    description: A branch, tag or commit to compare with (`camfort-rs guard --base`); nothing compares nothing
+    description: A branch, tag or commit to compare with (`camfort-rs guard --base`); leave it empty to skip the comparison
     default: ""
   lint:
-    description: Arguments of `camfort-rs lint` such as `--since origin/main`; `off` does not run it
+    description: Arguments of `camfort-rs lint` such as `--since origin/main`; use `off` to skip `lint`
     default: ""
   sarif:
     description: A file for the findings of `lint`, to be uploaded to code scanning

@@ -1,11 +1,11 @@
-//! Conditions, as the program prints them for programs, evaluated over values.
+//! Evaluates the JSON form of a requirement's condition for concrete values.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-/// What is known of a condition: a value that is not given decides nothing.
+/// The truth of a condition, which is unknown if it depends on a missing value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Truth {
     True,
@@ -13,14 +13,14 @@ pub enum Truth {
     Unknown,
 }
 
-/// The variables of a procedure.
+/// The values of a procedure's variables.
 pub struct Environment {
     values: BTreeMap<String, Datum>,
-    /// The names of reals.
+    /// The names of the real variables.
     reals: Vec<String>,
 }
 
-/// A value. Arrays are in the order of Fortran, with their extents.
+/// A value. Array elements are in Fortran's order.
 #[derive(Clone, PartialEq, Debug)]
 enum Datum {
     Number(f64),
@@ -30,7 +30,7 @@ enum Datum {
 }
 
 impl Environment {
-    /// The values that a valuation of an entry gives, the defaults of namelists among them.
+    /// Builds the environment for one valuation of an entry procedure, including namelist defaults.
     pub fn new(entry: &Value, valuation: &Value) -> Self {
         let mut values = BTreeMap::new();
         let single: Vec<&str> = entry["arguments"]
@@ -40,7 +40,7 @@ impl Environment {
             .filter(|argument| argument["type"] == "real")
             .filter_map(|argument| argument["name"].as_str())
             .collect();
-        // Of variables of modules and namelists cases.json does not say the type.
+        // cases.json does not give the types of module and namelist variables.
         let reals = single.iter().chain(&["dt", "dx", "u", "nu"]).map(|name| (*name).to_owned()).collect();
         for group in entry["namelists"].as_array().into_iter().flatten() {
             for variable in group["variables"].as_array().unwrap() {
@@ -62,7 +62,7 @@ impl Environment {
         {
             let value = datum(&value, true);
             let value = match (values.get(&name), value) {
-                // Fewer values than elements: the rest keep what they have.
+                // If there are fewer values than elements, the remaining elements are unchanged.
                 (Some(Datum::Array(extents, old)), Datum::Array(_, mut new)) => {
                     new.extend(old.iter().skip(new.len()).cloned());
                     Datum::Array(extents.clone(), new)
@@ -113,7 +113,7 @@ fn datum(value: &Value, is_single: bool) -> Datum {
     }
 }
 
-/// Whether a condition holds.
+/// Evaluates a condition.
 pub fn holds(condition: &Value, environment: &Environment) -> Truth {
     match evaluate(condition, environment, &mut Vec::new()) {
         Some(Datum::Logical(true)) => Truth::True,
@@ -146,7 +146,7 @@ fn evaluate(node: &Value, environment: &Environment, counters: &mut Counters) ->
         "substring" => {
             let text = text(&go(&node["of"])?).to_owned();
             let (first, last) = (bound(&node["first"], 1, &mut go)?, bound(&node["last"], text.len(), &mut go)?);
-            // Texts are without trailing blanks here.
+            // Strings are stored without trailing blanks.
             let character = |at| text.as_bytes().get(at as usize - 1).map_or(' ', |byte| char::from(*byte));
             Some(Datum::Text((first.max(1)..=last).map(character).collect()))
         }
@@ -230,7 +230,7 @@ fn evaluate(node: &Value, environment: &Environment, counters: &mut Counters) ->
     }
 }
 
-/// Whether an expression is an integer, as far as it says.
+/// Returns whether an expression is known to be an integer.
 fn is_integer(node: &Value, environment: &Environment) -> bool {
     let all = |parts: &str| node[parts].as_array().unwrap().iter().all(|part| is_integer(part, environment));
     match node["kind"].as_str().unwrap() {
@@ -267,7 +267,7 @@ fn truth(of: &Datum) -> bool {
     }
 }
 
-/// An operation element by element.
+/// Applies an operation element by element.
 fn each(one: &Datum, other: &Datum, apply: &dyn Fn(&Datum, &Datum) -> Datum) -> Option<Datum> {
     Some(match (one, other) {
         (Datum::Array(extents, ones), Datum::Array(_, others)) => {
@@ -299,12 +299,12 @@ fn compare(relation: &str, left: &Datum, right: &Datum) -> bool {
     }
 }
 
-/// A bound, which may be left out.
+/// Evaluates an optional bound.
 fn bound(part: &Value, default: usize, go: &mut dyn FnMut(&Value) -> Option<Datum>) -> Option<i64> {
     if part.is_null() { Some(default as i64) } else { go(part).map(|datum| number(&datum) as i64) }
 }
 
-/// An element or a section, whose subscripts begin at 1.
+/// Returns an element or a section. Subscripts start at 1.
 fn element(of: &Datum, subscripts: &[Value], environment: &Environment, counters: &mut Counters) -> Option<Datum> {
     let Datum::Array(extents, elements) = of else { panic!("{of:?} is no array") };
     let mut ranges: Vec<(Vec<usize>, bool)> = Vec::new();

@@ -1,5 +1,4 @@
-//! What the tests share: folders with files and runs of the program in them; the Fortran files of the repository and of
-//! public packages.
+//! Shared test helpers: temporary folders, runs of the program, and lists of Fortran files.
 #![allow(dead_code, reason = "each test program uses a part")]
 
 pub mod evaluate;
@@ -23,10 +22,10 @@ subroutine step(a, b, n)
 end subroutine
 ";
 
-/// A folder with files, in which the program is run.
+/// A temporary folder in which the program is run.
 pub struct Folder(TempDir);
 
-/// What a run gave.
+/// The result of a run.
 pub struct Ran {
     /// Standard output.
     pub output: String,
@@ -79,7 +78,7 @@ impl Folder {
     }
 }
 
-/// Runs the program in a folder on a terminal, with such answers: its exit status, and what stands on the terminal.
+/// Runs the program on a terminal and types the given answers. Returns the exit status and the terminal's output.
 #[cfg(target_os = "linux")]
 pub fn on_terminal(folder: &Folder, arguments: &str, answers: &str) -> (i32, String) {
     let mut script = Command::new("script");
@@ -104,7 +103,7 @@ pub fn git(folder: &Folder, directory: &str, arguments: &[&str], input: &str) {
 fn ran(mut command: Command, input: &str) -> Ran {
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().unwrap();
-    // A run that doesn't read its input closes it; that is no failure of the test.
+    // The program may close its input without reading it, so a write error is not a failure.
     let _ = child.stdin.take().unwrap().write_all(input.as_bytes());
     let ended = child.wait_with_output().unwrap();
     Ran {
@@ -114,12 +113,12 @@ fn ran(mut command: Command, input: &str) -> Ran {
     }
 }
 
-/// The repository.
+/// Returns the root directory of the repository.
 pub fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// All Fortran files below a folder, in order.
+/// Returns all Fortran files below a folder, sorted.
 pub fn fortran_files(folder: &Path) -> Vec<PathBuf> {
     let is_fortran = |path: &PathBuf| {
         let extensions = ["f", "f90", "for", "f77", "f03", "f08", "f95", "ftn"];
@@ -137,7 +136,7 @@ pub fn public_package(name: &str) -> Vec<PathBuf> {
     fortran_files(&root().join("target/corpus").join(name))
 }
 
-/// The text with some of its parts, in order, replaced.
+/// Applies replacements, which must be in source order.
 pub fn replaced<'e>(bytes: &[u8], edits: impl IntoIterator<Item = (std::ops::Range<usize>, &'e str)>) -> Vec<u8> {
     let (mut result, mut from) = (Vec::new(), 0);
     for (range, text) in edits {
@@ -149,7 +148,7 @@ pub fn replaced<'e>(bytes: &[u8], edits: impl IntoIterator<Item = (std::ops::Ran
     result
 }
 
-/// A program that gfortran makes of a source, with its checks at run time, in a directory; else what it says.
+/// Compiles a source with gfortran's run-time checks. Returns the executable, or the compiler's messages.
 pub fn compiled_with_checks(source: &str, directory: &Path) -> Result<PathBuf, String> {
     let (file, executable) = (directory.join("programs.f90"), directory.join("programs"));
     std::fs::write(&file, source).expect("a file can be written");
@@ -171,12 +170,12 @@ pub fn report_skipped(reason: &str) {
     std::io::stderr().write_all(line.as_bytes()).unwrap();
 }
 
-/// The number that a variable of the environment holds.
+/// Returns the numeric value of an environment variable.
 pub fn setting(name: &str) -> Option<u64> {
     std::env::var(name).ok().and_then(|text| text.parse().ok())
 }
 
-/// Whether a bench is to try slips of a kind: `CAMFORT_KINDS=A,B` names it, or is not set.
+/// Returns whether to test a kind of slip. `CAMFORT_KINDS=A,B` selects kinds, and the default is all.
 pub fn is_asked(slip: impl std::fmt::Debug) -> bool {
     std::env::var("CAMFORT_KINDS").ok().is_none_or(|kinds| kinds.split(',').any(|kind| kind == format!("{slip:?}")))
 }

@@ -1,4 +1,4 @@
-//! A generator of random numbers that is the same everywhere.
+//! A random number generator that gives the same numbers on every platform.
 
 /// A small deterministic generator (linear congruential, 64 bits, upper half used).
 pub struct Random(pub u64);

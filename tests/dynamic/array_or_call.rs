@@ -1,12 +1,10 @@
-//! `f(i)`: an element of an array or a call? Judged against the declarations.
+//! Checks whether `f(i)` is resolved correctly as an array element or a call.
 //!
-//! The judge is a scanner of its own that knows lines and declarations only: it strips comments, joins continued lines,
-//! drops blanks and keeps for each scope which names are declared with a shape, which are EXTERNAL or INTRINSIC, what
-//! it uses of which module, and whether names may come from where it does not look (INCLUDE, modules of elsewhere). In
-//! a scope that it sees whole, what has no shape is no array.
+//! The reference is an independent line-based scanner. For each scope, it records the names that are declared with a
+//! shape, the EXTERNAL and INTRINSIC names, and the USE statements. It also records whether names may come from an
+//! INCLUDE or a missing module. In a scope that it sees completely, a name without a shape is not an array.
 //!
-//! LAPACK and CDFTOOLS are fetched by `corpus/fetch` (part of `.ci/setup --tests`). Where they could not be had, their
-//! test says so and passes, unless `CI` is set. `CAMFORT_ARRAYS=FOLDER` judges the files below any other folder.
+//! `.ci/setup --tests` fetches LAPACK and CDFTOOLS. `CAMFORT_ARRAYS=FOLDER` tests the files in another folder.
 
 #![allow(clippy::print_stderr, reason = "the figures are a result of their own")]
 
@@ -22,7 +20,7 @@ use rayon::prelude::*;
 
 use crate::common::{fortran_files, public_package, root};
 
-/// What the declarations say of a name.
+/// The kind of a name, according to its declarations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Declared {
     Array,
@@ -39,7 +37,7 @@ struct Scope {
     /// The name of a module.
     module: Option<String>,
     uses: Vec<Use>,
-    /// Whether names may come from where the scanner does not look.
+    /// Whether names may come from an include file or module that the scanner does not see.
     open: bool,
 }
 
@@ -48,12 +46,12 @@ struct Scope {
 struct Use {
     module: String,
     only: bool,
-    /// Local name and name in the module.
+    /// Pairs of a local name and the name in the module.
     names: Vec<(String, String)>,
 }
 
 impl Use {
-    /// Reads what follows USE, without blanks.
+    /// Parses the text after USE, from which blanks have been removed.
     fn read(rest: &str) -> Option<Use> {
         let rest = rest.rsplit("::").next()?;
         let (module, list) = rest.split_once(',').map_or((rest, None), |(module, list)| (module, Some(list)));
@@ -67,7 +65,7 @@ impl Use {
         is_name(module).then(|| Use { module: module.to_owned(), only, names })
     }
 
-    /// The name in the module of a name here, if it comes from there.
+    /// Returns the module's name for a local name, if this statement imports it.
     fn remote<'n>(&'n self, name: &'n str) -> Option<&'n str> {
         let listed = self.names.iter().find(|(local, _)| local == name).map(|(_, remote)| remote.as_str());
         listed.or((!self.only).then_some(name))
@@ -77,8 +75,7 @@ impl Use {
 /// The modules of all files.
 type Modules = HashMap<String, Scope>;
 
-/// What is known of a name in a scope, its modules included; and whether it may be declared where the scanner does not
-/// look.
+/// Looks up a name in a scope and its modules. Also returns whether it may have a declaration that is not visible.
 fn look(scope: &Scope, name: &str, modules: &Modules, depth: usize) -> (Option<Declared>, bool) {
     if let Some(declared) = scope.names.get(name) {
         return (Some(*declared), scope.open);
@@ -106,7 +103,7 @@ struct Scan {
     of_line: Vec<usize>,
 }
 
-/// The statements of a text: without blanks, in lower case, with the number of their first line.
+/// Returns each statement in lower case and without blanks, with the number of its first line.
 fn statements(text: &str, form: SourceForm) -> Vec<(usize, String)> {
     let mut found: Vec<(usize, String)> = Vec::new();
     let mut continues = false;
@@ -149,7 +146,7 @@ fn statements(text: &str, form: SourceForm) -> Vec<(usize, String)> {
     found
 }
 
-/// The code of a line in lower case, with blanks and the text of character constants gone.
+/// Returns a line in lower case, without its comment, blanks and character constants.
 fn without_comment_and_constants(line: &str) -> String {
     let mut quote = None;
     let mut code = String::new();
@@ -166,7 +163,7 @@ fn without_comment_and_constants(line: &str) -> String {
     code
 }
 
-/// Splits at the commas outside of brackets.
+/// Splits at the commas outside parentheses.
 fn split(list: &str) -> Vec<&str> {
     let mut parts = Vec::new();
     let (mut depth, mut start) = (0, 0);
@@ -190,7 +187,7 @@ fn is_name(text: &str) -> bool {
         && text.chars().all(|character| character.is_ascii_alphanumeric() || character == '_')
 }
 
-/// What follows the brackets that a text begins with.
+/// Returns the text after the leading parenthesised group.
 fn behind_brackets(text: &str) -> &str {
     let mut depth = 0;
     for (at, character) in text.char_indices() {
@@ -208,7 +205,7 @@ fn behind_brackets(text: &str) -> &str {
 const TYPES: [&str; 8] =
     ["integer", "real", "doubleprecision", "doublecomplex", "complex", "logical", "character", "byte"];
 
-/// What follows the type that a statement begins with.
+/// Returns the text after the leading type specifier.
 fn behind_type(statement: &str) -> Option<&str> {
     let derived = ["type(", "class("].into_iter().find(|begin| statement.starts_with(begin));
     if let Some(begin) = derived {
@@ -223,7 +220,7 @@ fn behind_type(statement: &str) -> Option<&str> {
 }
 
 impl Scope {
-    /// Enters the entities of a list; `shaped` says that all have a shape.
+    /// Declares the entities of a list. `shaped` means that all of them are arrays.
     fn declare(&mut self, list: &str, shaped: bool, otherwise: Declared) {
         for item in split(list) {
             let item = item.trim_start_matches('/');
@@ -245,7 +242,7 @@ impl Scope {
         }
     }
 
-    /// Takes in a statement, if it is a declaration.
+    /// Records a statement if it is a declaration.
     fn take(&mut self, statement: &str) {
         if let Some(used) = statement.strip_prefix("use").and_then(Use::read) {
             self.uses.push(used);
@@ -256,7 +253,7 @@ impl Scope {
         } else if let Some(list) = statement.strip_prefix("intrinsic") {
             self.declare(list.trim_start_matches("::"), false, Declared::Procedure);
         } else if let Some(list) = statement.strip_prefix("common") {
-            // Slashes end the name of a block and the list in front of it.
+            // A slash ends either the name of a block or the list before it.
             let mut parts = list.split('/');
             self.declare(parts.next().unwrap_or_default(), false, Declared::Scalar);
             parts.skip(1).step_by(2).for_each(|list| self.declare(list.trim_end_matches(','), false, Declared::Scalar));
@@ -358,7 +355,7 @@ fn scan(text: &str, form: SourceForm) -> Scan {
 }
 
 impl Scan {
-    /// What the declarations that can be seen from a line say of a name, and whether it may be declared elsewhere.
+    /// Looks up a name as seen from a line. Also returns whether it may have a declaration that is not visible.
     fn judge(&self, line: usize, name: &str, modules: &Modules) -> (Option<Declared>, bool) {
         let mut at = self.of_line.get(line).copied();
         let mut open = false;
@@ -374,7 +371,7 @@ impl Scan {
     }
 }
 
-/// The count of references that were judged, and those that are wrong.
+/// The number of references that were checked, and the wrongly resolved ones.
 #[derive(Default)]
 struct Verdicts {
     arrays: usize,
@@ -382,7 +379,7 @@ struct Verdicts {
     wrong: Vec<String>,
 }
 
-/// The bytes of a file, and its text as if it were Latin-1; `None` for what goes through a preprocessor.
+/// Returns the bytes of a file and its text as Latin-1, or `None` if the file needs preprocessing.
 fn read(path: &Path) -> Option<(Vec<u8>, String)> {
     let bytes = std::fs::read(path).ok()?;
     let text: String = bytes.iter().map(|&byte| char::from(byte)).collect();
@@ -448,7 +445,7 @@ fn judge_file(project: &Project, path: &Path, modules: &Modules) -> Verdicts {
     verdicts
 }
 
-/// Judges all files, which must give nothing wrong, and gives back how many arrays and calls there were.
+/// Asserts that all references in the files are resolved correctly. Returns the numbers of arrays and calls.
 fn judged(files: &[PathBuf]) -> (usize, usize) {
     let project = Project::load(files, SourceOptions::default());
     let modules: Vec<Scope> = files.par_iter().flat_map(|path| modules_of(path)).collect();

@@ -1,7 +1,8 @@
-//! Every file of tests/fixtures/check is its own expectation: a comment line `!~ CODE[,CODE]` expects these findings on
-//! the line above it (marks in a row share that line), `!~? CODE` allows one, and nothing else may be found. Each file
-//! is checked with every solver. Files whose name ends in `_required` are checked with that requirement. What `corpus/`
-//! and `tests/fixtures/infer` specify must hold, and be all that can be said.
+//! Runs `check` on each file in tests/fixtures/check, with every solver.
+//!
+//! A comment `!~ CODE[,CODE]` expects these findings on the line above it, and consecutive marks refer to the same
+//! line. `!~? CODE` allows a finding. Any other finding fails the test. Files whose name ends in `_required` are
+//! checked with `--require`. The specifications in `corpus/` and `tests/fixtures/infer` must hold and be complete.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -39,7 +40,7 @@ pub fn trials() -> Vec<Trial> {
     trials
 }
 
-/// What inference writes holds, and nothing is missing.
+/// Checks that the inferred specifications in a file hold, and that none is missing.
 fn holds(path: &Path) -> Result<(), Failed> {
     let bytes = std::fs::read(path)?;
     let project = Project::load(&[path.to_path_buf()], SourceOptions::default());
@@ -88,7 +89,7 @@ fn check(path: &Path) -> Result<(), Failed> {
     Ok(())
 }
 
-/// An included file is its own expectation too.
+/// Checks the marks in an included file.
 fn has_marks_of_its_own(path: &Path, text: &str, result: &CheckOutcome) -> Result<(), Failed> {
     let (expected, _) = marks(text);
     let mut found = Codes::new();
@@ -121,7 +122,7 @@ fn marks(text: &str) -> (Codes<'_>, Codes<'_>) {
     (expected, optional)
 }
 
-/// Whether a line is a specification in the plainest way.
+/// Returns whether a line is a specification with the default marker.
 fn is_specification(line: &str) -> bool {
     let signs = ["!= ", "c= ", "C= ", "*= "];
     let text = signs.iter().find_map(|sign| line.trim_start().strip_prefix(sign));

@@ -1,7 +1,7 @@
-//! What must hold of whole corpora: the programs of `corpus/` compile, and insertion is neutral and idempotent on them
-//! and on every file of LAPACK.
+//! Tests on whole corpora. The programs in `corpus/` must compile. On them and on every file of LAPACK, insertion must
+//! change nothing but comments, and must be idempotent.
 //!
-//! LAPACK is fetched by `corpus/fetch lapack` (part of `.ci/setup --tests`).
+//! `.ci/setup --tests` fetches LAPACK.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -16,8 +16,9 @@ use rayon::prelude::*;
 
 use crate::common::{fortran_files, public_package, root};
 
-/// Inserts into a file and checks that nothing else happened: taking the lines out gives the original bytes, the
-/// program is the same, and a second run adds nothing. Returns what went wrong, and the number of lines inserted.
+/// Inserts specifications into a file and checks that nothing else changed. Removing the lines must restore the
+/// original, the program must be the same, and a second run must add nothing. Returns the faults and the number of
+/// inserted lines.
 fn insertion_is_neutral(project: &Project, path: &Path) -> Result<usize, String> {
     let original = std::fs::read(path).map_err(|error| error.to_string())?;
     let view = project.view(path, original.as_slice());
@@ -60,7 +61,7 @@ pub fn insertion_is_neutral_on_lapack() {
     assert!(inserted > 1_000, "only {inserted} specifications were inserted into LAPACK");
 }
 
-/// What gfortran has against a file; `None` when it accepts it.
+/// Returns gfortran's error messages for a file, or `None` if it compiles.
 fn objections(path: &Path, arguments: &[&str]) -> Option<String> {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let common = ["-fsyntax-only", "-std=legacy", "-ffree-line-length-none"];
@@ -76,7 +77,7 @@ pub fn corpus_programs_compile() {
     assert!(failed.is_empty(), "{}", failed.join("\n"));
 }
 
-/// The text of a corpus program's tree is a program, too.
+/// Checks that the printed tree of each corpus program compiles too.
 pub fn unparsed_corpus_programs_compile() {
     let files = fortran_files(&root().join("corpus"));
     let folder = tempfile::tempdir().expect("a temporary folder");

@@ -1,7 +1,8 @@
-//! Each Fortran file of `tests/fixtures/infer`, `tests/fixtures/paper` (with `--paper`), `tests/fixtures/partial` (with
-//! `--partial-dimensions`), `tests/fixtures/slips` (with statements that can't be understood) and `corpus` holds
-//! exactly the specifications that inference must produce: they are taken out, inferred and inserted again, and the
-//! bytes must be the same. One test per file.
+//! Tests inference on files that contain their expected specifications. The specifications are removed, inferred and
+//! inserted again, and the result must equal the file.
+//!
+//! There is one test for each file in `corpus` and in these folders of `tests/fixtures`: `infer`, `paper` (with
+//! `--paper`), `partial` (with `--partial-dimensions`) and `slips` (which have unparsable statements).
 
 use std::path::{Path, PathBuf};
 
@@ -30,7 +31,7 @@ pub fn trials() -> Vec<Trial> {
     trials
 }
 
-/// The pieces of code of a page: each is a file with its specifications.
+/// Returns a test for each Fortran example in a Markdown page.
 fn documented(page: &Path) -> Vec<Trial> {
     let text = std::fs::read_to_string(page).expect("the page is part of the repository");
     let pieces =
@@ -58,7 +59,7 @@ fn fortran_files(folder: &Path) -> Vec<PathBuf> {
     files
 }
 
-/// Whether a line is a specification as inference writes them.
+/// Returns whether a line is a specification in the form that `infer` writes.
 fn is_specification(line: &[u8]) -> bool {
     let text = line.trim_ascii_start();
     [b"!= ".as_slice(), b"c= "].iter().any(|sign| {
@@ -77,7 +78,7 @@ fn specified_file(path: &Path) -> Result<(), Failed> {
     specified(path, &std::fs::read(path)?, InferOptions { stencils, ..InferOptions::default() })
 }
 
-/// A file is read in the form that its content shows, before the insertion and after it.
+/// Checks that a file with a misleading extension is read in its real source form, before and after the insertion.
 fn in_the_form_of_its_content(path: &Path) -> Result<(), Failed> {
     let extension = if path.extension().is_some_and(|extension| extension == "f") { "f90" } else { "f" };
     specified(&path.with_extension(extension), &std::fs::read(path)?, InferOptions::default())
@@ -96,7 +97,7 @@ fn specified(path: &Path, expected: &[u8], options: InferOptions) -> Result<(), 
         let diff = edit::unified_diff(path, expected, &inferred);
         return Err(String::from_utf8_lossy(&diff).into_owned().into());
     }
-    // What is there already is left alone, and holds.
+    // A second run must accept the specifications and insert nothing.
     let again = analyse::<Infer>(&project.view(path, expected), options);
     let errors: Vec<_> = again.findings.iter().filter(|finding| finding.severity == Severity::Error).collect();
     if !errors.is_empty() || !again.insertions.is_empty() {

@@ -1,8 +1,8 @@
-//! The reader of namelists against the runtime of gfortran: random groups, read by both, are accepted and rejected
-//! alike, and give equal values.
+//! Compares the namelist reader with gfortran's runtime library. Both must accept the same random groups and read the
+//! same values.
 //!
-//! One Fortran program reads all files, several READs each with IOSTAT up to the first that fails, and prints the bits
-//! of the variables of the group.
+//! One Fortran program reads all files. It performs several READs on each, stops at the first failure, and prints the
+//! bits of the group's variables.
 
 use std::fmt::Write as _;
 
@@ -14,7 +14,7 @@ use camfort_rs::analysis::inputs::{DataType, Value};
 use crate::data_random::Random;
 use crate::records::{Reading, print_value, value};
 
-/// How many files there are.
+/// The number of random files.
 const FILES: u32 = 6000;
 
 const PROGRAM: &str = "
@@ -130,7 +130,7 @@ const GROUPS: [(&str, &[Declared]); 3] = [
     ),
 ];
 
-/// A variable: name, type, bounds, and how many of them belong to each part of the name.
+/// A variable's name, type and bounds, and the number of dimensions of each part of its name.
 type Declared = (&'static str, DataType, &'static [(i64, i64)], &'static [usize]);
 
 /// A file, and the groups that are read from it.
@@ -200,7 +200,7 @@ fn write_group(random: &mut Random, group: usize, comma: bool, text: &mut String
     );
 }
 
-/// A name with subscripts, and its values.
+/// Generates a name with subscripts, and its values.
 fn assignment(random: &mut Random, of: Declared, comma: bool, text: &mut String) {
     let (name, data_type, bounds, dimensions) = of;
     let depth = if random.below(6) == 0 { 1 } else { dimensions.len() };
@@ -214,7 +214,7 @@ fn assignment(random: &mut Random, of: Declared, comma: bool, text: &mut String)
         let bounds: Vec<(i64, i64)> = bounds.by_ref().take(rank).copied().collect();
         let (has_subscripts, size) = (random.below(3) == 0, bounds.iter().map(|it| it.1 - it.0 + 1).product::<i64>());
         count *= size;
-        // What an array without subscripts inside of a structure means depends on the name before.
+        // The meaning of an array component without subscripts depends on the preceding name.
         let has_subscripts = has_subscripts || (written.contains('%') && name.starts_with("g%p") && part == "p");
         if has_subscripts && rank > 0 {
             let subscripts: Vec<String> = bounds.iter().map(|&it| subscript(random, it)).collect();
@@ -235,8 +235,8 @@ fn assignment(random: &mut Random, of: Declared, comma: bool, text: &mut String)
     }
     text.push_str(random.pick(&["", "", " ", "  ", "\n"]));
     text.push_str(&written);
-    // What the runtime makes of comments and empty values behind logical values, of words for them, and in structures
-    // inside of structures, depends on what was looked at before.
+    // After logical values and in nested structures, gfortran's handling of comments and null values depends on earlier
+    // input.
     let is_plain = name.contains('%') || matches!(data_type, DataType::Logical(_));
     let equals = ["=", " = ", " =", "= ", "\t=\t", " = \n", "\n= ", " = ! none\n"];
     text.push_str(random.pick(if is_plain { &equals[..7] } else { &equals }));
@@ -249,7 +249,7 @@ fn assignment(random: &mut Random, of: Declared, comma: bool, text: &mut String)
         }
         if random.below(25) > 0 {
             let mut value = value(random, data_type);
-            // What the runtime makes of a part of a complex number that is none is left to chance.
+            // gfortran's result for an invalid part of a complex number is unpredictable.
             if matches!(data_type, DataType::Complex(_)) {
                 value = random.pick(&["(1,2)", "(1.5, -2)", "( 1 , 2 )", "(1e3,2d0)", "(\n1,2)", "x", "1"]).to_owned();
             }
@@ -287,7 +287,7 @@ fn subscript(random: &mut Random, (lower, upper): (i64, i64)) -> String {
     }
 }
 
-/// A text of five characters with a part replaced.
+/// Replaces a substring of a five-character string.
 fn with_part(text: Option<&Value>, (first, last): (usize, usize), part: Option<&Value>) -> Option<Value> {
     let bytes = |value: Option<&Value>| match value {
         Some(Value::Character(bytes)) => bytes.to_vec(),
@@ -300,7 +300,7 @@ fn with_part(text: Option<&Value>, (first, last): (usize, usize), part: Option<&
     Some(Value::text(&text))
 }
 
-/// What the reader of this crate makes of a case, printed alike.
+/// Reads a case with this crate's reader, and prints the result in the Fortran program's format.
 fn own(number: usize, case: &Case, out: &mut String) {
     let mut cursor = Cursor::new(case.data.as_slice());
     for (read, &group) in case.groups.iter().enumerate() {

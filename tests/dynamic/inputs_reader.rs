@@ -1,7 +1,7 @@
-//! The readers of data files against the runtime of gfortran: random records, read by both, are accepted and rejected
-//! alike, and give equal values.
+//! Compares the list-directed and formatted readers with gfortran's runtime library. Both must accept the same random
+//! records and read the same values.
 //!
-//! One Fortran program reads all files, several READs each with IOSTAT, and prints the bits of what it got.
+//! One Fortran program reads all files. It performs several READs on each, and prints the bits of the values.
 
 use std::fmt::Write as _;
 
@@ -13,9 +13,9 @@ use camfort_rs::analysis::inputs::{DataType, Value};
 use crate::data_random::Random;
 use crate::records::{Reading, print_value, value};
 
-/// How many files there are of each kind of input.
+/// The number of files for each kind of input.
 const FILES: u32 = 6000;
-/// How many READs are tried on each.
+/// The number of READs on each file.
 const READS: usize = 4;
 
 /// The types of the three items of each group of READs.
@@ -94,7 +94,7 @@ program reader
 struct Case {
     recipe: usize,
     comma: bool,
-    /// `None` is list-directed.
+    /// The format, or `None` for list-directed input.
     format: Option<String>,
     data: Vec<u8>,
 }
@@ -123,7 +123,7 @@ fn list_case(random: &mut Random) -> Case {
         if random.below(7) == 0 {
             text.push_str(random.pick(&["2*", "3*", "1*", "12*"]));
         }
-        // Whether a repeated null value may go to items of several types depends on what was read before.
+        // Whether gfortran accepts a repeated null value for items of different types depends on earlier input.
         if recipe > 5 || random.below(25) > 0 {
             let mut value = value(random, RECIPES[recipe][index % 3]);
             if comma && !value.contains("..") {
@@ -195,7 +195,7 @@ fn formatted_case(random: &mut Random) -> Case {
         }
         text.push_str(random.pick(&["\n", "\n", "\n", "\r\n"]));
     }
-    // What a logical field behind the end of an open record gives is left to chance by the runtime.
+    // gfortran's result for a logical field past the end of an unterminated record is unpredictable.
     if !RECIPES[recipe].contains(&DataType::Logical(4)) && random.below(5) == 0 {
         text.truncate(text.trim_end_matches(['\n', '\r']).len());
     }
@@ -210,7 +210,7 @@ fn compare(cases: &[Case]) {
     Reading { program: PROGRAM, data: |case: &Case| &case.data, line, own }.compare(cases);
 }
 
-/// What the readers of this crate make of a case, printed alike.
+/// Reads a case with this crate's readers, and prints the result in the Fortran program's format.
 fn own(number: usize, case: &Case, out: &mut String) {
     let mut cursor = Cursor::new(case.data.as_slice());
     let steps = case.format.as_ref().map(|format| FormatSteps::new(&FormatSpecification::parse(format).unwrap()));

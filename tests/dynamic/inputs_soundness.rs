@@ -1,5 +1,5 @@
-//! What `inputs` calls an error makes the program fail: the programs of `tests/fixtures/inputs`, compiled by gfortran,
-//! run on data files that were changed at random.
+//! Checks that every error from `inputs` makes the program fail. gfortran compiles the programs in
+//! `tests/fixtures/inputs`, and runs them on randomly changed data files.
 
 #![allow(clippy::print_stderr, reason = "the figures are a result of their own")]
 
@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use crate::data_random::Random;
 
-/// How many changed data sets are tried for each program.
+/// The number of changed data sets for each program.
 const TRIES: usize = 20;
 
 pub fn what_is_an_error_makes_the_program_fail() {
@@ -57,7 +57,7 @@ fn compile(program: &Value, directory: &Path) {
     assert!(compiled.status.success(), "{}", String::from_utf8_lossy(&compiled.stderr));
 }
 
-/// The name of a data file where the program runs.
+/// Returns the file name under which the program reads a unit.
 fn file_name(program: &Value, unit: &str) -> String {
     program["files"][unit].as_str().unwrap_or("standard-input").to_owned()
 }
@@ -76,7 +76,7 @@ fn changed(program: &Value, case: &Value, directory: &Path, random: &mut Random)
     texts
 }
 
-/// A text with one word or line changed, doubled or left out.
+/// Changes, duplicates or removes one word or line.
 fn change(text: &str, random: &mut Random) -> String {
     let words =
         ["0", "-1", "1", "7", "60", "1e3", "0.5", "x", "2*3", "T", "'a b'", "/", ",", "99999999999", "", "5.5.5"];
@@ -110,7 +110,7 @@ fn fails(case: &Value, directory: &Path) -> bool {
     !run.status.success() || String::from_utf8_lossy(&run.stderr).contains("STOP")
 }
 
-/// The errors that are told of the data files.
+/// Returns the errors that `inputs` reports for the data files.
 fn errors(program: &Value, case: &Value, directory: &Path) -> Vec<String> {
     let mut command = Command::new(env!("CARGO_BIN_EXE_camfort-rs"));
     command.args(["inputs", "--format", "json"]);

@@ -1,4 +1,4 @@
-//! What the tests of the readers of data files share: random texts of values, and both readers on many files.
+//! Shared helpers for the tests of data readers: random values, and the comparison with gfortran.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -9,10 +9,10 @@ use camfort_rs::analysis::inputs::{DataType, Value};
 
 use crate::data_random::Random;
 
-/// How many differences are printed.
+/// The maximum number of differences that are printed.
 const REPORTED: usize = 12;
 
-/// How programs end: with a function of the codes of five characters.
+/// The end of each test program: a function that returns the codes of five characters.
 const CODES: &str = "\
 contains
   function codes(text)
@@ -23,7 +23,7 @@ contains
 end program reader
 ";
 
-/// Something like a number.
+/// Generates text that resembles a number, and may be invalid.
 fn number(random: &mut Random) -> String {
     let mut text = random.pick(&["", "", "", "+", "-"]).to_owned();
     for _ in 0..=random.below(3) {
@@ -42,7 +42,7 @@ fn number(random: &mut Random) -> String {
     text
 }
 
-/// Something like a value of a type.
+/// Generates text that resembles a value of the given type, and may be invalid.
 pub fn value(random: &mut Random, of: DataType) -> String {
     let odd = [
         "x",
@@ -112,22 +112,22 @@ pub fn value(random: &mut Random, of: DataType) -> String {
     }
 }
 
-/// What is read of each of many cases.
+/// The two ways to read a set of cases: with a Fortran program, and with this crate's readers.
 pub struct Reading<'c, C> {
-    /// A program that reads `cases.txt`, a count and a line for each case, and the files `1.dat` and so on; for each
-    /// READ it prints the numbers of the case and of the READ, the sign of its status, and numbers for what it read.
-    /// [`CODES`] follows.
+    /// A program that reads `cases.txt` (a count, then one line for each case) and the files `1.dat`, `2.dat` and so
+    /// on. For each READ, it prints the case number, the READ number, the sign of the status and the values. [`CODES`]
+    /// is appended to it.
     pub program: &'c str,
-    /// The data of a case.
+    /// Returns the data of a case.
     pub data: fn(&C) -> &[u8],
-    /// Its line of `cases.txt`.
+    /// Returns the case's line in `cases.txt`.
     pub line: fn(&C) -> String,
-    /// What the readers of this crate make of it, printed alike.
+    /// Reads a case with this crate's readers, and prints the result in the Fortran program's format.
     pub own: fn(usize, &C, &mut String),
 }
 
 impl<C> Reading<'_, C> {
-    /// Holds what the program prints against what the readers of this crate make of the same.
+    /// Asserts that the Fortran program and this crate's readers give the same results.
     pub fn compare(&self, cases: &[C]) {
         let directory = tempfile::tempdir().unwrap();
         let expected = self.gfortran(directory.path(), cases);
@@ -148,7 +148,7 @@ impl<C> Reading<'_, C> {
         assert!(different.is_empty(), "{} of {} differ\n{report}", different.len(), cases.len());
     }
 
-    /// What the program prints.
+    /// Compiles and runs the Fortran program, and returns its output.
     fn gfortran(&self, directory: &Path, cases: &[C]) -> String {
         fs::write(directory.join("reader.f90"), format!("{}{CODES}", self.program)).unwrap();
         let mut list = format!("{}\n", cases.len());
@@ -167,13 +167,13 @@ impl<C> Reading<'_, C> {
     }
 }
 
-/// The lines of each case, with one blank between words.
+/// Groups the output lines by case, and normalises their blanks.
 fn by_case(text: &str, cases: usize) -> Vec<Vec<String>> {
     let mut lines = vec![Vec::new(); cases];
     for line in text.lines() {
         let words: Vec<&str> = line.split_whitespace().collect();
         let case: usize = words[0].parse().unwrap();
-        // What a READ that failed has defined is processor dependent.
+        // The values after a failed READ are processor dependent.
         let count = if words[2] == "0" { words.len() } else { 3 };
         lines[case - 1].push(words[1..count].join(" "));
     }
@@ -203,7 +203,7 @@ pub fn print_value(of: DataType, value: Option<Value>, out: &mut String) {
     .unwrap();
 }
 
-/// The bits of a real as an integer; all NaNs are one.
+/// Returns the bits of a real as an integer. All NaNs give the same result.
 fn bits_4(value: f64) -> i32 {
     let value = value as f32;
     (if value.is_nan() { 0x7fc0_0000 } else { value.to_bits() }).cast_signed()

@@ -1,5 +1,5 @@
-//! The programs of tests/fixtures/running test themselves and come to their ends, as gfortran confirms: `requires` must
-//! not say that they fail. Each is of a kind that the test suites of compilers have shown.
+//! Checks that `requires` reports no failure in tests/fixtures/running. gfortran confirms that these self-testing
+//! programs end normally. Each represents a kind of program from the test suites of compilers.
 
 use std::process::Command;
 

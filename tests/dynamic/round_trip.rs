@@ -1,12 +1,10 @@
-//! Nothing is lost between source and tree: a tree as text ([`unparse`]), parsed again, is an equal tree.
+//! Checks that the parser loses nothing: printing a tree ([`unparse`]) and parsing the text gives an equal tree.
 //!
-//! Equal means equal in everything but places. The second text is parsed into the name table of the first, so that the
-//! same name is the same number in both; the trees are then compared as their `Debug` texts, which show every field,
-//! less the spans. What the parser drops is in neither tree; so the two texts must also have the same letters, but for
-//! operators and words that have two spellings.
+//! Both parses share one name table, so equal names have equal ids. The trees are compared by their `Debug` output,
+//! without spans. A part that the parser drops would be missing from both trees. The two texts must therefore also
+//! contain the same letters, except in operators and keywords with two spellings.
 //!
-//! LAPACK is fetched by `corpus/fetch lapack` (part of `.ci/setup --tests`). Where it could not be had, its test says
-//! so and passes, unless `CI` is set. `CAMFORT_ROUND_TRIP=FOLDER` tries the files below any other folder.
+//! `.ci/setup --tests` fetches LAPACK. `CAMFORT_ROUND_TRIP=FOLDER` tests the files in another folder.
 
 #![allow(clippy::print_stderr, reason = "the figures are a result of their own")]
 
@@ -22,7 +20,7 @@ use rayon::prelude::*;
 
 use crate::common::{fortran_files, public_package, root};
 
-/// Parses free-form text with names that are numbered as in another tree. Names that stand alone may be macros.
+/// Parses free-form text with the name table of another tree. A name on its own may be a macro.
 fn parse_again(text: Vec<u8>, names: &NameTable) -> Tree {
     let options = PrescanOptions { form: FormChoice::Free, ..PrescanOptions::default() };
     let source = prescan("again.F90", text, &options);
@@ -45,22 +43,21 @@ fn without_spans(value: &impl std::fmt::Debug) -> String {
     out + rest
 }
 
-/// The letters and digits of a statement, sorted, operators and keywords in one of their spellings. The parser could
-/// drop a part of a statement from both trees alike; it would be missing here.
+/// Returns the sorted letters and digits of a statement, with one spelling for each operator and keyword. A part that
+/// the parser drops is missing from this list.
 fn letters(cooked: &[u8]) -> Vec<char> {
     let mut text: String = cooked.iter().map(|&byte| char::from(byte.to_ascii_lowercase())).collect();
     for spelling in [".lt.", ".le.", ".gt.", ".ge.", ".eq.", "==", ".ne.", "len=", "kind=", "rec=", "continue"] {
         text = text.replace(spelling, " ");
     }
-    // A label may have zeros in front.
+    // A label may have leading zeros.
     let counts = |character: &char| character.is_ascii_alphanumeric() && *character != '0';
     let mut letters: Vec<char> = text.chars().filter(counts).collect();
     letters.sort_unstable();
     letters
 }
 
-/// The first difference between a file's tree and the tree of its unparsed text; `None` when the file has statements
-/// that are not understood.
+/// Compares a file's tree with the tree of its printed text. Returns `None` if the file has unparsed statements.
 fn round_trip(path: &Path) -> Option<Result<(), String>> {
     let bytes = std::fs::read(path).ok()?;
     let tree = workspace::parse(path, &bytes, &SourceOptions::default());
@@ -68,7 +65,7 @@ fn round_trip(path: &Path) -> Option<Result<(), String>> {
     understood.then(|| difference(&tree).map_or(Ok(()), Err))
 }
 
-/// The first difference between a tree and the tree of its unparsed text.
+/// Returns the first difference between a tree and the tree of its printed text.
 fn difference(tree: &Tree) -> Option<String> {
     let text = unparse(tree);
     let again = parse_again(text.clone(), &tree.names);
@@ -101,7 +98,7 @@ fn place(tree: &Tree, span: Span) -> String {
     format!("{}:{}", path.display(), start.line)
 }
 
-/// Tries all files and gives back how many there were without statements that are not understood.
+/// Tests all files, and returns the number that could be parsed completely.
 fn all_round_trip(files: &[PathBuf]) -> usize {
     let results: Vec<_> = files.par_iter().filter_map(|path| round_trip(path)).collect();
     let wrong: Vec<&String> = results.iter().filter_map(|result| result.as_ref().err()).take(20).collect();
@@ -119,9 +116,8 @@ pub fn corpus_and_fixtures_round_trip() {
     }
 }
 
-/// What the tree does not keep, because it means nothing or the same as what is kept: the third label of a two-branch
-/// IF, the letters of IMPLICIT UNDEFINED, the files of a PROGRAM statement, a label behind THEN, a macro in front of
-/// INTERFACE.
+/// The known differences, where the tree drops redundant text: the third label of a two-branch IF, the letters of
+/// IMPLICIT UNDEFINED, the files of a PROGRAM statement, a label after THEN, and a macro before INTERFACE.
 const NOT_KEPT: [&str; 9] = [
     "`if(x)10,20` became `if(x)10,20,10`",
     "`implicit undefined(a-z)` became `implicit none`",
@@ -135,7 +131,7 @@ const NOT_KEPT: [&str; 9] = [
     "`integer,pointer::step null_init` became `integer,pointer::step`",
 ];
 
-/// The examples of the grammar, each by itself.
+/// Tests each example of the grammar separately.
 pub fn grammar_round_trips() {
     let grammar: toml::Table =
         toml::from_str(include_str!("../../grammar/fortran.toml")).expect("the list is valid TOML");

@@ -1,6 +1,8 @@
-//! Every file of tests/fixtures/shapes is its own expectation: a comment line `!~ CODE[,CODE]` expects these findings
-//! on the line above it, `!~? CODE` allows one, and nothing else may be found. Files whose name ends in `_possible` are
-//! analysed with `--possible`. The files of a folder are one project. The programs of `corpus/` have nothing to report.
+//! Runs `shapes` on each case in tests/fixtures/shapes. A case is a file, or a folder that forms one project.
+//!
+//! A comment `!~ CODE[,CODE]` expects these findings on the line above it, and `!~? CODE` allows one. Any other finding
+//! fails the test. Files whose name ends in `_possible` are analysed with `--possible`. The programs in `corpus/` must
+//! have no findings.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};

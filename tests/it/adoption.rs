@@ -8,17 +8,17 @@ use crate::common::{Folder, KERNEL, git};
 
 const WRONG: &str = "    != stencil readOnce, forward(depth=1, dim=1) :: a\n    b(i)";
 
-/// The kernel below a specification that contradicts it.
+/// Returns the kernel with a specification that contradicts it.
 fn wrong() -> String {
     KERNEL.replace("    b(i)", WRONG)
 }
 
-/// The same subroutine under another name.
+/// Returns the same subroutine under another name.
 fn called(name: &str, text: &str) -> String {
     text.replace("subroutine step", &format!("subroutine {name}"))
 }
 
-/// Of many files the numbers come first, and the list on request; what is asked for by name is listed.
+/// A report on many files lists specifications only on request, or if they are selected by name.
 #[test]
 fn a_report_on_many_files_tells_their_numbers() {
     let star = KERNEL.replace("a(i-1)", "a(2*i)");
@@ -40,7 +40,7 @@ fn a_report_on_many_files_tells_their_numbers() {
     assert_eq!(folder.run(&["infer", "--list", "src"]).status, 2);
 }
 
-/// The code of a rule leads to its page on a terminal, and is plain text elsewhere.
+/// On a terminal, a rule's code links to its page. Elsewhere it is plain text.
 #[cfg(target_os = "linux")]
 #[test]
 fn codes_are_links_on_a_terminal() {
@@ -58,7 +58,7 @@ fn codes_are_links_on_a_terminal() {
     assert!(ran.output.contains("S010") && !ran.output.contains("\u{1b}]8"), "{}", ran.output);
 }
 
-/// On a terminal a person is asked before many lines are inserted; nobody else is.
+/// `infer` asks before it inserts many lines, but only on a terminal.
 #[cfg(target_os = "linux")]
 #[test]
 fn many_insertions_are_asked_for_on_a_terminal() {
@@ -95,7 +95,7 @@ fn what_a_baseline_holds_is_not_reported_wherever_it_moves() {
     let from_below = folder.run_in("src", &["check", "--baseline", "../known.txt", "."]);
     assert_eq!((from_below.status, from_below.output.as_str()), (0, ""), "{}", from_below.notes);
 
-    // A second one of the same kind is one more, and a file without it has one less.
+    // A second identical finding is new, and a removed finding is counted as gone.
     fs::write(folder.path("src/a.f90"), format!("{}{}", wrong(), called("again", &wrong()))).unwrap();
     let ran = folder.run(&["check", "--format", "concise", "--baseline", "known.txt", "src"]);
     assert_eq!((ran.status, ran.output.lines().count()), (1, 1), "{}", ran.output);
@@ -127,7 +127,7 @@ fn fixing_leaves_what_the_baseline_has() {
     assert_eq!(folder.text("a.f90"), wrong());
 }
 
-/// A repository with a wrong file at the tag `v1`, and what was changed since.
+/// Returns a repository with a faulty file at the tag `v1`, and then applies a change.
 fn repository(change: impl Fn(&Folder)) -> Folder {
     let folder = Folder::with(&[("src/a.f90", &wrong())]);
     git(&folder, ".", &["init", "--quiet", "."], "");
@@ -148,19 +148,19 @@ fn since(folder: &Folder) -> Vec<String> {
 #[test]
 fn only_what_was_changed_since_a_revision_is_reported() {
     assert!(since(&repository(|_| {})).is_empty());
-    // Lines that move are no change, and a subroutine that is added is one.
+    // Moving lines creates no new finding, but adding a subroutine does.
     let folder = repository(|folder| {
         let text = format!("! moved\n{}{}", wrong(), called("other", &wrong()));
         fs::write(folder.path("src/a.f90"), text).unwrap();
     });
     assert_eq!(since(&folder).len(), 1);
     assert!(since(&folder)[0].starts_with("src/a.f90:1"), "{:?}", since(&folder));
-    // The fingerprint has the line of the finding, but not its specification.
+    // The fingerprint depends on the line of the finding, but not on its specification.
     for (text, count) in [(wrong().replace("depth=1", "depth=2"), 0), (wrong().replace("a(i-1)", "a(i-2)"), 1)] {
         let folder = repository(|folder| fs::write(folder.path("src/a.f90"), &text).unwrap());
         assert_eq!(since(&folder).len(), count, "{text}");
     }
-    // A file that is not in the revision, whether git knows of it or not.
+    // A file that is not in the revision is new, whether or not git tracks it.
     let folder = repository(|folder| fs::write(folder.path("src/b.f90"), called("other", &wrong())).unwrap());
     assert!(since(&folder).iter().all(|place| place.starts_with("src/b.f90")) && since(&folder).len() == 1);
     git(&folder, ".", &["add", "."], "");
@@ -235,7 +235,7 @@ fn a_file_stands_for_standard_output() {
     assert_eq!(folder.text("out.json"), plain.output);
     let ran = folder.run(&["check", "--output-file", "none/out.json", "a.f90"]);
     assert!(ran.status == 2 && ran.notes.contains("cannot write"), "{}", ran.notes);
-    // A run that can't begin leaves what was there.
+    // A run that cannot start leaves the existing output file unchanged.
     folder.run(&["check", "--output-file", "out.json", "--exclude", "[", "a.f90"]);
     assert_eq!(folder.text("out.json"), plain.output);
 }

@@ -1,12 +1,12 @@
-//! What lies outside of the paths given, the directories of `-I` and the project is in no output, however a file or a
-//! symbolic link asks for it.
+//! No output may contain text from outside the named paths, the `-I` directories and the project, whether it is reached
+//! by an include or by a symbolic link.
 #![cfg(unix)]
 
 use std::os::unix::fs::symlink;
 
 use crate::common::{Folder, Ran};
 
-/// Text that nobody may see: it is understood in part, and defines names.
+/// Text that must never appear in the output. It is partly valid Fortran, and defines names.
 const SECRET: &str = "\
 root:hunter2:0:0
 integer, parameter :: hunter2 = 2
@@ -16,7 +16,7 @@ do i = 2, 9
 end do
 ";
 
-/// A package beside a file that is none of its own.
+/// Returns a package, with a secret file next to it.
 fn package() -> Folder {
     let folder = Folder::with(&[
         ("secret.inc", SECRET),
@@ -89,7 +89,7 @@ fn the_project_and_what_was_named_are_read() {
         let ran = folder.run(&[&["check", "-v", "--format", "concise"], arguments].concat());
         printed(&ran).contains(text)
     };
-    // The nearest directory upward with a camfort.toml.
+    // The project is the nearest directory upward with a camfort.toml.
     assert!(sees(&["pkg/src/a.f90"], "own.inc:1:1"));
     assert!(sees(&["-I", ".", "pkg/relative.f90"], "secret.inc:1:1"));
     assert!(sees(&["-I", ".", "pkg/absolute.f90"], "secret.inc:1:1"));
@@ -113,7 +113,7 @@ fn links_of_the_system_are_followed() {
     let of =
         |directory: &str| printed(&folder.run(&["check", "-v", "--format", "concise", "-I", directory, "pkg/mpi.f90"]));
     assert!(of("system").contains("mpif.h:1:1"), "{}", of("system"));
-    // A directory of the package itself may have come with it.
+    // A directory inside the package is untrusted, because it may have been shipped with the package.
     assert!(of("pkg/src").contains("outside the input paths"), "{}", of("pkg/src"));
 }
 

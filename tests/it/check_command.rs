@@ -1,10 +1,10 @@
-//! `camfort-rs check` as a person and a script see it.
+//! Tests of the output, exit status and fixes of `camfort-rs check`.
 
 use std::fs;
 
 use crate::common::{Folder, KERNEL};
 
-/// The kernel of the tests below a specification.
+/// Returns the test kernel with the given specification.
 fn specified(comment: &str) -> String {
     KERNEL.replace("    b(i)", &format!("    {comment}\n    b(i)"))
 }
@@ -76,7 +76,7 @@ fn fixing_shows_the_change_and_makes_it() {
 
 #[test]
 fn fixing_changes_no_more_than_the_comments() {
-    // A comment over two lines, the line ends of another system, Latin-1 in a neighbour, no end of the last line.
+    // The file has a continued comment, CRLF line endings, Latin-1 text and no final newline.
     let original = "      subroutine s(a, b, n)\r\n      real a(n), b(n)\r\nc caf\u{e9}\r\n      do 10 i = 2, n\r\n\
                     c= stencil &\r\nc= & readOnce, pointed(dim=1) :: a\r\n10    b(i) = a(i-1)\r\n      end";
     let latin = |text: &str| text.chars().map(|character| character as u8).collect::<Vec<u8>>();
@@ -95,7 +95,7 @@ fn without_being_asked_only_what_is_safe_is_fixed() {
     let folder = Folder::with(&[("a.f90", &text), ("b.f90", &specified("!= stencil backward(depth=1, dim=1) :: a"))]);
     let ran = folder.run(&["check", "--fix", "."]);
     assert!(ran.notes.ends_with("2 findings could be fixed with --unsafe-fixes\n1 file fixed\n"), "{}", ran.notes);
-    // Of one comment what is safe is done, and the rest left.
+    // Only the safe part of a comment's fixes is applied.
     assert_eq!(folder.text("a.f90"), specified("!= stencil readOnce, pointed(dim=1) :: a"));
     // A missing `readOnce` may mean that the code should read an element twice.
     assert_eq!(folder.text("b.f90"), specified("!= stencil backward(depth=1, dim=1) :: a"));
@@ -115,7 +115,7 @@ fn code_is_repaired_where_there_is_one_way_and_it_is_asked_for() {
     );
     let ran = folder.run(&["check", "--fix", "--fix-code", "a.f90"]);
     assert_eq!((ran.status, ran.output), (0, shown.output), "{}", ran.notes);
-    // Without a repair, or with several, the code stays.
+    // The code is unchanged if there is no repair, or more than one.
     let several = "subroutine s(a, b, n)\n  integer :: n, i\n  real :: a(n), b(n)\n  do i = 3, n - 2\n\
                    != stencil readOnce, centered(depth=1, dim=1) :: a\n    b(i) = a(i-2) + a(i+2) + a(i)\n  end do\nend\n";
     let folder = Folder::with(&[("a.f90", several)]);
@@ -123,7 +123,6 @@ fn code_is_repaired_where_there_is_one_way_and_it_is_asked_for() {
     assert_eq!((ran.status, folder.text("a.f90").as_str()), (1, several), "{}", ran.output);
 }
 
-/// What is fixed, and into what.
 #[test]
 fn each_fix_is_as_small_as_it_can_be() {
     let fixed = |comments: &str, statement: &str| {
@@ -137,7 +136,7 @@ fn each_fix_is_as_small_as_it_can_be() {
         let (start, end) = (after.find("n - 1\n").unwrap() + 6, after.find(&format!("    {statement}")).unwrap());
         after[start..end].to_owned()
     };
-    // Of two arrays one is wrong.
+    // One of two arrays is wrong.
     assert_eq!(
         fixed("    !> STENCIL readOnce, Pointed(dim=1) :: a, c\n", "b(i) = a(i) + c(i+1)"),
         "    !> STENCIL readOnce, Pointed(dim=1) :: a\n    !> stencil readOnce, forward(depth=1, dim=1, nonpointed) :: c\n"
@@ -150,7 +149,7 @@ fn each_fix_is_as_small_as_it_can_be() {
         ),
         "    != stencil readOnce, forward(depth=1, dim=1) :: a\n    ! between\n"
     );
-    // A dimension that the array has not; two bounds with one; the same beside what is right.
+    // A dimension that exceeds the rank: alone, in a pair of bounds, and next to a correct specification.
     let rank_2 = "backward(depth=1, dim=1)*pointed(dim=2)";
     let rank_1 = "    != stencil readOnce, backward(depth=1, dim=1) :: a\n";
     assert_eq!(
@@ -163,7 +162,7 @@ fn each_fix_is_as_small_as_it_can_be() {
     assert_eq!(fixed(&bounds, "b(i) = a(i) + a(i-1)"), format!("{rank_1}    ! between\n"));
     let beside = format!("    != stencil readOnce, {rank_2} :: a\n{rank_1}");
     assert_eq!(fixed(&beside, "b(i) = a(i) + a(i-1)"), rank_1);
-    // The words of an earlier version, what is said twice, what is longer than need be.
+    // Old spellings, duplicates and overlong specifications.
     assert_eq!(
         fixed("    != stencil readOnce, reflexive(dim=1) :: a\n", "b(i) = a(i)"),
         "    != stencil readOnce, pointed(dim=1) :: a\n"
@@ -193,7 +192,7 @@ fn each_fix_is_as_small_as_it_can_be() {
         ),
         "    != stencil readOnce, pointed(dim=1) :: a, c\n"
     );
-    // Groups are as they would be inferred, unless a person has put them in other words.
+    // A group is rewritten as `infer` would write it, unless the user has worded it differently.
     let unsorted =
         "    != stencil readOnce, pointed(dim=1) :: c\n    ! between\n    != access readOnce, pointed(dim=1) :: a\n";
     assert_eq!(
@@ -224,7 +223,8 @@ fn what_is_missing_is_sorted_in() {
     for group in [d.to_owned(), format!("{d}{c}")] {
         assert_eq!(after(&group, &fix), after("", &["infer", "a.f90"]), "{group}");
     }
-    // What has a note, other lines between it or a finding of its own, or is included, stays as it is.
+    // A group is unchanged if it has a trailing comment, intervening lines or its own finding, or is in an included
+    // file.
     for own in [
         d.replace('\n', " ! mine\n"),
         format!("{c}! of d\n{d}"),
@@ -234,7 +234,7 @@ fn what_is_missing_is_sorted_in() {
     ] {
         assert_eq!(after(&own, &fix), after(&own, &["infer", "a.f90"]), "{own}");
     }
-    // Nor does the fix of another finding move a specification into a branch of the preprocessor.
+    // The fix for another finding must not move a specification into a preprocessor branch either.
     let wrong = format!("{d}#ifndef X\n{}#endif\n", c.replace(":: c", ":: a"));
     let fixed = after(&wrong, &["check", "--fix", "--unsafe-fixes", "a.f90"]);
     assert!(fixed.contains(&format!("{d}#ifndef X\n!= stencil readOnce, backward")), "{fixed}");
@@ -266,10 +266,10 @@ fn an_inactive_branch_of_an_included_file_is_told_once() {
         let ran = folder.run(&[&["check", "--primary-only", "--format", "concise", "-q"], arguments].concat());
         ran.output.lines().map(|line| line.split(" error").next().unwrap().to_owned()).collect()
     };
-    // The file that is no file of its own is told where it is included.
+    // A finding in an include-only file is reported through the file that includes it.
     assert_eq!(places(&["."]), ["step.inc:6:8: S009", "./step.F90:6:8: S009"]);
     assert_eq!(places(&["main.F90"]), ["step.F90:6:8: S009", "step.inc:6:8: S009"]);
-    // Main holds the active one and that of the inactive inc; step.F90 its own.
+    // The main file counts its active specification and the one in the inactive include. step.F90 counts its own.
     let notes = folder.run(&["check", "--primary-only", "."]).notes;
     assert!(notes.ends_with(": 3 specifications, 1 hold; 2 errors\n"), "{notes}");
 }
@@ -335,13 +335,13 @@ fn what_cannot_be_written_is_told_and_left() {
     fs::set_permissions(folder.path("a.f90"), permissions).unwrap();
     let ran = folder.run(&["check", "--fix", "--unsafe-fixes", "."]);
     assert!(ran.status == 2 && ran.notes.contains("a.f90"), "{}", ran.notes);
-    // Nothing is told of a change that was not made.
+    // A change that was not made is not reported.
     assert!(ran.output.contains("+++ b/b.f90") && !ran.output.contains("+++ b/a.f90"), "{}", ran.output);
     assert!(ran.notes.ends_with("1 file fixed\n") && ran.output.contains("S010"), "{}{}", ran.output, ran.notes);
     assert_eq!((folder.text("a.f90"), folder.text("b.f90")), (specified(WRONG), specified(RIGHT)));
 }
 
-/// What becomes of comments when they are fixed with a configuration.
+/// Returns the comments after `--fix` with the given configuration.
 fn fixed_with(comments: &str, statement: &str, config: &str) -> String {
     let before = "subroutine s(a, b, n)\n  integer :: n, i\n  real :: a(n), b(n)\n  do i = 2, n - 1\n";
     let behind = format!("{statement}\n  end do\nend subroutine\n");
@@ -362,7 +362,7 @@ fn fixing_changes_nothing_that_is_allowed_or_off() {
     assert_eq!(fixed_with(&[allowed, old_word].concat(), "b(i) = a(i+1)", ""), [allowed, new_word].concat());
     assert_eq!(fixed_with(old_word, "b(i) = a(i+1)", off), new_word);
     assert_eq!(fixed_with(old_word, "b(i) = a(i+1)", ""), replaced);
-    // The other way round: a word that may stay, an expression that may be as long as it is.
+    // The reverse case: the old spelling and the overlong expression are both allowed.
     let missing = "!= stencil reflexive(dim=1) :: a\n";
     let words_off = "[rules]\nS017 = \"off\"\n";
     assert_eq!(fixed_with("!= stencil reflexive(dim=1) :: a, a\n", "b(i) = a(i) + a(i)", words_off), missing);
@@ -379,7 +379,7 @@ fn of_two_that_contradict_each_other_the_wrong_one_goes() {
         assert_eq!(fixed_with(&[right, wrong].concat(), "b(i) = a(i+1)", config), right);
         assert_eq!(fixed_with(&[wrong, right].concat(), "b(i) = a(i+1)", config), right);
     }
-    // Neither is right: what is inferred takes their place, also if that they contradict each other may be.
+    // Both specifications are wrong, so the inferred one replaces them, even if their contradiction is allowed.
     for config in ["", "[rules]\nS008 = \"off\"\n"] {
         assert_eq!(fixed_with(&[wrong, worse].concat(), "b(i) = a(i+1)", config), right);
         assert_eq!(fixed_with(&[worse, right].concat(), "b(i) = a(i+1)", config), right);
@@ -397,7 +397,7 @@ fn inference_says_why_it_leaves_a_file_as_it_is() {
         "{}",
         ran.notes
     );
-    // What a comment allows is no error, and the array has its specification.
+    // An allowed finding is not an error, and the array still counts as specified.
     let allowed = specified(WRONG).replace("    !=", "    ! camfort: allow(S010)\n    !=");
     let folder = Folder::with(&[("a.f90", &allowed)]);
     let ran = folder.run(&["infer", "a.f90"]);
@@ -437,7 +437,7 @@ c= stencil readOnce, pointed(dim=1)*pointed(dim=2) :: a
 ";
     let folder = Folder::with(&[("a.f90", text), ("b.f", fixed)]);
     let output = folder.run(&["check", "--format", "concise", "."]).output;
-    // The left side shifts what runs along its own indices only.
+    // An offset on the left side shifts only the reads that use the same loop variable.
     assert!(
         output.contains("8:21 reads offset (0, 1 free)") && output.contains("offset (0, 0 free), that is 'a(i+1,k)'"),
         "{output}"
@@ -449,14 +449,14 @@ c= stencil readOnce, pointed(dim=1)*pointed(dim=2) :: a
 
 #[test]
 fn hints_stay_within_bounds() {
-    // The largest number has none above it, and no negative counterpart that is found by adding.
+    // The largest integer has no successor, so these offsets must not overflow.
     let lines: String = ["9223372036854775807", "-9223372036854775807", "-9223372036854775807 - 1"]
         .map(|offset| format!("    != stencil readOnce, pointed(dim=1) :: a\n    b(i) = a(i + ({offset}))\n"))
         .concat();
     let folder = Folder::with(&[("a.f90", &KERNEL.replace("    b(i) = a(i) + a(i-1)\n", &lines))]);
     let ran = folder.run(&["check", "--format", "concise", "a.f90"]);
     assert!(ran.status == 1 && ran.output.lines().count() == 3, "{}{}", ran.output, ran.notes);
-    // The right reference has the name of another array, among so many reads that nobody looks through them.
+    // The correct reference has the name of another array, and there are too many reads to try them all.
     let renamed = |count: usize| {
         let reads: Vec<String> = (1..count).map(|at| format!("a(i+{at})")).collect();
         let sum = reads.join(" + &\n");
@@ -477,7 +477,8 @@ fn subscripts_among_which_are_sections_are_changed_back() {
     assert!(output.contains("The code matches the specification if 'v(:,n)' is changed to 'v(n,:)'"), "{output}");
 }
 
-/// Of what clears one statement that is told which clears the others too: here the left side could be moved as well.
+/// Among the repairs for one statement, prefer one that also repairs the others. Here, shifting the left side would
+/// repair only one.
 #[test]
 fn a_change_that_clears_the_most_statements_is_told() {
     let text = "subroutine s(a, c, x, y, n)\n  integer :: n, i\n  real :: a(n), c(n), x(n), y(n), r\n  \
@@ -495,7 +496,7 @@ fn a_change_that_clears_the_most_statements_is_told() {
 
 #[test]
 fn a_chain_of_region_variables_is_followed_once() {
-    // Each is named four times by the next: followed at every mention, this would never end.
+    // Each region variable is used four times by the next, so expanding every use would take exponential time.
     let mut text = "module m0\n  != region :: r0 = backward(depth=1, dim=1)\nend module\n".to_owned();
     for at in 1..40 {
         let (inner, last) = (format!("r{}", at - 1), at - 1);
@@ -531,7 +532,7 @@ fn what_an_included_file_holds_is_told_once() {
         assert_eq!((ran.status, ran.output.matches(sign).count()), (1, 1), "{format}: {}", ran.output);
         assert!(ran.notes.ends_with("; 1 error\n"), "{format}: {}", ran.notes);
     }
-    // What is another finding at the same place is told.
+    // A different finding at the same location is still reported.
     let other =
         both.replace("a(n), b(n)", "a(n), b(n+1)").replace("#include \"body.inc\"\n#", "#define b(i) b(i+1)\n#");
     let folder = Folder::with(&[("body.inc", included), ("one.F90", &both), ("two.F90", &other)]);
@@ -572,7 +573,7 @@ fn lines_may_end_with_a_carriage_return() {
         assert_eq!(folder.run(&["infer", "-q", "a.f90"]).status, 0);
         assert_eq!(folder.text("a.f90"), text(RIGHT));
     }
-    // In a branch that is not compiled too.
+    // The same applies in an inactive branch.
     let branch = format!("#if 0\n{}#endif\n", specified(RIGHT)).replace('\n', "\r");
     let folder = Folder::with(&[("a.F90", &branch)]);
     let output = folder.run(&["check", "--format", "concise", "a.F90"]).output;

@@ -1,4 +1,4 @@
-//! The program as a person and a script see it: output, exit status, files.
+//! Tests of the command line: output, exit status and written files.
 
 use std::fs;
 use std::io::Read;
@@ -122,7 +122,7 @@ fn a_report_shows_specifications_under_their_statements() {
         "1 file, 7 lines; 100 % analysed\n7 statements: 1 specification for 1 of 1 array computation\n"
     );
     assert_eq!(folder.text("a.f90"), KERNEL);
-    // What is there already would not be inserted.
+    // A specification that already exists is not inserted again.
     let annotated = Folder::with(&[("a.f90", KERNEL)]);
     annotated.run(&["infer", "a.f90"]);
     assert_eq!(annotated.run(&["infer", "--report", "a.f90"]).output, "");
@@ -155,7 +155,7 @@ fn output_writes_copies_and_leaves_the_originals() {
     assert_eq!(folder.text("out/src/a.f90"), specified_kernel());
     assert_eq!(folder.text("out/src/sub/b.f90"), "end\n");
     assert_eq!(folder.text("src/a.f90"), KERNEL);
-    // The copies are not taken for originals by the next run.
+    // The next run does not treat the copies as originals.
     folder.run(&["infer", "--output", "out", "."]);
     assert!(!folder.path("out/out").exists());
     assert_eq!(folder.run(&["infer", "--output", ".", "src"]).status, 2);
@@ -276,7 +276,7 @@ fn a_reader_who_leaves_is_no_error() {
     let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     let mut first = [0; 20];
     child.stdout.take().unwrap().read_exact(&mut first).unwrap();
-    // Now the pipe is closed, long before all is written.
+    // The pipe is now closed, long before all output is written.
     let ended = child.wait_with_output().unwrap();
     assert_eq!(ended.status.code(), Some(0));
     assert!(!String::from_utf8(ended.stderr).unwrap().to_lowercase().contains("pipe"));
@@ -492,7 +492,7 @@ fn a_stencil_is_found_in_a_function_of_another_file() {
     let folder = Folder::with(&[("z_library.f90", library), ("user.f90", user)]);
     let ran = folder.run(&["infer", "--report", "--list", "."]);
     assert!(ran.output.contains("stencil readOnce, centered(depth=1, dim=1, nonpointed) :: a"), "{}", ran.output);
-    // Without that file nothing is known of the function.
+    // Without that file, the function is unknown.
     let alone = folder.run(&["infer", "--report", "user.f90"]);
     assert!(!alone.output.contains("stencil"), "{}", alone.output);
 }
@@ -514,7 +514,7 @@ fn a_function_that_may_write_or_call_is_not_followed() {
             assert_eq!(ran.output.contains("stencil"), is_followed, "{action}: {}", ran.output);
         }
     }
-    // PURE is a promise.
+    // A PURE declaration is trusted.
     let folder = Folder::with(&[("across.f90", &function("call check", "pure ")), ("step.f90", user)]);
     assert!(folder.run(&["infer", "--report", "--list", "."]).output.contains("stencil"));
 }
@@ -527,7 +527,7 @@ fn an_external_function_is_followed_where_there_is_one_of_its_name() {
     let folder = Folder::with(&[("across.f", function), ("step.f", user)]);
     let ran = folder.run(&["infer", "--report", "--list", "."]);
     assert!(ran.output.contains("stencil readOnce, centered(depth=1, dim=1, nonpointed) :: A"), "{}", ran.output);
-    // A copy is as good as the first; of two that differ it is not known which is meant.
+    // An identical copy changes nothing, but two different definitions are ambiguous.
     let copy = function.replace("V(K+1) - V(K-1)", "V( K+1 )-V(K-1)").to_lowercase();
     let other = function.replace("V(K-1)", "V(K-2)");
     for (another, is_known) in [(copy, true), (other, false)] {
@@ -537,7 +537,7 @@ fn an_external_function_is_followed_where_there_is_one_of_its_name() {
     }
 }
 
-/// A device has no end, and a pipe that nobody writes to no beginning.
+/// Reading a device may never end, and reading a pipe without a writer blocks forever.
 #[cfg(unix)]
 #[test]
 fn only_regular_files_are_read() {
@@ -551,7 +551,7 @@ fn only_regular_files_are_read() {
         let ran = folder.run(&["check", "--format", "concise", path]);
         assert!(ran.status == 2 && ran.output.contains("not a regular file"), "{}{}", ran.output, ran.notes);
     }
-    // In a directory it is passed over as it always was.
+    // Such a file is skipped when a directory is searched.
     assert_eq!(folder.run(&["infer", "--report", "--list", "."]).status, 0);
     for arguments in [&["survey", "merge", "/dev/zero"][..], &["survey", "--partial", "pipe", "a.F90"]] {
         let ran = folder.run(arguments);
@@ -559,12 +559,12 @@ fn only_regular_files_are_read() {
     }
 }
 
-/// What tells the form of a file may stand far down: behind the lines that are inserted it is not looked at any more.
+/// Inserted lines may push the evidence for a file's source form beyond the part that is inspected.
 #[test]
 fn after_the_edit_a_file_is_read_in_the_form_it_had() {
     let code = "      subroutine step(a, b, n)\n      integer :: n, i\n      real :: a(n), b(n)\n      do i = 2, n\n        \
                 b(i) = a(i) + a(i-1)\n      end do\n";
-    // So many bytes are looked at; only the last line is impossible in fixed form.
+    // Only this many bytes are inspected, and only the last line is invalid in fixed form.
     let filling = (1 << 20) - code.len() - 32;
     let comments = format!("!{}\n", "x".repeat(62)).repeat(filling / 64);
     let folder = Folder::with(&[("a.f", &format!("{code}{comments}end subroutine\n"))]);

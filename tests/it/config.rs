@@ -1,11 +1,11 @@
-//! The configuration file: where it is found, what it means beside the command line, what is said of a wrong one.
+//! Tests of the configuration file: its lookup, its precedence and its error messages.
 
 use std::fs;
 use std::path::Path;
 
 use crate::common::{Folder, KERNEL};
 
-/// Fixed form, whose statements go beyond column 72.
+/// A fixed-form source with statements that extend beyond column 72.
 const WIDE: &str = "\
       subroutine step(a, b, n)
       integer n, i
@@ -15,14 +15,14 @@ const WIDE: &str = "\
       end
 ";
 
-/// The settings that hold for a path.
+/// Returns the effective settings for the given arguments.
 fn settings(folder: &Folder, arguments: &[&str]) -> String {
     let ran = folder.run(&[&["infer", "--show-settings"], arguments].concat());
     assert_eq!((ran.status, ran.notes.as_str()), (0, ""));
     ran.output
 }
 
-/// What is said of the configuration.
+/// Returns the error message about the configuration.
 fn complaint_in(folder: &Folder, arguments: &[&str]) -> String {
     let ran = folder.run(&[&["infer"], arguments].concat());
     assert_eq!((ran.status, ran.output.as_str()), (2, ""), "{}", ran.notes);
@@ -45,7 +45,7 @@ fn settings_are_shown_with_where_they_come_from() {
     ]);
     let shown = settings(&folder, &["src", "--form", "auto", "-D", "B", "-I", "mine", "--nontrivial"]);
     insta::assert_snapshot!(shown);
-    // It is itself a configuration that says the same.
+    // The output is itself a configuration with the same settings.
     fs::write(folder.path("again.toml"), &shown).unwrap();
     let again = settings(&folder, &["src", "--config", "again.toml"]);
     let without_comments = |text: &str| -> Vec<String> {
@@ -73,7 +73,7 @@ fn the_nearest_file_above_a_path_holds() {
     assert_eq!(marker("sub/deep/er/a.f90"), "sub/camfort.toml:1");
     assert_eq!(marker("./sub/../other"), "camfort.toml:1");
     assert_eq!(marker("-"), "camfort.toml:1");
-    // From within, and for a run elsewhere.
+    // Run from inside the directory, and from elsewhere.
     let within = folder.run_in("sub/deep", &["infer", "--show-settings", "er/a.f90", "../deep"]);
     assert!(line(&within.output, "marker").ends_with(folder_path(&folder, "sub/camfort.toml:1").as_str()));
     let complaint = complaint_in(&folder, &["sub", "other"]);
@@ -93,7 +93,7 @@ fn the_manifest_of_a_package_may_hold_the_configuration() {
     let manifest = "name = \"heat\"\n[extra.camfort]\nmarker = \"!\"\n[dependencies]\n";
     let folder = Folder::with(&[("fpm.toml", manifest), ("src/a.f90", KERNEL), ("x/fpm.toml", "name = [")]);
     assert!(line(&settings(&folder, &["src"]), "marker").ends_with("fpm.toml:3"));
-    // One that says nothing for us may be as wrong as it likes; the one above it holds.
+    // A file without camfort settings is ignored even if it is invalid, so the configuration above it applies.
     assert!(line(&settings(&folder, &["x"]), "marker").ends_with("fpm.toml:3"));
     let complaint = complaint_in(&folder, &["src", "--config", "x/fpm.toml"]);
     assert_eq!(complaint, "error: 'x/fpm.toml' has no table [extra.camfort]\n");
@@ -167,7 +167,7 @@ fn some_files_are_read_in_another_form() {
     let expected = "free.f:5:5: stencil readOnce, backward(depth=1, dim=1) :: a\n\
                     old/wide.f:5:4: stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a\n";
     assert_eq!(of(&["free.f", "old"]), expected);
-    // The phases show what `infer` sees.
+    // `debug` reads the files with the same settings as `infer`.
     let statements =
         |arguments: &[&str]| folder.run(&[&["debug", "statements", "old/wide.f"], arguments].concat()).output;
     assert!(statements(&[]).contains("b(i)=a(i-1)"));
@@ -193,7 +193,7 @@ fn directories_and_macros_count_from_the_file() {
     assert_eq!(folder.run(&[&report[..], &["src"]].concat()).output, format!("src/a.F90:6:5: {specification}"));
     let within = folder.run_in("src/gen", &[&report[..], &[".."]].concat());
     assert_eq!(within.output, format!("../a.F90:6:5: {specification}"));
-    // A file that is named is taken.
+    // A file that is named explicitly is not excluded.
     assert_eq!(
         folder.run(&[&report[..], &["src/gen/b.f90"]].concat()).output,
         format!("src/gen/b.f90:5:5: {specification}")
@@ -215,9 +215,9 @@ fn severities_change_what_is_told_and_the_exit_status() {
     assert_eq!(ran("[rules]\ns010 = \"warning\"\n"), ("S010 warning, F001 warning".into(), 0));
     assert_eq!(ran("error-on-warning = true\n[rules]\nS010 = \"warning\"\n"), ("S010 warning, F001 warning".into(), 1));
     assert_eq!(ran("[rules]\nregion-differs = \"off\"\nF001 = \"error\"\n"), ("F001 error".into(), 1));
-    // A specification that contradicts the code is never edited around, whatever it is called.
+    // A file with a wrong specification is never edited, whatever the rule's severity.
     assert_eq!(fs::read_to_string(folder.path("a.f90")).unwrap(), contradicted);
-    // That a file is not read can't be turned off, only left unsaid.
+    // Turning F002 off hides the message, but the run still fails.
     fs::write(folder.path("camfort.toml"), "[rules]\nF002 = \"off\"\n").unwrap();
     let ran = folder.run(&["infer", "--format", "concise", "none.f90"]);
     assert_eq!((ran.output.as_str(), ran.status), ("", 2));
@@ -234,7 +234,7 @@ fn the_command_line_wins() {
     assert!(fs::read_to_string(folder.path("a.f90")).unwrap().contains("!> stencil"));
 }
 
-/// What bears the name of a configuration file is meant as one; it is not passed over because it can't be read.
+/// An unreadable configuration file is an error, and is not skipped.
 #[test]
 fn a_directory_by_the_name_of_a_configuration_is_an_error() {
     let folder = Folder::with(&[("a.f90", KERNEL), ("camfort.toml/inside", "")]);
@@ -316,7 +316,7 @@ fn rules_have_other_severities_in_some_files() {
     assert_eq!((ran.status, ran.output.lines().count()), (0, 1), "{}", ran.output);
     assert!(ran.output.starts_with("./a.f90:6:5: S010 warning"), "{}", ran.output);
     assert!(settings(&folder, &["."]).contains("rules = { \"region-differs\" = \"off\" }"));
-    // What is off is not fixed either.
+    // A rule that is turned off is not fixed either.
     folder.run(&["check", "--fix", "--unsafe-fixes", "."]);
     assert_eq!(folder.text("old/a.f90"), wrong);
     assert_ne!(folder.text("a.f90"), wrong);

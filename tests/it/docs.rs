@@ -1,5 +1,5 @@
-//! What the documents name is there: every relative link, and every path of this repository. The names of files are
-//! such that every system can have them.
+//! Tests of the documents and comments: links and paths must exist, file names must be portable, and comments must be
+//! short lines of plain English.
 
 use std::path::{Path, PathBuf};
 
@@ -7,7 +7,7 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// The documents: Markdown at the top, in `docs` and in the folders that explain themselves.
+/// Returns the Markdown files at the top level, in `docs`, and in the folders that have a README.
 fn documents() -> Vec<PathBuf> {
     let folders = ["", "docs", "corpus", "fuzz", "grammar", "packaging/action", "tests/schemas"];
     let entries = folders.iter().flat_map(|folder| std::fs::read_dir(root().join(folder)).unwrap());
@@ -17,7 +17,7 @@ fn documents() -> Vec<PathBuf> {
     files
 }
 
-/// The text without its blocks of code, whose paths are those of examples.
+/// Returns the text without its code blocks, whose paths are only examples.
 fn prose(text: &str) -> String {
     let mut fenced = false;
     let mut prose = String::new();
@@ -32,25 +32,25 @@ fn prose(text: &str) -> String {
     prose
 }
 
-/// What stands between `open` and `close`, each time.
+/// Returns each piece of text between `open` and `close`.
 fn between<'a>(text: &'a str, open: &str, close: &str) -> Vec<&'a str> {
     let pieces = text.split(open).skip(1);
     pieces.filter_map(|piece| piece.split_once(close)).map(|(inner, _)| inner).collect()
 }
 
-/// Words, without the marks around them.
+/// Returns the words, without surrounding punctuation.
 fn words(prose: &str) -> Vec<&str> {
     let is_mark = |c: char| c.is_whitespace() || "`'\"()[]<>,;:|".contains(c);
     prose.split(is_mark).map(|word| word.trim_end_matches('.')).collect()
 }
 
-/// The anchor that Markdown services make of a heading.
+/// Returns the anchor that Markdown renderers generate for a heading.
 fn anchor(heading: &str) -> String {
     let kept = heading.trim().chars().filter(|c| c.is_alphanumeric() || matches!(c, ' ' | '-' | '_'));
     kept.map(|c| if c == ' ' { '-' } else { c.to_ascii_lowercase() }).collect()
 }
 
-/// Whether a path is in the repository; `*` stands for a part of the last name.
+/// Returns whether a path exists. Its last component may contain one `*`.
 fn exists(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let Some((before, after)) = name.split_once('*') else { return path.exists() };
@@ -59,8 +59,7 @@ fn exists(path: &Path) -> bool {
     names.into_iter().any(|name| name.to_string_lossy().starts_with(before) && name.to_string_lossy().ends_with(after))
 }
 
-/// Whether a word claims to be a path of this repository: its first part is one of the folders at the top, or it names
-/// Rust code.
+/// Returns whether a word looks like a path in this repository: it begins with a top-level folder or ends in `.rs`.
 fn is_repository_path(word: &str) -> bool {
     let folders = [".ci/", "benches/", "corpus/", "docs/", "fuzz/", "grammar/", "src/", "tests/"];
     folders.iter().any(|folder| word.starts_with(folder)) || word.ends_with(".rs")
@@ -127,7 +126,7 @@ fn names_of_files_are_portable() {
     assert!(count > 400, "only {count} files and folders were found");
 }
 
-/// Code is `cargo fmt`'s matter; only string literals can be longer.
+/// `cargo fmt` limits the length of code lines, but not of comments.
 #[test]
 fn comments_end_before_column_120() {
     let folders = ["benches", "fuzz/fuzz_targets", "src", "tests"];

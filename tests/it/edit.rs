@@ -1,4 +1,4 @@
-//! Edits of source files: every byte that is not an inserted line stays, and a file is replaced whole or not at all.
+//! Tests of source edits. Only whole lines are inserted, and a file is replaced atomically.
 
 use std::fs;
 use std::path::Path;

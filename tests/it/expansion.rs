@@ -1,9 +1,9 @@
-//! Files that a command of the user's expands, and what a configuration says of single files.
+//! Tests of `preprocess` commands and of per-file settings.
 #![cfg(unix)]
 
 use crate::common::Folder;
 
-/// Does what fypp would: leaves directives out, and puts text in place of `$:body`.
+/// A stand-in for fypp. It removes directives and replaces `$:body` with text.
 const EXPAND: &str = r##"
 BEGIN { print "# 1 \"<stdin>\"" }
 { system("touch was_run") }

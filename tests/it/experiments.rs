@@ -9,14 +9,14 @@ use camfort_rs::analysis::analyse;
 use camfort_rs::analysis::stencil::{Check, CheckOptions, Infer, InferOptions};
 use camfort_rs::workspace::{Project, SourceOptions};
 
-/// The codes that a wrong kernel may get.
+/// The rules that may report a wrong kernel.
 const CAUGHT: [&str; 2] = ["S010", "S012"];
 
 /// A kernel that sums reads of one array at some offsets.
 type Reads = Vec<Vec<i64>>;
 
-/// A program with many variants of a kernel, each below the specification of the right one; and the line of each
-/// variant.
+/// Returns a program with many variants of a kernel, each below the correct kernel's specification. Also returns the
+/// line of each variant.
 fn program(rank: usize, specification: &str, variants: &[Reads]) -> (String, Vec<u32>) {
     let names = ["i", "j", "k"];
     let subscripts = |offsets: &[i64]| {
@@ -42,7 +42,7 @@ fn program(rank: usize, specification: &str, variants: &[Reads]) -> (String, Vec
     (text, lines)
 }
 
-/// Which of the variants are found to be wrong; each finding must be of the kinds that the paper's experiment expects.
+/// Returns which variants are reported, and asserts that each finding has an expected rule.
 fn caught(rank: usize, right: &Reads, variants: &[Reads]) -> Vec<bool> {
     let project = Project::load(&[], SourceOptions::default());
     let (bare, _) = program(rank, "", std::slice::from_ref(right));
@@ -68,7 +68,7 @@ fn is_permutation(one: &Reads, other: &Reads) -> bool {
     one == other
 }
 
-/// All ways to choose so many offsets out of -1, 0 and 1.
+/// Returns all sequences of `count` offsets from -1, 0 and 1.
 fn choices(count: u32) -> impl Iterator<Item = Vec<i64>> {
     (0..3i64.pow(count)).map(move |number| (0..count).map(|digit| number / 3i64.pow(digit) % 3 - 1).collect())
 }
@@ -114,8 +114,8 @@ fn of_seven_point_kernels_only_the_permutations_pass() {
     let mut variants = Vec::new();
     for number in 0..3000 {
         let mut variant = right.clone();
-        // Chance alone hardly ever comes near: some variants are permutations, some differ in one or two subscripts,
-        // others are random.
+        // Purely random variants are almost never close to the original. So some are permutations, some differ in one
+        // or two subscripts, and the rest are random.
         for at in (1..variant.len()).rev() {
             variant.swap(at, random(at as u64 + 1) as usize);
         }

@@ -1,4 +1,4 @@
-//! The formats of findings: each gives a valid document, whatever it is fed.
+//! Checks that each output format gives a valid document for any input.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -37,7 +37,7 @@ fn location(path: &Path, line: u32, columns: (u32, u32)) -> Location {
     Location { path: path.to_path_buf(), start: at(columns.0), end: at(columns.1) }
 }
 
-/// A finding with all that one can have.
+/// Returns a finding with every optional part.
 fn full_finding(path: &Path) -> Finding {
     let message = "The reads of 'a' do not match its specification";
     let mut finding = Finding::new(&REGION_DIFFERS, location(path, 6, (5, 46)), message);
@@ -90,7 +90,7 @@ fn ordinary() -> Vec<Case> {
     ]
 }
 
-/// What no format has a natural place for: control characters, bytes that aren't Unicode, line ends, markup.
+/// Returns findings that are hard to encode: control characters, invalid Unicode, line endings and markup.
 fn nasty() -> Vec<Case> {
     #[cfg(unix)]
     let path = {
@@ -147,7 +147,7 @@ fn document(format: Format, lowest_severity: Severity, cases: &[Case]) -> String
     text
 }
 
-/// Two files that use a module which is in none, and one of them includes a file that is not there.
+/// Returns two files that use a missing module. One also includes a missing file.
 fn elsewhere() -> Vec<Case> {
     let case = |name: &str, missing: &[&str]| {
         let path = PathBuf::from(name);
@@ -177,7 +177,7 @@ Shown once, but found in more places (--format concise lists them all):
        3  Module 'lost' is in none of the files
 ";
     assert!(full.contains("--> one.f90:1:1") && full.ends_with(end), "{full}");
-    // Those that are not selected are neither told nor counted.
+    // Findings below the selected severity are neither printed nor counted.
     let errors = document(Format::Full, Severity::Error, &elsewhere());
     assert_eq!((count(&errors, "F004"), count(&errors, "Shown once")), (0, 0), "{errors}");
     for format in [Format::Concise, Format::Github, Format::Sarif] {
@@ -186,7 +186,7 @@ Shown once, but found in more places (--format concise lists them all):
     }
 }
 
-/// What is wrong with a document of a format; nothing, it should be.
+/// Validates a document in a format, and returns its faults.
 fn errors(format: Format, text: &str) -> Vec<String> {
     match format {
         Format::Full => lines_that(text, |line| line.contains(|c: char| c.is_control())),
@@ -223,7 +223,7 @@ fn html_errors(text: &str) -> Vec<String> {
     errors
 }
 
-/// Whether a line is a `Diagnostic` of reviewdog, of which these fields are known.
+/// Returns whether a line is a reviewdog `Diagnostic` with only known fields.
 fn is_diagnostic(line: &str) -> bool {
     let Ok(diagnostic) = serde_json::from_str::<Value>(line) else { return false };
     let is_position = |at: &Value| at["line"].as_u64() > Some(0) && at["column"].as_u64() > Some(0);
@@ -237,7 +237,7 @@ fn is_diagnostic(line: &str) -> bool {
         && suggestions.is_none_or(|all| all.iter().all(|one| is_range(&one["range"]) && one["text"].is_string()))
 }
 
-/// The parser of `quick_junit` lets characters pass that XML does not have.
+/// Validates a JUnit report. The parser of `quick_junit` alone would accept characters that XML forbids.
 fn junit_errors(text: &str) -> Vec<String> {
     let parsed = quick_junit::Report::deserialize_from_str(text).err().map(|error| error.to_string());
     let foreign =
@@ -251,12 +251,12 @@ fn lines_that(text: &str, are_wrong: impl Fn(&str) -> bool) -> Vec<String> {
 
 fn schema_errors(schema: &str, text: &str) -> Vec<String> {
     let schema = std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(schema)).unwrap();
-    // A slip of SARIF's schema: a bracket is closed that is not open, and a `]` alone is no regular expression.
+    // SARIF's schema has a typo: an unmatched `]` makes one regular expression invalid.
     let schema = schema.replace("{2}]?$", "{2}$");
     let schema: Value = serde_json::from_str(&schema).unwrap();
     let mut options = jsonschema::options().should_validate_formats(true);
     if schema["$schema"] == "http://json-schema.org/draft-04/schema#" {
-        // Draft 4 has no format `uri-reference`, which SARIF's schema uses all the same. To draft 7 it means the same.
+        // SARIF's schema uses the format `uri-reference`, which draft 4 lacks. The schema means the same in draft 7.
         options = options.with_draft(jsonschema::Draft::Draft7);
     }
     let validator = options.build(&schema).unwrap();
@@ -264,7 +264,7 @@ fn schema_errors(schema: &str, text: &str) -> Vec<String> {
     validator.iter_errors(&document).map(|error| format!("{error} at {}", error.instance_path())).collect()
 }
 
-/// GitLab's documentation names these keys and values, and no schema.
+/// Validates a Code Quality report against GitLab's documentation, because there is no schema.
 fn gitlab_errors(text: &str) -> Vec<String> {
     let issues: Vec<Value> = serde_json::from_str(text).unwrap();
     let mut fingerprints = Vec::new();
@@ -348,7 +348,7 @@ fn junit() {
 
 #[test]
 fn sarif() {
-    // The rules are those of the table, and have their own page; their numbers change when one is added.
+    // Leave out the list of rules and their indices, which change whenever a rule is added.
     let mut document: Value = serde_json::from_str(&document(Format::Sarif, Severity::Note, &ordinary())).unwrap();
     let results = document["runs"][0]["results"].as_array_mut().unwrap();
     results.iter_mut().for_each(|result| drop(result.as_object_mut().unwrap().remove("ruleIndex")));
@@ -393,7 +393,7 @@ fn what_two_files_include_is_told_once() {
     }
 }
 
-/// A folder in which `check` finds something with a repair and a fix, something without, and a clean file.
+/// Returns a folder with a fixable finding, an unfixable finding and a clean file.
 fn checked_folder() -> Folder {
     let wrong = KERNEL.replace("    b(i)", "    != stencil readOnce, forward(depth=1, dim=1) :: a\r\n    b(i)");
     let right = KERNEL.replace("    b(i)", "    != stencil readOnce, backward(depth=1, dim=1) :: a\n    b(i)");
@@ -417,7 +417,7 @@ fn what_check_prints_is_valid() {
     assert_eq!(finding["code"], "S010");
     let change = &finding["fix"]["changes"][0];
     assert_eq!(change["lines"][0], "    != stencil readOnce, backward(depth=1, dim=1) :: a");
-    // The fix of SARIF is the same, with the line end that is there.
+    // SARIF has the same fix, with the file's own line ending.
     let sarif: Value = serde_json::from_str(&of("sarif")).unwrap();
     let replacement = &sarif["runs"][0]["results"][0]["fixes"][0]["artifactChanges"][0]["replacements"][0];
     let text = replacement["insertedContent"]["text"].as_str().unwrap();
@@ -442,7 +442,7 @@ fn the_commands_of_the_manual_for_ci_run() {
     assert_eq!(formats, ["sarif", "github", "junit", "gitlab"]);
 }
 
-/// Every file of a code base may include one that wants a macro to be defined.
+/// Every file of a code base may include the same header that needs a macro.
 #[test]
 fn what_is_wrong_with_an_included_file_is_told_once() {
     let text = "module m\n#include \"uses.f90\"\ncontains\nsubroutine s\nend subroutine\nend module\n";

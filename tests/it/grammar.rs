@@ -1,6 +1,6 @@
-//! Walks `grammar/fortran.toml`: each example gives the statement it is listed for, no rule of the standards is
-//! missing, and `docs/grammar.md` says what the list says. `CAMFORT_WRITE_DOCS=1 cargo test --test it grammar` writes
-//! the page again.
+//! Tests `grammar/fortran.toml`. Each example must parse as its listed statement, no rule of the standards may be
+//! missing, and `docs/grammar.md` must be up to date. `CAMFORT_WRITE_DOCS=1 cargo test --test it grammar` regenerates
+//! that page.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -15,11 +15,11 @@ use camfort_rs::syntax::visit::{Access, StatementVisitor, Visitor, walk_expressi
 use camfort_rs::syntax::{Expression, Identifier, NameTable, Reference, Statement, StatementId, nesting};
 use serde::Deserialize;
 
-/// The list.
+/// The contents of `grammar/fortran.toml`.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Grammar {
-    /// By standard, the rules that a statement of its own belongs to, each as number and name.
+    /// The number and name of each rule that defines a statement, by standard.
     rules: BTreeMap<String, Vec<String>>,
     statement: Vec<Form>,
 }
@@ -52,7 +52,7 @@ fn grammar() -> Grammar {
 }
 
 impl Form {
-    /// Whether this is the form, or a form, of a rule given as number and name.
+    /// Returns whether this form belongs to a rule, which is given by its number and name.
     fn belongs_to(&self, rule: &str) -> bool {
         rule.strip_prefix(self.rule.as_str()).is_some_and(|name| self.name.starts_with(name.trim_start()))
     }
@@ -62,7 +62,7 @@ impl Form {
     }
 }
 
-/// A file that consists of an example.
+/// Returns a file that contains only the example.
 fn file_of(example: &str, layout: &Layout) -> Prescanned {
     let (text, form) = match layout {
         Layout::Free | Layout::Preprocessed => (format!("{example}\n"), FormChoice::Free),
@@ -72,7 +72,7 @@ fn file_of(example: &str, layout: &Layout) -> Prescanned {
     prescan(name, text.into_bytes(), &PrescanOptions { form, ..PrescanOptions::default() })
 }
 
-/// The variant of the one statement of a text, and with it the reason when it was not understood.
+/// Returns the statement kind of an example, with the reason if it could not be parsed.
 fn kind_of(example: &str, layout: &Layout) -> String {
     let source = file_of(example, layout);
     let cx = ParseContext::new(&source, ParsedStatements::All);
@@ -116,7 +116,7 @@ fn every_rule_of_the_standards_has_an_example() {
     assert!(strange.is_empty(), "the rules of {strange:?} are not in [rules]");
 }
 
-/// The names of a statement, each with how it is accessed, in the order of the text.
+/// The names in a statement in source order, each with its kind of access.
 struct Accesses<'t> {
     names: &'t NameTable,
     found: Vec<String>,
@@ -152,8 +152,8 @@ impl<'t> StatementVisitor<'t> for Accesses<'t> {
     }
 }
 
-/// What an example accesses, and what its effects are: the variables that it may change, and whether it calls what may
-/// change others.
+/// Describes the accesses and effects of an example: the variables that it may change, and whether a call may change
+/// others.
 fn what_it_does(example: &str, layout: &Layout) -> String {
     let tree = nesting::parse(file_of(example, layout));
     let mut accesses = Accesses { names: &tree.names, found: Vec::new() };
@@ -170,7 +170,7 @@ fn what_it_does(example: &str, layout: &Layout) -> String {
     format!("{accesses}{changes}{calls}")
 }
 
-/// Reviewed by hand against 19.6.7 and 19.6.8 of the standard.
+/// The snapshot was reviewed by hand against sections 19.6.7 and 19.6.8 of the standard.
 #[test]
 fn every_form_says_what_it_does_to_names() {
     let mut text = String::new();
@@ -183,7 +183,7 @@ fn every_form_says_what_it_does_to_names() {
     insta::assert_snapshot!("effects", text);
 }
 
-/// The rows of a table, one for each form: rule, name, since when, examples.
+/// Formats a table with the rule, name, origin and examples of each form.
 fn table(forms: &[&Form]) -> String {
     let mut text = String::from("| rule | statement | since | examples |\n|---|---|---|---|\n");
     for form in forms {
@@ -219,11 +219,11 @@ fn page(grammar: &Grammar) -> String {
     let rules: usize = grammar.rules.values().map(Vec::len).sum();
     let examples: usize = grammar.statement.iter().map(|form| form.examples.len()).sum();
     format!(
-        "# Statements that are understood\n\n\
-         Made of `grammar/fortran.toml` by `CAMFORT_WRITE_DOCS=1 cargo test --test it grammar`: do not edit.\n\n\
-         {rules} rules of the standards belong to a statement of its own; each has a form here. With the extensions there are {} forms \
-         with {examples} examples, each of which a test parses. *Since* is the oldest standard with the statement, or where an \
-         extension comes from. What is no statement is not listed: INCLUDE lines, preprocessor lines, comments and directives.\n\n\
+        "# Supported statements\n\n\
+         Generated from `grammar/fortran.toml` by `CAMFORT_WRITE_DOCS=1 cargo test --test it grammar`. Do not edit.\n\n\
+         {rules} syntax rules of the Fortran standards define a statement, and each is listed here. With the extensions, there are {} forms \
+         with {examples} examples, and a test parses every example. *Since* gives the oldest standard with the statement, or the dialect that an \
+         extension comes from. INCLUDE lines, preprocessor lines, comments and directives are not statements, so they are not listed.\n\n\
          ## Fortran 2018 and before\n\n{}\n## Fortran 2023\n\n{}\n## Deleted statements, dialects and macros\n\n{}",
         grammar.statement.len(),
         table(&standard),

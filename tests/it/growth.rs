@@ -11,7 +11,7 @@ fn run(arguments: &[&str], text: &str) -> Ran {
     Folder::with(&[("a.f90", text)]).run(&[arguments, &["a.f90"]].concat())
 }
 
-/// A main program that reads so many variables from a namelist, checks each, and ends with a subscript out of bounds.
+/// Returns a main program that reads and checks `count` namelist variables, and ends with a subscript out of bounds.
 fn checked_namelist(count: usize) -> String {
     let declarations = each(count, |k| format!("integer :: v{k} = 1\nnamelist /run/ v{k}"));
     let checks = each(count, |k| format!("if (v{k} < 1 .or. v{k} > v{} + 9) error stop 'v{k}'", (k + 1) % count));

@@ -1,4 +1,4 @@
-//! `guard` from the command line: what it can be compared with, what it leaves alone, what it says when it can't.
+//! Tests of the `guard` command: its kinds of base, its lack of side effects, and its error messages.
 
 use std::fs;
 
@@ -17,7 +17,7 @@ subroutine heat
 end subroutine
 ";
 
-/// A repository with a program whose array changed after the tag `v1`, and one of two uses with it.
+/// Returns a repository in which an array changed after the tag `v1`, and only one of its two uses was updated.
 fn repository() -> Folder {
     let folder =
         Folder::with(&[("src/fields.f90", BEFORE), ("src/heat.f90", USE), ("other/alone.f90", crate::common::KERNEL)]);
@@ -49,7 +49,7 @@ fn a_revision_a_directory_and_a_lock_file_give_the_same() {
     );
     assert!(by_revision.output.contains("src/heat.f90:4:3: G002"), "{}", by_revision.output);
     assert!(by_revision.notes.contains("1 file is unchanged and unaffected"), "{}", by_revision.notes);
-    // The use is concerned by a change of another file, from below too.
+    // A change in another file affects this use, also when the command runs in a subdirectory.
     let from_below = folder.run_in("src", &["guard", "--base", "v1", "--format", "concise"]);
     assert!(from_below.output.contains("heat.f90:4:3: G002"), "{}", from_below.output);
 
@@ -62,7 +62,7 @@ fn a_revision_a_directory_and_a_lock_file_give_the_same() {
     fs::write(folder.path("arrays.lock"), &lock).expect("writable");
     let by_lock = folder.run(&["guard", "--base", "arrays.lock", "--format", "concise", "."]);
     assert_eq!(findings(&by_lock), findings(&by_revision));
-    // Written again, it is the same.
+    // Saving again gives the same file.
     folder.run_in("../before", &["guard", "--save", "arrays.lock", "."]);
     assert_eq!(fs::read_to_string(folder.path("../before/arrays.lock")).expect("written"), lock);
     fs::remove_dir_all(folder.path("../before")).expect("it was there");
@@ -71,7 +71,7 @@ fn a_revision_a_directory_and_a_lock_file_give_the_same() {
 #[test]
 fn the_work_tree_and_the_index_stay_as_they_are() {
     let folder = repository();
-    // A file that was touched only is what tempts git to write its index.
+    // A file with a new timestamp but the same content would make git rewrite its index.
     fs::write(folder.path("other/alone.f90"), crate::common::KERNEL).expect("writable");
     let index = || {
         let metadata = fs::metadata(folder.path(".git/index")).expect("it is there");
@@ -168,8 +168,7 @@ fn the_document_names_arrays_and_classes_of_uses_as_its_schema_says() {
     assert_eq!(used, &serde_json::json!({"array": "fields::temp", "unit": "heat", "class": "still-old"}));
 }
 
-/// A repository may name commands to be run when contents are compared, and make files look changed; whoever checks it
-/// runs none.
+/// A repository can configure commands that git runs when it compares contents. None of them may run.
 #[cfg(unix)]
 #[test]
 fn nothing_of_the_repository_is_executed() {
@@ -182,7 +181,7 @@ fn nothing_of_the_repository_is_executed() {
         git(&folder, ".", &["config", key, &filter], "");
     }
     fs::write(folder.path(".gitattributes"), "* filter=evil diff=evil\n").expect("writable");
-    // What is as old as the index may have changed since it was written: git would have to look into it.
+    // A file with the same timestamp as the index may have changed, so git would have to read it.
     let written = fs::metadata(folder.path(".git/index")).and_then(|index| index.modified()).expect("it is there");
     let file = fs::File::options().write(true).open(folder.path("other/alone.f90")).expect("writable");
     file.set_modified(written).expect("it is ours");
@@ -211,7 +210,7 @@ fn a_comment_allows_what_guard_finds_and_each_command_judges_its_own_rules() {
         assert_eq!((guarded.status, codes(&guarded)), (0, vec![]), "{}", guarded.output);
         assert_eq!((checked.status, checked.output.as_str()), (0, ""));
     }
-    // What each of them has nothing to do with is the other's.
+    // Each command ignores the other command's rules in an `allow` comment.
     with("  ! camfort: allow(G003, S010)\n", "");
     let (guarded, checked) = (guard(), check());
     assert_eq!(codes(&guarded), ["G002", "F007"], "{}", guarded.output);

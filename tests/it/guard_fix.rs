@@ -1,10 +1,10 @@
-//! What `camfort-rs guard` does with specification comments and region variables that a change of layouts makes old.
+//! Tests how `guard` updates specifications and region variables after a change of layout.
 
 use std::fs;
 
 use crate::common::{Folder, Ran};
 
-/// A program before and now, each some files.
+/// The old and the new version of a program.
 struct Refactoring(Folder);
 
 impl Refactoring {
@@ -23,8 +23,8 @@ impl Refactoring {
         self.0.run(&arguments)
     }
 
-    /// The lines that `--fix` takes out and puts in. Before that `--diff` shows the same and writes nothing; after it
-    /// nothing is left to do, and `check` and `guard` are clean.
+    /// Returns the lines that `--fix` removes and adds. Asserts that `--diff` shows the same without writing, and that
+    /// `check` and `guard` are clean afterwards.
     fn fixed(&self, files: &[&str]) -> String {
         let path = |file: &&str| format!("now/{file}");
         let before: Vec<String> = files.iter().map(|file| self.0.text(&path(file))).collect();
@@ -46,7 +46,7 @@ impl Refactoring {
         changed
     }
 
-    /// What is told of comments.
+    /// Returns the findings about specifications.
     fn told(&self, options: &[&str]) -> Vec<String> {
         self.guard(options).output.lines().filter(|line| line.contains("G007")).map(str::to_owned).collect()
     }
@@ -58,7 +58,7 @@ fn lines_changed(diff: &str) -> String {
     diff.lines().filter(is_change).map(|line| format!("{}{}\n", &line[..1], line[1..].trim_start())).collect()
 }
 
-/// A loop over two dimensions.
+/// Returns a program with a loop over two dimensions.
 fn program(declared: &str, above: &str, comments: &str, statement: &str) -> String {
     format!(
         "subroutine step(t, u, b, nx, ny, nz)\n  integer :: nx, ny, nz, i, j\n  real :: {declared}, b(nx,ny)\n{above}  do j = 2, ny - 1\n    do i = 2, nx - 1\n{comments}      {statement}\n    end do\n  end do\nend subroutine\n"
@@ -83,17 +83,17 @@ fn the_comment_of_a_statement_that_follows_gets_the_inferred_specification() {
         to("t(nz,nx,ny)", "b(i,j) = t(1,i,j) - t(1,i-1,j)"),
         format!("{old}+!= stencil readOnce, backward(depth=1, dim=2)*pointed(dim=3) :: t\n")
     );
-    // A dimension that is gone.
+    // A dimension is removed.
     assert_eq!(
         to("t(nx)", "b(i,j) = t(i) - t(i-1)"),
         format!("{old}+!= stencil readOnce, backward(depth=1, dim=1) :: t\n")
     );
-    // A lower bound, and the loop as it was.
+    // A lower bound moves, and the loop stays the same.
     assert_eq!(
         to("t(0:nx-1,ny)", "b(i,j) = t(i-1,j) - t(i-2,j)"),
         format!("{old}+!= stencil readOnce, backward(depth=2, dim=1, nonpointed)*pointed(dim=2) :: t\n")
     );
-    // What is wrong otherwise is not made right by the comment.
+    // If the code has another fault, the specification is not changed to match it.
     let now = program("t(ny,nx)", "", ROW, "b(i,j) = t(j,i) - t(j,i+1)");
     let wrong = Refactoring::of(&[("a.f90", &before, &now)]);
     assert_eq!(wrong.told(&[]), [""; 0]);
@@ -193,7 +193,7 @@ fn a_region_variable_is_renumbered_if_all_that_name_it_follow() {
         to("t(ny,nx)", "b(i,j) = t(j,i) - t(j,i-1)"),
         format!("{old}+!= region :: r = pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2)\n")
     );
-    // A new dimension, constant or beside the left side.
+    // A new dimension, indexed by a constant or by a variable of the left side.
     assert_eq!(
         to("t(nz,nx,ny)", "b(i,j) = t(1,i,j) - t(1,i-1,j)"),
         format!("{old}+!= region :: r = backward(depth=1, dim=2)*pointed(dim=3)\n")
@@ -227,7 +227,7 @@ fn regions_in_terms_of_each_other_are_renumbered_together() {
          +!= region :: here = pointed(dim=2)*pointed(along=2, dim=3)\n\
          +!= region :: r = back*here + pointed(dim=1)*backward(depth=1, dim=2)*pointed(along=2, dim=3)\n"
     );
-    // The constants beside a region variable change with it.
+    // Region constants next to a region variable change together with it.
     let swapped =
         program("t(ny,nx), u(ny,nx)", regions, comments, "b(i,j) = t(j,i) - t(j,i-1) + t(j-1,i) + u(j,i) + u(j,i-1)");
     assert_eq!(
@@ -254,7 +254,7 @@ fn a_region_variable_stays_if_something_that_names_it_did_not_change() {
          +!= stencil readOnce, r :: u\n\
          +!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t\n"
     );
-    // Both changed, and not in the same way.
+    // Both arrays changed, in different ways.
     let now = program("t(ny,nx), u(nz,nx,ny)", REGION, comments, "b(i,j) = t(j,i) - t(j,i-1) + u(1,i,j) - u(1,i-1,j)");
     let refactoring = Refactoring::of(&[("a.f90", &before, &now)]);
     assert_eq!(
@@ -268,12 +268,12 @@ fn a_region_variable_stays_if_something_that_names_it_did_not_change() {
 #[test]
 fn indices_that_moved_leave_a_region_variable_as_it_is() {
     let before = program("t(nx,ny)", REGION, NAMED, "b(i,j) = t(i,j) - t(i-1,j)");
-    // With the loop, nothing is old.
+    // If the loop moves too, no specification is out of date.
     let now =
         before.replace("t(nx,ny), b(nx,ny)", "t(0:nx-1,ny), b(0:nx-1,ny)").replace("i = 2, nx - 1", "i = 1, nx - 2");
     assert_ne!(now, before);
     assert_eq!(Refactoring::of(&[("a.f90", &before, &now)]).told(&[]), [""; 0]);
-    // Without it the region is another one, which the declaration can't become by renumbering.
+    // Otherwise the offsets change, and renumbering dimensions cannot update the declaration.
     let now = program("t(0:nx-1,ny)", REGION, NAMED, "b(i,j) = t(i-1,j) - t(i-2,j)");
     let refactoring = Refactoring::of(&[("a.f90", &before, &now)]);
     assert_eq!(
@@ -329,7 +329,7 @@ fn a_region_variable_of_a_module_is_renumbered_for_all_files() {
         "-!= region :: r = backward(depth=1, dim=1)*pointed(dim=2)\n\
          +!= region :: r = pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2)\n"
     );
-    // A third file, which did not change and shares no name with the change but the module's.
+    // A third file is unchanged, and shares only the module's name with the change.
     let unchanged = "subroutine third(p, q, k)\n  use shapes\n  integer :: k, l, m\n  real :: p(k,k), q(k,k)\n  do l = 1, k\n    do m = 2, k\n      != stencil readOnce, r :: p\n      q(m,l) = p(m,l) - p(m-1,l)\n    end do\n  end do\nend subroutine\n";
     let files = [files.as_slice(), &[("c.f90", unchanged, unchanged)]].concat();
     let expanded = "-!= stencil readOnce, r :: t\n+!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t\n";

@@ -1,10 +1,10 @@
-//! Mechanical refactorings of the programs of `corpus/`: a dimension is added, removed or exchanged with another, or a
-//! lower bound moves, at every use of an array and of those that it is combined with. Then guard finds nothing. When
-//! some uses are left out, it finds just those; when one is changed in another way, just that one.
+//! Tests `guard` with mechanical refactorings of the programs in `corpus/`. A refactoring adds, removes or swaps
+//! dimensions, or moves a lower bound. It changes every use of an array and of the arrays that are combined with it.
 //!
-//! The refactoring works on the text that a tree is unparsed to, by the places that the tree gives: it shares with
-//! guard what the parser and the names say, and nothing of what guard makes of it. `CAMFORT_REFACTORINGS=all cargo test
-//! --test it guard_refactorings` does twenty times as many.
+//! After a complete refactoring, `guard` must find nothing. If some uses are skipped, or one is changed wrongly, it
+//! must find exactly those. The refactoring shares only the parser and name resolution with `guard`.
+//!
+//! `CAMFORT_REFACTORINGS=all cargo test --test it guard_refactorings` runs twenty times as many.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -23,15 +23,15 @@ use rayon::prelude::*;
 /// A refactoring of one array.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Refactoring {
-    /// A new dimension at this place, with the index 7 (a number that no program has for an index).
+    /// Adds a dimension at this position, with the index 7, which no program uses.
     Add(usize),
-    /// Two dimensions change places.
+    /// Swaps two dimensions.
     Exchange(usize, usize),
-    /// Indices of this dimension are lower by one.
+    /// Lowers the indices of this dimension by one.
     Shift(usize),
 }
 
-/// Where a use stands, and its edits.
+/// The position of a use, and its edits.
 type EditsOfUse = (usize, Vec<Edit>);
 
 /// A replacement of a part of the text.
@@ -50,45 +50,45 @@ struct Subscripted {
     items: Vec<Item>,
     /// Whether it is the object of an ALLOCATE: the subscripts are bounds.
     is_allocation: bool,
-    /// Whether another reference to an array stands in its subscripts, or it in another's.
+    /// Whether it contains another array reference, or is inside one.
     is_nested: bool,
 }
 
-/// A subscript.
+/// One subscript of a reference.
 #[derive(Clone, Debug)]
 struct Item {
     span: (usize, usize),
-    /// Its bounds; an index is its own lower bound. (Of an allocation: an upper bound alone.)
+    /// Its bounds. A plain index counts as a lower bound, but as an upper bound in an allocation.
     bounds: Vec<(usize, usize)>,
     is_section: bool,
 }
 
-/// What a program holds that a refactoring must know.
+/// The declarations and uses that a refactoring must edit.
 struct Program {
     name: String,
     text: String,
     snapshot: Snapshot,
     references: Vec<Subscripted>,
-    /// Declarations: array, where the shape stands (or is to be put), and its dimensions.
+    /// Each declared array, with its shape.
     declarations: Vec<(String, Shape)>,
-    /// Arguments that name a dimension: array, place of the number, the number.
+    /// The arguments that name a dimension, each with its array, its position and the dimension's number.
     dimension_arguments: Vec<(String, (usize, usize), usize)>,
     /// Arrays that must change together.
     together: Vec<(String, String)>,
-    /// Arrays that are used in a way that no mechanical refactoring can follow.
+    /// The arrays that cannot be refactored mechanically.
     excluded: BTreeSet<String>,
 }
 
-/// Where the shape of an array is declared.
+/// The declaration of an array's shape.
 #[derive(Clone, Debug)]
 struct Shape {
     /// The text of each dimension, and its bounds.
     dimensions: Vec<(String, Vec<String>)>,
-    /// From the opening to the closing bracket, or empty behind the name where a DIMENSION attribute says the shape.
+    /// The parenthesised shape, or an empty range after the name if a DIMENSION attribute gives the shape.
     place: (usize, usize),
-    /// Whether it leaves the bounds to an allocation.
+    /// Whether the bounds come from an allocation.
     is_deferred: bool,
-    /// Whether the lower bound is 1 where none is given, and no upper one is (assumed shape and size).
+    /// Whether the array has assumed shape or assumed size.
     is_assumed: bool,
 }
 
@@ -250,7 +250,7 @@ impl Program {
         if let StatementKind::Call { procedure } = &statement.kind {
             self.arguments(tree, resolved, id, procedure.parts.last().expect("a name"));
         } else {
-            // What is combined element by element changes together.
+            // Arrays that are combined element by element must change together.
             for pair in wholes.windows(2) {
                 self.together.push((pair[0].clone(), pair[1].clone()));
             }
@@ -286,7 +286,7 @@ impl Program {
         }
     }
 
-    /// The arrays among the arguments of an intrinsic function.
+    /// Records the array arguments of an intrinsic function.
     fn intrinsic(&mut self, tree: &Tree, resolved: &Resolved, id: StatementId, part: &Part) {
         let function = tree.names.text(part.name.name);
         let Some(list) = part.lists.first() else { return };
@@ -311,13 +311,13 @@ impl Program {
         match argument.map(number) {
             Some(Some((place, number))) => self.dimension_arguments.push((array, place, number)),
             Some(None) => drop(self.excluded.insert(array)),
-            // The rank of what it gives is that of the array.
+            // The result has the same rank as the array.
             None if function == "cshift" => drop(self.excluded.insert(array)),
             None => {}
         }
     }
 
-    /// The arrays among the arguments of a procedure: each changes together with the dummy argument.
+    /// Records the array arguments of a call. Each must change together with its dummy argument.
     fn arguments(&mut self, tree: &Tree, resolved: &Resolved, id: StatementId, part: &Part) {
         let name = tree.names.text(part.name.name);
         let unit = (tree.units.indices()).find(|&unit| {
@@ -343,13 +343,13 @@ impl Program {
             });
             match (dummy, whole_array(tree, resolved, id, item).is_some()) {
                 (Some(dummy), true) => self.together.push((array, dummy)),
-                // A part of it goes to a procedure: what the procedure makes of it is not looked into here.
+                // Part of the array is passed to a procedure, which this refactoring does not support.
                 _ => drop(self.excluded.insert(array)),
             }
         }
     }
 
-    /// The arrays that change when one does; `None` if some can't.
+    /// Returns the arrays that must change together with `array`, or `None` if one of them cannot.
     fn class_of(&self, array: &str) -> Option<BTreeSet<String>> {
         let mut class = BTreeSet::from([array.to_owned()]);
         loop {
@@ -372,7 +372,7 @@ impl Program {
         class.iter().all(is_fit).then_some(class)
     }
 
-    /// The edits of a refactoring: those of the declarations, and for each use that changes its start and its edits.
+    /// Returns the edits of a refactoring: those for the declarations, and those for each use.
     fn edits(&self, class: &BTreeSet<String>, refactoring: Refactoring) -> Option<(Vec<Edit>, Vec<EditsOfUse>)> {
         let mut declarations = Vec::new();
         for (_, shape) in self.declarations.iter().filter(|(array, _)| class.contains(array)) {
@@ -438,7 +438,7 @@ impl Program {
     }
 }
 
-/// The shape by a refactoring; `None` where it is none of the declaration.
+/// Returns the refactored shape, or `None` if the refactoring does not apply to this declaration.
 fn changed_shape(shape: &Shape, refactoring: Refactoring) -> Option<String> {
     let mut texts: Vec<String> = shape.dimensions.iter().map(|(text, _)| text.clone()).collect();
     match refactoring {
@@ -476,7 +476,7 @@ fn key(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> String {
     let of = resolved.symbol(symbol);
     let name = tree.names.text(of.name);
     if of.declared.is_none() && of.use_associated {
-        // Modules of the same file.
+        // Look in the modules of the same file.
         let scope = resolved.used_modules(of.scope);
         for (module, _) in scope {
             let unit = (tree.units.indices()).find(|&unit| tree.unit_path(unit) == module);
@@ -494,7 +494,7 @@ fn key(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> String {
     }
 }
 
-/// The array that an argument is as a whole.
+/// Returns the array if the argument is a whole array.
 fn whole_array(tree: &Tree, resolved: &Resolved, id: StatementId, item: &Argument) -> Option<String> {
     let ArgumentValue::Expression(value) = &item.value else { return None };
     let ExpressionKind::Reference(reference) = &value.kind else { return None };
@@ -502,7 +502,7 @@ fn whole_array(tree: &Tree, resolved: &Resolved, id: StatementId, item: &Argumen
     if is_bare { any_array(tree, resolved, id, item) } else { None }
 }
 
-/// The array of which an argument is a part or the whole.
+/// Returns the array if the argument is an array or a part of one.
 fn any_array(tree: &Tree, resolved: &Resolved, id: StatementId, item: &Argument) -> Option<String> {
     let ArgumentValue::Expression(value) = &item.value else { return None };
     let ExpressionKind::Reference(reference) = &value.kind else { return None };
@@ -511,7 +511,7 @@ fn any_array(tree: &Tree, resolved: &Resolved, id: StatementId, item: &Argument)
     is_array.then(|| key(tree, resolved, symbol))
 }
 
-/// The text with edits, and where a place of the old text is in it.
+/// Applies edits. Also returns a function that maps old positions to new ones.
 fn apply(text: &str, edits: &[Edit]) -> (String, impl Fn(usize) -> usize + use<>) {
     let mut sorted = edits.to_vec();
     sorted.sort();
@@ -540,7 +540,7 @@ fn snapshot(text: &str) -> Snapshot {
     }
 }
 
-/// The suspicious uses by their places in the text, each with its class and what is said of it.
+/// Returns the uses that `guard` reports, by position, each with its class and message.
 fn suspicious(before: &Snapshot, now: &str) -> BTreeMap<usize, (UseClass, String)> {
     let comparison = compare(&mut before.clone(), &mut snapshot(now));
     let starts: Vec<usize> = std::iter::once(0).chain(now.match_indices('\n').map(|(at, _)| at + 1)).collect();
@@ -552,7 +552,7 @@ fn suspicious(before: &Snapshot, now: &str) -> BTreeMap<usize, (UseClass, String
     .collect()
 }
 
-/// Numbers that look random and are the same in every run.
+/// A deterministic random number generator.
 struct Random(u64);
 
 impl Random {
@@ -564,7 +564,7 @@ impl Random {
     }
 }
 
-/// All refactorings of an array of this rank.
+/// Returns all refactorings for an array of this rank.
 fn refactorings(rank: usize) -> Vec<Refactoring> {
     let mut all: Vec<Refactoring> = (0..=rank).map(Refactoring::Add).collect();
     for one in 0..rank {
@@ -574,7 +574,7 @@ fn refactorings(rank: usize) -> Vec<Refactoring> {
     all
 }
 
-/// Tries one refactoring of one class of arrays: whole, in part, and with a slip. Gives the number of comparisons.
+/// Tests one refactoring of a set of arrays: complete, incomplete, and with a slip. Returns the number of comparisons.
 fn try_out(program: &Program, class: &BTreeSet<String>, refactoring: Refactoring, rounds: usize) -> usize {
     let Some((declarations, uses)) = program.edits(class, refactoring) else { return 0 };
     let with = |changed: &[(usize, Vec<Edit>)], more: Vec<Edit>| {
@@ -600,7 +600,7 @@ fn try_out(program: &Program, class: &BTreeSet<String>, refactoring: Refactoring
     }
     let mut random = Random(0x9e37_79b9_7f4a_7c15 ^ (program.text.len() as u64 * 31 + uses.len() as u64));
     for round in 0..rounds {
-        // Where extents don't tell, the majority does.
+        // If the extents are ambiguous, the majority of uses decides, so only a minority may be skipped.
         let most = ((uses.len() - 1) / 3).min(1 + round);
         if uses.len() < 4 || most == 0 {
             break;
@@ -625,7 +625,7 @@ fn try_out(program: &Program, class: &BTreeSet<String>, refactoring: Refactoring
         assert!(found.values().all(is_old), "left out of {}: {found:#?}\n{text}", case());
         comparisons += 1;
         if is_addition {
-            // The way back, on which the same uses keep what is gone.
+            // In the reverse refactoring, the same uses keep the removed dimension.
             let edits: Vec<Edit> = left_out.iter().flat_map(|&at| uses[at].1.clone()).collect();
             let (text, place) = apply(&program.text, &edits);
             let expected: BTreeSet<usize> = left_out.iter().map(|&at| place(uses[at].0)).collect();
@@ -636,7 +636,7 @@ fn try_out(program: &Program, class: &BTreeSet<String>, refactoring: Refactoring
             comparisons += 1;
         }
     }
-    // One use changed in another way too: just that one differs.
+    // If one use is also changed in another way, only that use is reported.
     let plain: Vec<&Subscripted> = program
         .references
         .iter()
@@ -661,7 +661,7 @@ fn try_out(program: &Program, class: &BTreeSet<String>, refactoring: Refactoring
     comparisons
 }
 
-/// The whole refactoring, and in the subscript of one use that ends at a place two more (one would undo a shift).
+/// Applies the whole refactoring, and adds 2 to one subscript. Adding 1 could undo a shift.
 fn with_slip(
     text: &str,
     declarations: &[Edit],
@@ -674,7 +674,7 @@ fn with_slip(
     for (of, edits_of_use) in uses {
         for edit in edits_of_use {
             let mut edit = edit.clone();
-            // Two insertions at one place, or an insertion behind what is replaced, are one edit.
+            // Merge two edits at the same position into one.
             if *of == start && edit.end == end && !is_made {
                 edit.text = if edit.start == edit.end { format!("+2{}", edit.text) } else { edit.text + "+2" };
                 is_made = true;

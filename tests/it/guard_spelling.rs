@@ -1,11 +1,11 @@
-//! `guard` spells names as the source does. Every name of these programs begins with `Zz`, so one that comes in lower
-//! or in upper case is found wherever it stands in the output.
+//! Checks that `guard` spells names as the source does. Every name in these programs begins with `Zz`, so a name in the
+//! wrong case is easy to find in the output.
 
 use std::collections::BTreeSet;
 
 use crate::common::Folder;
 
-/// In these texts `{before|now}` is what differs between the versions.
+/// In these sources, `{before|now}` marks a difference between the two versions.
 const GRID: &str = "\
 MODULE ZzGrid
   INTEGER, PARAMETER :: ZzNx = 4, ZzNy = 5{, ZzGone = 3|}
@@ -57,13 +57,13 @@ SUBROUTINE ZzOcean(ZzOut)
 END SUBROUTINE
 ";
 
-/// A text in the first or the second version.
+/// Returns the first or the second version of a source.
 fn version(text: &str, side: usize) -> String {
     let choose = |(at, part): (usize, &str)| part.split('|').nth(at % 2 * side).expect("there are two").to_owned();
     text.split(['{', '}']).enumerate().map(choose).collect()
 }
 
-/// The folders `before` and `now`.
+/// Creates the folders `before` and `now`.
 fn versions(files: &[(&str, &str)]) -> Folder {
     let mut texts = Vec::new();
     for (side, folder) in ["before", "now"].into_iter().enumerate() {
@@ -82,7 +82,7 @@ fn misspelt(text: &str) -> BTreeSet<&str> {
 fn no_name_comes_in_another_case() {
     let folder = versions(&[("grid.f90", GRID), ("called.f", CALLED), ("ocean.f90", OCEAN)]);
     assert_eq!(folder.run_in("before", &["guard", "--save", "../now/arrays.lock"]).status, 0);
-    // A lock file has no letter case, so nothing tells that of a name which is gone.
+    // A lock file does not record letter case, so the spelling of a removed name is unknown.
     for (base, unknown) in [("../before", BTreeSet::new()), ("arrays.lock", BTreeSet::from(["zzgone"]))] {
         for options in [["--format", "concise"], ["-v", "--statistics"], ["-v", "--diff"]] {
             let ran = folder.run_in("now", &[&["guard", "--base", base], &options[..]].concat());

@@ -1,4 +1,4 @@
-//! What the surroundings of a run do to it: full disks, signals, file names that are commands, files of other users.
+//! Tests under hostile conditions: full disks, signals, file names that look like commands, and files of other users.
 #![cfg(unix)]
 
 use std::fs;
@@ -10,12 +10,12 @@ use std::time::{Duration, Instant};
 
 use crate::common::{Folder, KERNEL, report_skipped};
 
-/// What Z3 dies of where it uses memory that it did not get.
+/// The signal that kills Z3 when it uses a failed allocation.
 const SIGSEGV: i32 = 11;
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_camfort-rs");
 
-/// The program, started by a shell that first does something.
+/// Runs the program from a shell that first executes `preparation`.
 fn after(folder: &Folder, preparation: &str, arguments: &str) -> Command {
     let mut command = Command::new("sh");
     command.arg("-c").arg(format!("{preparation}; exec \"$0\" {arguments}")).arg(PROGRAM).current_dir(folder.path("."));
@@ -29,7 +29,7 @@ fn names(folder: &Folder) -> Vec<String> {
     names
 }
 
-/// No byte can be written to a file.
+/// Shell commands that make every write to a file fail.
 const FULL_DISK: &str = "trap '' XFSZ; ulimit -f 0";
 
 #[test]
@@ -91,9 +91,8 @@ fn help_that_nobody_can_read_is_a_failure() {
     }
 }
 
-/// Runs a survey, whose rows are in a temporary file until the last source file is done, and sends it a signal once
-/// that file is there. `environment`: a command that runs another one. Gives how the run ended, and what is in its
-/// folder then.
+/// Starts a survey, and sends it a signal once its temporary file exists. `environment` is a wrapper command. Returns
+/// the exit status and the files that remain.
 fn interrupted(environment: &[&str], signal: &str) -> (ExitStatus, Vec<String>) {
     let folder = Folder::with(&[]);
     fs::create_dir(folder.path("src")).unwrap();
@@ -111,7 +110,7 @@ fn interrupted(environment: &[&str], signal: &str) -> (ExitStatus, Vec<String>) 
     (child.wait().unwrap(), names(&folder))
 }
 
-/// Whether `env` can make signals do what they usually do: whoever runs this test may have them ignored.
+/// Returns whether `env` can restore the default signal handlers. The test may have been started with signals ignored.
 fn has_default_signals() -> bool {
     let can = Command::new("env").args(["--default-signal", "true"]).stderr(Stdio::null()).status();
     let can = can.is_ok_and(|status| status.success());
@@ -127,7 +126,7 @@ fn an_interrupted_run_leaves_no_temporary_file() {
         return;
     }
     for (signal, number) in [("INT", 2), ("QUIT", 3), ("TERM", 15), ("HUP", 1)] {
-        // On a busy machine the signal may come too late: then all is done and whole.
+        // On a busy machine the signal may come too late. The output must then be complete.
         let is_interrupted = (0..10).any(|_| {
             let (status, names) = interrupted(&["env", "--default-signal"], signal);
             let expected: &[&str] = if status.success() { &["rows.csv", "src"] } else { &["src"] };
@@ -148,7 +147,7 @@ fn a_signal_that_is_ignored_stays_so() {
     assert_eq!(names, ["rows.csv", "src"]);
 }
 
-/// With a backtrace in the environment, as CI systems often have it.
+/// Backtraces are enabled, as they often are in CI.
 #[test]
 fn without_memory_a_run_fails_and_ends() {
     let contradicted = KERNEL.replace("    b(i)", "    != stencil readOnce, forward(depth=1, dim=1) :: a\n    b(i)");
@@ -168,9 +167,8 @@ fn without_memory_a_run_fails_and_ends() {
             assert!(started.elapsed() < Duration::from_secs(60), "{kilobytes} KB: the run hangs");
             std::thread::sleep(Duration::from_millis(5));
         };
-        // Where memory lacks, nothing holds: either the run failed or the finding is made. Z3 itself may die of what it
-        // did not get while another thread takes what there was; that is no pass either, but no handler of ours can
-        // speak.
+        // Without enough memory, the run must either fail or report the finding. Z3 may also crash on a failed
+        // allocation. That is not a pass, but the program cannot print a message then.
         statuses.push(status.code());
         let Some(code) = status.code() else {
             assert_eq!(status.signal(), Some(SIGSEGV), "{kilobytes} KB: {status}");
@@ -246,7 +244,7 @@ fn extended_attributes_stay() {
     }
 }
 
-/// Only root can make a file of somebody else's, and be somebody else.
+/// This test needs root, to create another user's file and to change user.
 #[test]
 fn a_file_of_another_user_is_refused() {
     let folder = Folder::with(&[("a.f90", KERNEL)]);

@@ -1,8 +1,9 @@
-//! The hints of `check`: what is inferred is inserted, one slip is made, and the one hint must undo it.
+//! Tests the hints of `check`. Each test infers specifications and makes one slip, and the only hint must undo it.
 
 use crate::common::Folder;
 
-/// What is said of statements in loops over `i`, `j` and `k`; `right` stands once in them, and is made `wrong`.
+/// Infers specifications for `body` in loops over `i`, `j` and `k`, replaces `right` with `wrong`, and checks the
+/// result.
 fn checked(body: &str, right: &str, wrong: &str) -> String {
     let text = format!(
         "subroutine s(n)\nreal :: a(n,n), b(n,n), f(n,n,n), g(n,n,n), x(n), y(n), z(n), w(0:n,n)\n\

@@ -5,7 +5,7 @@ use crate::common::Folder;
 const BODY: &str = "    b(i) = a(i) - a(i-1)\n";
 const ANNOTATED: &str = "    != stencil readOnce, backward(depth=1, dim=1) :: a\n    b(i) = a(i) - a(i-1)\n";
 
-/// A subroutine with an included body, which is reached `loops` times.
+/// Returns a subroutine that includes its body inside `loops` loops.
 fn includer(name: &str, loops: usize, declaration: &str) -> String {
     let body = "  do i = 2, n\n    include 'body.inc'\n  end do\n".repeat(loops);
     format!("subroutine {name}(a, b, n)\n  integer :: n, i\n  {declaration}\n  real :: b(n)\n{body}end subroutine\n")
@@ -45,7 +45,7 @@ fn copies_of_included_files_are_written_too() {
     assert_eq!((folder.text("out/src/body.inc").as_str(), folder.text("src/body.inc").as_str()), (ANNOTATED, BODY));
 }
 
-/// One includes it where there is no loop, one where `a` is something else, one where the name is a function.
+/// The second file includes it outside a loop, with another declaration of `a`, or with `a` as a function.
 #[test]
 fn a_file_is_left_alone_where_they_disagree() {
     let without_loop = "subroutine two(a, b, n)\n  integer :: n, i\n  real :: a(n), b(n)\n  i = n\n  \
@@ -61,7 +61,7 @@ fn a_file_is_left_alone_where_they_disagree() {
     }
 }
 
-/// It is not known who else includes a file of which only a user is given; and what is excluded is not edited.
+/// If only one includer is named, the others are unknown. Excluded files are never edited.
 #[test]
 fn only_files_below_the_paths_given_are_annotated() {
     let folder = folder(&includer("two", 1, "real :: a(n)"));
@@ -71,7 +71,7 @@ fn only_files_below_the_paths_given_are_annotated() {
     }
 }
 
-/// A branch that another file does not compile is no contradiction; an error in a file's specifications is.
+/// A branch that another file does not compile is not a disagreement, but a wrong specification is.
 #[test]
 fn what_a_file_does_not_compile_does_not_count() {
     let second = includer("two", 1, "real :: a(n)").replace("include 'body.inc'", "#include \"body.inc\"");
@@ -88,7 +88,7 @@ fn what_a_file_does_not_compile_does_not_count() {
     assert_eq!(folder.text("body.inc"), body);
 }
 
-/// A file that is given and included by another one too says what it can say by itself only where both agree.
+/// A file that is both named and included is annotated only where both readings agree.
 #[test]
 fn a_file_that_is_given_agrees_with_those_that_include_it() {
     let work = "#ifndef SHIFT\n#define SHIFT 1\n#endif\nsubroutine WORK(a, b, n)\n  integer :: n, i\n  \

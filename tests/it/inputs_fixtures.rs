@@ -1,8 +1,8 @@
-//! Data files of sixteen programs, each with what is wrong in it: `tests/fixtures/inputs/cases.json` lists them.
+//! Tests `inputs` on faulty data files for sixteen programs, which `tests/fixtures/inputs/cases.json` lists.
 //!
-//! A case names the files by unit (`check`), and what must be found (`expect`): file, line, column, code. What is
-//! `optional` may be found too. gfortran was the referee: with a finding's `fix` in its place the program runs on, and
-//! without it fails at `at`.
+//! Each case names its files by unit (`check`), and the file, line, column and code of each required finding
+//! (`expect`). `optional` findings are allowed too. gfortran confirmed each finding: the program fails at `at`, and
+//! continues once `fix` is applied.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -69,7 +69,7 @@ fn data_that_a_saved_plan_does_not_read_is_named_with_advice() {
     assert!(notes.contains("cannot match 'unknown=records.dat'") && notes.contains("--check UNIT=FILE"), "{notes}");
 }
 
-/// Initial values, DATA, constant arrays, COMMON and short integers: gfortran says of each of these data what is here.
+/// Covers initial values, DATA, constant arrays, COMMON and short integers. gfortran confirmed each expected result.
 #[test]
 fn values_that_declarations_give_are_known() {
     let directory = tempfile::tempdir().unwrap();
@@ -100,7 +100,7 @@ fn values_that_declarations_give_are_known() {
     }
 }
 
-/// Of a condition that depends on something unknown the rest is told if that is asked, as a warning.
+/// With `--approximate`, the known part of a partly unknown condition gives a warning.
 #[test]
 fn what_is_known_of_a_condition_is_told_as_a_warning() {
     let directory = tempfile::tempdir().unwrap();
@@ -127,7 +127,7 @@ fn what_is_known_of_a_condition_is_told_as_a_warning() {
     assert!(plan.contains("needs m >= 1") && plan.contains("approx. n >= 1"), "{plan}");
 }
 
-/// What the configuration calls fatal ends a program, and with `stops` each STOP with a text is a failure.
+/// Procedures in `fatal` end the program, and `stops` makes every STOP with a message a failure.
 #[test]
 fn failures_of_the_configuration_count() {
     let directory = tempfile::tempdir().unwrap();
@@ -165,8 +165,8 @@ fn failures_of_the_configuration_count() {
     assert!(found.lines().count() == 1 && found.contains("I002"), "{found}");
 }
 
-/// Small programs, one for each kind of thing that plans are to say: the plan of `kinds/x.f90` is `kinds/x.plan`, and
-/// comments `!! NAME=TEXT ; … -> CODE PLACE …` say what is found in data. `UPDATE_PLANS=1` writes the plans anew.
+/// Tests one small program for each feature of plans. `kinds/x.plan` is the plan of `kinds/x.f90`, and comments
+/// `!! NAME=TEXT ; … -> CODE PLACE …` give the expected findings. `UPDATE_PLANS=1` regenerates the plans.
 #[test]
 fn small_programs_have_their_plans_and_findings() {
     let directory = base().join("kinds");
@@ -195,7 +195,7 @@ fn small_programs_have_their_plans_and_findings() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// Which of two external procedures of one name is meant is not known, but one in a file of another program is not.
+/// Two external procedures with the same name are ambiguous, unless one is in the file of another program.
 #[test]
 fn of_two_procedures_of_one_name_none_is_taken() {
     let directory = tempfile::tempdir().unwrap();
@@ -217,7 +217,7 @@ fn of_two_procedures_of_one_name_none_is_taken() {
     assert!(lost.contains("the input is unknown"), "{lost}");
 }
 
-/// What is not as a line `NAME=TEXT ; … -> CODE NAME:LINE:COLUMN …` says.
+/// Checks one line `NAME=TEXT ; … -> CODE NAME:LINE:COLUMN …`, and returns the difference if there is one.
 fn wrong_case(program: &Path, case: &str) -> Option<String> {
     let directory = tempfile::tempdir().unwrap();
     let (data, expected) = case.split_once("->").unwrap();
@@ -265,7 +265,7 @@ fn command(arguments: &[&str], rest: &[String]) -> std::process::Output {
     Command::new(env!("CARGO_BIN_EXE_camfort-rs")).args(arguments).args(rest).output().unwrap()
 }
 
-/// What the command finds in the data files of a case; a unit that NEWUNIT gives goes by the name of its file.
+/// Returns the findings for the data files of a case. A unit from NEWUNIT is identified by its file name.
 fn inputs(program: &Value, case: &Value, options: &[&str]) -> BTreeSet<Found> {
     let mut arguments: Vec<String> = Vec::new();
     for (unit, file) in case["check"].as_object().unwrap() {
@@ -310,7 +310,7 @@ fn difference(program: &Value, case: &Value, found: &BTreeSet<Found>) -> Option<
     (!is_right).then(|| format!("{} {}: missing {missing:?}, surplus {surplus:?}", program["name"], case["name"]))
 }
 
-/// The error handler of LAPACK stops the program, unless the files have another one.
+/// LAPACK's error handler stops the program, unless the files define their own.
 #[test]
 fn an_error_handler_among_the_files_is_followed() {
     let directory = tempfile::tempdir().unwrap();
@@ -325,7 +325,7 @@ fn an_error_handler_among_the_files_is_followed() {
     assert!(!plan(&["a.f90", "b.f90"]).contains("needs"), "{}", plan(&["a.f90", "b.f90"]));
 }
 
-/// The examples of docs/inputs.md are what the program prints, up to what is left out.
+/// The examples in docs/inputs.md are excerpts of the real output.
 #[test]
 fn the_examples_of_the_manual_are_what_the_program_prints() {
     let text = std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/inputs.md")).unwrap();

@@ -1,8 +1,8 @@
-//! `inputs` on programs as large ones are written: in several files, with far more code than reads.
+//! Tests `inputs` on programs with the structure of large ones: several files, and much code that reads no input.
 
 use crate::common::{Folder, root};
 
-/// What is printed on both streams of `run.nml` with a text, held against the sources at a path.
+/// Checks `data` as `run.nml` against the sources at a path, and returns both output streams.
 fn checked(source: &str, data: &str, arguments: &[&str]) -> String {
     let folder = Folder::with(&[("main.f90", source), ("run.nml", data)]);
     let ran = folder.run(&[&["inputs", "--format=concise", "--check=run.nml"], arguments].concat());

@@ -1,24 +1,24 @@
-//! Generators of large Fortran texts of one odd shape each.
+//! Generators of large Fortran sources, each with one unusual shape.
 
 use std::fmt::Write;
 
-/// A program around some statements: arrays `a` and `b`, a scalar `x`, and a loop over `i` around the statements.
+/// Wraps statements in a loop over `i`, in a program with the arrays `a` and `b` and the scalar `x`.
 fn in_loop(body: &str) -> String {
     format!("program p\ninteger :: i, j\nreal :: a(100), b(100), x\ndo i = 2, 99\n{body}\nend do\nend program\n")
 }
 
-/// The pieces for 0 to `count - 1`, one after the other.
+/// Concatenates the pieces for 0 to `count - 1`.
 fn each(count: usize, piece: impl Fn(usize) -> String) -> String {
     (0..count).map(piece).collect()
 }
 
-/// Something opened so many times around something, and closed as often.
+/// Wraps `inside` in `count` levels of nesting.
 fn nested(count: usize, open: &str, inside: &str, close: &str) -> String {
     open.repeat(count) + inside + &close.repeat(count)
 }
 
-/// An expression, an index, a specification and a chain of signs with so many nested brackets; then an ordinary
-/// statement.
+/// Returns an expression, an index, a specification and a chain of signs, each nested `count` deep, and then an
+/// ordinary statement.
 pub fn deep_brackets(count: usize) -> String {
     let nested = |open, inside, close| nested(count, open, inside, close);
     in_loop(
@@ -41,7 +41,7 @@ pub fn deep_ifs(count: usize) -> String {
     in_loop(&(open + "b(i) = x + a(i-1)\n" + &close))
 }
 
-/// One statement on one line of so many bytes, then an ordinary loop.
+/// Returns one statement on a line of the given length, and then an ordinary loop.
 pub fn long_line(bytes: usize) -> String {
     let mut line = "x = 1".to_owned();
     let mut term = 0;
@@ -63,19 +63,18 @@ pub fn many_labels(count: usize) -> String {
     format!("{head}{body}{count:5} B(I) = T + A(I)\n    1 CONTINUE\n      END\n")
 }
 
-/// So many conditional assignments to a scalar that use it, in a ring of GOTO: the value of each may come from any of
-/// them.
+/// Returns `count` conditional updates of a scalar in a GOTO cycle. Each may use the value of any other.
 pub fn ring(count: usize) -> String {
     let assignments = each(count, |n| format!("if (j == {n}) x = x + a(i-{})\n", n % 2));
     in_loop(&format!("x = 0\n1 read *, j\n{assignments}if (j > 0) goto 1\nb(i) = x"))
 }
 
-/// The same in the DO loop itself, where the values of earlier iterations come too.
+/// Returns conditional updates of a scalar in a DO loop, where values also come from earlier iterations.
 pub fn accumulations(count: usize) -> String {
     in_loop(&(each(count, |n| format!("if (j == {n}) x = x + a(i-{})\n", n % 2)) + "b(i) = x"))
 }
 
-/// Bytes without any order, the same ones every time.
+/// Returns deterministic pseudo-random bytes.
 pub fn random_bytes(count: usize) -> Vec<u8> {
     let mut state = 20_171_025u64;
     let mut next = || {
@@ -85,7 +84,7 @@ pub fn random_bytes(count: usize) -> Vec<u8> {
     (0..count).map(|_| next()).collect()
 }
 
-/// All shapes that are regular and can be had in any size, each with a name.
+/// Returns all generated inputs of the given size, each with a name.
 pub fn all(count: usize) -> Vec<(&'static str, String)> {
     let mut shapes = flows(count);
     shapes.extend(nests(count));
@@ -123,7 +122,7 @@ fn flows(count: usize) -> Vec<(&'static str, String)> {
     ]
 }
 
-/// Constructs in constructs.
+/// Deeply nested constructs.
 fn nests(count: usize) -> Vec<(&'static str, String)> {
     let many = 10 * count;
     let own_variables = each(count, |n| format!("do k{n} = 1, 2\nx{n} = a(k{n}-1) + x{}\n", n.saturating_sub(1)));

@@ -1,9 +1,8 @@
-//! The layers of the house hold: no folder of `src` uses one that stands above it, and no files of a folder use each
-//! other in a circle. And its words: no two types have one name.
+//! Enforces the architecture: no folder of `src` uses a higher layer, the files of a folder have no dependency cycles,
+//! and type names are unique.
 //!
-//! What is read are the paths of the code itself (`use` lines and paths in expressions, as tokens), without tests and
-//! comments. A path is followed through re-exports to the file that has the item, so that `super::Thing` counts for the
-//! file that defines `Thing` and not for the `mod.rs` that hands it on.
+//! The test reads the paths in `use` items and expressions, outside tests and comments. It follows re-exports, so
+//! `super::Thing` counts as a use of the file that defines `Thing`, and not of the `mod.rs` that re-exports it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -13,7 +12,7 @@ use petgraph::algo::kosaraju_scc;
 use petgraph::graphmap::DiGraphMap;
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
-/// What each folder uses directly at most; what these use it may use too.
+/// The folders that each folder may use. It may also use the folders that those may use.
 const LAYERS: [(&str, &[&str]); 18] = [
     ("limits", &[]),
     ("source", &["limits"]),
@@ -35,10 +34,11 @@ const LAYERS: [(&str, &[&str]); 18] = [
     ("cli", &["server"]),
 ];
 
-/// Uses of a folder above, by file and folder, each with what will mend it. The list shrinks; nothing is added.
+/// The allowed uses of a higher layer, by file and folder, each with its planned fix. This list may only shrink.
 const UPWARD: [(&str, &str, &str); 0] = [];
 
-/// Folders with files that use each other in circles: in how many files, and why. The numbers shrink; nothing is added.
+/// The folders that still have cycles, each with the number of files involved and the reason. The numbers may only
+/// shrink.
 const CIRCLES: [(&str, usize, &str); 11] = [
     ("analysis/guard", 2, "the collector of uses asks the recorder which array a symbol is"),
     ("engines/forward", 3, "a point is of a unit, which asks its source of demands, which looks at points"),
@@ -115,12 +115,12 @@ fn a_type_name_means_one_thing() {
     assert!(files.is_empty(), "{files:#?}");
 }
 
-/// The folder of a file of `src`, or its name without extension if it stands there by itself.
+/// Returns the top-level folder of a file in `src`, or the file's stem if it is directly in `src`.
 fn folder(file: &str) -> &str {
     file.split('/').next().unwrap_or(file).trim_end_matches(".rs")
 }
 
-/// All folders that a folder may use; the two roots may use everything.
+/// Returns all folders that a folder may use. The two crate roots may use everything.
 fn below(folder: &str) -> BTreeSet<&'static str> {
     let mut found = BTreeSet::new();
     let mut pending: Vec<&str> = match folder {
@@ -137,7 +137,7 @@ fn below(folder: &str) -> BTreeSet<&'static str> {
     found
 }
 
-/// A path of the code, from the crate's root.
+/// A path from the crate root.
 type ModulePath = Vec<String>;
 
 /// The modules of the crate.
@@ -147,13 +147,13 @@ struct Modules(BTreeMap<ModulePath, Module>);
 struct Module {
     /// The file below `src`.
     file: String,
-    /// What it hands on: names and where they come from; `*` for everything of a module.
+    /// Its re-exports, each with its name and origin. The name is `*` for a glob.
     exported: Vec<(String, ModulePath)>,
-    /// The names that it brings in for itself.
+    /// Its private imports.
     imported: Vec<(String, ModulePath)>,
     /// All other paths.
     paths: Vec<ModulePath>,
-    /// The types and traits that it defines, outside of its functions and implementations.
+    /// The types and traits that it defines at the top level.
     types: Vec<String>,
 }
 
@@ -183,7 +183,7 @@ impl Modules {
         Modules(modules)
     }
 
-    /// Each use of another file: the file, the file that has what is used, and the path as it is written from the root.
+    /// Returns each use of another file: the using file, the defining file, and the path from the crate root.
     fn uses(&self) -> Vec<(String, String, String)> {
         let mut uses = Vec::new();
         for module in self.0.values() {
@@ -199,9 +199,9 @@ impl Modules {
         uses
     }
 
-    /// The file that has the item of a path.
+    /// Returns the file that defines the item of a path.
     fn home(&self, path: &[String], depth: usize) -> Option<String> {
-        // A module that is named as a whole, or with an item of its own.
+        // The path names either a module or an item in it.
         let (at, module) = (0..=path.len()).rev().find_map(|at| Some((at, self.0.get(&path[..at])?)))?;
         let Some(name) = path.get(at).filter(|_| depth < 8) else { return Some(module.file.clone()) };
         let exported = module.exported.iter().chain(&module.imported);
@@ -217,7 +217,7 @@ impl Modules {
         Some(module.file.clone())
     }
 
-    /// Whether a path behind a `*` leads to a module or to a name that one hands on.
+    /// Returns whether a path through a glob import leads to a module or to a re-exported name.
     fn has(&self, path: &[String]) -> bool {
         let Some((name, module)) = path.split_last() else { return false };
         let of_module = self.0.get(module);
@@ -226,7 +226,7 @@ impl Modules {
     }
 }
 
-/// The names of the types and traits that some items define, those of ids included.
+/// Returns the names of the types and traits that the tokens define, including id types.
 fn type_names(tokens: &[TokenTree]) -> Vec<String> {
     let of_item = |item: &[TokenTree]| match item {
         [TokenTree::Ident(word), TokenTree::Ident(name), ..]
@@ -242,7 +242,7 @@ fn type_names(tokens: &[TokenTree]) -> Vec<String> {
     tokens.windows(3).flat_map(of_item).collect()
 }
 
-/// The module that a file is.
+/// Returns the module path of a file.
 fn module_path(file: &Path) -> ModulePath {
     let mut path: PathBuf = file.with_extension("");
     if path.ends_with("mod") || path == Path::new("lib") {
@@ -252,7 +252,7 @@ fn module_path(file: &Path) -> ModulePath {
 }
 
 impl Module {
-    /// Collects the paths of some tokens, those in brackets too, but for what is compiled for tests only.
+    /// Collects the paths in the tokens, including nested groups but excluding test-only items.
     fn scan(&mut self, here: &ModulePath, tokens: &[TokenTree]) {
         let mut at = 0;
         while at < tokens.len() {
@@ -277,7 +277,7 @@ impl Module {
                     at = end;
                     continue;
                 }
-                // (A path without `crate` or `super` may begin with the name of a module in this one.)
+                // A path without `crate` or `super` may begin with the name of a submodule.
                 TokenTree::Ident(_) => {
                     let (path, next) = simple_path(here, tokens, at);
                     self.paths.extend(path);
@@ -298,7 +298,7 @@ fn is_test_attribute(tokens: &[TokenTree]) -> bool {
     sign.as_char() == '#' && text == "cfg(test)"
 }
 
-/// Where an item ends: behind its `;`, or its `{ … }` if none comes before.
+/// Returns the end of an item, which is after its first `;` or `{ … }`.
 fn item_end(tokens: &[TokenTree], from: usize) -> usize {
     let is_use = matches!(&tokens[from], TokenTree::Ident(word) if *word == "use");
     let is_end = |token: &TokenTree| match token {
@@ -309,7 +309,7 @@ fn item_end(tokens: &[TokenTree], from: usize) -> usize {
     tokens[from..].iter().position(is_end).map_or(tokens.len(), |length| from + length + 1)
 }
 
-/// A path as it would be from the root; what begins with the name of another crate leads nowhere.
+/// Makes a path absolute. A path into another crate resolves to nothing.
 fn from_root(here: &ModulePath, written: &[String]) -> ModulePath {
     let mut path = if written.first().is_some_and(|part| part == "crate") { Vec::new() } else { here.clone() };
     for part in written.iter().skip(usize::from(written[0] == "crate")) {
@@ -322,7 +322,7 @@ fn from_root(here: &ModulePath, written: &[String]) -> ModulePath {
     path
 }
 
-/// The path that begins at some token, and the place behind it.
+/// Returns the path that begins at a token, and the position after it.
 fn simple_path(here: &ModulePath, tokens: &[TokenTree], from: usize) -> (Option<ModulePath>, usize) {
     let mut written = Vec::new();
     let mut at = from;
@@ -334,7 +334,7 @@ fn simple_path(here: &ModulePath, tokens: &[TokenTree], from: usize) -> (Option<
         }
         at += 3;
     }
-    // (`pub(super)` and `pub(crate)` are paths too, which lead nowhere.)
+    // `pub(super)` and `pub(crate)` look like paths too, but name no item.
     let path = (written.len() > 1).then(|| from_root(here, &written));
     (path, at.max(from + 1))
 }

@@ -1,10 +1,13 @@
-//! The mutation bench: what is inferred is inserted, then one slip is made in the code, and `check` must say so and
-//! give the right hint. Prints a table by the kind of slip, stencils and other computations apart: only the
-//! specification of a stencil says which variable an index follows.
+//! A mutation test for `check`. It infers specifications and makes one slip in the code, and `check` must report the
+//! slip with the right hint. The results are printed by kind of slip. Stencils are counted separately, because only
+//! their specifications say which variable an index follows.
 //!
-//! By default a sample of the slips in `corpus/` is tried. `CAMFORT_MUTANTS=DIR` takes the files below a directory
-//! instead, which are looked at together, `CAMFORT_EVERY=N` each N-th slip of a kind (1: all), `CAMFORT_KINDS=A,B` only
-//! slips of these kinds, `CAMFORT_SHOW=1` prints what is missed.
+//! By default, a sample of the slips in `corpus/` is tried. These variables change that:
+//!
+//! - `CAMFORT_MUTANTS=DIR` uses the files below a directory, as one project.
+//! - `CAMFORT_EVERY=N` tries every N-th slip of each kind.
+//! - `CAMFORT_KINDS=A,B` tries only these kinds.
+//! - `CAMFORT_SHOW=1` prints the missed slips.
 #![allow(clippy::print_stdout, reason = "the table is a result of its own")]
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -39,7 +42,7 @@ enum Slip {
     LeftSide,
 }
 
-/// One slip: the bytes that are replaced, and what stands there then.
+/// One slip: the spans to replace, and their replacements.
 type Mutant = (Slip, Vec<(Span, String)>);
 
 /// Source text without blanks, in lower case.
@@ -51,7 +54,7 @@ fn compact(bytes: &[u8]) -> String {
         .collect()
 }
 
-/// What slips are made in: a file with its names.
+/// The file to mutate, with its resolved names.
 struct Subject<'t> {
     tree: &'t Tree,
     resolved: &'t Resolved,
@@ -69,7 +72,7 @@ impl Subject<'_> {
         Some(if constant == 0 { variable.to_string() } else { format!("{variable}{constant:+}") })
     }
 
-    /// Whether a reference stands in the file as it is read, on one line.
+    /// Returns whether a reference is on one line, and does not come from a macro or an include.
     fn is_plain(&self, span: Span) -> bool {
         let is_here = self.tree.source.texts.in_root(span) && span.end as usize <= self.bytes.len();
         is_here && !self.text(span).contains('&') && self.text(span).contains('(')
@@ -154,12 +157,12 @@ impl Subject<'_> {
     }
 }
 
-/// The text with a slip in it.
+/// Returns the source with a slip applied.
 fn mutated(bytes: &[u8], edits: &[(Span, String)]) -> Vec<u8> {
     replaced(bytes, edits.iter().map(|(span, text)| (span.start as usize..span.end as usize, text.as_str())))
 }
 
-/// The text with what a hint suggests.
+/// Returns the source with a hint applied.
 fn with_hint(bytes: &[u8], hint: &Suggestion) -> String {
     let text = String::from_utf8_lossy(bytes);
     let Location { start, end, .. } = &hint.location;
@@ -174,18 +177,18 @@ fn with_hint(bytes: &[u8], hint: &Suggestion) -> String {
     compact(lines.join("\n").as_bytes())
 }
 
-/// What came of the slips of one kind.
+/// The results for one kind of slip.
 #[derive(Clone, Copy, Default, Debug)]
 struct Shares {
     tried: usize,
-    /// Those after which the code reads the same elements as before, or as often.
+    /// The slips that change neither the elements that are read nor their multiplicity.
     absorbed: usize,
     caught: usize,
-    /// Those that the first hint undoes.
+    /// The slips that the first hint undoes.
     restored: usize,
-    /// Those that it undoes, or one of the hints that are given with it as equally good.
+    /// The slips that the first hint or an equally ranked one undoes.
     offered: usize,
-    /// Those with hints of which none undoes them.
+    /// The slips that have hints, but no correct one.
     misled: usize,
 }
 
@@ -222,7 +225,7 @@ fn is_told(finding: &Finding) -> bool {
     finding.rule.code.starts_with('S') && (finding.severity == Severity::Error || finding.rule.code == "S020")
 }
 
-/// Tries the slips in one file; `turn` counts those of each kind, of which each so many-th is tried.
+/// Tries the slips in one file. `turn` counts the slips of each kind, so that only every N-th is tried.
 fn try_file(
     project: &Project,
     path: &Path,
@@ -233,13 +236,14 @@ fn try_file(
     let Ok(bare) = std::fs::read(path) else { return };
     let inferred = analyse::<Infer>(&project.view(path, bare.as_slice()), InferOptions::default());
     let bytes = edit::apply(&bare, &inferred.insertions);
-    // Findings on a file as it is would hide those on a slip.
+    // Findings in the unchanged file would hide the finding for a slip.
     if check_of(project, path, &bytes).iter().any(is_told) {
         return;
     }
     let view = project.view(path, bytes.as_slice());
     let (tree, resolved) = (view.tree(), view.names());
-    // Classified reads are kept where something is asked for; the first statement, no assignment, adds nothing.
+    // Classified reads are kept only if some statement is requested. The first statement is not an assignment, so
+    // requesting it adds nothing.
     let wanted = BTreeSet::from([StatementId::default()]);
     let found = computations::computations(tree, resolved, false, &wanted, &computations::NoLibrary);
     let subject = Subject { tree, resolved, bytes: &bytes };
@@ -257,7 +261,7 @@ fn try_file(
         let is_caught = told.clone().next().is_some();
         let hints = told.find(|finding| !finding.suggestions.is_empty()).map(|finding| finding.suggestions.as_slice());
         let right = hints.and_then(|hints| hints.iter().position(|hint| with_hint(&text, hint) == original));
-        // What is inferred without what is there says what the code reads.
+        // Inference without the existing specifications shows which elements the code now reads.
         let now = analyse::<Infer>(&project.view(path, without_specifications(&text)), InferOptions::default());
         let is_absorbed = edit::apply(&without_specifications(&text), &now.insertions) == text;
         let of_slip = shares.entry((slip, root.left.kind == ComputationKind::Access)).or_default();
@@ -314,7 +318,7 @@ fn slips_are_caught_and_hints_undo_them() {
     };
     let offsets = of(Slip::Offset);
     assert!(offsets.tried >= 20, "{offsets:?}");
-    // Of what is read in two places one may be read elsewhere without a trace.
+    // If an element is read twice, a slip in one of the reads may go unnoticed.
     assert_eq!(offsets.caught + offsets.absorbed, offsets.tried, "{offsets:?}");
     assert!(percent(offsets.offered, offsets.caught) >= 90.0, "{offsets:?}");
     let left = of(Slip::LeftSide);

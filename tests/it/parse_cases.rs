@@ -1,5 +1,5 @@
-//! The files of `tests/fixtures/parse` hold what tools are known to choke on. In each, every statement is understood,
-//! the source form is the right one, and there are exactly the findings that `cases.toml` lists.
+//! Tests the files in `tests/fixtures/parse`, which other tools are known to misparse. Every statement must be parsed,
+//! the source form must be right, and the findings must be those in `cases.toml`.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -10,7 +10,7 @@ use camfort_rs::source::SourceForm;
 use camfort_rs::workspace::{Project, SourceOptions};
 use serde::Deserialize;
 
-/// What must come of one file.
+/// The expected result for one file.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Case {
@@ -32,7 +32,7 @@ fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/parse")
 }
 
-/// What is wrong with the result for a file.
+/// Returns the differences from the expected result.
 fn faults(name: &str, case: &Case) -> Vec<String> {
     let path = folder().join(name);
     let Ok(bytes) = std::fs::read(&path) else { return vec![format!("{name}: is not there")] };

@@ -1,5 +1,5 @@
-//! Findings point where an editor puts the cursor: line and column from 1, the column in characters, whatever the line
-//! ends, tabs, bytes that are no UTF-8, continuation, macros and included files.
+//! Checks that findings have the positions that an editor would show. Lines and columns start at 1, and columns count
+//! characters. The tests cover line endings, tabs, invalid UTF-8, continuation lines, macros and included files.
 
 use std::path::{Path, PathBuf};
 
@@ -7,7 +7,7 @@ use camfort_rs::analysis::analyse;
 use camfort_rs::analysis::stencil::{Infer, InferOptions};
 use camfort_rs::workspace::{Project, SourceOptions};
 
-/// The places of the findings of one rule in a file of a temporary folder, as `file:line:column-line:column`.
+/// Returns the locations of one rule's findings, as `file:line:column-line:column`.
 fn places(files: &[(&str, &[u8])], code: &str) -> Vec<String> {
     let folder = tempfile::tempdir().expect("a temporary folder");
     for (name, bytes) in files {
@@ -47,7 +47,7 @@ fn characters_are_counted_not_bytes() {
     // Latin-1: each byte is a character.
     assert_eq!(places(&[("a.f90", b"s = '\xe9t\xe9'; y = (\n")], "F001"), ["a.f90:1:12-1:17"]);
     assert_eq!(places(&[("a.f", b"      S = 4Hgr\xfc\xdf; Y = (\n      END\n")], "F001"), ["a.f:1:19-1:24"]);
-    // UTF-8: several bytes are one.
+    // UTF-8: several bytes form one character.
     assert_eq!(places(&[("a.f90", "s = 'été'; y = (\n".as_bytes())], "F001"), ["a.f90:1:12-1:17"]);
     assert_eq!(places(&[("a.f90", "\u{feff}y = (\n".as_bytes())], "F001"), ["a.f90:1:1-1:6"]);
 }

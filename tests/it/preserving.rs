@@ -1,8 +1,8 @@
-//! Edits that leave the meaning of a program as it is: what is inferred before one must hold after it. Prints how many
-//! of each kind were tried.
+//! Checks that inferred specifications still hold after edits that preserve a program's meaning. Prints the number of
+//! edits of each kind.
 //!
-//! By default a sample of the edits in `corpus/` is tried. `CAMFORT_EDITS=DIR` takes the files below a directory
-//! instead, which are looked at together, `CAMFORT_EVERY=N` each N-th edit of a kind (1: all).
+//! By default, a sample of the edits in `corpus/` is tried. `CAMFORT_EDITS=DIR` uses the files below a directory, as
+//! one project. `CAMFORT_EVERY=N` tries every N-th edit of each kind.
 #![allow(clippy::print_stdout, reason = "the counts are a result of their own")]
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,24 +21,24 @@ use crate::common::{fortran_files, replaced, root};
 /// The kinds of edits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Kind {
-    /// A variable that counts a loop gets another name, in the whole file.
+    /// Renames a loop variable in the whole file.
     Rename,
-    /// The terms of a sum in the other order.
+    /// Reverses the terms of a sum.
     Reorder,
-    /// A statement goes on in the next line.
+    /// Continues a statement on the next line.
     Wrap,
-    /// A statement in capitals.
+    /// Converts a statement to upper case.
     Capitals,
-    /// Two loops, one directly in the other, are exchanged.
+    /// Interchanges two directly nested loops.
     Interchange,
-    /// A loop runs from one less to one less, and one more stands for its variable.
+    /// Subtracts 1 from the bounds of a loop, and adds 1 to each use of its variable.
     Shift,
 }
 
-/// One edit: what is replaced, in order, and by what.
+/// One edit: the ranges to replace, in order, and their replacements.
 type Edit = (Kind, Vec<(Range<usize>, String)>);
 
-/// Where a name stands in code, letter case aside; comments and texts in quotes are passed over.
+/// Returns the occurrences of a name, ignoring case, comments and strings.
 fn mentions(code: &[u8], within: Range<usize>, name: &str) -> Vec<Range<usize>> {
     let is_word = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'_';
     let (mut found, mut at, mut quote) = (Vec::new(), within.start, None);
@@ -74,13 +74,13 @@ fn mentions(code: &[u8], within: Range<usize>, name: &str) -> Vec<Range<usize>> 
 struct Loop<'t> {
     construct: &'t Construct,
     variable: String,
-    /// Where `first` and `last` stand.
+    /// The positions of `first` and `last`.
     bounds: [Range<usize>; 2],
     /// From `v` to the end of the bounds.
     control: Range<usize>,
 }
 
-/// What is edited: a file with its specifications.
+/// The file to edit, with its specifications.
 struct Subject<'t> {
     tree: &'t Tree,
     code: &'t [u8],
@@ -92,7 +92,7 @@ impl<'t> Subject<'t> {
         start as usize..end as usize
     }
 
-    /// Whether a statement stands in the file as it is read, alone on one line.
+    /// Returns whether a statement is alone on one line, and does not come from a macro or an include.
     fn is_plain(&self, statement: StatementId) -> bool {
         let logical = &self.tree.source.statements[statement.index()];
         let range = self.range(statement);
@@ -107,7 +107,7 @@ impl<'t> Subject<'t> {
             }
     }
 
-    /// Where a separator stands outside of brackets and quotes.
+    /// Returns the positions of a separator outside parentheses and strings.
     fn separators(&self, within: Range<usize>, wanted: &[u8]) -> Vec<usize> {
         let (mut depth, mut quote, mut found) = (0, None, Vec::new());
         for at in within {
@@ -124,7 +124,7 @@ impl<'t> Subject<'t> {
         found
     }
 
-    /// The sign of an assignment on one line that stands by itself.
+    /// Returns the position of the `=` in a plain one-line assignment.
     fn assigned(&self, statement: StatementId) -> Option<usize> {
         let is_assignment = matches!(self.tree.statements[statement].kind, StatementKind::Assignment { .. });
         let range = self.range(statement);
@@ -207,7 +207,7 @@ impl<'t> Subject<'t> {
         found
     }
 
-    /// A name of the same length, with the same first letter if it can be, that the file does not have.
+    /// Renames a variable to an unused name of the same length, with the same first letter if possible.
     fn rename(&self, name: &str) -> Option<Edit> {
         let whole = 0..self.code.len();
         let text = String::from_utf8_lossy(self.code).to_ascii_lowercase();
@@ -257,7 +257,7 @@ impl<'t> Subject<'t> {
                 other.construct.headers.first() <= Some(&statement) && Some(statement) <= other.construct.end
             })
         };
-        // It is no matter what the variable is behind the loop, nor may anything else set it.
+        // The variable's value after the loop must be unused, and nothing else may set it.
         let (mut edits, mut is_local) = (Vec::new(), true);
         for statement in of_unit {
             let places = mentions(self.code, self.range(statement), &one.variable);
@@ -281,8 +281,8 @@ impl<'t> Subject<'t> {
         (is_local && self.has_room() && edits.len() > 2).then_some((Kind::Shift, edits))
     }
 
-    /// Whether a name stands on both sides of an assignment, or on neither. (What runs over a variable that the left
-    /// side has not is relative to nothing else.)
+    /// Returns whether a name occurs on both sides of an assignment, or on neither. Shifting a variable that occurs
+    /// only on the right would change the offsets.
     fn is_on_both_sides(&self, statement: StatementId, name: &str) -> bool {
         let range = self.range(statement);
         let sign = self.separators(range.clone(), b"=").first().copied();
@@ -307,14 +307,14 @@ impl<'t> Subject<'t> {
     }
 }
 
-/// The first lines of what `check` tells of a text.
+/// Returns the first line of each error that `check` reports.
 fn errors(project: &Project, path: &Path, text: &[u8]) -> Vec<String> {
     let findings = analyse::<Check>(&project.view(path, text), CheckOptions::default()).findings;
     let told = findings.iter().filter(|finding| finding.severity == Severity::Error);
     told.map(|finding| format!("{}:{} {}", path.display(), finding.location.start.line, finding.message)).collect()
 }
 
-/// Tries each so many-th edit of a kind in one file.
+/// Tries every N-th edit of each kind in one file.
 fn try_file(project: &Project, path: &Path, every: usize, turn: &mut BTreeMap<Kind, usize>, wrong: &mut Vec<String>) {
     let Ok(bare) = std::fs::read(path) else { return };
     let inferred = analyse::<Infer>(&project.view(path, bare.as_slice()), InferOptions::default());

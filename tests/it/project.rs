@@ -1,4 +1,4 @@
-//! Modules that the files given lack are looked for in the project, so that one file says the same as the whole tree.
+//! Modules that the named files lack are looked up in the project, so one file gives the same result as the whole tree.
 
 use crate::common::Folder;
 
@@ -39,7 +39,7 @@ subroutine step(f, b, n)
 end subroutine
 ";
 
-/// What is inferred for the file `src/step.f90`, by a run over these paths.
+/// Returns the specifications that a run with these arguments infers for `src/step.f90`.
 fn inferred(folder: &Folder, arguments: &[&str]) -> String {
     let mut all = vec!["infer", "--report", "--why", "--format", "json"];
     all.extend(arguments);
@@ -77,7 +77,7 @@ fn a_run_may_be_isolated() {
     let isolated = folder.run(&["infer", "--report", "-v", "--isolated", "step.f90"]);
     assert!(isolated.output.contains("F004"), "{}", isolated.output);
     assert_ne!(inferred(&folder, &["--isolated", "step.f90"]), inferred(&folder, &["step.f90"]));
-    // What is excluded is passed over, and what is given comes first.
+    // Excluded files are skipped, and named files take precedence.
     let excluded = folder.run(&["infer", "--report", "-v", "--exclude", "sizes.f90", "step.f90", "grid.f90"]);
     assert!(excluded.output.contains("Module 'sizes' was not found"), "{}", excluded.output);
     let without_project = Folder::with(&[("grid.f90", GRID), ("step.f90", STEP)]);

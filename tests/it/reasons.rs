@@ -1,5 +1,5 @@
-//! Why arrays get no specification: `tests/fixtures/reasons` holds files whose marks (`!~ array reason`, below a
-//! statement) say exactly what is left out.
+//! Tests the reasons for missing specifications. In `tests/fixtures/reasons`, a mark `!~ array reason` below a
+//! statement gives each expected reason.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -9,7 +9,7 @@ use camfort_rs::analysis::stencil::infer::Reason;
 use camfort_rs::analysis::stencil::{Infer, InferOptions, StencilOptions};
 use camfort_rs::workspace::{Project, SourceOptions};
 
-/// Runs inference over a fixture and compares what it leaves out with the marks. Returns the reasons marked.
+/// Runs inference on a fixture and compares its reasons with the marks. Returns the marked reasons.
 fn check_marks(name: &str, paper: bool) -> BTreeSet<String> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/reasons").join(name);
     let text = std::fs::read_to_string(&path).expect("part of the repository");
@@ -44,7 +44,7 @@ fn check_marks(name: &str, paper: bool) -> BTreeSet<String> {
 fn each_reason_has_its_example() {
     let mut names = check_marks("every_reason.F90", false);
     names.extend(check_marks("paper_reasons.f90", true));
-    // That one takes more than one file (tests/it/included.rs).
+    // This reason needs several files, so tests/it/included.rs covers it.
     for reason in Reason::ALL.into_iter().filter(|&reason| reason != Reason::InsideInclude) {
         assert!(names.contains(reason.name()), "{} has no example", reason.name());
     }

@@ -1,8 +1,7 @@
-//! Whatever the input: the program ends, with status 0 or 1, without a panic, and what it prints stays in proportion.
+//! For any input, the program must end with status 0 or 1, without a panic, and with output of a reasonable size.
 //!
-//! Three kinds of input: files of `tests/fixtures/robust` (what once went wrong is kept there), large inputs of one odd
-//! shape each, which are generated here, and mutations of all Fortran fixtures. No test says how long anything takes;
-//! what takes time out of proportion to its size makes this test hang.
+//! The inputs are past failures in `tests/fixtures/robust`, large generated sources with unusual shapes, and mutations
+//! of all Fortran fixtures. No test measures time. An algorithm that scales badly makes a test hang instead.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -18,12 +17,12 @@ fn fixtures() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures")
 }
 
-/// Runs inference on a file; gives what it printed.
+/// Runs inference on a file, and returns the output.
 fn run(path: &Path) -> String {
     run_command(&["infer", "--report", "--why"], path)
 }
 
-/// Runs a command on a file; gives what it printed.
+/// Runs a command on a file, and returns the output.
 fn run_command(command: &[&str], path: &Path) -> String {
     let program = env!("CARGO_BIN_EXE_camfort-rs");
     let output = Command::new(program).args(command).arg(path).output().unwrap();
@@ -37,7 +36,7 @@ fn run_command(command: &[&str], path: &Path) -> String {
     printed
 }
 
-/// Runs inference on a text; gives what it printed.
+/// Runs inference on a text, and returns the output.
 fn run_text(name: &str, text: impl AsRef<[u8]>) -> String {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join(name);
@@ -104,7 +103,7 @@ fn many_definitions_that_reach_many_uses() {
     run_text("uses.f90", text);
 }
 
-/// Where the search gives up, it is not said that nothing is read.
+/// If the search gives up, the result must not claim that nothing is read.
 #[test]
 fn what_is_given_up_has_a_reason() {
     let (definitions, uses) = ("if (c > 0) x = a(i)\n".repeat(1_500), "b(i) = x\n".repeat(1_500));
@@ -116,7 +115,7 @@ fn what_is_given_up_has_a_reason() {
     assert!(printed.contains("search-limit"), "{printed}");
 }
 
-/// Neither the arguments that functions leave alone nor the ordering of roots take the budget of the search.
+/// Neither unchanged function arguments nor the ordering of roots use up the search budget.
 #[test]
 fn the_budget_is_for_what_flows() {
     for repeated in ["b(i) = a(i-1)*f(dt)\n", "if (dt > 0) t = t + a(i)\n"] {
@@ -178,7 +177,7 @@ fn many_labels() {
     assert!(printed.contains("stencil readOnce, backward(depth=1, dim=1) :: A"), "{printed}");
 }
 
-/// However many ways lead around, each assignment is searched once, and none of them is missing.
+/// Each assignment is searched exactly once, however many paths lead around the loop.
 #[test]
 fn values_that_come_around() {
     for text in [crate::large_inputs::ring(100), crate::large_inputs::accumulations(100)] {
@@ -195,7 +194,7 @@ fn random_bytes() {
     }
 }
 
-/// Every shape that once took time out of proportion, large enough to notice what is cubic.
+/// Tests every input shape that once scaled badly, at a size that exposes cubic time.
 #[test]
 fn odd_shapes() {
     for (name, text) in crate::large_inputs::all(300) {
@@ -227,10 +226,10 @@ fn seeds() -> Vec<Vec<u8>> {
     entries.map(walkdir::DirEntry::into_path).filter(is_fortran).map(|path| std::fs::read(path).unwrap()).collect()
 }
 
-/// A change of a text: at a place, so many bytes go, and these bytes come.
+/// A mutation: a position, the number of bytes to delete, and the bytes to insert.
 type Change = (prop::sample::Index, usize, Vec<u8>);
 
-/// Fixtures with some changes; sometimes two of them cut and put together.
+/// Generates mutated fixtures, and sometimes splices two together.
 fn mutated() -> impl Strategy<Value = Vec<u8>> {
     let piece = prop::sample::select(vec![
         "\n",
@@ -298,7 +297,7 @@ fn apply(bytes: &mut Vec<u8>, (at, removed, inserted): &Change) {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
 
-    /// Bytes to tree and to report, in both forms: it ends, every span lies in some text, and insertion can be undone.
+    /// In both source forms, the analysis must end, every span must be valid, and insertion must be reversible.
     #[test]
     fn mutated_fixtures(bytes in mutated(), preprocessed: bool) {
         for form in [FormChoice::Free, FormChoice::Fixed] {
@@ -318,8 +317,8 @@ proptest! {
     }
 }
 
-/// A module of functions, the first of which reads two elements; each other is `expression`, in which `g` stands for
-/// the one below it.
+/// Returns a module with a chain of functions. The first reads two elements. Each other one computes `expression`, in
+/// which `g` is the previous function.
 fn function_chain(count: usize, expression: &str) -> String {
     let mut text = String::from("module m\ncontains\n");
     for at in 0..count {
@@ -337,7 +336,7 @@ fn function_chain(count: usize, expression: &str) -> String {
     )
 }
 
-/// What a function reads is found once for each function, however many ways lead there.
+/// Each function is summarised once, however many call paths lead to it.
 #[test]
 fn functions_that_call_the_one_below_twice() {
     run_text("chain.f90", function_chain(65, "g(a, i) + g(a, i)"));
@@ -350,8 +349,8 @@ fn a_long_chain_of_functions() {
     assert!(printed.contains("stencil readOnce, backward(depth=1, dim=1) :: a"), "{printed}");
 }
 
-/// What a scalar stands for is found once, also where its chain is too long to be followed to the end: the rest of the
-/// unit has its budget still, and a shorter part of the chain is followed.
+/// Each scalar is evaluated once, even if its chain is too long to follow to the end. The rest of the unit keeps its
+/// budget, and a shorter chain is still followed.
 #[test]
 fn scalars_that_use_the_one_before_twice() {
     let links: String = (1..=100).map(|link| format!("k{link} = 2*k{0} - k{0}\n", link - 1)).collect();

@@ -1,4 +1,4 @@
-//! What the command `shapes` prints.
+//! Tests of the output of `shapes`.
 
 use crate::common::Folder;
 

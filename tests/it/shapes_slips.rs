@@ -1,9 +1,12 @@
-//! The injection bench of `shapes`: one slip is made in working code, and `shapes` must say something that it did not
-//! say before. Prints a table by the kind of slip: how many are found, and how many with `--possible`.
+//! A mutation test for `shapes`. It makes one slip in working code, and `shapes` should report a new finding. For each
+//! kind of slip, it prints how many are found with and without `--possible`.
 //!
-//! By default a sample of the slips in `corpus/` is tried. `CAMFORT_SLIPS=DIR` takes the files below a directory
-//! instead, which are looked at together, `CAMFORT_EVERY=N` each N-th slip of a kind (1: all), `CAMFORT_KINDS=A,B` only
-//! slips of these kinds, `CAMFORT_SHOW=1` prints what is missed.
+//! By default, a sample of the slips in `corpus/` is tried. These variables change that:
+//!
+//! - `CAMFORT_SLIPS=DIR` uses the files below a directory, as one project.
+//! - `CAMFORT_EVERY=N` tries every N-th slip of each kind.
+//! - `CAMFORT_KINDS=A,B` tries only these kinds.
+//! - `CAMFORT_SHOW=1` prints the missed slips.
 #![allow(clippy::print_stdout, reason = "the table is a result of its own")]
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -31,25 +34,24 @@ use crate::common::{fortran_files, is_asked, replaced, root};
 enum Slip {
     /// A loop has one more iteration at one of its ends.
     LoopWider,
-    /// It has one less: nothing can be out of bounds because of that.
+    /// A loop has one iteration fewer, which cannot cause an access out of bounds.
     LoopNarrower,
-    /// Two subscripts of an array whose extents in these dimensions are declared, differ, and are no constants: those
-    /// that loops count from one end of the dimension to the other, but for a border.
+    /// Two subscripts are swapped, and their loops cover whole dimensions apart from a boundary. The two extents are
+    /// declared, different and not constant.
     SwapWhole,
-    /// The same under a test, so that it need not be all iterations that demand something.
+    /// Like `SwapWhole`, but under a condition, so some iterations may skip the access.
     SwapTested,
-    /// The same of subscripts that loops count between other bounds: in each other's place they demand that some sizes
-    /// are less than others, which may well be so.
+    /// Like `SwapWhole`, but the loops have other bounds, so the swapped subscripts may still fit.
     SwapPart,
-    /// The same of other subscripts.
+    /// Two other subscripts are swapped.
     SwapOther,
-    /// Two subscripts that loops count, of an array of assumed or deferred shape.
+    /// Two loop subscripts of an assumed-shape or deferred-shape array are swapped.
     SwapDeferred,
-    /// Two arguments that are extents of the arrays of the called procedure.
+    /// Two arguments that give array extents to the callee are swapped.
     Extents,
 }
 
-/// One slip: the bytes that are replaced, and what stands there then.
+/// One slip: the ranges to replace, and their replacements.
 type Edits = Vec<(Range<usize>, String)>;
 
 /// A file in which slips are made.
@@ -58,7 +60,7 @@ struct Subject<'t> {
     resolved: &'t Resolved,
     declared: DeclaredArrays<'t>,
     bytes: &'t [u8],
-    /// Of each procedure with arrays of explicit shape: its dummy arguments, and which of them are extents.
+    /// For each procedure with explicit-shape arrays, whether each dummy argument is an extent.
     procedures: BTreeMap<String, Vec<bool>>,
     found: Vec<(Slip, Edits)>,
 }
@@ -77,13 +79,13 @@ impl<'t> Subject<'t> {
         std::str::from_utf8(bytes).unwrap_or_default()
     }
 
-    /// Whether something stands in the file as it is read, on one line.
+    /// Returns whether a span is on one line, and does not come from a macro or an include.
     fn is_plain(&self, span: Span) -> bool {
         let is_here = self.tree.source.texts.in_root(span) && span.end as usize <= self.bytes.len();
         is_here && !self.text(span).is_empty() && !self.text(span).contains(['&', '\n', '!'])
     }
 
-    /// The dummy arguments of the procedures of the file: whether each is an extent of another one.
+    /// Returns, for each procedure in the file, whether each dummy argument is an extent of another.
     fn procedures_with_extents(&self) -> BTreeMap<String, Vec<bool>> {
         let mut extents: BTreeSet<(usize, String)> = BTreeSet::new();
         for (_, statement, spec) in self.declared.specs() {
@@ -148,7 +150,7 @@ impl<'t> Subject<'t> {
         self.found
     }
 
-    /// Whether the variable of a loop is a subscript in it.
+    /// Returns whether a loop uses its variable as a subscript.
     fn subscribes(&self, header: StatementId, variable: &Reference) -> bool {
         let Some(variable) = variable.as_name() else { return false };
         let own = |construct: &&Construct| construct.headers.first() == Some(&header);
@@ -173,7 +175,7 @@ impl<'t> Subject<'t> {
         found
     }
 
-    /// A bound, one more and one less; `wider`: which of them makes the loop longer.
+    /// Adds the slips that change a bound by one. `wider` is the change that lengthens the loop.
     fn bound(&mut self, bound: &Expression, wider: &str) {
         if !self.is_plain(bound.span) {
             return;
@@ -190,7 +192,7 @@ impl<'t> Subject<'t> {
         }
     }
 
-    /// Two subscripts of a reference in each other's place.
+    /// Adds the slips that swap two subscripts of a reference.
     fn swaps(&mut self, statement: StatementId, reference: &Reference) {
         let [part] = reference.parts.as_slice() else { return };
         let Some(symbol) = self.resolved.symbol_at(statement, part.name.name) else { return };
@@ -249,7 +251,7 @@ impl<'t> Subject<'t> {
         around.map(|construct| &tree.constructs[construct])
     }
 
-    /// Whether a statement stands under something other than loops.
+    /// Returns whether a statement is inside a construct other than a loop.
     fn is_tested(&self, statement: StatementId) -> bool {
         let is_loop = |of: &Construct| {
             of.headers.first().is_some_and(|&header| {
@@ -261,7 +263,7 @@ impl<'t> Subject<'t> {
             || !self.constructs(statement).all(is_loop)
     }
 
-    /// The bounds of the loop around a statement whose variable an expression has.
+    /// Returns the bounds of the enclosing loop whose variable occurs in an expression.
     fn counting(&self, statement: StatementId, expression: &Expression) -> Option<[&'t Expression; 2]> {
         let mut headers = self.constructs(statement).filter_map(|construct| construct.headers.first());
         let text = self.text(expression.span).to_ascii_lowercase();
@@ -275,7 +277,7 @@ impl<'t> Subject<'t> {
         })
     }
 
-    /// Whether a loop runs through a dimension but for a border.
+    /// Returns whether a loop covers a whole dimension, apart from a boundary.
     fn is_whole(&self, [first, last]: [&Expression; 2], dimension: &DimensionSpec) -> bool {
         let DimensionSpec::Explicit(lower, upper) = dimension else { return false };
         let without_border = |expression: &Expression| -> (String, bool) {
@@ -290,7 +292,7 @@ impl<'t> Subject<'t> {
         lower == without_border(first) && without_border(upper) == without_border(last)
     }
 
-    /// Two extents in each other's place.
+    /// Adds the slips that swap two extents in a call.
     fn call(&mut self, procedure: &Reference) {
         let [part] = procedure.parts.as_slice() else { return };
         let Some(extents) = self.procedures.get(self.tree.names.text(part.name.name)) else { return };
@@ -315,7 +317,7 @@ fn range(span: Span) -> Range<usize> {
     span.start as usize..span.end as usize
 }
 
-/// What came of the slips of one kind.
+/// The results for one kind of slip.
 #[derive(Clone, Copy, Default, Debug)]
 struct Shares {
     tried: usize,
@@ -323,10 +325,10 @@ struct Shares {
     possible: usize,
 }
 
-/// What is said of a file, in order.
+/// The sorted findings for a file.
 type Told = BTreeSet<(u32, &'static str, String)>;
 
-/// `shapes` without and with what may fail.
+/// Sessions of `shapes` without and with `--possible`.
 struct Sessions<'p> {
     plain: Session<'p, Shapes>,
     possible: Session<'p, Shapes>,
@@ -352,7 +354,7 @@ impl<'p> Sessions<'p> {
     }
 }
 
-/// Tries the slips in one file; `turn` counts those of each kind, of which each so many-th is tried.
+/// Tries the slips in one file. `turn` counts the slips of each kind, so that only every N-th is tried.
 fn try_file(
     sessions: &Sessions<'_>,
     path: &Path,

@@ -1,4 +1,4 @@
-//! `survey` as a person and a script see it.
+//! Tests of the `survey` command and its output formats.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -16,7 +16,6 @@ function total(a, n) result(s)
 end function
 ";
 
-/// Two packages.
 fn two_packages() -> Folder {
     Folder::with(&[
         ("one/kernel.f90", KERNEL),
@@ -136,7 +135,7 @@ fn packages_are_the_directories_that_are_named() {
     assert_eq!(packages(&["all"]), ["all 2"]);
     assert_eq!(packages(&["--packages", "all"]), ["one 1", "two 1"]);
     assert_eq!(packages(&["all/one", "other/one"]), ["all/one 1", "other/one 1"]);
-    // The inner one has its own files; what is named twice is counted once.
+    // A nested package keeps its own files, and a path that is named twice is counted once.
     assert_eq!(packages(&["all", "all/one", "all"]), ["all 1", "one 1"]);
     assert_eq!(packages(&["all/one/kernel.f90", "all/two"]), ["one 1", "two 1"]);
 }
@@ -155,7 +154,7 @@ fn partial_results_add_up_to_the_whole() {
     }
     let merged = folder.run(&["survey", "merge", "--format", "json", "1.jsonl", "2.jsonl", "3.jsonl"]);
     assert_eq!((merged.output, merged.notes.as_str()), (whole.clone(), ""));
-    // By packages, in another order, in two steps.
+    // Split by package, and merge in another order and in two steps.
     for (path, file) in paths.iter().zip(["a", "b", "c"]) {
         folder.run(&["survey", "--partial", file, path]);
     }
@@ -171,7 +170,7 @@ fn a_file_in_two_partial_results_is_said_and_counted_once() {
     let merged = folder.run(&["survey", "merge", "a", "b"]);
     assert_eq!(merged.output, single);
     assert_eq!(merged.notes, "note: 2 files found in several partial results, counted once\n");
-    // Another text under the same name is another matter.
+    // A different text under the same file name is a conflict.
     fs::write(folder.path("one/kernel.f90"), SUM).unwrap();
     folder.run(&["survey", "--partial", "c", "one"]);
     let merged = folder.run(&["survey", "merge", "a", "c"]);
@@ -185,7 +184,7 @@ fn an_interrupted_run_goes_on() {
     let whole = folder.run(&["survey", "--partial", "whole", "one", "two"]);
     let noted = folder.text("whole");
     assert_eq!(noted.lines().count(), 5, "a header and four files");
-    // Wherever it was cut off, the same comes of going on.
+    // Resuming gives the same result wherever the file was cut off.
     for length in (0..noted.len()).step_by(97) {
         fs::write(folder.path("cut"), &noted[..length]).unwrap();
         let again = folder.run(&["survey", "--partial", "cut", "one", "two"]);
@@ -219,7 +218,7 @@ fn what_is_no_partial_result_is_left_alone() {
         assert_eq!(folder.text(file), before);
         assert_eq!(folder.run(&["survey", "merge", file]).status, 2);
     }
-    // A line in the middle that is none is no cut.
+    // An invalid line in the middle is damage, not an interruption.
     folder.run(&["survey", "--partial", "a", "one"]);
     let mut lines: Vec<String> = folder.text("a").lines().map(|line| format!("{line}\n")).collect();
     lines[1] = "{}\n".to_owned();
@@ -237,7 +236,7 @@ fn results_of_other_options_are_not_added() {
     assert_eq!((ran.status, ran.output.as_str()), (2, ""));
     assert!(ran.notes.contains("paper true") && ran.notes.contains("paper false"), "{}", ran.notes);
     assert_eq!(folder.run(&["survey", "--partial", "a", "--paper", "two"]).status, 2);
-    // What the configuration says of some files counts too.
+    // Per-file settings count as options too.
     fs::write(folder.path("camfort.toml"), "[[files]]\nglob = \"*.f90\"\nform = \"free\"\ndefine = [\"N=2\"]\n")
         .unwrap();
     folder.run(&["survey", "--partial", "c", "one"]);
@@ -275,7 +274,7 @@ fn usage_and_missing_paths_are_told() {
     assert_eq!((written.output.as_str(), folder.text("tables.txt")), ("", folder.run(&["survey", "one"]).output));
 }
 
-/// The page stands alone: it fetches nothing, and what is named in it is text.
+/// The page loads no other resources, and names in it are escaped.
 #[test]
 fn the_page_stands_alone() {
     let folder = Folder::with(&[("a<b>&c/kernel.f90", KERNEL), ("two/sum.f90", SUM)]);
@@ -288,9 +287,9 @@ fn the_page_stands_alone() {
     assert!(
         page.contains("class=\"stencil\"") && page.contains("class=\"share\"") && page.contains("prefers-color-scheme")
     );
-    // Every picture and chart says in words what it shows.
+    // Every picture and chart has a text description.
     assert_eq!(page.matches("role=\"img\"").count(), page.matches("</title>").count() - 1);
-    // Names of elements are not used twice.
+    // Element ids are unique.
     let mut ids: Vec<&str> = page.split(" id=\"").skip(1).filter_map(|rest| rest.split('"').next()).collect();
     let count = ids.len();
     ids.sort_unstable();
@@ -298,7 +297,7 @@ fn the_page_stands_alone() {
     assert_eq!(ids.len(), count);
 }
 
-/// The title says what, when and how; every number of a table leads to places; partial results have none.
+/// The title gives the subject, date and command. Every number links to examples, except in partial results.
 #[test]
 fn every_number_of_the_page_leads_to_code() {
     let folder = two_packages();
@@ -338,7 +337,7 @@ fn a_summary_is_a_few_lines() {
     assert!(text.contains("\nall packages: 100.00 % can be specified\n") && text.lines().count() < 25, "{text}");
 }
 
-/// One row for each computation, which the tables count.
+/// The tables count exactly the computations that have a row.
 #[test]
 fn rows_are_what_the_tables_count() {
     let folder = two_packages();

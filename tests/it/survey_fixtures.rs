@@ -1,6 +1,8 @@
-//! Each file of `tests/fixtures/survey` states the classes of its array computations: `!~ ARRAY key=value …` above an
-//! assignment, one line for each array that flows to it. A file is named after the class that it shows, with `times`
-//! for `*`. Blanks are written as `_`. One that begins with `! --paper` is surveyed as the paper does.
+//! Tests the classification of the files in `tests/fixtures/survey`.
+//!
+//! Above each assignment, a line `!~ ARRAY key=value …` gives the expected classes for each array that it reads. Blanks
+//! in values are written as `_`. A file is named after the class that it shows, with `times` for `*`. A file that
+//! begins with `! --paper` is surveyed with that option.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -22,7 +24,7 @@ fn fixtures() -> Vec<PathBuf> {
     fortran_files(&root().join("tests/fixtures/survey"))
 }
 
-/// Everything that can be stated of a computation.
+/// Returns all properties of a computation that a mark can state.
 fn facts(assignment: &Assignment, row: &ArrayRow) -> BTreeMap<&'static str, String> {
     let category = row.category;
     let or_dash = |name: Option<&str>| name.unwrap_or("-").to_owned();
@@ -49,7 +51,7 @@ fn facts(assignment: &Assignment, row: &ArrayRow) -> BTreeMap<&'static str, Stri
     facts.into_iter().map(|(key, value)| (key, value.replace(' ', "_"))).collect()
 }
 
-/// The statements above a line: the array, and what is said of it.
+/// Returns the expected properties of each array, from the marks above a line.
 fn stated<'t>(lines: &[&'t str], line: u32) -> BTreeMap<&'t str, Vec<(&'t str, &'t str)>> {
     let above = lines[..line as usize - 1].iter().rev();
     let marked = above.map_while(|line| line.trim().strip_prefix("!~ "));
@@ -113,8 +115,8 @@ fn every_class_has_a_fixture() {
     classes.extend(Reuse::ALL.iter().map(|class| ("reuse", class.name())));
     classes.extend(Relation::ALL.iter().map(|class| ("relation", class.name())));
     classes.extend(Action::ALL.iter().map(|class| ("action", class.name())));
-    // A lower bound alone is what is left when the search for an upper one is given up. Whether an included file may be
-    // edited is no matter of the study, and neither is whether the configurations agree on a comment.
+    // A lower bound alone arises only if the search for an upper bound gives up. The survey does not care whether an
+    // included file may be edited, or whether the configurations agree on a comment.
     let is_elsewhere = |&outcome: &SpecificationOutcome| {
         matches!(
             outcome,
@@ -126,7 +128,7 @@ fn every_class_has_a_fixture() {
     classes.extend(outcomes.map(|outcome| ("outcome", outcome.name())));
     let files = fixtures();
     for (key, name) in classes {
-        // Every file system takes these.
+        // Use file names that every file system accepts.
         let parts = [("*", "product"), (" +", " sum"), ("+", "-and-"), (", ", "-"), (" ", "-")];
         let stem = parts.iter().fold(format!("{key}-{name}"), |stem, (from, to)| stem.replace(from, to));
         let path = files.iter().find(|path| path.file_stem().is_some_and(|other| *other == *stem));
@@ -169,7 +171,7 @@ fn the_study_counts_what_inference_says() {
     }
 }
 
-/// Whatever a file holds, it has a survey, whose tables add up.
+/// Every file can be surveyed, whatever it contains, and its tables add up.
 #[test]
 fn every_file_has_a_survey() {
     let files = fortran_files(&root().join("tests/fixtures"));

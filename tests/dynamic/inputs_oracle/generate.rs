@@ -1,17 +1,17 @@
-//! Random programs that read small integers from the file `data`, and stop at some of them.
+//! Generates random programs that read small integers from the file `data`, and stop for some values.
 //!
-//! All of them come to an end: a loop without a count reads in each round, and in such a loop no file goes back.
+//! Every program terminates, because an uncounted loop reads in each iteration and never moves backward in a file.
 
 use crate::data_random::Random;
 
-/// The procedures of a program; each may call those before it. Every second one is a function.
+/// The number of procedures in a program. Each may call the earlier ones, and every second one is a function.
 const PROCEDURES: usize = 3;
-/// How deep constructs are nested.
+/// The maximum nesting depth of constructs.
 const MAX_DEPTH: usize = 3;
-/// The lines of a data file.
+/// The number of lines in a data file.
 const LINES: usize = 32;
 
-/// The text of a program.
+/// Generates the source of a program.
 pub fn program(random: &mut Random) -> String {
     let mut generator = Generator { random, procedure: 0, labels: 0, ahead: Vec::new(), loops: Vec::new() };
     let mut text = "module state\ninteger :: m = 1, n = 2, v(2) = 0\ncontains\n".to_owned();
@@ -22,11 +22,11 @@ pub fn program(random: &mut Random) -> String {
     }
     text += "end module\nuse state\nl = 0\nopen (10, file='data')\nread (10, *) k\n";
     text += &format!("{}{}\n{}", generator.block(0), generator.call(), generator.block(0));
-    // How much is read in the end depends on all variables.
+    // The amount of data that is read at the end depends on all variables.
     text + "do i = 1, mod(k + l + m + n + v(1) + v(2), 4)\nread (10, *) j\nend do\nend\n"
 }
 
-/// The lines of a data file.
+/// Generates the lines of a data file.
 pub fn data(random: &mut Random) -> Vec<String> {
     let mut value = || if random.below(60) == 0 { "x" } else { random.pick(&["0", "1", "2", "3"]) };
     (0..LINES).map(|_| format!("{} {}\n", value(), value())).collect()
@@ -38,13 +38,13 @@ fn is_function(procedure: usize) -> bool {
 
 struct Generator<'r> {
     random: &'r mut Random,
-    /// The number of the procedure that is written; the main program is the last.
+    /// The index of the procedure being generated. The main program comes last.
     procedure: usize,
-    /// How many labels were given out.
+    /// The number of labels used so far.
     labels: usize,
-    /// Those further down to which control may jump.
+    /// The later labels that a jump may target.
     ahead: Vec<usize>,
-    /// Those by which the DO constructs around are named.
+    /// The labels that name the enclosing DO constructs.
     loops: Vec<usize>,
 }
 

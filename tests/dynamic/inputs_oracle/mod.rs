@@ -1,8 +1,8 @@
-//! `inputs` against programs that run: random programs with loops, jumps and calls between their READs are compiled by
-//! gfortran and run on random data. Where an error is told of the data, the program must fail. Data on which
-//! it does not is cut down to the lines that it needs, so that a plan shows that reads one record more, or one less.
+//! Compares `inputs` with real runs. gfortran compiles random programs with loops, jumps and calls between their READs,
+//! and runs them on random data. If `inputs` reports an error, the program must fail. Data on which the program
+//! succeeds is cut to the lines that it needs, which exposes a plan that reads one record too many or too few.
 //!
-//! By default some programs are tried; `CAMFORT_INPUTS=N` tries N of them, `CAMFORT_SEED=N` begins with another one.
+//! `CAMFORT_INPUTS=N` tries N programs, and `CAMFORT_SEED=N` sets the first seed.
 #![allow(clippy::print_stderr, reason = "the figures are a result of their own")]
 
 mod generate;
@@ -12,7 +12,7 @@ use std::process::Command;
 use crate::common::{Folder, compiled_with_checks, setting};
 use crate::data_random::Random;
 
-/// How many data files each program is run on.
+/// The number of data files for each program.
 const DATA_FILES: usize = 6;
 
 pub fn errors_in_data_make_random_programs_fail() {

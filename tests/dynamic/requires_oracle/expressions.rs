@@ -1,10 +1,10 @@
-//! Random expressions over the variables that are known.
+//! Generates random expressions over the variables in scope.
 
 use super::generate::Generator;
 use super::program::{Kind, TEXTS, Variable, literal};
 
 impl Generator {
-    /// A variable of a type that satisfies something.
+    /// Picks a variable that satisfies a predicate.
     pub fn variable(&mut self, suits: impl Fn(&Variable) -> bool) -> Option<Variable> {
         let fitting: Vec<Variable> = self.scope.variables.iter().filter(|one| suits(one)).cloned().collect();
         if fitting.is_empty() { None } else { Some(self.random.pick(&fitting).clone()) }
@@ -54,7 +54,7 @@ impl Generator {
         }
     }
 
-    /// What can stand behind a minus.
+    /// Generates a term that can follow a minus sign.
     fn term(&mut self) -> String {
         if self.random.chance(40) {
             return self.constant(Kind::Integer);
@@ -62,7 +62,7 @@ impl Generator {
         self.scalar(Kind::Integer).unwrap_or_else(|| "1".to_owned())
     }
 
-    /// An element of an array.
+    /// Generates a reference to an array element.
     fn element(&mut self, kind: Kind) -> String {
         let Some(array) = self.variable(|one| one.kind == kind && one.extent.is_some()) else {
             return self.constant(kind);
@@ -74,7 +74,7 @@ impl Generator {
         }
     }
 
-    /// A value made of all elements of an array, or of its extent.
+    /// Generates a reduction over an array, or an inquiry about its size.
     fn reduction(&mut self) -> String {
         let Some(array) = self.variable(|one| one.kind == Kind::Integer && one.extent.is_some()) else {
             return self.constant(Kind::Integer);
@@ -86,7 +86,7 @@ impl Generator {
         }
     }
 
-    /// A reference to a function of the program.
+    /// Generates a reference to one of the program's functions.
     fn function(&mut self, depth: u32) -> Option<String> {
         let functions: Vec<_> =
             self.procedures.iter().filter(|one| one.is_function && !one.can_fail).cloned().collect();

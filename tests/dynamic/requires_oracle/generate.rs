@@ -1,9 +1,9 @@
-//! Random programs that check what they are given: a module with variables and procedures, one of which nothing calls.
+//! Generates random programs that validate their input. Each is a module with variables, helper procedures and one
+//! entry procedure.
 
 use super::program::{Entry, Kind, Program, Variable, literal};
 use crate::common::random::Random;
 
-/// A dummy argument.
 #[derive(Clone, Debug)]
 pub struct Dummy {
     pub variable: Variable,
@@ -19,21 +19,21 @@ pub struct Procedure {
     pub is_function: bool,
     /// Whether it has an explicit interface.
     pub is_in_module: bool,
-    /// Whether it may stop the program: what `.and.` evaluates is not laid down.
+    /// Whether it may stop the program. This matters because `.and.` need not evaluate both operands.
     pub can_fail: bool,
 }
 
-/// What is known where a statement stands.
+/// The variables and the context that are available to a statement.
 #[derive(Clone, Default, Debug)]
 pub struct Scope {
     pub variables: Vec<Variable>,
-    /// Optional arguments, present or not.
+    /// The optional arguments, which may be absent.
     pub optional: Vec<Variable>,
-    /// How many loops are around it.
+    /// The number of enclosing loops.
     pub loops: usize,
-    /// Whether RETURN can stand here.
+    /// Whether a RETURN is allowed here.
     pub can_return: bool,
-    /// Whether nothing may fail here, but in calls.
+    /// Whether failing statements are forbidden here. Calls may still fail.
     pub is_quiet: bool,
 }
 
@@ -43,11 +43,11 @@ pub struct Generator {
     pub program: Program,
     pub scope: Scope,
     pub procedures: Vec<Procedure>,
-    /// How many labels and names of blocks were made.
+    /// The number of labels and construct names used so far.
     pub labels: usize,
 }
 
-/// The program of a seed.
+/// Generates the program for a seed.
 pub fn program(seed: u64, name: &str) -> Program {
     let mut random = Random(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15).wrapping_add(29));
     random.below(7);
@@ -99,7 +99,7 @@ impl Generator {
         }
     }
 
-    /// A procedure that reports and stops, and one that does so for some arguments.
+    /// Generates a procedure that always stops, and one that stops for some arguments.
     fn wrapper(&mut self, name: &str) {
         self.program.open(format!("subroutine give_up_{name}(text)"));
         self.program.line("character(*), intent(in) :: text");
@@ -126,7 +126,7 @@ impl Generator {
         Dummy { variable, intent, is_optional: false }
     }
 
-    /// A procedure that others call.
+    /// Generates a procedure for others to call.
     fn helper(&mut self, name: &str, is_in_module: bool) {
         let is_function = self.random.chance(30);
         let mut dummies: Vec<Dummy> =
@@ -159,7 +159,7 @@ impl Generator {
             let value = self.integer(1);
             self.program.line(format!("{name} = {value}"));
             self.scope.is_quiet = self.random.chance(70);
-            // What order functions are called in is not laid down.
+            // The order of function calls in an expression is unspecified.
             let is_of_host = |one: &Variable| self.program.host.iter().any(|host| host.name == one.name);
             self.scope.variables.iter_mut().filter(|one| is_of_host(one)).for_each(|one| one.is_assignable = false);
         }
@@ -173,7 +173,7 @@ impl Generator {
         self.procedures.push(Procedure { name: name.to_owned(), dummies, is_function, is_in_module, can_fail });
     }
 
-    /// Declares dummy arguments; sets those that are only given back once the declarations are complete.
+    /// Declares the dummy arguments, and then initialises the output arguments.
     fn begin(&mut self, dummies: &[Dummy]) {
         self.scope = Scope { variables: self.program.host.clone(), ..Scope::default() };
         for dummy in dummies {
@@ -187,7 +187,7 @@ impl Generator {
         }
     }
 
-    /// Local variables, which get values in terms of what is given; `opening` is the line of the procedure.
+    /// Generates local variables that are computed from the inputs. `opening` is the procedure's first line.
     fn locals(&mut self, opening: usize) {
         let locals: Vec<Variable> = (0..self.random.between(1, 3))
             .map(|at| Variable::scalar(format!("k{at}"), *self.random.pick(&KINDS), true))
@@ -228,7 +228,7 @@ impl Generator {
         }
     }
 
-    /// The procedure that nothing calls.
+    /// Generates the entry procedure, which nothing calls.
     fn entry(&mut self, name: &str, uses: &str) {
         let entry = self.program.entry;
         let mut given: Vec<Dummy> = (0..self.random.between(2, 5)).map(|at| self.dummy(at as u64, false)).collect();
@@ -278,7 +278,7 @@ impl Generator {
         self.program.close(closing);
     }
 
-    /// Defaults, and the READ that may replace them.
+    /// Generates default values, and the READ that may replace them.
     fn read_settings(&mut self, given: &[Dummy]) {
         self.program.line("integer :: i, j");
         for dummy in given {

@@ -1,4 +1,4 @@
-//! What is said of a program, held against its runs.
+//! Compares the requirements of a program with its runs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,41 +8,41 @@ use super::program::Program;
 use super::run::{End, Run};
 use crate::common::evaluate::{Environment, Truth, holds};
 
-/// What came of programs.
+/// The totals over all programs.
 #[derive(Default, Debug)]
 pub struct Figures {
     pub programs: usize,
     pub runs: usize,
-    /// Runs that ended in a way that says nothing.
+    /// Runs that ended inconclusively.
     pub other: usize,
     pub failing: usize,
     /// Runs in which an exact requirement is false.
     pub broken: usize,
-    /// Those of them that fail.
+    /// The failing runs among `broken`.
     pub broken_failing: usize,
-    /// Runs in which an exact requirement is false at the place where they fail.
+    /// Runs that fail at a location whose exact requirement is false.
     pub found_at: usize,
-    /// Runs in which only one that is approximate is false; those of them that fail.
+    /// The number of runs that violate only approximate requirements, and how many of them fail.
     pub approximate: (usize, usize),
-    /// Requirements that are exact, approximate, undecided.
+    /// The numbers of exact, approximate and undecided requirements.
     pub requirements: (usize, usize, usize),
-    /// Runs that reached a call, or procedure, that is said to fail always.
+    /// Runs that reached a call or procedure that is reported as always failing.
     pub certain: usize,
-    /// Everything that is not as it is said.
+    /// The disagreements between the analysis and the runs.
     pub disagreements: Vec<String>,
 }
 
-/// What is said of a program.
+/// The analysis results for one program.
 pub struct Said<'r> {
-    /// What is listed of the procedure that is tried.
+    /// The JSON record of the entry procedure.
     pub procedure: &'r Value,
-    /// Lines of the file where some procedure has a requirement that is approximate, or was given up.
+    /// The lines at which some procedure has an approximate or undecided requirement.
     pub approximate: BTreeSet<usize>,
     /// Calls that always stop the program, and procedures that never return.
     pub certain: BTreeMap<usize, String>,
 }
 
-/// What is said of the program in a list of all procedures and findings.
+/// Extracts the results for one program from the JSON output.
 pub fn said<'r>(listed: &'r Value, program: &Program) -> Said<'r> {
     let of_file = |one: &&Value| one["path"] == *program.file();
     let all = |part: &str| listed[part].as_array().into_iter().flatten().filter(of_file);
@@ -67,7 +67,7 @@ fn line(requirement: &Value) -> usize {
 }
 
 impl Figures {
-    /// Counts what is said of a program.
+    /// Adds the requirements of a program to the totals.
     pub fn count(&mut self, said: &Said<'_>) {
         self.programs += 1;
         for requirement in said.procedure["requirements"].as_array().into_iter().flatten() {
@@ -79,7 +79,7 @@ impl Figures {
         self.requirements.2 += said.procedure["undecided"].as_array().map_or(0, Vec::len);
     }
 
-    /// Holds what is said against a run; what is wrong.
+    /// Compares the results with one run, and returns the disagreements.
     pub fn judge(&mut self, said: &Said<'_>, environment: &Environment, run: &Run) -> Vec<String> {
         self.runs += 1;
         let failing = match run.end {
@@ -90,7 +90,7 @@ impl Figures {
                 return Vec::new();
             }
         };
-        // Where a procedure never returns, the place is the call of it.
+        // If a procedure never returns, the failure is located at its call.
         let mut places: BTreeSet<usize> = failing.into_iter().collect();
         if failing.is_some() {
             places.extend(&run.reached);

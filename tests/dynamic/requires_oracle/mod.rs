@@ -1,13 +1,13 @@
-//! `requires` against programs that run: random programs that check what they are given are compiled by gfortran and
-//! run with several values, and what the analysis says is required must be what decides whether they fail.
+//! Compares `requires` with real runs. gfortran compiles random programs that validate their input, and runs each with
+//! several sets of values. The values arrive as arguments and module variables, or in a namelist. Each failing
+//! statement prints its line. The test asserts:
 //!
-//! A procedure gets its values as arguments and module variables, or by a namelist. Each failing statement reports its
-//! line. Held are: where an exact requirement is false, the program fails; where the program fails and all that
-//! is said of this place is exact, a requirement of this place is false; a call that is said to stop the program always
-//! does.
+//! - If an exact requirement is false, the program fails.
+//! - If the program fails at a location whose requirements are all exact, one of them is false.
+//! - A call that is reported as always stopping the program does stop it.
 //!
-//! By default some programs are tried; `CAMFORT_REQUIRES=N` tries N of them, `CAMFORT_SEED=N` begins with another one,
-//! `CAMFORT_SHOW=1` prints the programs with what is wrong.
+//! `CAMFORT_REQUIRES=N` tries N programs, and `CAMFORT_SEED=N` sets the first seed. `CAMFORT_SHOW=1` prints the
+//! programs that cause a disagreement.
 #![allow(clippy::print_stdout, clippy::print_stderr, reason = "the figures are a result of their own")]
 
 mod expressions;
@@ -24,11 +24,11 @@ use judge::{Figures, said};
 use program::Program;
 use serde_json::Value;
 
-/// How many programs are compiled together.
+/// The number of programs that are compiled together.
 const TOGETHER: u64 = 20;
-/// How many values each program is run with.
+/// The number of runs of each program.
 const VALUES: usize = 8;
-/// The procedures that stop the program and are not among the files.
+/// The setting that names the fatal procedures, whose source is not analysed.
 const FATAL: &str = r#"requires.fatal = ["oracle_fatal", "oracle_report(2 = 3)"]"#;
 
 pub fn what_is_required_decides_whether_programs_fail() {
@@ -43,7 +43,7 @@ pub fn what_is_required_decides_whether_programs_fail() {
     assert!(figures.found_at * 10 >= figures.failing * 7, "only {} failures are found", figures.found_at);
 }
 
-/// Tries programs that are analysed and compiled together.
+/// Tests one batch of programs.
 fn together(seeds: std::ops::Range<u64>, figures: &mut Figures) {
     let programs: Vec<Program> = seeds.clone().map(|seed| generate::program(seed, &format!("case{seed}"))).collect();
     let texts: Vec<(String, String)> = programs.iter().map(|program| (program.file(), program.text())).collect();
@@ -76,7 +76,7 @@ fn together(seeds: std::ops::Range<u64>, figures: &mut Figures) {
     }
 }
 
-/// A program with its requirements, if that is asked.
+/// Formats a program and its requirements if `CAMFORT_SHOW` is set.
 fn shown(program: &Program, procedure: &Value) -> String {
     let mut text = String::new();
     if std::env::var_os("CAMFORT_SHOW").is_some() {

@@ -1,5 +1,5 @@
-//! A program of the generator: its text as it is analysed, and as it is run. Both have the same lines; the one that is
-//! run says which calls it reaches.
+//! A generated program, in one version for analysis and one for execution. Both have the same line numbers. The
+//! executed version prints the calls that it reaches.
 
 use std::fmt::Write;
 
@@ -27,7 +27,7 @@ pub struct Variable {
     pub is_assignable: bool,
 }
 
-/// Texts that occur as values and in conditions: some are prefixes of others, or differ in case.
+/// The strings that occur as values and in conditions. Some are prefixes of others, or differ only in case.
 pub const TEXTS: [&str; 7] = ["up", "upwind", "Up", "weno", "c", "", " up"];
 
 impl Kind {
@@ -40,7 +40,7 @@ impl Kind {
         }
     }
 
-    /// A value that a variable of this type may have. Reals are such that single precision is exact.
+    /// Generates a value of this type. Reals are exact in single precision.
     pub fn value(self, random: &mut Random) -> Value {
         match self {
             Kind::Integer => json!(random.between(-4, 12)),
@@ -56,7 +56,7 @@ impl Variable {
         Variable { name: name.into(), kind, extent: None, is_assignable }
     }
 
-    /// Its declaration with attributes.
+    /// Returns the declaration, with the given attributes.
     pub fn declared(&self, attributes: &str) -> String {
         let extent = self.extent.map(|extent| format!("({extent})")).unwrap_or_default();
         format!("{}{attributes} :: {}{extent}", self.kind.declared(), self.name)
@@ -70,7 +70,7 @@ impl Variable {
     }
 }
 
-/// A value as Fortran writes it, alone or in a namelist.
+/// Formats a value as a Fortran literal, which is also valid in a namelist.
 pub fn literal(value: &Value) -> String {
     match value {
         Value::Bool(true) => ".true.".to_owned(),
@@ -82,7 +82,7 @@ pub fn literal(value: &Value) -> String {
     }
 }
 
-/// Values as a namelist group.
+/// Formats values as a namelist group.
 pub fn group(name: &str, values: &Map<String, Value>) -> String {
     let mut text = format!("&{name}\n");
     for (name, value) in values {
@@ -91,18 +91,18 @@ pub fn group(name: &str, values: &Map<String, Value>) -> String {
     text + "/\n"
 }
 
-/// How the procedure that is tried gets its values.
+/// The way in which the entry procedure receives its values.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Entry {
-    /// As arguments and variables of its module.
+    /// As arguments and module variables.
     Arguments,
-    /// By a namelist.
+    /// From a namelist.
     Namelist,
-    /// By a namelist, as a main program.
+    /// From a namelist that a main program reads.
     Main,
 }
 
-/// The lines of a program, and what is given to it.
+/// The lines of a program, and its inputs.
 pub struct Program {
     lines: Vec<(String, String)>,
     depth: usize,
@@ -110,13 +110,13 @@ pub struct Program {
     pub entry: Entry,
     /// The arguments or the variables of the namelist.
     pub given: Vec<Variable>,
-    /// Those arguments that are optional.
+    /// The names of the optional arguments.
     pub optional: Vec<String>,
-    /// The values that variables of the namelist have before it is read.
+    /// The values of the namelist variables before the READ.
     pub defaults: Map<String, Value>,
     /// The variables of the module.
     pub host: Vec<Variable>,
-    /// The values that they have at first.
+    /// The initial values of the module variables.
     pub initial: Map<String, Value>,
 }
 
@@ -135,7 +135,7 @@ impl Program {
         }
     }
 
-    /// The number of the line that comes next.
+    /// Returns the number of the next line.
     pub fn next_line(&self) -> usize {
         self.lines.len() + 1
     }
@@ -144,24 +144,24 @@ impl Program {
         self.lines.push((format!("{}{}", "  ".repeat(self.depth), text.into()), String::new()));
     }
 
-    /// A line of whose execution the run speaks.
+    /// Adds a line that prints its number when it is executed.
     pub fn traced(&mut self, text: impl Into<String>) {
         self.traced_as(self.next_line(), text);
     }
 
-    /// A line at whose execution the run speaks of another one.
+    /// Adds a line that prints the number `line` when it is executed.
     pub fn traced_as(&mut self, line: usize, text: impl Into<String>) {
         let trace = format!("call oracle_at({line}); ");
         self.lines.push((format!("{}{}", "  ".repeat(self.depth), text.into()), trace));
     }
 
-    /// A line that opens something, up to that which closes it.
+    /// Adds the first line of a construct or unit.
     pub fn open(&mut self, text: impl Into<String>) {
         self.line(text);
         self.depth += 1;
     }
 
-    /// ELSE, CASE.
+    /// Adds an ELSE or CASE line.
     pub fn middle(&mut self, text: impl Into<String>) {
         self.depth -= 1;
         self.open(text);
@@ -172,17 +172,17 @@ impl Program {
         self.line(text);
     }
 
-    /// The name of its file.
+    /// Returns the name of the source file.
     pub fn file(&self) -> String {
         format!("{}.f90", self.name)
     }
 
-    /// What is analysed.
+    /// Returns the source for analysis.
     pub fn text(&self) -> String {
         self.lines.iter().map(|(text, _)| format!("{text}\n")).collect()
     }
 
-    /// What is run: a main program is a subroutine.
+    /// Returns the source for execution, in which a main program becomes a subroutine.
     pub fn probed(&self) -> String {
         let as_subroutine =
             |text: &str| text.replace(&format!("program {}", self.name), &format!("subroutine {}", self.name));
@@ -190,7 +190,7 @@ impl Program {
             + &self.driver()
     }
 
-    /// The procedure that gives the one that is tried its values.
+    /// Returns the driver, which passes the values to the entry procedure.
     fn driver(&self) -> String {
         let name = &self.name;
         let mut text = format!("subroutine drive_{name}()\n");
@@ -202,7 +202,7 @@ impl Program {
                 if is_optional(variable) {
                     let present = &variable.name;
                     let _ = writeln!(text, "logical :: has_{present} = .false.");
-                    // What is not allocated is absent.
+                    // An unallocated actual argument counts as absent.
                     let _ = writeln!(text, "{}, allocatable :: p_{present}", variable.kind.declared());
                 }
             }
@@ -215,7 +215,7 @@ impl Program {
             let mut actual = Vec::new();
             for variable in &self.given {
                 let name = &variable.name;
-                // Only procedures of the module have optional arguments, and so an interface.
+                // Only module procedures have optional arguments, which need an explicit interface.
                 let keyword = if self.optional.is_empty() { String::new() } else { format!("{name}=") };
                 if is_optional(variable) {
                     let _ = writeln!(text, "if (has_{name}) p_{name} = {name}");
@@ -232,7 +232,7 @@ impl Program {
         text + "end subroutine\n"
     }
 
-    /// Values that are given: as the tests on requirements have them, and as the input of the run.
+    /// Generates input values. Returns them as JSON for the evaluator, and as text for the run.
     pub fn valuation(&self, random: &mut Random) -> (Value, String) {
         let mut values = Map::new();
         if self.entry != Entry::Arguments {
@@ -264,7 +264,7 @@ impl Program {
         (json!({ "args": values, "host": host }), group("values", &input))
     }
 
-    /// The procedure as the tests on requirements have it.
+    /// Describes the entry procedure as JSON for the evaluator.
     pub fn described(&self) -> Value {
         let described = |variable: &Variable| {
             let kind = variable.kind.declared();

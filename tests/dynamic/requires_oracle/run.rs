@@ -1,4 +1,4 @@
-//! Programs compiled by gfortran, and run.
+//! Compiles programs with gfortran and runs them.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -12,23 +12,23 @@ use crate::common::compiled_with_checks;
 /// How a run ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum End {
-    /// As it was planned.
+    /// Without a failure.
     Normal,
-    /// By a failing statement of a line.
+    /// At the failing statement in this line.
     At(usize),
-    /// In another way: by an error of the runtime, or because it took too long.
+    /// With a run-time error or a timeout.
     Other(String),
 }
 
-/// What is seen of a run.
+/// The observations from one run.
 #[derive(Debug)]
 pub struct Run {
-    /// Lines with calls that were reached, and those of procedures that were.
+    /// The lines of the calls and procedures that were reached.
     pub reached: BTreeSet<usize>,
     pub end: End,
 }
 
-/// What the programs call and is not analysed.
+/// External procedures that the programs call, but that the analysis does not see.
 const OUTSIDE: &str = "\
 subroutine oracle_at(line)
   integer, intent(in) :: line
@@ -68,12 +68,12 @@ pub fn compile(programs: &[Program], directory: &Path) -> Result<PathBuf, String
     compiled_with_checks(&source, directory)
 }
 
-/// Runs the program with a number from 1 on an input.
+/// Runs the program with the given number, counted from 1.
 pub fn run(executable: &Path, number: usize, input: &str) -> Run {
     let mut command = Command::new(executable);
     command.arg(number.to_string()).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
     let mut child = command.spawn().expect("it can be run");
-    // A program that ends before it reads closes its input.
+    // A program may end without reading its input, so a write error is not a failure.
     let _ = child.stdin.take().expect("it has an input").write_all(input.as_bytes());
     let output = child.wait_with_output().expect("it ends");
     let said = String::from_utf8_lossy(&output.stderr).into_owned();

@@ -1,4 +1,4 @@
-//! Random statements: assignments, checks in many forms, branches, loops, calls.
+//! Generates random statements: assignments, many forms of checks, branches, loops and calls.
 
 use super::generate::{Dummy, Generator, Procedure};
 use super::program::{Kind, TEXTS, Variable};
@@ -56,7 +56,7 @@ impl Generator {
         self.program.line(format!("{place} = {value}"));
     }
 
-    /// A statement that ends the program with a failure; it stands alone, or behind the condition of an IF.
+    /// Generates a statement that stops the program with a failure. It can also be the action of an IF statement.
     fn failing(&mut self, line: usize) -> String {
         let name = &self.program.name;
         match self.random.below(10) {
@@ -98,7 +98,7 @@ impl Generator {
         self.program.close("end if");
     }
 
-    /// A normal end: of the procedure, of an iteration, of the program.
+    /// Generates a normal exit from the procedure, the iteration or the program.
     fn leave(&mut self) {
         let condition = self.logical(1);
         let ways: &[&str] = match (self.scope.loops > 0, self.scope.can_return) {
@@ -172,7 +172,7 @@ impl Generator {
         self.default_case(depth);
     }
 
-    /// The body of a loop over a variable.
+    /// Generates the body of a loop over `counter`.
     fn body(&mut self, counter: &str, depth: u32) {
         let scope = self.scope.clone();
         self.scope.loops += 1;
@@ -182,7 +182,7 @@ impl Generator {
         self.scope = scope;
     }
 
-    /// A variable for a loop that is not one around it.
+    /// Returns a loop variable that no enclosing loop uses.
     fn counter(&self) -> Option<&'static str> {
         ["i", "j"].get(self.scope.loops).copied()
     }
@@ -224,7 +224,7 @@ impl Generator {
         self.program.open(format!("do while ({name} < {bound}{more})"));
         self.program.line(format!("{name} = {name} + {}", self.random.between(1, 3)));
         if self.random.chance(50) {
-            // What is in a loop must not make it endless.
+            // The body must not make the loop endless.
             let kept = self.scope.clone();
             self.scope.variables.retain(|one| one.name != name || !one.is_assignable);
             self.scope.loops += 2;
@@ -252,7 +252,7 @@ impl Generator {
         self.program.close(format!("end block {name}"));
     }
 
-    /// What depends on whether an argument is there.
+    /// Generates code that depends on the presence of an optional argument.
     fn optional(&mut self, depth: u32) {
         let optional = self.scope.optional.clone();
         if optional.is_empty() {
@@ -281,7 +281,7 @@ impl Generator {
         self.program.close("end if");
     }
 
-    /// Checks of arguments in the manner of LAPACK.
+    /// Generates argument checks in the style of LAPACK.
     pub fn status_checks(&mut self) {
         let has_status = self.scope.variables.iter().any(|one| one.name == "info" && one.is_assignable);
         let status = if has_status {
@@ -312,7 +312,7 @@ impl Generator {
         self.program.close("end if");
     }
 
-    /// A call of a procedure of the program, or of one of which nothing is known.
+    /// Generates a call of a known or an unknown procedure.
     fn call(&mut self) {
         let integers = |one: &Variable| one.kind == Kind::Integer && one.extent.is_none() && one.is_assignable;
         if !self.scope.is_quiet
@@ -339,7 +339,7 @@ impl Generator {
         }
     }
 
-    /// Arguments for a procedure; `None` if there are none that may be changed.
+    /// Generates actual arguments. Returns `None` if no variable is available for an output argument.
     fn actual(&mut self, procedure: &Procedure) -> Option<Vec<String>> {
         let mut changed: Vec<String> = Vec::new();
         let host: Vec<String> = self.program.host.iter().map(|one| one.name.clone()).collect();
@@ -366,7 +366,7 @@ impl Generator {
         Some(actual)
     }
 
-    /// What is given to an argument that is not changed.
+    /// Generates the actual argument for an input argument.
     fn value_for(&mut self, dummy: &Dummy, changed: &[String], host: &[String]) -> Option<String> {
         if dummy.is_optional && self.random.chance(50) {
             let same = |one: &&Variable| one.kind == dummy.variable.kind;
@@ -386,7 +386,7 @@ impl Generator {
             return Some(format!("[{}]", elements.join(", ")));
         }
         let value = self.expression(dummy.variable.kind, 2);
-        // What the procedure changes in another way must not be an argument.
+        // A variable that the procedure changes under another name must not be an argument too.
         let is_changed = changed.contains(&value) || host.contains(&value);
         Some(if is_changed { format!("({value})") } else { value })
     }

@@ -1,10 +1,10 @@
-//! Sections, whole arrays and intrinsic functions.
+//! Generates statements with sections, whole arrays and intrinsic functions.
 
 use super::generate::Generator;
 use super::program::Watch;
 use super::scope::{Array, Bounds, Element};
 
-/// A section of a dimension: the dimension, its triplet, and that it has an element.
+/// A section of one dimension, with its triplet and the condition that it is not empty.
 #[derive(Clone)]
 struct Along {
     bounds: Bounds,
@@ -12,11 +12,11 @@ struct Along {
     has_elements: String,
 }
 
-/// An array expression of rank 1: its text, that what it is made of has elements, and along what it runs.
+/// An array expression of rank 1, with the conditions that its parts are not empty, and its dimension.
 struct Operand {
     text: String,
     operands: Vec<String>,
-    /// That its other subscripts are within their bounds: gfortran does not see it in arguments of some functions.
+    /// The conditions that its other subscripts are in bounds. gfortran does not check them in some function arguments.
     canaries: Vec<String>,
     along: Along,
 }
@@ -32,12 +32,12 @@ impl Generator {
         self.scope.like(&mut self.random, array, may_be_any)
     }
 
-    /// `x = x + 1.0`: where there is nothing to name.
+    /// Generates `x = x + 1.0`, for when no suitable array exists.
     fn nothing(&mut self) {
         self.program.statement("x = x + 1.0", Watch::default());
     }
 
-    /// A section of one dimension.
+    /// Generates a section of one dimension.
     fn triplet(&mut self, bounds: &Bounds) -> Along {
         let Bounds { lower, upper } = bounds.clone();
         let has_upper = upper.is_some();
@@ -66,7 +66,7 @@ impl Generator {
         Along { bounds: bounds.clone(), triplet, has_elements }
     }
 
-    /// A section of rank 1 of an array, along one of its dimensions.
+    /// Generates a section of rank 1 along one dimension of an array.
     fn row(&mut self, array: &Array, dimension: usize, along: Along) -> Operand {
         let (mut subscripts, mut canaries) = (Vec::new(), Vec::new());
         for (at, bounds) in array.bounds.iter().enumerate() {
@@ -92,13 +92,13 @@ impl Generator {
         }
     }
 
-    /// The real arrays, each with each of its dimensions.
+    /// Returns every pair of a real array and one of its dimensions.
     fn dimensions(&self) -> Vec<(Array, usize)> {
         let real = self.scope.arrays.iter().filter(|array| array.element == Element::Real);
         real.flat_map(|array| (0..array.rank()).map(|at| (array.clone(), at))).collect()
     }
 
-    /// An array of rank 1, or a section of one.
+    /// Generates an array or section of rank 1.
     fn vector(&mut self) -> Option<Operand> {
         let all = self.dimensions();
         if all.is_empty() {
@@ -109,7 +109,7 @@ impl Generator {
         Some(self.row(&array, at, along))
     }
 
-    /// Another one, mostly of the same extent.
+    /// Generates another vector, usually with the same extent.
     fn vector_like(&mut self, along: &Along) -> Option<Operand> {
         if self.slips(40) {
             return self.vector();
@@ -123,7 +123,7 @@ impl Generator {
         Some(self.row(&array, at, along.clone()))
     }
 
-    /// A matrix that can be named as a whole, mostly with these dimensions.
+    /// Picks a matrix that can be used as a whole, usually with these bounds.
     fn matrix(&mut self, rows: Option<&Bounds>, columns: Option<&Bounds>) -> Option<Array> {
         let mut all = self.scope.whole(2);
         if !self.slips(40) {
@@ -133,7 +133,7 @@ impl Generator {
         if all.is_empty() { None } else { Some(self.random.pick(&all).clone()) }
     }
 
-    /// An assignment to a section.
+    /// Generates an assignment to a section.
     pub fn sections(&mut self) {
         let Some(target) = self.vector() else { return self.nothing() };
         let blocks = self.scope.arrays.iter().filter(|array| array.element == Element::Real && array.rank() >= 2);
@@ -153,7 +153,7 @@ impl Generator {
         self.program.statement(format!("{} = {}", target.text, values.join(" + ")), Watch::operands(operands));
     }
 
-    /// An assignment to a section with the rank of its array.
+    /// Generates an assignment to a section of full rank.
     fn block(&mut self, array: &Array) {
         let other = self.like(array);
         let (mut left, mut right, mut operands) = (Vec::new(), Vec::new(), Vec::new());
@@ -168,7 +168,7 @@ impl Generator {
         self.program.statement(text, Watch::operands(operands));
     }
 
-    /// An assignment to a whole array.
+    /// Generates an assignment to a whole array.
     pub fn whole(&mut self) {
         let rank = *self.random.pick(&[1, 1, 2, 2, 3]);
         let Some(target) = self.real_array(rank) else { return self.sections() };
@@ -177,7 +177,7 @@ impl Generator {
         let operands: Vec<String> = [&target, &one, &other].map(Array::has_elements).to_vec();
         let [target_name, one, other] = names;
         if target.is_allocatable {
-            // It takes any shape.
+            // The assignment reallocates the target, so any shape is valid.
             let text = format!("{target_name}(:{}) = {one} + {other}", ",:".repeat(rank - 1));
             return self.program.statement(text, Watch::operands(operands));
         }
@@ -199,7 +199,7 @@ impl Generator {
         self.program.close("end where");
     }
 
-    /// A statement with an intrinsic function of arrays.
+    /// Generates a statement with an array intrinsic.
     pub fn intrinsic(&mut self) {
         match self.random.below(6) {
             0 | 1 => self.scalar_intrinsic(),
@@ -339,7 +339,7 @@ impl Generator {
         self.assign(&target, &value, Watch { canaries, ..Watch::operands(operands) });
     }
 
-    /// The assignment of a value whose shape gfortran doesn't always hold against that of the array.
+    /// Generates an assignment whose shapes gfortran does not always compare.
     fn assign(&mut self, target: &Array, value: &str, watch: Watch) {
         let watch = watch.shape(&target.name, value);
         self.program.statement(format!("{} = {value}", target.name), watch);

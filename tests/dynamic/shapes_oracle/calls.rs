@@ -1,14 +1,14 @@
-//! Calls of procedures with arrays of explicit, assumed size and assumed shape.
+//! Generates calls with explicit-shape, assumed-size and assumed-shape array arguments.
 
 use super::generate::Generator;
 use super::program::Watch;
 use super::scope::{Array, Bounds, Element};
 
-/// How many elements an array has that is handed over to those of assumed size.
+/// The size of the array that is passed to assumed-size dummy arguments.
 pub const STORE: &str = "2000";
 
 impl Generator {
-    /// A call of a procedure of the program.
+    /// Generates a call of one of the program's procedures.
     pub fn call(&mut self) {
         if self.helpers.is_empty() {
             return self.intrinsic();
@@ -59,7 +59,7 @@ impl Generator {
         self.program.statement(format!("{target} = {call}"), watch);
     }
 
-    /// An array that can be an actual argument: of any rank for one of explicit shape.
+    /// Picks an array as an actual argument. An explicit-shape dummy argument accepts any rank.
     fn actual_array(&mut self, dummy: &Array, is_explicit: bool) -> Option<Array> {
         if !dummy.is_whole() {
             let bounds = vec![Bounds::new("1", STORE)];
@@ -80,7 +80,7 @@ impl Generator {
         if all.is_empty() { None } else { Some(self.random.pick(&all).clone()) }
     }
 
-    /// An actual argument, with what the dummy argument asks of it.
+    /// Generates an actual argument, with the conditions that its dummy argument imposes.
     fn argument(
         &mut self,
         dummy: &Array,
@@ -101,7 +101,7 @@ impl Generator {
         }
         let (text, there) = if dummy.is_whole() && !array.is_assumed && self.random.chance(25) {
             let subscripts: Vec<String> = array.bounds.iter().map(|bounds| self.corner(bounds)).collect();
-            // The number of elements before the one that is handed over.
+            // The number of elements before the passed element.
             let mut before = Vec::new();
             for (at, subscript) in subscripts.iter().enumerate() {
                 let stride: Vec<String> = (0..at).map(|at| format!("size({name}, {})", at + 1)).collect();
@@ -127,7 +127,7 @@ impl Generator {
                 None => "1".to_owned(),
             })
             .collect();
-        // What is handed over to one of assumed size is large enough for whatever the procedure reaches.
+        // The actual argument for an assumed-size array is always large enough.
         if dummy.is_whole() {
             watch.canaries.push(format!("{} <= {there}", extents.join("*")));
         }
@@ -146,7 +146,7 @@ impl Generator {
     }
 }
 
-/// The extent of a dimension, as callers write it.
+/// Returns the extent of a dimension in the caller's terms.
 fn extent(array: &Array, bounds: &Bounds, at: usize) -> String {
     match &bounds.upper {
         Some(upper) if bounds.lower == "1" => upper.clone(),

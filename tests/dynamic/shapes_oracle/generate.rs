@@ -1,11 +1,11 @@
-//! Random programs: a module with a procedure that nothing calls, and procedures that it calls.
+//! Generates random programs. Each is a module with one entry procedure and the procedures that it calls.
 
 use super::calls::STORE;
 use super::program::{Program, Watch};
 use super::scope::{Array, Bounds, Element, Scope};
 use crate::common::random::Random;
 
-/// What the arguments `n`, `m`, `k` and `t` of a program's procedure can be.
+/// The test values for the arguments `n`, `m`, `k` and `t` of the entry procedure.
 pub const SIZES: [[i64; 4]; 10] = [
     [3, 3, 3, 1],
     [4, 4, 2, 2],
@@ -19,7 +19,7 @@ pub const SIZES: [[i64; 4]; 10] = [
     [7, 7, 7, 3],
 ];
 
-/// The procedures that end the program where something is not as they test.
+/// Procedures that stop the program if their test fails.
 const GATES: &str = "\
 subroutine insist(holds)
   logical, intent(in) :: holds
@@ -42,9 +42,9 @@ pub struct Generator {
     pub scope: Scope,
     /// The procedures that can be called.
     pub helpers: Vec<Helper>,
-    /// How often something is as it should not be, in percent of how often it can be.
+    /// The percentage by which the probability of each slip is scaled in this program.
     rate: u64,
-    /// How many names were made.
+    /// The number of names used so far.
     names: usize,
 }
 
@@ -52,15 +52,15 @@ pub struct Generator {
 #[derive(Clone, Debug)]
 pub struct Helper {
     pub name: String,
-    /// Its arrays.
+    /// Its array arguments.
     pub arrays: Vec<Array>,
-    /// How they are declared: `true` of explicit or assumed size, `false` of assumed shape.
+    /// Whether the arrays have explicit shape or assumed size, rather than assumed shape.
     pub is_explicit: bool,
-    /// Whether it is a function, the extent of whose result its first size is.
+    /// Whether it is a function. The extent of its result is then its first size argument.
     pub is_function: bool,
 }
 
-/// The program of a seed; `name` is that of its procedure.
+/// Generates the program for a seed. `name` is the name of its entry procedure.
 pub fn program(seed: u64, name: &str) -> Program {
     let random = Random(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15).wrapping_add(17));
     let mut generator = Generator {
@@ -92,12 +92,12 @@ impl Generator {
         self.program.plain("end module");
     }
 
-    /// Whether something is made wrong that is so in so many percent of the places of a program with many slips.
+    /// Decides whether to make a slip here. `percent` is the probability in a program with the highest rate of slips.
     pub fn slips(&mut self, percent: u64) -> bool {
         self.random.chance(percent * self.rate / 100)
     }
 
-    /// A new name.
+    /// Returns an unused name.
     pub fn name(&mut self, stem: &str) -> String {
         self.names += 1;
         format!("{stem}{}", self.names)
@@ -115,7 +115,7 @@ impl Generator {
         self.program.behind("call oracle_leave(); ", format!("end subroutine {name}"));
     }
 
-    /// The sizes of a program: mostly two.
+    /// Chooses the size variables of a program, usually two.
     fn sizes(&mut self) -> Vec<String> {
         let mut sizes = ["n", "m", "k"].map(str::to_owned);
         self.random.shuffle(&mut sizes);
@@ -123,14 +123,14 @@ impl Generator {
         sizes[..count].to_vec()
     }
 
-    /// Perhaps one more size: an element of an array that all procedures know.
+    /// Sometimes adds a size that is an element of a shared array.
     fn size_that_is_held(&mut self, percent: u64) {
         if self.random.chance(percent) {
             self.scope.sizes.push(self.random.pick(&["held(1)", "held(2)"]).to_string());
         }
     }
 
-    /// A procedure that others call: its arrays are dummy arguments with the sizes `n1` and `n2`.
+    /// Generates a helper procedure. Its arrays are dummy arguments with the sizes `n1` and `n2`.
     fn helper(&mut self, name: &str) {
         let is_explicit = self.random.chance(60);
         let is_function = self.random.chance(25);
@@ -185,7 +185,7 @@ impl Generator {
         Array { name: name.to_owned(), bounds, element: Element::Real, is_allocatable: false, is_assumed: !is_explicit }
     }
 
-    /// A size, mostly one by itself.
+    /// Generates a size, usually a single variable.
     pub fn size(&mut self) -> String {
         let size = self.random.pick(&self.scope.sizes).clone();
         match self.random.below(30) {
@@ -199,7 +199,7 @@ impl Generator {
         }
     }
 
-    /// The bounds of a dimension of this size.
+    /// Generates the bounds of a dimension.
     fn bounds(&mut self) -> Bounds {
         let size = self.size();
         match self.random.below(16) {
@@ -211,7 +211,7 @@ impl Generator {
         }
     }
 
-    /// A local array: automatic, of constant shape, or allocatable; in COMMON if its shape is constant.
+    /// Generates an automatic, constant-shape or allocatable local array. A constant-shape array may be in COMMON.
     fn local_array(&mut self) {
         let name = self.name("a");
         let rank = *self.random.pick(&[1, 1, 1, 2, 2, 2, 3]);
@@ -239,7 +239,7 @@ impl Generator {
         self.scope.arrays.push(Array { name, bounds, element, is_allocatable, is_assumed: false });
     }
 
-    /// The executable part of a procedure; of a function, with its name.
+    /// Generates the executable part of a procedure. `function` is its name if it is a function.
     fn body(&mut self, constructs: i64, function: Option<&str>) {
         self.program.plain("integer :: i, j, l, p");
         self.program.plain("integer :: s1, s2");
@@ -270,7 +270,7 @@ impl Generator {
         }
     }
 
-    /// A construct, in others to this depth.
+    /// Generates a construct at the given nesting depth.
     pub fn construct(&mut self, depth: usize) {
         match self.random.below(22) {
             0..=6 => self.nest(),
@@ -286,7 +286,7 @@ impl Generator {
         }
     }
 
-    /// IF or SELECT CASE around other constructs.
+    /// Generates an IF or SELECT CASE around other constructs.
     fn branch(&mut self, depth: usize) {
         if depth >= 2 {
             return self.sections();
@@ -318,7 +318,7 @@ impl Generator {
         self.program.close("end if");
     }
 
-    /// A call of a procedure that ends the program where something is not as it tests.
+    /// Generates a call of a procedure that stops the program if its test fails.
     fn gate(&mut self) {
         let size = self.random.pick(&self.scope.sizes).clone();
         let other = self.random.pick(&self.scope.sizes).clone();
@@ -342,7 +342,7 @@ impl Generator {
         self.scope.sizes = sizes;
     }
 
-    /// A scalar that becomes a size.
+    /// Generates an assignment to a scalar, which can then be used as a size.
     fn scalar(&mut self) {
         let size = self.random.pick(&self.scope.sizes).clone();
         let other = self.random.pick(&self.scope.sizes).clone();
@@ -364,7 +364,7 @@ impl Generator {
         }
     }
 
-    /// An array is allocated again, or takes the shape of another one, here or under a condition.
+    /// Reallocates an array, explicitly or by assignment, and possibly under a condition.
     fn allocation(&mut self, depth: usize) {
         let allocatable: Vec<usize> =
             (0..self.scope.arrays.len()).filter(|&at| self.scope.arrays[at].is_allocatable).collect();
@@ -399,12 +399,12 @@ impl Generator {
         if is_branch {
             self.program.close("end if");
         }
-        // In a branch the variables of the bounds may have other values later.
+        // After a branch, the variables in the bounds may have other values.
         self.scope.arrays[at].bounds = if depth > 0 || is_branch { by_inquiry(&array) } else { bounds };
     }
 }
 
-/// The bounds of an array as the inquiry functions give them.
+/// Returns the bounds of an array in terms of inquiry functions.
 fn by_inquiry(array: &Array) -> Vec<Bounds> {
     let name = &array.name;
     (1..=array.rank())

@@ -1,41 +1,38 @@
-//! What is said of a program, held against its runs.
+//! Compares the verdicts on a program with its runs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::run::Run;
 use super::verdicts::{Obligation, Verdicts, Word};
 
-/// What is counted of statements with one verdict.
+/// The counts for the statements with one verdict.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Count {
-    /// All of them.
     pub statements: usize,
-    /// Those that some run reached, so that something was seen of them.
+    /// The statements that some run reached.
     pub reached: usize,
-    /// Those that some run did not survive.
+    /// The statements at which some run aborted.
     pub aborted: usize,
 }
 
-/// What came of programs.
+/// The totals over all programs.
 #[derive(Default, Debug)]
 pub struct Figures {
     /// The programs that were run.
     pub programs: usize,
-    /// Those that gfortran refuses.
+    /// The programs that gfortran rejects.
     pub refused: usize,
-    /// The runs.
     pub runs: usize,
-    /// Of these, those that were aborted.
     pub aborted_runs: usize,
     /// Statements by verdict.
     pub of: BTreeMap<Word, Count>,
-    /// Examples of what may fail that were run, and those of them that failed where it was told.
+    /// The number of `--possible` examples that were run, and how many of them failed at the reported line.
     pub examples: (usize, usize),
-    /// Everything that is not as it is said.
+    /// The disagreements between the analysis and the runs.
     pub disagreements: Vec<String>,
 }
 
-/// Holds the verdicts on a program against its runs; `joined` are the lines of which the next one is a part.
+/// Compares the verdicts on a program with its runs. `joined` lists the lines whose statement includes the next line.
 pub fn judge(
     verdicts: &Verdicts,
     joined: &BTreeSet<usize>,
@@ -98,11 +95,11 @@ fn disagreements(verdicts: &Verdicts, joined: &BTreeSet<usize>, run: &Run) -> Ve
     wrong
 }
 
-/// The dimension and the array of which gfortran says that a subscript is out of bounds.
+/// Extracts the dimension and the array from gfortran's out-of-bounds message.
 fn subscript(said: &str) -> Option<(&str, &str)> {
     let (_, rest) = said.split_once("of dimension ")?;
     let (dimension, rest) = rest.split_once(" of array '")?;
     let (array, _) = rest.split_once('\'')?;
-    // Of one with a descriptor gfortran says the name of that.
+    // For an array with a descriptor, gfortran prints the name of the descriptor.
     Some((dimension, array.split('.').next().unwrap_or(array)))
 }

@@ -1,11 +1,11 @@
-//! Loops over the elements of arrays.
+//! Generates loops over array elements.
 
 use super::generate::Generator;
 use super::program::Watch;
 use super::scope::{Array, Bounds, Element};
 
 impl Generator {
-    /// Loops over the dimensions of an array around statements that use its elements.
+    /// Generates a loop nest over the dimensions of an array, with statements that use its elements.
     pub fn nest(&mut self) {
         let Some(target) = self.any_array() else { return self.scalar_loop() };
         if self.random.chance(8) {
@@ -40,14 +40,14 @@ impl Generator {
         if arrays.is_empty() { None } else { Some(self.random.pick(arrays).clone()) }
     }
 
-    /// A loop that touches no array.
+    /// Generates a loop that accesses no array.
     fn scalar_loop(&mut self) {
         self.program.open("do i = 1, 3", Watch::default());
         self.program.statement("x = x + real(i)", Watch::default());
         self.program.close("end do");
     }
 
-    /// The bounds that a loop over a dimension has: mostly its own ones.
+    /// Chooses the bounds of a loop over a dimension, usually those of the dimension.
     fn run_over(&mut self, array: &Array, at: usize) -> Bounds {
         let at = if self.slips(15) { self.random.below(array.rank() as u64) as usize } else { at };
         let Bounds { lower, upper } = array.bounds[at].clone();
@@ -78,7 +78,7 @@ impl Generator {
         self.program.open(header, Watch::default());
     }
 
-    /// A statement that gives an element a value, perhaps under a condition.
+    /// Generates an assignment to an element, possibly under a condition.
     fn element_statement(&mut self, target: &Array, subscripts: &[String]) {
         let reference = format!("{}({})", target.name, subscripts.join(","));
         let value = match target.element {
@@ -121,7 +121,7 @@ impl Generator {
                 others[0] = "s1".into();
                 let text = format!("{}({}) = {}", target.name, others.join(","), self.zero(target));
                 self.program.statement(text, Watch::default());
-                // It has no value where the loop is not executed.
+                // `s1` is undefined if the loop does not run.
                 self.scope.sizes.retain(|size| size != "s1");
             }
             6 => {
@@ -141,7 +141,7 @@ impl Generator {
         }
     }
 
-    /// A condition on loop variables, sizes or data.
+    /// Generates a condition on loop variables, sizes or data.
     fn condition(&mut self) -> String {
         let Some((counter, bounds)) = self.scope.counting.last().cloned() else { return "x > 1.0".into() };
         let upper = bounds.upper.clone().unwrap_or_else(|| "3".into());
@@ -157,7 +157,7 @@ impl Generator {
         }
     }
 
-    /// A real value of at most so many elements.
+    /// Generates a real expression with at most `most` array elements.
     fn real_value(&mut self, most: u64) -> String {
         let parts: Vec<String> = (0..=self.random.below(most)).map(|_| self.real_operand()).collect();
         parts.join(" + ")
@@ -174,7 +174,7 @@ impl Generator {
         format!("{}({})", array.name, subscripts.join(","))
     }
 
-    /// A subscript, mostly a loop variable that runs over such a dimension.
+    /// Generates a subscript, usually a loop variable that runs over the same bounds.
     fn subscript(&mut self, bounds: Option<&Bounds>) -> String {
         let counting = self.scope.counting.clone();
         let same = |one: &Bounds| bounds.is_some_and(|bounds| bounds.upper == one.upper);
@@ -211,14 +211,14 @@ impl Generator {
         }
     }
 
-    /// An element of an array of integers, of which nothing is known.
+    /// Generates an element of an integer array with unknown values.
     fn integer_element(&mut self, counter: &str) -> Option<String> {
         let fits = |array: &&Array| array.element == Element::Integer && array.rank() == 1;
         let array = self.scope.arrays.iter().find(fits)?;
         Some(format!("{}({counter})", array.name))
     }
 
-    /// FORALL or DO CONCURRENT over a dimension.
+    /// Generates a FORALL or DO CONCURRENT over a dimension.
     fn at_once(&mut self, target: &Array) {
         if target.element != Element::Real {
             return self.scalar_loop();
@@ -241,7 +241,7 @@ impl Generator {
         self.program.close("end do");
     }
 
-    /// Loops in which something else than a DO variable counts.
+    /// Generates a loop with a counter that is advanced by hand.
     pub fn counted(&mut self) {
         let real = self.scope.whole(1);
         if real.is_empty() {
@@ -286,7 +286,7 @@ impl Generator {
             }
         }
         self.program.close("end do");
-        // What the loop leaves behind.
+        // Use the counter's value after the loop.
         if self.random.chance(40) {
             self.program.statement(format!("{element} = 0.0"), Watch::default());
         }

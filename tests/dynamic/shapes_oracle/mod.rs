@@ -1,16 +1,17 @@
-//! `shapes` against programs that run: random programs are compiled by gfortran with all its checks and run for
-//! several sizes, and what the analysis says of a statement must be what happens there.
+//! Compares `shapes` with real runs. gfortran compiles random programs with all run-time checks, and runs each with
+//! several sizes.
 //!
-//! gfortran sees subscripts and bounds of sections that are out of bounds, and most shapes that differ. What it does
-//! not see is looked at by a canary before the statement, in the words of the standard: the elements that an argument
-//! of explicit shape wants, and the shape of what intrinsic functions, functions and constructors give (its own SHAPE
-//! of the expression). Held are: a statement that *fails*, *contradicts* or holds *only if* two extents are equal,
-//! which they are not, is never executed to the end of the construct around it, with sections and arrays that have
-//! elements; a program is aborted only at a statement of which something is open, at a subscript only if that is open;
-//! what is *unreachable* is not reached. Not held against runs are A006 and A013, which no run shows.
+//! gfortran detects subscripts and sections that are out of bounds, and most shape mismatches. A *canary* before the
+//! statement tests the remaining rules of the standard: the size of an explicit-shape argument, and the shape of
+//! function results and array constructors. The test asserts:
 //!
-//! By default some programs are tried; `CAMFORT_SHAPES=N` tries N of them, `CAMFORT_SEED=N` begins with another one,
-//! `CAMFORT_SHOW=1` prints what is wrong with the programs.
+//! - If a statement *fails*, *contradicts*, or holds *only if* two unequal extents are equal, then its enclosing
+//!   construct never completes with non-empty arrays.
+//! - A program aborts only at a statement with an unproved check. If it aborts at a subscript, that check is unproved.
+//! - An *unreachable* statement is never reached.
+//!
+//! A006 and A013 are not tested, because they do not abort a run. `CAMFORT_SHAPES=N` tries N programs, and
+//! `CAMFORT_SEED=N` sets the first seed. `CAMFORT_SHOW=1` prints the programs that cause a disagreement.
 #![allow(clippy::print_stdout, clippy::print_stderr, reason = "the figures are a result of their own")]
 
 mod arrays;
@@ -30,7 +31,7 @@ use program::Program;
 use run::{Compiled, Run};
 use verdicts::{Verdicts, Word, verdicts};
 
-/// How many programs are compiled together.
+/// The number of programs that are compiled together.
 const TOGETHER: u64 = 20;
 
 pub fn what_is_said_of_shapes_is_what_happens() {
@@ -46,7 +47,7 @@ pub fn what_is_said_of_shapes_is_what_happens() {
     assert!(figures.refused * 10 <= figures.programs, "{} programs are refused", figures.refused);
 }
 
-/// Tries programs that are compiled together.
+/// Tests one batch of programs.
 fn together(seeds: std::ops::Range<u64>, figures: &mut Figures) {
     let mut subjects: Vec<(String, Program, Verdicts)> = seeds
         .map(|seed| {

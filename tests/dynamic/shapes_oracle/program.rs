@@ -1,49 +1,49 @@
-//! A program of the generator: its text as it is analysed, and with probes as it is run. Both have the same lines.
+//! A generated program, in one version for analysis and one with probes for execution. Both have the same line numbers.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
-/// What is watched where a statement is executed.
+/// The conditions that are tested when a statement is executed.
 #[derive(Clone, Default)]
 pub struct Watch {
-    /// What the standard demands and gfortran doesn't check: logical expressions.
+    /// Logical expressions for the rules of the standard that gfortran does not check.
     pub canaries: Vec<String>,
-    /// Sections and arrays have elements: logical expressions.
+    /// Logical expressions that are true if the sections and arrays are not empty.
     pub operands: Vec<String>,
-    /// Whether the next line is executed as part of this statement, and under what.
+    /// The condition under which the next line is executed as part of this statement, if it ever is.
     pub next: Option<String>,
 }
 
 impl Watch {
-    /// Sections and arrays that have elements.
+    /// Returns a watch with only the conditions that the operands are not empty.
     pub fn operands(operands: Vec<String>) -> Self {
         Watch { operands, ..Watch::default() }
     }
 
-    /// That an array has the shape of an expression.
+    /// Adds the condition that an array has the shape of an expression.
     pub fn shape(mut self, array: &str, expression: &str) -> Self {
-        // SHAPE may be negative where the bounds of an array are that far apart.
+        // SHAPE may be negative if an upper bound is far below its lower bound.
         self.canaries.push(format!("all(max(shape({array}), 0) == max(shape({expression}), 0))"));
         self
     }
 }
 
-/// Under what a line counts as reached, besides what the generator knows: what is said of it is said under that.
+/// The extra conditions under which a verdict applies. The line counts as reached only if they hold.
 #[derive(Clone, Default, Debug)]
 pub struct Counting {
     /// A logical expression.
     pub condition: Option<String>,
-    /// Lines of called procedures that are reached by it.
+    /// The lines in called procedures that must be reached too.
     pub lines: BTreeSet<usize>,
 }
 
-/// How a line is watched.
+/// The instrumentation of a line.
 enum Probe {
-    /// Not at all; this stands before it.
+    /// No probe. The text is inserted before the line.
     Plain(String),
-    /// Where it is executed.
+    /// A probe that runs when the statement is executed.
     Statement(Watch),
-    /// An IF statement, where its action is executed: the condition, the action.
+    /// The condition and the action of an IF statement, with a probe that runs when the action is executed.
     If(String, String, Watch),
 }
 
@@ -51,7 +51,7 @@ struct Line {
     depth: usize,
     text: String,
     probe: Probe,
-    /// The lines of the construct that ends here, if it is one of the outermost ones of its procedure.
+    /// The first and last lines of the outermost construct that ends here, if there is one.
     ends: Option<(usize, usize)>,
 }
 
@@ -60,7 +60,7 @@ struct Line {
 pub struct Program {
     lines: Vec<Line>,
     depth: usize,
-    /// The lines where the constructs begin that are open in the procedure.
+    /// The first lines of the constructs that are still open.
     open: Vec<usize>,
 }
 
@@ -69,43 +69,43 @@ impl Program {
         self.lines.push(Line { depth: self.depth, text: text.into(), probe, ends: None });
     }
 
-    /// A line that is not watched: a declaration, the beginning of a program unit.
+    /// Adds a line without a probe, such as a declaration.
     pub fn plain(&mut self, text: impl Into<String>) {
         self.push(text, Probe::Plain(String::new()));
     }
 
-    /// A line before which something stands in the program that is run.
+    /// Adds a line that is preceded by `before` in the executed version.
     pub fn behind(&mut self, before: &str, text: impl Into<String>) {
         self.push(text, Probe::Plain(before.to_owned()));
     }
 
-    /// A statement.
+    /// Adds a statement with a probe.
     pub fn statement(&mut self, text: impl Into<String>, watch: Watch) {
         self.push(text, Probe::Statement(watch));
         self.end_outermost();
     }
 
-    /// An IF statement.
+    /// Adds an IF statement.
     pub fn guarded(&mut self, condition: &str, action: &str, watch: Watch) {
         self.push(format!("if ({condition}) {action}"), Probe::If(condition.into(), action.into(), watch));
         self.end_outermost();
     }
 
-    /// The first statement of a construct.
+    /// Adds the first statement of a construct.
     pub fn open(&mut self, text: impl Into<String>, watch: Watch) {
         self.push(text, Probe::Statement(watch));
         self.open.push(self.lines.len());
         self.depth += 1;
     }
 
-    /// ELSE, CASE.
+    /// Adds an ELSE or CASE line.
     pub fn middle(&mut self, text: impl Into<String>) {
         self.depth -= 1;
         self.plain(text);
         self.depth += 1;
     }
 
-    /// The end of a construct.
+    /// Adds the last statement of a construct.
     pub fn close(&mut self, text: impl Into<String>) {
         self.depth -= 1;
         self.plain(text);
@@ -128,19 +128,19 @@ impl Program {
         }
     }
 
-    /// The lines of which the next one is a part.
+    /// Returns the lines whose statement includes the next line.
     pub fn joined(&self) -> BTreeSet<usize> {
         let is_joined = |line: &Line| matches!(&line.probe, Probe::Statement(watch) if watch.next.is_some());
         (1..).zip(&self.lines).filter(|(_, line)| is_joined(line)).map(|(number, _)| number).collect()
     }
 
-    /// The text that is analysed.
+    /// Returns the source for analysis.
     pub fn text(&self) -> String {
         let indented = |line: &Line| format!("{}{}\n", "  ".repeat(line.depth), line.text);
         self.lines.iter().map(indented).collect()
     }
 
-    /// The text that is run.
+    /// Returns the source for execution.
     pub fn probed(&self, counting: &BTreeMap<usize, Counting>) -> String {
         let none = Counting::default();
         let of_line = |number: usize| counting.get(&number).unwrap_or(&none);
@@ -167,7 +167,7 @@ impl Program {
     }
 }
 
-/// What stands before a statement; `counting` is of its line and the next one.
+/// Returns the probes for a statement. The two `Counting` values are for its line and the next line.
 fn probes(watch: &Watch, number: usize, [counting, of_next]: [&Counting; 2]) -> String {
     let all = |conditions: &mut dyn Iterator<Item = &String>| {
         let parts: Vec<String> = conditions.map(|one| format!("({one})")).collect();
@@ -185,8 +185,8 @@ fn probes(watch: &Watch, number: usize, [counting, of_next]: [&Counting; 2]) -> 
     parts.join("; ")
 }
 
-/// The module that the probes call. At the end of the run, whatever the reason, it prints the line that is executed,
-/// the lines that were reached, and those that were reached in a construct that was left.
+/// The module that the probes call. However the run ends, it prints the current line, the lines that were reached, and
+/// those that were reached in a completed construct.
 pub const TRACE: &str = "\
 module oracle_trace
   use iso_c_binding

@@ -1,4 +1,4 @@
-//! Programs compiled by gfortran with its checks, and run.
+//! Compiles programs with gfortran's run-time checks, and runs them.
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
@@ -8,18 +8,18 @@ use std::process::Command;
 use super::program::TRACE;
 use crate::common::compiled_with_checks;
 
-/// What is seen of a run.
+/// The observations from one run.
 #[derive(Debug, Default)]
 pub struct Run {
     /// The lines that were executed.
     pub seen: BTreeSet<usize>,
-    /// The lines that were executed, under the conditions that count, in a construct that was left.
+    /// The lines that were executed in a completed construct, while the conditions of their verdicts held.
     pub finished: BTreeSet<usize>,
-    /// Where the program was aborted, and what was said.
+    /// The line at which the program aborted, and the message.
     pub aborted: Option<(usize, String)>,
 }
 
-/// Some programs, compiled.
+/// A batch of compiled programs.
 pub struct Compiled {
     executable: PathBuf,
 }
@@ -28,7 +28,7 @@ pub struct Compiled {
 pub type Texts = [(String, String)];
 
 impl Compiled {
-    /// Compiles programs; the names of those that gfortran refuses, if there are some.
+    /// Compiles a batch. The error lists the programs that gfortran rejects.
     pub fn new(texts: &Texts, directory: &Path) -> Result<Self, (BTreeSet<String>, String)> {
         let mut source = TRACE.to_owned();
         for (name, text) in texts {
@@ -41,7 +41,7 @@ impl Compiled {
         })
     }
 
-    /// Runs the program with a number from 1; `None` if nothing is seen of it.
+    /// Runs the program with the given number, counted from 1. Returns `None` if the run is inconclusive.
     pub fn run(&self, number: usize, sizes: [i64; 4]) -> Option<Run> {
         let mut command = Command::new(&self.executable);
         command.arg(number.to_string()).args(sizes.map(|size| size.to_string()));
@@ -65,11 +65,11 @@ impl Compiled {
                 error = Some(text.to_owned());
             }
         }
-        // A run of which there is no trace has died of a signal, such as that which comes if it takes too long: some
-        // functions of gfortran's runtime never come back from extents below 0.
+        // A run without a trace was killed by a signal, such as the timeout. Some functions of gfortran's runtime never
+        // return for negative extents.
         let current = current?;
-        // An array as large as nothing takes a result as large as nothing, however far apart its bounds are; and
-        // whether an array is allocated is no matter of shapes.
+        // Ignore two kinds of message. Two empty arrays conform whatever their bounds are, and allocation status is not
+        // a question of shape.
         let of_no_matter = ["instead of -", "is not allocated", "DEALLOCATE unallocated"];
         if error.as_ref().is_some_and(|error| of_no_matter.iter().any(|text| error.contains(text))) {
             return None;
@@ -79,7 +79,7 @@ impl Compiled {
     }
 }
 
-/// The program that calls the procedure of the one with a number, with sizes.
+/// Returns the main program, which calls the selected entry procedure with the given sizes.
 fn main_program(texts: &Texts) -> String {
     let mut out = String::from("program oracle\n  use oracle_trace\n");
     for (name, _) in texts {

@@ -1,8 +1,8 @@
-//! What a procedure of the generator can name.
+//! The variables that are available in a generated procedure.
 
 use crate::common::random::Random;
 
-/// What the elements of an array are.
+/// The element type of an array.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Element {
     Real,
@@ -13,9 +13,8 @@ pub enum Element {
 /// One dimension of an array.
 #[derive(Clone, Debug)]
 pub struct Bounds {
-    /// The lower bound.
     pub lower: String,
-    /// The upper one, if there is one.
+    /// The upper bound, or `None` for an assumed size.
     pub upper: Option<String>,
 }
 
@@ -24,14 +23,13 @@ impl Bounds {
         Bounds { lower: lower.into(), upper: Some(upper.into()) }
     }
 
-    /// As a declaration writes it.
+    /// Formats the bounds for a declaration.
     pub fn text(&self) -> String {
         let upper = self.upper.as_deref().unwrap_or("*");
         if self.lower == "1" { upper.to_owned() } else { format!("{}:{upper}", self.lower) }
     }
 }
 
-/// An array.
 #[derive(Clone, Debug)]
 pub struct Array {
     pub name: String,
@@ -47,7 +45,7 @@ impl Array {
         self.bounds.len()
     }
 
-    /// That a reference to the whole array has an element.
+    /// Returns the condition that the array is not empty.
     pub fn has_elements(&self) -> String {
         format!("size({}) > 0", self.name)
     }
@@ -61,31 +59,30 @@ impl Array {
 /// The loop variables.
 const COUNTERS: [&str; 4] = ["i", "j", "l", "p"];
 
-/// What a procedure can name.
+/// The variables that are available in a procedure.
 #[derive(Clone, Default, Debug)]
 pub struct Scope {
     /// Integer expressions that are sizes.
     pub sizes: Vec<String>,
-    /// The arrays.
     pub arrays: Vec<Array>,
-    /// The loop variables that count, each with the bounds of the dimension that it runs over.
+    /// The variables of the enclosing loops, each with the bounds that it runs over.
     pub counting: Vec<(String, Bounds)>,
 }
 
 impl Scope {
-    /// A loop variable that does not count.
+    /// Returns a loop variable that no enclosing loop uses.
     pub fn counter(&self) -> Option<&'static str> {
         COUNTERS.into_iter().find(|name| self.counting.iter().all(|(counting, _)| counting != name))
     }
 
-    /// The arrays that are real and can be named as a whole, of one rank.
+    /// Returns the real arrays of one rank that can be used as a whole.
     pub fn whole(&self, rank: usize) -> Vec<Array> {
         let fits = |array: &&Array| array.element == Element::Real && array.rank() == rank && array.is_whole();
         self.arrays.iter().filter(fits).cloned().collect()
     }
 
-    /// One of the arrays that are real and can be named as a whole, of one rank; unless it may be any, with the
-    /// declared bounds of another one.
+    /// Picks a real array of the same rank that can be used as a whole. It has the same declared bounds, unless any
+    /// array is allowed.
     pub fn like(&self, random: &mut Random, array: &Array, may_be_any: bool) -> Array {
         let mut from = self.whole(array.rank());
         if !may_be_any {
@@ -96,7 +93,7 @@ impl Scope {
 }
 
 impl Array {
-    /// Texts that are equal for equal declarations.
+    /// Returns the extents as text, which is equal for equal declarations.
     pub fn extents(&self) -> Vec<String> {
         self.bounds.iter().map(Bounds::text).collect()
     }

@@ -1,4 +1,4 @@
-//! What the analysis says of a program.
+//! Runs `shapes` on a generated program, and parses its verdicts.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -11,7 +11,7 @@ use camfort_rs::workspace::{Project, SourceOptions};
 
 use super::program::Counting;
 
-/// What became of the demands of a statement.
+/// The verdict on a statement.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Word {
     Holds,
@@ -23,26 +23,26 @@ pub enum Word {
     Undecided,
 }
 
-/// A demand of a statement.
+/// One check of a statement.
 #[derive(Debug)]
 pub struct Obligation {
-    /// What it demands.
+    /// The condition that is checked.
     pub text: String,
-    /// Whether it does not hold for all values.
+    /// Whether the check is not proved for all values.
     pub is_open: bool,
 }
 
-/// A statement with its demands.
+/// A statement with its checks.
 #[derive(Debug)]
 pub struct Verdict {
     pub word: Word,
-    /// The demand that fails, if it is one.
+    /// The index of the failing check, if a single one fails.
     failing: Option<usize>,
     pub demands: Vec<Obligation>,
 }
 
 impl Obligation {
-    /// The line of a called procedure that demands it.
+    /// Returns the line in a called procedure from which the check comes.
     fn of_procedure(&self) -> Option<usize> {
         let (_, rest) = self.text.split_once("A021: ")?;
         let (_, rest) = rest.split_once("(line ")?;
@@ -51,7 +51,7 @@ impl Obligation {
 }
 
 impl Verdict {
-    /// The demands because of which the statement is certain to fail.
+    /// Returns the checks that make the statement certain to fail.
     fn guilty(&self) -> impl Iterator<Item = &Obligation> {
         let is_certain = matches!(self.word, Word::Fails | Word::Contradicts | Word::OnlyIf);
         let numbered = self.demands.iter().enumerate().filter(move |_| is_certain);
@@ -60,17 +60,17 @@ impl Verdict {
     }
 }
 
-/// What is said of a program.
+/// The analysis results for one program.
 #[derive(Debug, Default)]
 pub struct Verdicts {
-    /// The statements that demand something, by line.
+    /// The statements that have checks, by line.
     pub of: BTreeMap<usize, Verdict>,
-    /// Under what the lines that are certain to fail count as reached: an equality that is told does not hold, what
-    /// fails in a called procedure is reached.
+    /// The conditions under which each failing line counts as reached: the reported equality is false, and the failing
+    /// statement in a callee is reached.
     pub counting: BTreeMap<usize, Counting>,
-    /// The examples of what may fail: values of `n`, `m`, `k` and `t`, by line.
+    /// The `--possible` examples by line, as values of `n`, `m`, `k` and `t`.
     pub examples: BTreeMap<usize, [i64; 4]>,
-    /// All that is told, for a person.
+    /// The text of all findings.
     pub told: Vec<String>,
 }
 
@@ -105,7 +105,7 @@ pub fn verdicts(text: &str, name: &str) -> Verdicts {
     found
 }
 
-/// The statements of `debug obligations`.
+/// Parses the output of `debug obligations`.
 fn of_dump(dump: &str) -> BTreeMap<usize, Verdict> {
     let mut found = BTreeMap::new();
     let mut line = 0;
@@ -133,7 +133,7 @@ fn of_dump(dump: &str) -> BTreeMap<usize, Verdict> {
     found
 }
 
-/// The condition under which the equality of a message does not hold.
+/// Returns the negation of the equality in a message.
 fn unequal(message: &str) -> Option<String> {
     let rest = message.strip_prefix("Correct only if the extent")?;
     let (_, rest) = rest.split_once('\'')?;
@@ -150,7 +150,7 @@ fn unequal(message: &str) -> Option<String> {
     }
 }
 
-/// The values of an example, if it speaks of arguments only.
+/// Returns the values of an example, if it mentions only arguments.
 fn example(message: &str) -> Option<[i64; 4]> {
     let values = message.strip_prefix("May fail for ")?.split(": ").next()?;
     let mut sizes = [3, 3, 3, 1];

@@ -1,37 +1,37 @@
-//! Reads that sit in functions and subroutines: internal ones, of modules of this file and of others, external ones,
-//! statement functions; in chains.
+//! Generates reads inside procedures: internal, module and external procedures, statement functions, and chains of
+//! these.
 
 use super::kernel::{Index, Read, VARIABLES};
 use super::program::Program;
 use super::storage::{Array, Dimension, EXTENT, element, explicit};
 use crate::common::random::Random;
 
-/// Where functions are.
+/// The location of a function.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Home {
     Internal,
-    /// Module of the same file.
+    /// A module in the same file.
     Beside,
-    /// Module of another file.
+    /// A module in another file.
     Elsewhere,
-    /// External, in another file.
+    /// An external procedure in another file.
     External,
 }
 
-/// The functions of a kernel by where they are.
+/// The functions of a kernel, by location.
 #[derive(Default)]
 pub struct Functions {
-    /// Of a module of the same file.
+    /// The functions in a module of the same file.
     beside: Vec<String>,
-    /// Of modules of other files.
+    /// The functions in modules of other files.
     elsewhere: [Vec<String>; 2],
-    /// External ones.
+    /// The external functions.
     external: Vec<String>,
-    /// The names of external ones.
+    /// The names of the external functions.
     external_names: Vec<String>,
     /// The names of statement functions.
     names: Vec<String>,
-    /// The scalars that subroutines give values to.
+    /// The scalars that subroutines set.
     results: Vec<String>,
     count: usize,
 }
@@ -41,56 +41,56 @@ pub struct Functions {
 enum Dummy {
     /// Assumed shape.
     Shape,
-    /// With its extents.
+    /// Explicit shape.
     Explicit,
     /// Allocatable: the bounds are those of the actual argument.
     Allocatable,
-    /// It is the array itself, as the function sees that of its host.
+    /// There is no dummy argument. The function uses this array of its host.
     Host(String),
 }
 
-/// A function that is to be defined.
+/// The description of a function to generate.
 struct Wanted<'k> {
     home: Home,
     dummy: &'k Dummy,
     /// The lower bounds of the dummy array.
     lower: Vec<i64>,
     reads: Vec<Read>,
-    /// How many further functions it goes through.
+    /// The number of further functions in its call chain.
     depth: usize,
     is_recursive: bool,
     result: Result,
 }
 
-/// A function that is defined: what a reference to it hands over.
+/// The interface of a generated function.
 struct Defined {
     name: String,
-    /// The dummy arguments in order: the array, or a variable with what is added to it.
+    /// The dummy arguments in order. `None` is the array, and the others are a loop variable plus an offset.
     dummies: Vec<Option<(usize, i64)>>,
-    /// The scalar that it gives a value to, in the last argument.
+    /// For a subroutine, the scalar that it sets through its last argument.
     result: Option<String>,
 }
 
-/// What a reference reads.
+/// The code that performs some reads through a procedure.
 pub struct Taken {
-    /// The reference, or the scalar that a call gives a value to.
+    /// The function reference, or the scalar that the call sets.
     pub text: String,
-    /// The call that stands before.
+    /// The CALL statement that must come first.
     pub call: Option<String>,
-    /// Whether nothing can be said of the array: the function calls itself, or is not known.
+    /// Whether the array gets no specification, because the function is recursive or unknown.
     pub is_silent: bool,
 }
 
-/// What a procedure returns its result in.
+/// The way in which a procedure returns its result.
 #[derive(Clone, PartialEq, Eq)]
 enum Result {
-    /// That of a function.
+    /// As a function result.
     Function,
-    /// An argument of a subroutine, with the attribute if it has one.
+    /// In an argument of a subroutine, with this attribute.
     Argument(&'static str),
 }
 
-/// What is going on while functions are made up.
+/// The state of the function generator.
 pub struct Maker<'k> {
     pub random: &'k mut Random,
     pub functions: &'k mut Functions,
@@ -99,7 +99,7 @@ pub struct Maker<'k> {
 }
 
 impl Maker<'_> {
-    /// Takes some of the reads of an array into a function.
+    /// Moves some of the reads of an array into a function.
     pub fn take(&mut self, program: &mut Program, array: &Array, reads: &mut Vec<Read>) -> Option<Taken> {
         if reads.is_empty() || array.name.starts_with("e%") || array.name.starts_with("w%") || self.random.chance(50) {
             return None;
@@ -127,7 +127,7 @@ impl Maker<'_> {
             Dummy::Allocatable | Dummy::Host(_) => lower.clone(),
         };
         let inside = rebased(inside, &lower, &own);
-        // What a function that can't be followed reads of its host is not told.
+        // If a function cannot be analysed, its reads of host arrays are not reported.
         let is_silent = !matches!(dummy, Dummy::Host(_)) && self.random.chance(4);
         let depth = if is_silent { 0 } else { self.random.between(0, 2) as usize };
         let may_call = !self.must_be_pure && !is_silent && !actual.contains('(');
@@ -141,7 +141,7 @@ impl Maker<'_> {
         let wanted = Wanted { home, dummy: &dummy, lower: own, reads: inside, depth, is_recursive, result };
         let defined = self.define(program, wanted);
         let text = self.reference(&defined, &actual, home, &|variable| VARIABLES[variable].to_string());
-        // External subroutines of other files are not known.
+        // External subroutines in other files are not analysed.
         let is_silent = is_silent || is_call && home == Home::External;
         let call = is_call.then(|| format!("call {text}"));
         let text = if is_call { self.functions.results.last().cloned().unwrap_or_default() } else { text };
@@ -164,8 +164,8 @@ impl Maker<'_> {
         }
     }
 
-    /// A section of an array as actual argument: some dimensions are fixed where all reads agree, others begin further
-    /// up. Gives the reads of what is left, and where its dimensions begin.
+    /// Generates a section as an actual argument. Dimensions in which all reads agree may be fixed, and others may
+    /// start later. Returns the remaining reads and the start of each dimension.
     fn section(&mut self, array: &Array, reads: Vec<Read>) -> (String, Vec<Read>, Vec<i64>) {
         let rank = array.lower.len();
         let mut parts = Vec::new();
@@ -207,7 +207,7 @@ impl Maker<'_> {
         let actual = |&variable: &usize| format!("{}{:+}", VARIABLES[variable], moved[variable]);
         let mut text = format!("{name}({})", used.iter().map(actual).collect::<Vec<String>>().join(","));
         if self.random.chance(30) {
-            // One that refers to the other, its arguments in another order.
+            // Add a second statement function that calls the first with its arguments in another order.
             let outer = self.name("s");
             let mut order = used.clone();
             self.random.shuffle(&mut order);
@@ -226,11 +226,11 @@ impl Maker<'_> {
         format!("{letter}f{}", self.functions.count)
     }
 
-    /// Defines a function that does these reads, some of them through further functions.
+    /// Generates a function that performs these reads, some of them through further functions.
     fn define(&mut self, program: &mut Program, wanted: Wanted<'_>) -> Defined {
         let Wanted { home, dummy, lower, mut reads, depth, is_recursive, result } = wanted;
         let name = self.name("f");
-        // What a pure function references is pure, too.
+        // A pure function may call only pure functions.
         let outer_must = self.must_be_pure;
         self.must_be_pure |= (home != Home::External || depth == 0) && self.random.chance(40);
         let used: Vec<usize> = (0..VARIABLES.len()).filter(|&variable| runs_over(&reads, variable)).collect();
@@ -274,7 +274,7 @@ impl Maker<'_> {
         match home {
             Home::Internal => program.contained.extend(text),
             Home::Beside => self.functions.beside.extend(text),
-            // What lies deepest is in a file of its own.
+            // The innermost function goes into its own file.
             Home::Elsewhere => self.functions.elsewhere[usize::from(depth == 0)].extend(text),
             Home::External => {
                 self.functions.external.extend(text);
@@ -346,7 +346,7 @@ impl Maker<'_> {
         lines
     }
 
-    /// A reference to a function from where a variable has this name.
+    /// Generates a reference to a function, with the caller's names for the variables.
     fn reference(&mut self, defined: &Defined, array: &str, home: Home, of: &dyn Fn(usize) -> String) -> String {
         // Keywords need an explicit interface.
         let with_keywords = home != Home::External && self.random.chance(30);
@@ -369,7 +369,7 @@ impl Maker<'_> {
 }
 
 impl Functions {
-    /// Puts them where they belong: what of them is in the program's file goes there; gives the other files.
+    /// Adds the functions of the main file to the program, and returns the other files.
     pub fn place(self, program: &mut Program) -> Vec<String> {
         if !self.names.is_empty() {
             program.declarations.push(format!("real :: {}", self.names.join(", ")));
@@ -406,7 +406,7 @@ impl Functions {
     }
 }
 
-/// The indices of a read inside a function whose dummy arguments are so much more than the variables.
+/// Returns the subscripts of a read inside a function whose dummy arguments are offset by `moved`.
 fn inside(read: &[Index], moved: &[i64]) -> Vec<String> {
     let index = |index: &Index| match *index {
         Index::Relative(variable, offset) => format!("x{variable}{:+}", offset - moved[variable]),
@@ -416,7 +416,7 @@ fn inside(read: &[Index], moved: &[i64]) -> Vec<String> {
     read.iter().map(index).collect()
 }
 
-/// A read relative to variables that are so much more.
+/// Returns a read relative to variables that are offset by `moved`.
 fn shifted(read: Read, moved: &[i64]) -> Read {
     let index = |index| match index {
         Index::Relative(variable, offset) => Index::Relative(variable, offset - moved[variable]),
@@ -425,7 +425,7 @@ fn shifted(read: Read, moved: &[i64]) -> Read {
     read.into_iter().map(index).collect()
 }
 
-/// Reads of an array of which the dimensions begin at one index, where they begin at another one.
+/// Converts reads from the lower bounds `from` to the lower bounds `to`.
 fn rebased(reads: Vec<Read>, from: &[i64], to: &[i64]) -> Vec<Read> {
     let by = |dimension: usize| to[dimension] - from[dimension];
     let one = |read: Read| {

@@ -1,25 +1,24 @@
-//! Other ways to write the same index: scalars that hold it, associate names, rings and clamps.
+//! Generates other ways to write an index: scalars, associate names, and periodic and clamped indices.
 
 use super::kernel::VARIABLES;
 use crate::common::random::Random;
 
-/// What a program needs beside the computation itself.
+/// The supporting statements that the idioms of a kernel need.
 #[derive(Default)]
 pub struct Idioms {
     /// Whether idioms are used at all.
     pub enabled: bool,
-    /// Whether statements can stand before the computation.
+    /// Whether statements may be inserted before the computation.
     pub has_statements: bool,
-    /// The variable and step of the innermost loop, if values can be carried from one turn of it to the next, and the
-    /// loop is the only one.
+    /// The variable and step of the loop, if it is the only loop and can carry values between iterations.
     pub carried_by: Option<(usize, i64)>,
     /// Statements before the loops.
     pub before: Vec<String>,
     /// Statements before the computation, in the innermost loop.
     pub prelude: Vec<String>,
-    /// Statements behind it.
+    /// Statements after the computation.
     pub postlude: Vec<String>,
-    /// What ends the constructs that the prelude begins.
+    /// The END statements for the constructs that the prelude opens.
     pub closing: Vec<String>,
     /// Number of scalars that carry data.
     pub carriers: usize,
@@ -30,7 +29,8 @@ pub struct Idioms {
 }
 
 impl Idioms {
-    /// A neighbourhood index as a scalar or an expression that holds it away from the border; `None` for a plain one.
+    /// Writes a neighbourhood index as a scalar or an expression with that value in the interior. Returns `None` to use
+    /// the plain index.
     pub fn spell(&mut self, random: &mut Random, variable: usize, offset: i64) -> Option<String> {
         if !self.enabled || random.chance(55) {
             return None;
@@ -52,7 +52,7 @@ impl Idioms {
         })
     }
 
-    /// An associate name for an expression, inside the loops.
+    /// Adds an associate name for an expression, inside the loops.
     pub fn associate(&mut self, expression: &str) -> String {
         self.names += 1;
         let name = format!("q{}", self.names);
@@ -61,8 +61,8 @@ impl Idioms {
         name
     }
 
-    /// A scalar that carries what is read at the end of a turn into the next one; `read_at` gives the reference where
-    /// the loop's variable has so much added to it.
+    /// Adds a scalar that carries a read into the next iteration. `read_at` returns the reference for an offset of the
+    /// loop variable.
     pub fn carry(&mut self, read_at: impl Fn(usize, i64) -> String) -> Option<String> {
         let (variable, step) = self.carried_by?;
         if self.carriers == 3 {
@@ -75,7 +75,7 @@ impl Idioms {
         Some(name)
     }
 
-    /// A scalar that holds an index.
+    /// Adds a scalar that holds an index.
     fn scalar(&mut self, random: &mut Random, index: &str, variable: usize, offset: i64) -> Option<String> {
         if self.scalars == 9 {
             return None;
@@ -89,7 +89,7 @@ impl Idioms {
             2 => vec![format!("{name} = {index}"), format!("if ({name} < 1) {name} = 99")],
             3 => vec![format!("{name} = {index}"), format!("if ({name} < 1) {name} = {name} + nn")],
             4 if self.carried_by.is_some_and(|(carrying, _)| carrying == variable) => {
-                // Its value is that of the turn before.
+                // Its value comes from the previous iteration.
                 let step = self.carried_by.map_or(1, |(_, step)| step);
                 self.before.push(format!("{name} = 7"));
                 self.postlude.push(format!("{name} = {counted}{:+}", offset + step));

@@ -1,4 +1,4 @@
-//! What is inferred, point by point against what is read.
+//! Compares inferred specifications with the known reads, point by point.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -12,10 +12,10 @@ use tempfile::TempDir;
 
 use super::kernel::{Index, Kernel, Read};
 
-/// What a read is in each dimension as specifications speak of it; `None`: everything.
+/// The index of a read in each dimension, in the terms of specifications. `None` means any index.
 type Told = Vec<Option<DecodedIndex>>;
 
-/// The reads of an array as specifications speak of them, by the definitions and not by how the program finds them.
+/// Converts the reads of an array directly from the definitions, independently of the analysis.
 fn told(kernel: &Kernel, reads: &[Read]) -> Vec<Told> {
     let is_on_left =
         |index: &Index| matches!(index, Index::Relative(variable, _) if kernel.left.contains_key(variable));
@@ -44,8 +44,7 @@ fn told(kernel: &Kernel, reads: &[Read]) -> Vec<Told> {
     reads.iter().map(|read| read.iter().enumerate().map(told).collect()).collect()
 }
 
-/// In each dimension every place at which sets of these reads can differ: those that are read with their neighbours, in
-/// each direction.
+/// Returns the indices of a dimension at which sets of these reads can differ: the reads and their neighbours.
 fn places(reads: &[Told], dimension: usize) -> Vec<i64> {
     let read: BTreeSet<DecodedIndex> = reads.iter().filter_map(|read| read[dimension]).collect();
     let near = |place: &DecodedIndex| match *place {
@@ -73,7 +72,7 @@ fn product(dimensions: impl Iterator<Item = Vec<i64>>) -> Vec<Vec<i64>> {
     })
 }
 
-/// A project of the files beside a kernel.
+/// Returns a project with the kernel's other files.
 fn project_of(others: &[String]) -> (Project, Option<TempDir>) {
     if others.is_empty() {
         return (Project::load(&[], SourceOptions::default()), None);
@@ -86,7 +85,7 @@ fn project_of(others: &[String]) -> (Project, Option<TempDir>) {
     (Project::load(&paths, SourceOptions::default()), Some(directory))
 }
 
-/// What is inferred from a kernel is what it reads.
+/// Checks that the specifications inferred for a kernel match its reads.
 pub fn judge(kernel: &Kernel, source: &str, name: &str) {
     let (project, _directory) = project_of(&kernel.others);
     let source = &*[&[source.to_string()], kernel.others.as_slice()].concat().join("! in another file:\n");

@@ -1,4 +1,4 @@
-//! Kernels in loops.
+//! Generates kernels with explicit loops.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,18 +10,18 @@ use super::program::{Bounds, Indexed, Nest, Program};
 use super::storage::{Dimension, Structures, element, plain, store};
 use crate::common::random::Random;
 
-/// One subscript: a loop variable (by number) with an offset, a constant, or all of a section.
+/// One subscript: a numbered loop variable with an offset, a constant, or a section.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Index {
     Relative(usize, i64),
     Absolute(i64),
-    /// Up to an index.
+    /// A section that ends at this index.
     Range(i64),
 }
 
 pub type Read = Vec<Index>;
 
-/// A program with what it reads.
+/// A program with its known reads.
 pub struct Kernel {
     pub free: String,
     pub fixed: String,
@@ -30,18 +30,18 @@ pub struct Kernel {
     pub kind: ComputationKind,
     /// The reads of each array.
     pub arrays: BTreeMap<String, Vec<Read>>,
-    /// Those of them of which nothing can be said.
+    /// The arrays that must get no specification.
     pub silent: BTreeSet<String>,
     /// Offsets of the loop variables on the left.
     pub left: BTreeMap<usize, i64>,
-    /// The dimensions of the left side, from 1, in which the loop variables stand.
+    /// The dimension of the left side, counted from 1, that each loop variable indexes.
     pub left_dimensions: BTreeMap<usize, usize>,
 }
 
 /// The loop variables.
 pub const VARIABLES: [&str; 3] = ["i", "j", "k"];
 
-/// An index in one of its spellings; `two` is a named constant.
+/// Writes an index in a random form. `two` is a named constant.
 fn spell(random: &mut Random, idioms: &mut Idioms, index: Index) -> String {
     let (variable, offset) = match index {
         Index::Absolute(2) if random.chance(50) => return "two".into(),
@@ -74,17 +74,17 @@ fn reference(random: &mut Random, idioms: &mut Idioms, array: &str, read: &[Inde
 pub enum Style {
     /// As in the paper.
     Plain,
-    /// With everything that is understood beyond it.
+    /// With all extensions to the paper.
     Idioms,
 }
 
-/// The kernel of a seed.
+/// Generates the kernel for a seed.
 pub fn kernel(seed: u64, style: Style) -> Kernel {
     let mut random = Random(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) ^ 0xD1B5);
     let depth = random.between(1, 3) as usize;
     let mut loops = Loops::pick(&mut random, style);
     let mut idioms = Idioms { enabled: style == Style::Idioms, ..Idioms::default() };
-    // What stands on the left must not depend on what statements of the loop set.
+    // The left side must not depend on scalars that the loop sets.
     idioms.has_statements = !loops.is_forall();
     let bounds: Vec<Bounds> = (0..depth).map(|_| *random.pick(&BOUNDS)).collect();
     if depth == 1 && loops == Loops::Counted {
@@ -211,7 +211,8 @@ impl Loops {
         matches!(self, Loops::Forall { .. })
     }
 
-    /// The loops over these bounds. FORALL counts what stands on the left, DO CONCURRENT what lies inside some loop.
+    /// Generates loops over these bounds. A FORALL takes the variables of the left side, and a DO CONCURRENT takes the
+    /// inner loops.
     fn nest(self, random: &mut Random, bounds: &[Bounds], left: &BTreeMap<usize, i64>) -> Nest {
         let all: Vec<(usize, Bounds)> = bounds.iter().copied().enumerate().collect();
         let outer = if self == Loops::Concurrent { random.below(bounds.len() as u64) as usize } else { 0 };
@@ -231,7 +232,7 @@ impl Loops {
     }
 }
 
-/// The indices of a read where a loop variable has so much added to it.
+/// Returns the plain subscripts of a read, with an offset added to one loop variable.
 fn written_plainly(read: &[Index], moving: usize, by: i64) -> Vec<String> {
     let index = |index: &Index| match *index {
         Index::Relative(variable, offset) if variable == moving => format!("{}{:+}", VARIABLES[variable], offset + by),
@@ -242,7 +243,7 @@ fn written_plainly(read: &[Index], moving: usize, by: i64) -> Vec<String> {
     read.iter().map(index).collect()
 }
 
-/// A function such as SUM of some elements in a row, which are read, too.
+/// Generates a reduction such as SUM over a few adjacent elements, and records their reads.
 fn window(random: &mut Random, array: &str, reads: &mut Vec<Read>) -> Option<String> {
     if random.chance(85) || array.starts_with("e%") || array.starts_with("w%") {
         return None;
@@ -269,7 +270,7 @@ fn window(random: &mut Random, array: &str, reads: &mut Vec<Read>) -> Option<Str
     Some(format!("{}({})", random.pick(&["sum", "maxval", "minval", "product"]), element(array, &indices)))
 }
 
-/// A read that makes that nothing can be said of an array; with it the read of `ix`, if there is one.
+/// Generates a read that makes the array unspecifiable. Also returns the read of `ix`, if there is one.
 fn unclear(random: &mut Random, array: &str, read: &[Index]) -> (String, Option<Read>) {
     let along = random.below(read.len() as u64) as usize;
     let (form, indirect) = *random.pick(&[
@@ -291,7 +292,7 @@ fn unclear(random: &mut Random, array: &str, read: &[Index]) -> (String, Option<
     (element(array, &indices), indirect.map(|offset| vec![Index::Relative(0, offset)]))
 }
 
-/// Reads of an array over one variable that is not on the left.
+/// Generates reads over a variable that does not occur on the left side.
 fn reads_apart(random: &mut Random, depth: usize, left: &BTreeMap<usize, i64>) -> Option<Vec<Read>> {
     let others: Vec<usize> = (0..depth).filter(|variable| !left.contains_key(variable)).collect();
     if left.is_empty() || others.is_empty() || random.chance(50) {
@@ -301,18 +302,18 @@ fn reads_apart(random: &mut Random, depth: usize, left: &BTreeMap<usize, i64>) -
     Some((0..random.between(1, 3)).map(|_| vec![Index::Relative(variable, random.between(-1, 1))]).collect())
 }
 
-/// A left side.
+/// The left side of a kernel.
 struct LeftSide {
     text: String,
     rank: usize,
     /// Offsets of the loop variables.
     offsets: BTreeMap<usize, i64>,
-    /// The dimensions in which they stand, from 1.
+    /// The dimension, counted from 1, that each loop variable indexes.
     dimensions: BTreeMap<usize, usize>,
 }
 
-/// An array with distinct loop variables in any order, some of them shifted, perhaps with constant dimensions; or a
-/// scalar.
+/// Generates a scalar, or an array element with distinct loop variables in any order. Some may have offsets, and some
+/// subscripts may be constants.
 fn left_side(random: &mut Random, idioms: &mut Idioms, depth: usize, needs_array: bool) -> LeftSide {
     if !needs_array && random.chance(15) {
         let (offsets, dimensions) = (BTreeMap::new(), BTreeMap::new());
@@ -336,7 +337,7 @@ fn left_side(random: &mut Random, idioms: &mut Idioms, depth: usize, needs_array
     LeftSide { text: reference(random, idioms, "out", &indices), rank: indices.len(), offsets, dimensions }
 }
 
-/// The dimensions of an array that is consistent with the left side: each runs over a loop variable or is constant.
+/// Chooses a loop variable or a constant for each dimension of an array, consistently with the left side.
 fn axes(random: &mut Random, depth: usize, left: &BTreeMap<usize, i64>) -> Vec<Option<usize>> {
     let mut axes: Vec<Option<usize>> = if left.is_empty() || random.chance(60) {
         (0..depth).map(Some).collect()
@@ -353,7 +354,7 @@ fn axes(random: &mut Random, depth: usize, left: &BTreeMap<usize, i64>) -> Vec<O
     axes
 }
 
-/// Reads of one array; single reads may have a constant where others run over a variable.
+/// Generates the reads of one array. A single read may have a constant where the others have a variable.
 fn reads(random: &mut Random, depth: usize, left: &BTreeMap<usize, i64>) -> Vec<Read> {
     let axes = axes(random, depth, left);
     let origin = |variable: usize| left.get(&variable).copied().unwrap_or(0);
@@ -375,7 +376,7 @@ fn reads(random: &mut Random, depth: usize, left: &BTreeMap<usize, i64>) -> Vec<
         }
         reads.push(read);
     }
-    // An array that is not read along each of its axes would be another one than was meant.
+    // At least one read must use each of the array's axes.
     if random.chance(50) || reads.iter().flatten().any(|index| matches!(index, Index::Absolute(_))) {
         let at_origin = |axis: &Option<usize>| match axis {
             Some(variable) => Index::Relative(*variable, origin(*variable)),
@@ -383,7 +384,7 @@ fn reads(random: &mut Random, depth: usize, left: &BTreeMap<usize, i64>) -> Vec<
         };
         reads.push(axes.iter().map(at_origin).collect());
     }
-    // Both orders of two variables of the left side: each dimension follows now one, now the other.
+    // Use two variables of the left side in both orders, so that each dimension follows both.
     let on_left: Vec<usize> =
         (0..axes.len()).filter(|&at| axes[at].is_some_and(|variable| left.contains_key(&variable))).collect();
     if let [one, .., other] = on_left.as_slice()
@@ -396,7 +397,7 @@ fn reads(random: &mut Random, depth: usize, left: &BTreeMap<usize, i64>) -> Vec<
     reads
 }
 
-/// The loop body: terms stand in the root itself, or reach it through scalars, chains of scalars and branches.
+/// Generates the loop body. Terms appear in the root itself, or reach it through scalars and branches.
 fn statements(random: &mut Random, left: &str, mut pending: Vec<String>) -> Vec<String> {
     let mut body: Vec<String> = Vec::new();
     let mut ready: Vec<String> = Vec::new();
@@ -426,7 +427,7 @@ fn statements(random: &mut Random, left: &str, mut pending: Vec<String>) -> Vec<
         }
         ready.push(name);
     }
-    // A scalar that is used twice was read once.
+    // Using a scalar twice still counts as one read.
     if let Some(scalar) = ready.iter().find(|term| term.starts_with('t')).cloned() {
         ready.push(scalar);
     }

@@ -1,11 +1,14 @@
-//! The whole pipeline against an oracle: random kernels whose reads are known are printed as Fortran in both forms, and
-//! what is inferred must be what was put in.
+//! Tests the whole pipeline against an oracle. Random, valid kernels with known reads are printed in both source forms,
+//! and the inferred specifications must match those reads.
 //!
-//! The oracle knows nothing of intervals or unions: it decides membership point by point on a window. What is written
-//! is plain code of the paper ([`kernel`]); the same with all that is understood beyond it: indices that are computed,
-//! periodic, clamped or carried over ([`idioms`]), arrays that are allocated, parts of structures, pointers or
-//! associate names, with lower bounds of any kind ([`storage`]), reads in functions of this file and others
-//! ([`functions`]), DO CONCURRENT and FORALL ([`program`]); or array syntax ([`sections`]). All of it is valid Fortran.
+//! The oracle does not use intervals or unions. It tests membership point by point in a window. The kernels cover:
+//!
+//! - the plain code of the paper ([`kernel`]);
+//! - computed, periodic, clamped and carried indices ([`idioms`]);
+//! - allocatable arrays, components, pointers and associate names, with any lower bounds ([`storage`]);
+//! - reads in functions of the same or another file ([`functions`]);
+//! - DO CONCURRENT and FORALL ([`program`]);
+//! - array syntax ([`sections`]).
 
 mod functions;
 mod idioms;
@@ -36,7 +39,7 @@ fn inference_understands_array_syntax() {
     judge_all(sections::kernel);
 }
 
-/// The kernels of a style, in both forms.
+/// Tests all kernels of one style, in both source forms.
 fn judge_all(kernel_of: impl Fn(u64) -> Kernel) {
     for seed in 0..KERNELS {
         let kernel = kernel_of(seed);

@@ -2,27 +2,24 @@
 
 use super::kernel::VARIABLES;
 
-/// First index, last index and step (none: 1) of a loop.
+/// The first index, last index and step of a loop. An empty step means 1.
 pub type Bounds = (&'static str, &'static str, &'static str);
 
-/// The loops around a computation: DO loops, and perhaps a construct inside them that counts several variables at once.
+/// The loops around a computation: DO loops, and optionally an inner construct with several indices.
 #[derive(Default)]
 pub struct Nest {
     /// The variables of DO loops, outer ones first.
     pub counted: Vec<(usize, Bounds)>,
-    /// The construct.
+    /// The inner construct.
     pub indexed: Option<Indexed>,
 }
 
 /// DO CONCURRENT or FORALL.
 pub struct Indexed {
-    /// Its keyword.
     pub keyword: &'static str,
-    /// Its indices.
     pub indices: Vec<(usize, Bounds)>,
-    /// Its mask.
     pub mask: Option<String>,
-    /// Whether it is the FORALL statement, which holds its assignment itself.
+    /// Whether it is a FORALL statement rather than a construct.
     pub is_statement: bool,
 }
 
@@ -36,7 +33,7 @@ impl Indexed {
         format!("{} ({})", self.keyword, indices.join(", "))
     }
 
-    /// The construct around a body.
+    /// Wraps a body in the construct.
     fn around(&self, body: &[String]) -> Vec<String> {
         if self.is_statement {
             return vec![format!("{} {}", self.header(), body.join(""))];
@@ -53,21 +50,18 @@ pub struct Program {
     pub dummies: Vec<String>,
     /// The modules that it uses.
     pub uses: Vec<String>,
-    /// Declarations.
     pub declarations: Vec<String>,
     /// Statements before the loops.
     pub before: Vec<String>,
-    /// The loops.
     pub nest: Nest,
-    /// The statements in the innermost one.
+    /// The statements in the innermost loop.
     pub body: Vec<String>,
-    /// Statements behind the loops.
+    /// Statements after the loops.
     pub after: Vec<String>,
     /// Internal procedures.
     pub contained: Vec<String>,
-    /// Statement functions.
     pub statement_functions: Vec<String>,
-    /// What comes before the program: modules.
+    /// The modules that precede the program.
     pub modules: Vec<String>,
 }
 
@@ -93,7 +87,7 @@ impl Program {
         }
     }
 
-    /// In free form.
+    /// Prints the program in free form.
     pub fn free_form(&self) -> String {
         let mut lines = self.modules.clone();
         lines.push(self.heading());
@@ -122,7 +116,7 @@ impl Program {
         lines.join("\n") + "\n"
     }
 
-    /// The same in fixed form: one label ends all DO loops, lines are cut where they are full.
+    /// Prints the program in fixed form. One label ends all DO loops, and long lines are continued.
     pub fn fixed_form(&self) -> String {
         let statement = |text: &String| format!("      {}", text.to_uppercase().trim_start());
         let mut lines: Vec<String> = self.modules.iter().map(statement).collect();
@@ -151,7 +145,7 @@ impl Program {
     }
 }
 
-/// A line of fixed form with as many continuation lines as it needs.
+/// Splits a statement into fixed-form continuation lines.
 fn cut(line: &str) -> String {
     let (first, mut rest) = line.split_at(line.len().min(72));
     let mut cut = first.to_string();

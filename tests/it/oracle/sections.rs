@@ -1,4 +1,4 @@
-//! Kernels in array syntax: what is a loop variable elsewhere is here a section, by its position.
+//! Generates kernels in array syntax. The n-th section of a reference takes the role of the n-th loop variable.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,44 +9,45 @@ use super::program::{Indexed, Nest, Program};
 use super::storage::{Array, Dimension, Structures, store};
 use crate::common::random::Random;
 
-/// Where the sections begin that lie at the positions themselves.
+/// The first index of a section with offset 0.
 const FIRST: i64 = 3;
-/// How many elements they span.
+/// The number of elements that a section spans.
 const LENGTH: i64 = 71;
 
-/// What all sections of a kernel have in common.
+/// The properties that all sections of a kernel share.
 struct Shape {
     /// The number of axes: dimensions of the left side that are sections.
     rank: usize,
     /// Whether there is a loop over one more dimension.
     has_loop: bool,
-    /// Whether sections begin at `lo`, which is not known.
+    /// Whether sections begin at the unknown value `lo`.
     is_symbolic: bool,
     /// The stride along each axis.
     strides: Vec<i64>,
 }
 
-/// An array with what its dimensions run over.
+/// An array with the axis of each dimension.
 struct Laid {
     array: Array,
-    /// The axes (by number, the loop's variable last), or none where the index is constant or all is reduced.
+    /// The axis of each dimension, or `None` if the index is constant or reduced. The loop variable has the last
+    /// number.
     axes: Vec<Option<usize>>,
     /// For each dimension whether it is as long as the sections.
     exact: Vec<bool>,
     /// Whether the dimension without an axis is summed up.
     is_reduced: bool,
-    /// Whether its dimensions are turned by TRANSPOSE.
+    /// Whether TRANSPOSE swaps its dimensions.
     is_turned: bool,
 }
 
-/// One dimension of a read as it is written: a section from a position on, which a function moves further.
+/// One dimension of a read: the start of its section, and the shift that a function adds.
 #[derive(Clone, Copy)]
 struct Part {
     start: i64,
     shift: i64,
 }
 
-/// The kernel of a seed: an assignment to sections, perhaps in a loop over one more dimension.
+/// Generates the kernel for a seed: an assignment to a section, possibly in a loop over one more dimension.
 pub fn kernel(seed: u64) -> Kernel {
     let mut random = Random(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) ^ 0x5EC7);
     let random = &mut random;
@@ -97,7 +98,7 @@ pub fn kernel(seed: u64) -> Kernel {
             parts.iter_mut().for_each(|part| part.shift = 0);
             let text = reference(random, &shape, &laid, &parts);
             let mut unclear = *random.pick(&["reshape(#, shape(#))", "cshift(#, ishift)", "eoshift(#, ishift+1)"]);
-            // Of what is summed up all is read, however it is moved.
+            // A sum reads the whole dimension, whatever its shift.
             if laid.is_reduced && laid.axes.first() == Some(&None) {
                 unclear = "reshape(#, shape(#))";
             }
@@ -115,7 +116,7 @@ pub fn kernel(seed: u64) -> Kernel {
     let target_text = reference(random, &shape, &target, &at_left);
     program.body = body(random, &target_text, &mask, &terms);
     if shape.has_loop {
-        // The only loop of the program counts with the first loop variable.
+        // The program's only loop uses the first loop variable.
         let variable = (0, ("10", "80", ""));
         let concurrent = Indexed { keyword: "do concurrent", indices: vec![variable], mask: None, is_statement: false };
         program.nest = match random.chance(20) {
@@ -200,8 +201,8 @@ fn lay(
     Laid { array, axes, exact, is_reduced, is_turned }
 }
 
-/// The axes of an array that is read: those of the left side in order, or turned; the loop's variable and a constant
-/// anywhere.
+/// Chooses the axes of an array that is read. They follow the left side or are transposed. The loop variable and a
+/// constant may be anywhere.
 fn axes_of_read(random: &mut Random, shape: &Shape) -> Vec<Option<usize>> {
     let mut axes: Vec<Option<usize>> = (0..shape.rank).map(Some).collect();
     if random.chance(30) {
@@ -216,7 +217,7 @@ fn axes_of_read(random: &mut Random, shape: &Shape) -> Vec<Option<usize>> {
     axes
 }
 
-/// A dimension that is as long as the sections can begin at its lower bound only.
+/// Returns the section for a dimension of exactly the sections' length, which must start at its lower bound.
 fn exact(laid: &Laid, dimension: usize) -> Part {
     Part { start: laid.array.lower[dimension] - FIRST, shift: 0 }
 }
@@ -236,7 +237,7 @@ fn parts(random: &mut Random, shape: &Shape, laid: &Laid, left: &BTreeMap<usize,
     found
 }
 
-/// What is read so.
+/// Returns the offsets that these parts read.
 fn read_of(shape: &Shape, laid: &Laid, parts: &[Part]) -> Read {
     let index = |(axis, part): (&Option<usize>, &Part)| match axis {
         Some(axis) if *axis < shape.rank => Index::Relative(*axis, part.start + part.shift * shape.strides[*axis]),
@@ -247,7 +248,7 @@ fn read_of(shape: &Shape, laid: &Laid, parts: &[Part]) -> Read {
     laid.axes.iter().zip(parts).map(index).collect()
 }
 
-/// One read, in one of its spellings.
+/// Writes one read in a random form.
 fn term(random: &mut Random, shape: &Shape, laid: &Laid, parts: &[Part]) -> String {
     let is_unmoved = parts.iter().all(|part| part.shift == 0);
     if shape.rank == 1 && is_unmoved && !laid.is_reduced && random.chance(15) {
@@ -283,7 +284,8 @@ fn term(random: &mut Random, shape: &Shape, laid: &Laid, parts: &[Part]) -> Stri
     }
 }
 
-/// One read as an array constructor, whose implied DO runs over the section; the first element may be another one.
+/// Writes one read as an array constructor with an implied DO over the section. Its first element may be a separate
+/// item.
 fn constructor(random: &mut Random, shape: &Shape, laid: &Laid, parts: &[Part]) -> String {
     let variable = "n9";
     let stride = shape.strides[0];
@@ -293,7 +295,7 @@ fn constructor(random: &mut Random, shape: &Shape, laid: &Laid, parts: &[Part]) 
     for (axis, part) in laid.axes.iter().zip(parts) {
         indices.push(match axis {
             Some(axis) if *axis < shape.rank => {
-                // The index is moved between the bounds and the subscript.
+                // Split the offset between the bounds and the subscript.
                 let moved = random.between(-1, 1);
                 let from = FIRST + part.start - moved + skipped * stride;
                 bounds = match shape.is_symbolic {
@@ -312,7 +314,7 @@ fn constructor(random: &mut Random, shape: &Shape, laid: &Laid, parts: &[Part]) 
     format!("[{before}({item}, {variable} = {}, {}{stride})]", bounds.0, bounds.1)
 }
 
-/// An expression whose dimensions are those of an array, brought into the order of the left side.
+/// Reorders the dimensions of an expression to match the left side.
 fn turned(shape: &Shape, laid: &Laid, text: String) -> String {
     let mut text = text;
     if laid.is_reduced {

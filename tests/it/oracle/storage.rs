@@ -1,5 +1,5 @@
-//! Where arrays live: declared, allocated, parts of structures, associate names, pointers; with lower bounds of any
-//! kind.
+//! Generates the storage of arrays: declarations, allocations, components, associate names and pointers, with any lower
+//! bounds.
 
 use super::program::Program;
 use crate::common::random::Random;
@@ -8,30 +8,29 @@ use crate::common::random::Random;
 pub struct Array {
     /// The name that a specification gives it.
     pub name: String,
-    /// Its lower bounds.
     pub lower: Vec<i64>,
     /// Whether it is allocatable.
     pub is_allocatable: bool,
-    /// Whether it is declared with these bounds: explicitly, as a whole.
+    /// Whether it is a whole explicit-shape array with these bounds.
     pub is_explicit: bool,
-    /// Whether specification part and internal procedures see it: it is no associate name.
+    /// Whether the specification part and internal procedures can see it. They cannot see an associate name.
     pub is_visible: bool,
 }
 
 /// Components of the structures of a program.
 #[derive(Default)]
 pub struct Structures {
-    /// Of `s`.
+    /// The components of `s`.
     single: Vec<String>,
-    /// Of each element of `e`.
+    /// The components of each element of `e`.
     elements: Vec<String>,
-    /// Of the component `nb` of each element of `w`.
+    /// The components of `nb` in each element of `w`.
     inner: Vec<String>,
-    /// Whether `s` has the other name `ps`, too.
+    /// Whether `ps` is an alias of `s`.
     has_other_name: bool,
 }
 
-/// The extent of a dimension of which nothing else is wanted.
+/// The default extent of a dimension.
 pub const EXTENT: i64 = 99;
 
 /// One dimension of an array.
@@ -44,19 +43,19 @@ pub struct Dimension {
 }
 
 impl Dimension {
-    /// With a lower bound of any kind.
+    /// Returns a dimension with a random lower bound.
     pub fn any(random: &mut Random) -> Self {
         Dimension { lower: if random.chance(60) { 1 } else { random.between(-3, 4) }, extent: EXTENT, is_index: true }
     }
 }
 
-/// An array that is declared plainly.
+/// Declares an ordinary array.
 pub fn plain(program: &mut Program, name: &str, rank: usize) -> Array {
     program.declarations.push(format!("real :: {name}({})", vec!["99"; rank].join(",")));
     Array { name: name.into(), lower: vec![1; rank], is_allocatable: false, is_explicit: true, is_visible: true }
 }
 
-/// An array of this form, somewhere. Where the bounds can't be chosen they begin at 1.
+/// Creates an array with a random kind of storage. Bounds that cannot be chosen begin at 1.
 pub fn store(
     random: &mut Random,
     program: &mut Program,
@@ -119,13 +118,12 @@ pub fn store(
     }
 }
 
-/// An array that gets another name, as a whole or in part.
+/// An array that is accessed, wholly or in part, through an alias.
 struct Target {
-    /// Its bounds.
     bounds: String,
-    /// What is named of it.
+    /// The section that the alias refers to.
     section: String,
-    /// The lower bounds under the other name.
+    /// The lower bounds of the alias.
     lower: Vec<i64>,
 }
 
@@ -147,7 +145,7 @@ impl Target {
     }
 }
 
-/// A pointer to an array, to a section of one, or with bounds of its own.
+/// Generates a pointer to an array or a section, possibly with its own bounds.
 fn pointer(random: &mut Random, program: &mut Program, name: &str, dimensions: &[Dimension]) -> Array {
     let target = Target::pick(random, dimensions);
     program.declarations.push(format!("real, target :: {name}({})", target.bounds));
@@ -164,7 +162,7 @@ fn pointer(random: &mut Random, program: &mut Program, name: &str, dimensions: &
     Array { name: format!("p{name}"), lower, is_allocatable: false, is_explicit: false, is_visible: true }
 }
 
-/// Bounds of an explicit shape.
+/// Formats the bounds of an explicit shape.
 pub fn explicit(dimensions: &[Dimension]) -> String {
     let bounds = |dimension: &Dimension| match dimension.lower {
         1 => dimension.extent.to_string(),
@@ -174,14 +172,14 @@ pub fn explicit(dimensions: &[Dimension]) -> String {
 }
 
 impl Array {
-    /// A reference to an element or a section of it.
+    /// Formats a reference to an element or a section.
     pub fn subscripted(&self, indices: &[String]) -> String {
         element(&self.name, indices)
     }
 }
 
 impl Structures {
-    /// Declares them, and gives `s` its other name.
+    /// Declares the structures, and the alias of `s`.
     pub fn declare(self, program: &mut Program) {
         let mut lines = Vec::new();
         let mut declare = |kind: &str, variable: &str, components: &[String]| {
@@ -206,7 +204,7 @@ impl Structures {
     }
 }
 
-/// A reference to an element of an array.
+/// Formats a reference to an array element.
 pub fn element(array: &str, indices: &[String]) -> String {
     match array.split_once('%') {
         Some((base @ ("e" | "w"), component)) => {
