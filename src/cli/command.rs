@@ -65,7 +65,7 @@ pub enum Command {
         args_conflicts_with_subcommands = true,
         subcommand_negates_reqs = true,
         disable_help_subcommand = true,
-        // A study compares nothing.
+        // A survey uses no solver.
         mut_arg("solver", |solver| solver.hide(true))
     )]
     Survey(SurveyArguments),

@@ -45,7 +45,7 @@ pub(super) const SUBROUTINES: &[Intrinsic] = rows! {
     LibrarySubroutine getenv(name, value: out);
     LibrarySubroutine getlog(c: out);
     LibrarySubroutine hostnm(c: out [status: out]);
-    // With one argument an array (GNU), with three month, day and year (DEC).
+    // The GNU form takes one array. The DEC form takes the month, the day and the year.
     LibrarySubroutine idate(values: out [day: out, year: out]);
     LibrarySubroutine itime(values: out);
     PureSubroutine move_alloc(from: inout, to: out [stat: out, errmsg: inout]) -> Elemental;
@@ -64,7 +64,7 @@ pub(super) const SUBROUTINES: &[Intrinsic] = rows! {
     LibrarySubroutine system(command [status: out]);
     Subroutine system_clock([count: out, count_rate: out, count_max: out]);
     LibrarySubroutine time(time: out);
-    // In the other form TOKENS and SEPARATOR are FIRST and LAST.
+    // In the other form, TOKENS and SEPARATOR are called FIRST and LAST.
     PureSubroutine tokenize(string, set, tokens: out [separator: out]);
     LibrarySubroutine unlink(path [status: out]);
 };

@@ -460,7 +460,7 @@ impl<'t> EffectCollector<'t> {
                 branches.iter().for_each(|(_, value)| self.passed(value));
                 self.passed(otherwise);
             }
-            // Values.
+            // These expressions are plain values.
             ExpressionKind::Literal(_)
             | ExpressionKind::Complex(_)
             | ExpressionKind::Substring(..)

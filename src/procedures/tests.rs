@@ -116,7 +116,7 @@ fn an_intrinsic_subroutine_changes_what_its_intents_say() {
     check("call random_seed(put=a)", &[], &[], false);
     check("call mvbits(i, 0, 4, n, 0)", &["n"], &[], false);
     check("call system_clock(count_max=n)", &["n"], &["n"], false);
-    // A program may have a SECOND of its own.
+    // A program may define its own SECOND.
     check("call second(x)", &["x"], &[], true);
 }
 

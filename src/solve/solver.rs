@@ -67,7 +67,7 @@ pub(super) fn towards_zero(mut witness: Vec<i64>, left: &Unf<IntegerSet>, right:
     let mut tests = Budget::new(MAX_TESTS);
     let cost_of_test = left.schemes().len() + right.schemes().len();
     for dimension in 0..witness.len() {
-        // Membership can change at an end of a range only.
+        // Membership can change only at the end of a range.
         let components = left.schemes().iter().chain(right.schemes()).map(|scheme| &scheme.components[dimension]);
         let ranges = components.filter_map(|component| match component {
             Component::Within(set) => Some(set.ranges()),

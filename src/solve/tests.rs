@@ -105,7 +105,7 @@ fn queries_are_remembered_whatever_the_order() {
     for offsets in [[-1, 0, 1], [1, 0, -1], [0, 1, -1]] {
         assert_eq!(compare(&mut memo.before(Native::default()), &reads(&offsets), &centered(1)), Comparison::Same);
     }
-    // Both sides coalesce to one form, so even the two directions are one question.
+    // Both sides coalesce to the same form, so both directions share one query.
     assert_eq!(memo.queries(), 1);
 }
 
@@ -181,12 +181,12 @@ proptest! {
 
     #[test]
     fn native_and_z3_agree_with_brute_force((left, right, shared) in (1usize..=5).prop_flat_map(|rank| (union(rank), union(rank), any::<bool>()))) {
-        // Every second pair is one of inclusion, which chance alone rarely gives.
+        // In every second pair, one set contains the other. Random pairs rarely do.
         let right = if shared { right.union(&left) } else { right };
         let (mut native, mut z3) = (Native::default(), Z3::default());
         let outside = window(left.rank()).iter().any(|point| left.holds(point) && !right.holds(point));
         let (of_native, of_z3) = (native.difference(&left, &right), z3.difference(&left, &right));
-        // Also the witness is the same.
+        // The witness is the same too.
         prop_assert_eq!(&of_native, &of_z3);
         for answer in [of_native, of_z3] {
             match answer {

@@ -54,7 +54,7 @@ impl Solver for Z3 {
         }
         require_room();
         let offsets: Vec<Int> = (0..left.rank()).map(|dimension| Int::new_const(dimension as u32)).collect();
-        // For the logic named, Z3 starts an order of magnitude faster than for all logics.
+        // Z3 starts ten times faster if the logic is named.
         let solver = ::z3::Solver::new_for_logic("QF_LIA").unwrap_or_default();
         let mut limit = Params::new();
         limit.set_u32("rlimit", self.resources);

@@ -78,7 +78,7 @@ impl ExpressionContext<'_> {
 
     /// The value of an integer constant expression.
     pub fn constant(&self, expression: &Expression) -> Option<i64> {
-        // With a kind the value may be too large for it.
+        // A value with a kind parameter may be too large for that kind.
         if let ExpressionKind::Literal(Literal { kind: LiteralKind::Integer(Some(value)), text }) = &expression.kind
             && !self.tree.names.text(*text).contains('_')
         {

@@ -102,7 +102,7 @@ impl ValueContext<'_> {
             return None;
         }
         if !self.memo.under_way.borrow_mut().insert(key) {
-            // It depends on itself.
+            // The variable depends on itself.
             return None;
         }
         let found =
@@ -309,7 +309,7 @@ impl ValueContext<'_> {
     /// Returns whether a variable may change other than through its own name in this unit.
     fn changes_unseen(&self, extent: LoopOrUnit, symbol: SymbolId) -> bool {
         let of = self.resolved.symbol(symbol);
-        // COMMON and module variables can be changed by any procedure, the host's by its internal ones.
+        // Any procedure can change COMMON and module variables, and internal procedures can change their host's.
         let is_shared = of.in_common || of.use_associated || of.is_doubtful;
         let by_calls = (is_shared || self.changed_by_internal.contains(&symbol)) && of.intent != Some(Intent::In);
         let has_other_names = |other: &Symbol| other.equivalenced || other.is_pointer || other.is_target;

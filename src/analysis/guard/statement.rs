@@ -220,7 +220,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let uses = &self.statement().uses;
         let is_elementwise = |used: &ArrayUse| match used.role {
             UseKind::Read | UseKind::Write => true,
-            // `allocate (a, source=b)` gives it the shape of another one, and MOVE_ALLOC too.
+            // `allocate (a, source=b)` and MOVE_ALLOC take the shape from another array.
             UseKind::Allocate => used.subscripts.is_none(),
             UseKind::Argument(ref procedure, _) => {
                 intrinsics::subroutine(procedure).is_some_and(|subroutine| subroutine.shape == ResultShape::Elemental)

@@ -202,7 +202,7 @@ fn renamed_units_files_and_arrays_are_the_same() {
     let comparison = compare(snapshot(&[("old.f90", STEP)]), snapshot(&[("sub/new.f90", &now)]));
     assert_eq!(comparison.units, 1);
     assert_eq!(lines(&comparison, UseClass::StillOld), [6, 6, 6, 6, 11]);
-    // Where the old one is still there, the other is new.
+    // If the old unit still exists, the other one is new.
     let both = format!("{STEP}{now}");
     let comparison = compare(snapshot(&[("old.f90", STEP)]), snapshot(&[("old.f90", &both)]));
     assert!(reported(&comparison).is_empty(), "{:?}", reported(&comparison));

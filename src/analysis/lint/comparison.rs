@@ -104,7 +104,7 @@ fn tokens(source: &Prescanned, statement: &LogicalStatement, elements: &[Subscri
         let span = source.span(start, end);
         if first != b' ' {
             let cooked = || source.cooked[start as usize..end as usize].to_vec();
-            // Every token out of a macro has the span of the macro's name.
+            // Every token from a macro expansion has the span of the macro's name.
             let spelling = source
                 .part_of(statement, span)
                 .filter(|text| !statement.from_macro || text.eq_ignore_ascii_case(&cooked()));

@@ -219,7 +219,7 @@ fn direct<'f>(access: &DataAccess, statement: &StatementKind) -> Option<CertainA
     let is_write = match access.kind {
         AccessKind::Read => return Some(CertainAccess { data, callee: None, is_hidden: false }),
         AccessKind::MayRead | AccessKind::Inquire => false,
-        // The variable of an implied DO is private, and cannot be told from a scalar input item here.
+        // The variable of an implied DO is private, and cannot be distinguished from a scalar input item here.
         AccessKind::Write => !(is_io && access.subscripts.is_empty()),
         AccessKind::Allocate | AccessKind::Deallocate => {
             data.subscripts.fill(AccessSubscript::Range(SymbolicRange::default()));

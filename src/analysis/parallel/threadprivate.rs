@@ -68,7 +68,7 @@ fn declared_names(tree: &Tree, directives: &Directives) -> ThreadprivateNames {
         let names = clause.references().map(|reference| &reference.parts[0].name).chain(&clause.blocks);
         words.extend(names.map(|name| directives.names.text(name.name).to_owned()));
     }
-    // The directive often stands in a branch for `_OPENMP`, or has continuation lines in other branches.
+    // The directive is often in a branch for `_OPENMP`, or has continuation lines in other branches.
     for &span in &tree.source.inactive {
         let text = tree.source.texts.bytes(span).to_ascii_lowercase();
         if memchr::memmem::find(&text, b"threadprivate").is_some() {

@@ -123,7 +123,7 @@ fn integers(operator: FormulaOperator, left: i64, right: i64) -> Option<i64> {
 /// The number that a constant is.
 pub fn number(formula: &Formula) -> Option<f64> {
     match formula.kind() {
-        // Larger ones may not be exact.
+        // Larger integers may not be exact as reals.
         Kind::Integer(value) if value.unsigned_abs() <= 1 << 53 => Some(*value as f64),
         Kind::Real(real) => Some(real.value()),
         _ => None,
@@ -140,7 +140,7 @@ fn reals(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option<F
         return None;
     }
     let (one, other) = (number(left)?, number(right)?);
-    // A value of 64 bits rounded to 32 is the rounded result (Figueroa 1995), powers apart.
+    // Rounding a 64-bit result to 32 bits gives the correctly rounded result, except for powers (Figueroa 1995).
     let result = match operator {
         FormulaOperator::Add => one + other,
         FormulaOperator::Subtract => one - other,

@@ -160,7 +160,7 @@ impl Encoding {
         if !is_real(left) || !is_real(right) {
             return None;
         }
-        // -1, 0, 1: less, equal, greater; anything else: no order.
+        // -1, 0 and 1 mean less, equal and greater. Any other value means unordered.
         let (of, left, right) = if left > right {
             (SignedRelation { relation: of.relation.reversed(), ..of }, right, left)
         } else {

@@ -18,7 +18,7 @@ pub fn normal_ends(unit: &PreconditionContext<'_>, failures: &Failures) -> Vec<N
         let id = unit.flow.statements[position];
         let kind = &unit.tree.statements[id].kind;
         let is_in_action = matches!(kind, StatementKind::If { .. });
-        // Where it does not fail, it ends.
+        // The callee ends the program wherever it does not fail.
         let passes = || {
             let own = failures.all.iter().find(|failure| {
                 failure.position == position && failure.is_in_action == is_in_action && failure.via.is_empty()
@@ -37,7 +37,7 @@ pub fn normal_ends(unit: &PreconditionContext<'_>, failures: &Failures) -> Vec<N
         unit.each_function(id, &mut |reference| {
             let is_called = called.is_some_and(|called| std::ptr::eq(called, reference));
             if let Some(passes) = of_callee(unit, id, reference).filter(|_| !is_called) {
-                // It is not asked whether the function is evaluated.
+                // The analysis does not decide whether the function is evaluated.
                 let passes = any([unit.unknown_truth(id), passes]);
                 add(false, passes.clone(), Some(not(&passes)));
             }

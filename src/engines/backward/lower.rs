@@ -91,7 +91,7 @@ impl PreconditionContext<'_> {
             return None;
         }
         if operators.first() == Some(&BinaryOperator::Power) {
-            // They associate to the right.
+            // Powers associate to the right.
             let mut made = operands.pop()?;
             while let Some(base) = operands.pop() {
                 made = build::arithmetic(FormulaOperator::Power, base, made);
@@ -400,7 +400,7 @@ impl PreconditionContext<'_> {
         let result = procedure.result.as_ref()?;
         let binding = super::bind::ArgumentAssociation::new(self, &callee, &procedure);
         let made = binding.formula(result);
-        // It speaks of the values before the call, and stands in a formula of those behind it.
+        // The result refers to the values before the call, but is used in a formula about the values after it.
         let is_stable = self.is_unchanging(statement, &callee) || self.call(&made, &callee) == made;
         let is_whole = made.rank() > 0 || !binding.is_elemental();
         (is_stable && is_whole && !matches!(made.kind(), Kind::Unknown(_))).then_some(made)

@@ -235,7 +235,7 @@ impl FailingStatement<'_, '_> {
         let is_passed_on =
             |requirement: &&Requirement| requirement.via.is_empty() || !requirement.condition.has_unknown();
         let passed_on = procedure.requirements.iter().filter(is_near).filter(is_passed_on);
-        // A STOP without a text says what the last call on the way to it is given.
+        // A STOP without a message reports the strings that the last call on its path passes.
         let texts = || self.texts(callee.site.reference?);
         let bound = passed_on.map(|requirement| Failure {
             position: self.position,

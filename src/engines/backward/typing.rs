@@ -46,7 +46,7 @@ fn rank_of_element(array: &Formula, subscripts: &[FormulaSubscript]) -> u8 {
             FormulaSubscript::Section(..) => 1,
         })
         .sum();
-    // Of `a%b(i)` the object may be an array, too.
+    // In `a%b(i)`, the object `a` may be an array too.
     let of_objects = match array.kind() {
         Kind::Component(object, _) => object.rank(),
         _ => 0,
@@ -69,7 +69,7 @@ fn of_call(name: &str, arguments: &[Formula]) -> (Type, u8) {
     let first = arguments.first().map_or(Type::Other, Formula::type_);
     let most = arguments.iter().map(Formula::rank).max().unwrap_or(0);
     let Some(function) = intrinsics::function(name) else {
-        // Those of the module IEEE_ARITHMETIC.
+        // The inquiry functions of the module IEEE_ARITHMETIC.
         let is_test = matches!(name, "is_nan" | "ieee_is_nan" | "ieee_is_finite");
         return (if is_test { Type::Logical } else { first }, most);
     };

@@ -315,7 +315,7 @@ pub fn explicit_arguments<'a>(point: &mut Point<'_, '_>, call: &ProcedureCall<'a
         let Some(at) = at else { continue };
         let (Some(dummy), Some(actual)) = (callee.dummies.get(at), argument.expression()) else { continue };
         let Some(dimensions) = dummy.dimensions.as_ref().filter(|_| dummy.is_explicit) else { continue };
-        // Without an upper bound the storage that is there is all that is wanted.
+        // Without an upper bound, the dummy argument needs only the storage that exists.
         let Some(distances) = dimensions.iter().map(DimensionBounds::distance).collect::<Option<Vec<Term>>>() else {
             continue;
         };

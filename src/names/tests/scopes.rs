@@ -100,7 +100,7 @@ fn interface_bodies_have_no_host_unless_imported() {
         let SymbolKind::Subroutine { interface: Some(interface) } = &symbol.kind else { panic!("{symbol:?}") };
         interface.dummies[0].shape.clone().expect("an array").bounds[0].upper
     };
-    // The undeclared `n` of `f` is its own, whose value nobody knows; `f` does not mention it in a declaration.
+    // The undeclared `n` in `f` is a local variable with an unknown value, and no declaration in `f` uses it.
     assert_eq!((upper("g"), upper("h")), (Some(3), Some(3)));
 }
 

@@ -137,7 +137,7 @@ fn irregular_reads_take_bounded_time() {
             let reads: Vec<_> = (0..count).map(|_| read(&(0..rank).map(|_| offset()).collect::<Vec<_>>())).collect();
             let start = Instant::now();
             let inferred = infer_regions(&reads, RegionLanguage::Paper);
-            // In the debug build on a busy machine; a tenth of it is usual.
+            // This limit is for a debug build on a busy machine. The usual time is a tenth of it.
             assert!(start.elapsed() < Duration::from_secs(40), "{rank} {count} {reach}: {:?}", start.elapsed());
             let (Inferred::Exact(around) | Inferred::Bounds { at_most: around, .. }) = &inferred else { continue };
             let point = |read: &crate::region::SubscriptScheme| -> Vec<i64> {

@@ -129,7 +129,7 @@ fn irregular_reads_take_bounded_time() {
         let reads = places(&reads.iter().map(Vec::as_slice).collect::<Vec<_>>());
         let start = Instant::now();
         let found = infer_regions(&reads, RegionLanguage::Extended);
-        // In the debug build on a busy machine; a tenth of it is usual.
+        // This limit is for a debug build on a busy machine. The usual time is a tenth of it.
         assert!(start.elapsed() < Duration::from_secs(60), "{rank} {count} {reach}: {:?}", start.elapsed());
         let (Inferred::Exact(around) | Inferred::Bounds { at_most: around, .. }) = &found else { continue };
         let point = |read: &SubscriptScheme| -> Vec<i64> {

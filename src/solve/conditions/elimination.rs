@@ -97,7 +97,7 @@ fn eliminate_equality(
         let opposite = sum.clone().checked_mul(-1)?;
         return Some(sums.add(sum).is_some() && sums.add(opposite).is_some());
     };
-    // With the coefficient 1 or -1 a multiple of the equality takes the variable out of another sum.
+    // If the coefficient is 1 or -1, adding a multiple of the equality eliminates the variable from another sum.
     let without =
         |other: &Row| other.clone().checked_add_multiple(&sum, other.coefficient(&variable).checked_mul(-factor)?);
     for other in zero.iter_mut().filter(|other| other.coefficient(&variable) != 0) {

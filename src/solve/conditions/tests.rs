@@ -152,7 +152,7 @@ fn what_bounds_ask_is_decided_natively() {
     let same = Condition::equal(&extent, &n).expect("small");
     let positive = at_most(&constant(1), &n);
     assert_eq!(solver.satisfiable(&Condition::all([same, positive])), Satisfiable::No);
-    // mod(i, 12) from 0 on is not in 1..12 everywhere.
+    // For i >= 0, mod(i, 12) is not always in 1..12.
     let month = remainder(&i, &constant(12)).expect("defined");
     let outside = Condition::less(&month, &constant(1)).expect("small");
     let inside = at_most(&constant(1), &i);

@@ -96,7 +96,7 @@ impl Builder {
                     self.close_unended(id);
                 }
                 None => match self.units.last() {
-                    // A requirement has the interfaces of its parameters in it.
+                    // A REQUIREMENT contains the interfaces of its parameters.
                     Some(unit) if self.is_template_without_contains(unit.id) => break UnitKind::InterfaceBody,
                     Some(unit) if self.tree.units[unit.id].contains.is_none() => self.close_unit_unended(id),
                     _ => break kind,

@@ -43,7 +43,7 @@ fn part<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Part> {
     while rest.first() == Some(&b'(') {
         let (next, list) = argument_list(cx, rest)?;
         if lists.is_empty() {
-            // A second one is rare.
+            // A second argument list is rare.
             lists = ThinVec::with_capacity(1);
         }
         lists.push(list);

@@ -66,7 +66,7 @@ impl InputLog {
 impl InputRecord {
     /// Returns whether reading the inputs with these options gives the same results as before.
     pub fn is_current(&self, options: &SourceOptions) -> bool {
-        // A new search, because one that is logged must not remember the names of an earlier run.
+        // Start a new search, because a logged search must not reuse the results of an earlier run.
         let headers = options.headers.below(options.headers.directories());
         self.files.iter().all(|(path, text)| options.files.read(path).as_ref().ok().map(digest) == *text)
             && self.headers.iter().all(|(name, candidates)| headers.digest_of_candidates(name) == *candidates)

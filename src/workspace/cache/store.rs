@@ -108,7 +108,7 @@ impl Cache {
 
     fn write(&self, key: u128, payload: &[u8]) -> io::Result<()> {
         create_private_directory(&self.directory)?;
-        // With the extension of an entry, a file that an interrupted run leaves is removed in due course.
+        // The temporary file has the extension of an entry, so eviction removes it if the run is interrupted.
         let mut file = tempfile::Builder::new().suffix(&format!(".{EXTENSION}")).tempfile_in(&self.directory)?;
         file.write_all(&digest(&(key, payload)).to_le_bytes())?;
         file.write_all(payload)?;

@@ -123,7 +123,7 @@ impl FormattedReader {
         let edit = self.next_edit(cursor, format);
         let decimal_comma = if std::mem::replace(&mut self.has_begun, true) { mode_before } else { self.decimal_comma };
         let Some(edit) = edit else {
-            // The format has no descriptor left, or the file no record.
+            // The format has no descriptor left, or the file has no record left.
             let place = self.start.unwrap_or(cursor.place());
             return match self.start {
                 Some(_) => Scanned::Value(Field { value: None, place, loss: None }),
@@ -360,7 +360,7 @@ impl FormattedReader {
             let value = i128::from(if is_negative { -value } else { value });
             return if value > largest || value < -largest - 1 { Err(NumberFault::Overflow) } else { Ok(value) };
         }
-        // Patterns of bits may use the sign bit.
+        // Binary, octal and hexadecimal input may use the sign bit.
         let most = if radix == 10 { largest } else { largest.saturating_mul(2).saturating_add(1) };
         let mut value: i128 = 0;
         for &byte in rest {

@@ -305,7 +305,7 @@ impl Structure<'_, '_> {
                 return self.branch(node, condition, *then, *otherwise, steps);
             }
             NodeKind::Do(of) => {
-                // No iteration of it completes.
+                // No iteration of the loop completes.
                 steps.push(Step::Forget(vec![of.variable]));
                 return self.branch(node, &DataExpression::Unknown, of.body, of.after, steps);
             }

@@ -299,7 +299,7 @@ impl PlanWriter<'_> {
             };
             self.block(&head, &branch.of, is_followed);
         }
-        // There is nothing between the brackets.
+        // The branches are empty.
         if self.out[start..].lines().nth(2 * count).is_none() {
             self.out.truncate(start);
         }

@@ -295,7 +295,7 @@ impl<'t> Exports<'t> {
     fn denoted(&mut self, module: &str, name: &str, depth: usize) -> Option<Denotation> {
         let text = self.modules.text(self.resolved, module, name)?;
         let SpecificationLine::Declaration(declaration) = parse(&text).ok()?.line else { return None };
-        // First the variables that it mentions, each once.
+        // First resolve each variable that the declaration mentions.
         let mut inner: BTreeMap<String, Option<Denotation>> = BTreeMap::new();
         mentioned(&declaration.region, &mut |name| {
             inner.insert(name.key(), None);

@@ -42,7 +42,7 @@ impl CheckOutcome {
             *verdict &= holds.remove(location).unwrap_or(true);
         }
         for (location, verdict) in further.into_iter().filter(|(location, _)| holds.contains_key(location)) {
-            // The primary configuration has counted those in the inactive branches of the files that it includes.
+            // The primary configuration has already counted the specifications in inactive branches of included files.
             self.specifications += usize::from(view.texts().of_path(&location.path).is_none());
             self.verdicts.push((location, verdict));
         }

@@ -255,7 +255,7 @@ fn classify_leaving_open(
             known.push(coordinates);
         }
     }
-    // Mostly there is one read, for which nothing is copied then.
+    // There is usually one read, which then needs no copy.
     for (subscripts, coordinates) in std::iter::repeat_n(subscripts, known.len()).zip(known) {
         found.push(ClassifiedRead {
             coordinates,
@@ -288,7 +288,7 @@ fn any_index(subscript: &Subscript) -> AbsoluteIndex {
 /// dimensions have several values and their pairing is unknown.
 fn together(ways: &mut Combinations, before: &[Subscripted], possible: &Subscripted) -> Option<()> {
     if let [(coordinate, origin)] = possible.all.as_slice() {
-        // The one value occurs with all of the others.
+        // A single value is combined with all values of the other subscripts.
         ways.iter_mut().for_each(|way| way.push((coordinate.clone(), *origin)));
         return Some(());
     }
@@ -330,7 +330,7 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
     let Some((target, _)) = unit.values.assignment(position) else { return left };
     let ExpressionContext { tree, resolved, statement, paper } = unit.values.expression_context(position);
     let span = tree.statements[statement].span;
-    // A name with an implicit type is taken for the scalar that it nearly always is.
+    // An implicitly typed name is assumed to be a scalar, which it nearly always is.
     let is_implicit = || target.parts.len() == 1 && resolved.type_of(tree, statement, target).is_some();
     left.is_doubtful =
         !paper && references.is_empty() && resolved.doubt(tree, statement, target).is_some() && !is_implicit();

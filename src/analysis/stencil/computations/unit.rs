@@ -44,7 +44,7 @@ impl<'t> UnitContext<'t> {
     pub fn has_no_source(&self, symbol: SymbolId) -> bool {
         let ValueContext { resolved, flow, .. } = self.values;
         let of = resolved.symbol(symbol);
-        // A structure may have initial values by its type.
+        // A structure may have default initialisation from its type.
         let is_structure = of.type_.is_some_and(|type_| type_.derived().is_some());
         self.functions.procedures.is_local(flow.unit, of)
             && !(of.is_dummy || of.in_common || of.is_saved || is_structure)

@@ -207,7 +207,7 @@ fn said(inferred: Inferred, is_partial: bool) -> Vec<(Approximation, Unf<Interva
         Inferred::Exact(region) => vec![(Approximation::Exact, region)],
         Inferred::Bounds { at_least, at_most } => {
             let lower = at_least.map(|region| (Approximation::AtLeast, region)).filter(|_| !is_partial);
-            // An upper bound of all of Z^N says nothing.
+            // An upper bound that allows every offset says nothing.
             let says_something = !at_most.schemes().iter().any(Scheme::is_every);
             let upper = says_something.then_some((Approximation::AtMost, at_most));
             lower.into_iter().chain(upper).collect()

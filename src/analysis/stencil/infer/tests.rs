@@ -134,7 +134,8 @@ proptest! {
         let terms: Vec<String> =
             reads.iter().map(|&(first, second)| format!("c({},{})", index("i", first), index("j", second))).collect();
         let found = inferred(&format!("d(i,j) = {}", terms.join(" + ")));
-        // A dimension that is fixed in every read is free; in one that is not, a fixed read is apart.
+        // A dimension that is fixed in every read is unconstrained. In other dimensions, a fixed read is a separate
+        // term.
         let is_fixed = [reads.iter().all(|read| read.0.is_none()), reads.iter().all(|read| read.1.is_none())];
         let seven = DecodedIndex::Fixed(7).code().expect("it has a place");
         // The first dimension that moves at all is expected to follow `i`.

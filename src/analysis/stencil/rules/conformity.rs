@@ -213,7 +213,7 @@ it also reports a disagreement between the two solvers.
 simplified: `camfort-rs infer --report` shows the inferred form.
 
 **Options.** `--solver` selects the solver.",
-    // Nothing that fits on a page makes the solver give up.
+    // No example that fits on a page makes the solver give up.
     bad_example: Example::Sketch("$ camfort-rs check generated.f90   # hundreds of regions in a dozen dimensions\n"),
     good_example: Example::Sketch("$ camfort-rs check step.f90\n"),
     ..Rule::DEFAULT

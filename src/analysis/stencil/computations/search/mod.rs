@@ -156,7 +156,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         let mut graph: DiGraph<FlowNodeId, ()> = DiGraph::new();
         let nodes = assignments.iter().map(|&position| self.nodes.statement(position));
         let mut in_graph: FxHashMap<FlowNodeId, NodeIndex> = nodes.map(|node| (node, graph.add_node(node))).collect();
-        // It grows by the nodes through which they flow to each other.
+        // The list grows as the nodes between these statements are found.
         let mut consumer = NodeIndex::new(0);
         while let Some(&node) = graph.node_weight(consumer) {
             for hop in &self.followed(node).unwrap_or_default().hops {

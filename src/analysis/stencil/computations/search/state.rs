@@ -145,7 +145,7 @@ impl SearchState {
         if let Some(variable) = step.variable {
             self.defined_at[variable] = step.defined_before;
         }
-        // Its own level does not concern those above it.
+        // The step's own level is irrelevant to the steps above it.
         remove(&mut step.left_out.history, height);
         remove(&mut step.left_out.rings, height);
         for (node, distance) in std::mem::take(&mut step.waiting) {

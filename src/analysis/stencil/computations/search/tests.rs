@@ -111,7 +111,7 @@ fn body(items: std::ops::Range<usize>, depth: u32) -> BoxedStrategy<Body> {
 }
 
 fn program() -> impl Strategy<Value = Program> {
-    // With few scalars more of it is history.
+    // With few scalars, more values come from earlier iterations.
     let scalars = prop_oneof![3 => 2..=5_usize, 1 => 6..=8_usize];
     (scalars, assignments(2), body(3..9, 1), assignments(1), 0..8_usize)
         .prop_map(|(scalars, before, body, behind, result)| Program { scalars, before, body, behind, result })
