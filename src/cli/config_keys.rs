@@ -9,10 +9,8 @@ use toml::de::DeTable;
 
 use super::config_values::hint;
 
-/// An unknown key.
 #[derive(Debug)]
 pub struct UnknownKey {
-    /// Its span.
     pub span: Range<usize>,
     /// The error message.
     pub message: String,

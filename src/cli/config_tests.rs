@@ -151,7 +151,7 @@ const WRONG: [&str; 22] = [
 ];
 
 #[test]
-fn program_and_schema_agree_on_what_is_right() {
+fn program_and_schema_accept_the_same_settings() {
     let validator = jsonschema::validator_for(&schema()).expect("a schema");
     let valid = |text: &str| {
         let table: toml::Table = text.parse().expect("TOML");

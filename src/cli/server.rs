@@ -40,7 +40,7 @@ pub fn run(arguments: &ServerArguments) -> anyhow::Result<Exit> {
     Ok(Exit::Clean)
 }
 
-/// Loads the settings and files of some folders.
+/// Loads the settings and files of the given folders.
 fn load(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Result<ServerSettings> {
     let here = [PathBuf::from(".")];
     let named = if roots.is_empty() { &here[..] } else { roots };

@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_is_read() {
+    fn written_data_reads_back() {
         let baseline = Baseline::new(Path::new("/top"));
         let texts = SourceTexts::new("/top/src/a b.f90", b"x\ny\nx\n".to_vec());
         let known = baseline.describe(&texts, &findings("/top/src/a b.f90", &[1, 2, 3]));
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_baseline_is_refused() {
+    fn an_invalid_baseline_is_rejected() {
         let parse = |text: &str| Baseline::parse(text, Path::new(".")).map(|_| ());
         assert_eq!(parse(""), Err(BaselineError::NoBaseline));
         assert_eq!(parse("{}"), Err(BaselineError::NoBaseline));

@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_said_last_of_a_file_counts_and_what_is_typed_more() {
+    fn the_last_setting_for_a_file_wins_and_flags_override_it() {
         let (rule, base) = (&rules::UNBALANCED_CONSTRUCT, Path::new("/top"));
         let mut levels = Levels::default();
         levels.set(rule, Level::Error);

@@ -256,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn the_ways_of_an_if_meet_behind_it() {
+    fn the_branches_of_an_if_join_after_it() {
         let flow = control(4, &[(0, 1), (0, 2), (1, 3), (2, 3)]);
         let dominators = Dominators::new(&flow, &flow.preorder());
         let [first, left, right, behind] = [0, 1, 2, 3].map(BlockId::new);
@@ -268,7 +268,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn dominance_is_what_all_ways_have_in_common(
+        fn dominators_are_the_blocks_on_every_path(
             (count, edges) in (1..10usize).prop_flat_map(|count| {
                 (Just(count), prop::collection::vec((0..count, 0..count), 0..20))
             })

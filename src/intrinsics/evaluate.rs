@@ -66,7 +66,7 @@ pub enum Evaluation {
     Shift,
     /// SELECTED_INT_KIND, assuming that a kind is a number of bytes, as in the common compilers.
     IntegerKind,
-    /// SELECTED_REAL_KIND, likewise.
+    /// SELECTED_REAL_KIND, with the same assumptions as for integer kinds.
     RealKind,
     /// One of two values, selected by a mask: MERGE.
     Choice,

@@ -68,7 +68,7 @@ pub trait Environment<N> {
 }
 
 impl<N: Clone> Constant<N> {
-    /// Converts the names in the expression.
+    /// Returns the expression with `to` applied to each name.
     pub fn map<M>(&self, to: &impl Fn(&N) -> Option<M>) -> Constant<M> {
         match self {
             Constant::Integer(value) => Constant::Integer(*value),
@@ -95,7 +95,7 @@ impl<N: Clone> Constant<N> {
 }
 
 impl Constant<Name> {
-    /// Converts an expression of a syntax tree.
+    /// Converts an expression of the syntax tree to a constant expression.
     pub fn from_expression(expression: &Expression, names: &NameTable) -> Self {
         convert(expression, names, 0)
     }
@@ -136,7 +136,8 @@ fn convert(expression: &Expression, names: &NameTable, depth: u32) -> Constant<N
     }
 }
 
-/// Converts the arguments of a reference, in the order of the dummy arguments. Skipped arguments are unknown.
+/// Converts the arguments of a reference to constant expressions, in the order of the dummy arguments. Skipped
+/// arguments are unknown.
 fn convert_arguments(function: Name, list: &ArgumentList, names: &NameTable, depth: u32) -> Vec<Constant<Name>> {
     let has_keywords = list.items.iter().any(|item| item.keyword.is_some());
     let dummies = has_keywords.then(|| intrinsics::function(names.text(function))).flatten();

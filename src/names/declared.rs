@@ -81,9 +81,9 @@ pub struct Properties {
 /// A type as written.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DeclaredType<N> {
-    /// Which type.
+    /// The base type, without its kind.
     pub base: DeclaredBase<N>,
-    /// Kind.
+    /// The kind parameter.
     pub kind: Option<Constant<N>>,
     /// Length of a CHARACTER.
     pub length: Option<Constant<N>>,
@@ -153,16 +153,16 @@ pub struct DeclaredBinding<N> {
 /// The dummy argument that the object is passed to (clause 7.5.4.5).
 #[derive(Clone, PartialEq, Debug)]
 pub enum PassedObject<N> {
-    /// The first one.
+    /// The object is passed as the first dummy argument.
     First,
     /// The one with this name.
     Named(N),
-    /// None: NOPASS.
+    /// The object is not passed (NOPASS).
     Nowhere,
 }
 
 impl<N> DeclaredBinding<N> {
-    /// Converts the names in the binding.
+    /// Returns the binding with `to` applied to each name.
     pub fn map<M>(&self, to: &impl Fn(&N) -> Option<M>) -> Option<DeclaredBinding<M>> {
         let passed = match &self.passed {
             PassedObject::First => PassedObject::First,
@@ -268,7 +268,7 @@ pub struct ModuleSummary {
     pub host: Option<String>,
     /// Its USE statements.
     pub uses: Vec<DeclaredUse<String>>,
-    /// Accessibility.
+    /// The PUBLIC and PRIVATE declarations.
     pub access: Accessibility<String>,
     /// Names that its specification part declares, in order.
     pub symbols: Vec<Declared<String>>,
@@ -392,7 +392,7 @@ impl<N: Clone> DeclaredInterface<N> {
 }
 
 impl<N: Clone> DeclaredDerivedType<N> {
-    /// Converts the names in the type.
+    /// Returns the type with `to` applied to each name.
     pub fn map<M: Clone>(&self, to: &impl Fn(&N) -> Option<M>) -> DeclaredDerivedType<M> {
         let components = self.components.iter();
         DeclaredDerivedType {

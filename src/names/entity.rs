@@ -14,7 +14,7 @@ use crate::syntax::{
     ArraySpec, DimensionSpec, Expression, IntrinsicType, KindSelector, Length, NameTable, TypeSpec, TypeSpecKind,
 };
 
-/// Converts a type specification. A `length` after the entity's name overrides that of the type.
+/// Returns the type that a type specification declares. A `length` after the entity's name overrides that of the type.
 pub fn type_of(spec: &TypeSpec, length: Option<&Length>, names: &NameTable) -> DeclaredType<Name> {
     match &spec.kind {
         TypeSpecKind::Intrinsic { base, kind, length: own } => intrinsic_type(*base, kind, own, length, names),
@@ -64,7 +64,7 @@ fn intrinsic_type(
     DeclaredType { base: DeclaredBase::Known(base), kind, length: None }
 }
 
-/// Converts an array specification.
+/// Returns the shape that an array specification declares.
 pub fn shape_of(spec: &ArraySpec, names: &NameTable) -> DeclaredShape<Name> {
     let constant = |bound: &Expression| Constant::from_expression(bound, names);
     let lower = |bound: &Option<Expression>| Some(bound.as_ref().map_or(Constant::Integer(1), constant));
@@ -106,7 +106,7 @@ impl EntityProperties {
     }
 }
 
-/// Resolves a declaration.
+/// Evaluates the type and shape of a declaration.
 pub fn facts<N: Clone + Eq + Hash>(declared: &Declared<N>, resolver: &impl Resolver<N>) -> EntityProperties {
     let mut type_ = declared.type_.as_ref().map(|type_| resolve_type(type_, resolver));
     let mut shape = declared.shape.as_ref().map(|shape| resolve_shape(shape, &declared.properties, resolver));

@@ -24,7 +24,7 @@ use crate::source::Span;
 use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
 use crate::syntax::*;
 
-/// Resolution in progress.
+/// The state of name resolution for one file.
 pub(super) struct Resolution<'t> {
     pub(super) tree: &'t Tree,
     pub(super) resolved: Resolved,

@@ -24,7 +24,7 @@ pub struct ImportOrigin<'a> {
     pub module: &'a str,
     /// The file of that module.
     pub file: &'a Path,
-    /// Its name there.
+    /// Its name in the module that declares it.
     pub name: &'a str,
 }
 
@@ -48,7 +48,7 @@ pub struct Resolved {
     pub(super) symbols: IndexVec<SymbolId, Symbol>,
     /// For each scope the symbols it owns.
     pub(super) maps: IndexVec<ScopeId, FxHashMap<Name, SymbolId>>,
-    /// How scopes nest.
+    /// The nesting of the scopes.
     pub(super) chains: Chains,
     /// For each scope, the modules that its USE statements refer to.
     pub(super) targets: IndexVec<ScopeId, Vec<UseTarget>>,

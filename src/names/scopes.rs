@@ -29,7 +29,7 @@ pub struct Scope {
     pub association: HostAssociation,
     /// Declared names in the order of their first mention.
     pub symbols: Vec<Declared<Name>>,
-    /// Index into `symbols`.
+    /// The index in `symbols` of each name.
     pub by_name: FxHashMap<Name, u32>,
     /// Indices into `symbols`, in the order in which statements mention them.
     pub order: Vec<u32>,
@@ -69,11 +69,11 @@ pub enum ScopeKind {
 /// The names of the host that are visible in a scope.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum HostAssociation {
-    /// All.
+    /// Every name of the host is visible.
     All,
     /// The names that IMPORT lists.
     Listed(FxHashSet<Name>),
-    /// None.
+    /// No name of the host is visible.
     Nothing,
 }
 

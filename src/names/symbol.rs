@@ -156,7 +156,7 @@ impl SymbolKind {
 /// A type with its parameters.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SymbolType {
-    /// Which type.
+    /// The base type, without its kind.
     pub base: BaseType,
     /// The kind, if it is specified and can be computed. `real*8` has kind 8.
     pub kind: Option<i64>,

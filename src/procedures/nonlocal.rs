@@ -13,8 +13,8 @@ use crate::syntax::visit::{Access, walk_references};
 use crate::syntax::{StatementId, UnitId};
 
 impl FileProcedures<'_> {
-    /// Returns the non-local arrays that some procedures and their callees in this file read, as far as a statement
-    /// sees them under the same names.
+    /// Returns the non-local arrays that the given procedures and their callees in this file read, as far as a
+    /// statement sees them under the same names.
     pub fn nonlocal_arrays(&self, statement: StatementId, procedures: Vec<UnitId>) -> NonlocalArrays {
         let arrays = self.with_callees(procedures).into_iter().flat_map(|unit| self.own_nonlocal_arrays(unit));
         arrays.filter_map(|(symbol, path)| Some((self.seen_as(statement, *symbol)?, path.clone()))).collect()
@@ -31,7 +31,7 @@ impl FileProcedures<'_> {
         all
     }
 
-    /// Returns some procedures with their direct and indirect callees in this file.
+    /// Returns the given procedures with their direct and indirect callees in this file.
     fn with_callees(&self, mut pending: Vec<UnitId>) -> BTreeSet<UnitId> {
         let mut met: BTreeSet<UnitId> = pending.iter().copied().collect();
         while let Some(unit) = pending.pop() {

@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_in_a_ring_is_conservative_whoever_asks_first() {
+    fn summaries_in_a_cycle_are_conservative_in_any_query_order() {
         // 1, 2, 3 and 4 form one component with two cycles. 5 references itself. 0 leads to both, and 6 is a leaf.
         let graph = vec![vec![1, 5, 6], vec![2], vec![3, 4], vec![1, 6], vec![2], vec![5], vec![]];
         let expected = vec![Some(1), None, None, None, None, None, Some(1)];

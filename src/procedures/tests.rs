@@ -110,7 +110,7 @@ fn a_call_may_change_its_arguments() {
 }
 
 #[test]
-fn an_intrinsic_subroutine_changes_what_its_intents_say() {
+fn an_intrinsic_subroutine_changes_its_output_arguments() {
     check("call random_number(x)", &["x"], &["x"], false);
     check("call random_number(a)", &["a"], &[], false);
     check("call random_seed(put=a)", &[], &[], false);
@@ -121,14 +121,14 @@ fn an_intrinsic_subroutine_changes_what_its_intents_say() {
 }
 
 #[test]
-fn what_is_not_understood_may_do_everything_to_what_it_names() {
+fn an_unparsed_statement_may_do_anything_to_its_names() {
     check("UPDATE(a, n)", &["a", "n"], &[], true);
     check("x ?= a(i", &["a", "i", "x"], &[], true);
     check("if (ok) x ?= a(i", &["a", "i", "ok", "x"], &[], true);
 }
 
 #[test]
-fn what_is_done_to_an_associate_name_is_done_to_its_selector() {
+fn accesses_to_an_associate_name_apply_to_its_selector() {
     let lines = ["real a(n, n), b(n)", "associate (column => a(:, 1), whole => b)", "column = 0", "whole = 1"];
     assert_eq!(case(&lines, 2).changes(), ["a", "column"]);
     assert_eq!(case(&lines, 3).changes(), ["b"]);

@@ -21,7 +21,6 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 struct SetId(u32);
 
-/// The empty set.
 const EMPTY: SetId = SetId(0);
 /// The set that contains only the vector of rank 0.
 const UNIT: SetId = SetId(1);
@@ -105,7 +104,7 @@ impl Cells {
         self.nodes.get(set.0.checked_sub(UNIT.0 + 1)? as usize)
     }
 
-    /// Returns the union of some products, restricted to the dimensions from a given one on.
+    /// Returns the union of the given products, restricted to the dimensions from a given one on.
     fn union_of<'u>(
         &mut self,
         dimension: usize,
@@ -298,7 +297,7 @@ impl CellAxis {
     }
 }
 
-/// Cuts some ranges at all their ends, at the origin, and at the mirror images of the ends.
+/// Cuts the given ranges at all their ends, at the origin, and at the mirror images of the ends.
 fn blocks(ranges: Vec<(i64, i64)>) -> Vec<(i64, i64)> {
     // A cut is identified by the first integer after it.
     let ends = ranges.iter().flat_map(|(first, last)| [*first, last + 1]).chain([0]);

@@ -13,7 +13,7 @@ use fixedbitset::FixedBitSet;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-/// The step limit of the search, which takes some tenths of a second. The best cover found so far is then used.
+/// The step limit of the search, which takes a few tenths of a second. The best cover found so far is then used.
 const COVER_STEPS: u64 = 1_000_000;
 
 /// The cost of a cover, where less is better: products, constants, size, and then the indices of the products.

@@ -66,7 +66,7 @@ pub struct Scheme<T> {
 
 /// A product of finite sets of integers or Z.
 pub type IndexScheme = Scheme<IntegerSet>;
-/// A product of intervals or Z: what a product of region constants denotes.
+/// A product of intervals or Z, which is the meaning of a product of region constants.
 pub type IntervalScheme = Scheme<Interval>;
 /// The meaning of one read: a product whose components are Z or one encoded [`DecodedIndex`](super::DecodedIndex).
 pub type SubscriptScheme = Scheme<i64>;
@@ -77,7 +77,7 @@ impl<T: Extent> Scheme<T> {
         Scheme { components }
     }
 
-    /// Z^rank.
+    /// Returns the scheme that contains every point of the given rank.
     pub fn every(rank: usize) -> Self {
         Scheme { components: vec![Component::Every; rank] }
     }

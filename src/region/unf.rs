@@ -17,7 +17,7 @@ pub struct Unf<T> {
 }
 
 impl<T: Extent> Unf<T> {
-    /// Creates the union of some schemes, ignoring those of another rank.
+    /// Creates the union of the given schemes, ignoring those of another rank.
     pub fn new(rank: usize, schemes: impl IntoIterator<Item = Scheme<T>>) -> Self {
         let schemes: Vec<_> = schemes.into_iter().filter(|scheme| scheme.rank() == rank).collect();
         Unf { rank, schemes }
@@ -28,7 +28,7 @@ impl<T: Extent> Unf<T> {
         Unf { rank, schemes: Vec::new() }
     }
 
-    /// Z^rank.
+    /// Returns the union that contains every point of the given rank.
     pub fn every(rank: usize) -> Self {
         Unf { rank, schemes: vec![Scheme::every(rank)] }
     }

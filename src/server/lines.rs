@@ -71,7 +71,6 @@ impl<'t> PositionMap<'t> {
         self.source.root()
     }
 
-    /// The range of a location.
     pub fn range(&self, location: &Location) -> Range {
         Range { start: self.position(location.start), end: self.position(location.end) }
     }
@@ -140,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn columns_are_characters_and_a_mark_is_none() {
+    fn columns_count_characters_but_not_a_byte_order_mark() {
         let places = PositionMap::new("\u{feff}ab\nä𝔸b = c\n");
         assert_eq!(places.position(LineColumn { line: 1, column: 2 }), position(0, 2));
         assert_eq!(places.position(LineColumn { line: 2, column: 3 }), position(1, 3));

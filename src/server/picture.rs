@@ -108,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_too_wide_is_not_drawn() {
+    fn patterns_that_are_too_wide_are_not_drawn() {
         assert_eq!(drawn(&[&[Some(475_797)]]), None);
         assert_eq!(drawn(&[&[Some(i64::MIN)], &[Some(i64::MAX)]]), None);
     }

@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_cancelled_is_not_answered() {
+    fn cancelled_requests_are_not_answered() {
         let queue = JobQueue::default();
         for id in [1, 2] {
             queue.add(Job::Answer(request(id), PathBuf::new()));

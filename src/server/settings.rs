@@ -81,5 +81,5 @@ impl Default for ServerSettings {
     }
 }
 
-/// Reads the configuration for some folders and finds their files.
+/// Reads the configuration for the given folders and finds their files.
 pub type LoadSettings<'l> = dyn Fn(&[PathBuf]) -> anyhow::Result<ServerSettings> + Sync + 'l;

@@ -33,7 +33,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_both_say_is_an_answer() {
+    fn both_solvers_must_agree() {
         let (empty, witness) = (Answer::Empty, Answer::Witness(vec![1]));
         let unknown = Answer::Unknown("limit".to_owned());
         assert_eq!(agreed(empty.clone(), empty.clone()), empty);

@@ -26,12 +26,12 @@ pub use solver::{Answer, Comparison, Solver, compare};
 /// The choice of decision procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum DecisionProcedure {
-    /// [`Z3`].
+    /// Uses [`Z3`].
     #[default]
     Z3,
-    /// [`Native`].
+    /// Uses the [`Native`] procedure.
     Native,
-    /// [`Both`].
+    /// Uses [`Both`] and compares their answers.
     Both,
 }
 

@@ -118,7 +118,7 @@ fn reach(rank: usize) -> i64 {
     }
 }
 
-/// Some ranges within the reach, or everything.
+/// Generates a few ranges within `reach` of the origin, or the set of all integers.
 fn component(reach: i64) -> impl Strategy<Value = Component<IntegerSet>> {
     let range = (-reach..=reach, 0i64..=2).prop_map(move |(first, length)| (first, (first + length).min(reach)));
     prop_oneof![
@@ -147,7 +147,7 @@ fn places(rank: usize) -> impl Strategy<Value = Unf<IntegerSet>> {
     prop::collection::vec(read, 0..=6).prop_map(move |reads| Unf::new(rank, reads).to_index())
 }
 
-/// All points of the ranges and one beyond: what is unconstrained shows there.
+/// Returns all points up to one step beyond the ranges, where unconstrained dimensions become visible.
 fn window(rank: usize) -> Vec<Vec<i64>> {
     let beyond = reach(rank) + 1;
     let mut points = vec![Vec::new()];

@@ -83,7 +83,6 @@ pub fn join(source: &Prescanned) -> Option<(Vec<JoinedDirective>, Prescanned)> {
     Some((joined, Prescanned { cooked, origins, statements, ..source.clone() }))
 }
 
-/// One line of a directive.
 struct DirectiveLine<'s> {
     directive: &'s Directive,
     api: DirectiveApi,

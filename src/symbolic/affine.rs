@@ -273,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn single_terms_and_constants_are_told_from_sums() {
+    fn single_terms_and_constants_are_distinguished_from_sums() {
         let shifted: Affine<char> = Affine::atom('i').checked_add_constant(-1).expect("fits");
         assert_eq!(shifted.single_term(), Some((&'i', 1)));
         assert_eq!(shifted.as_constant(), None);

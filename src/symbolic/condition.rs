@@ -562,7 +562,7 @@ mod tests {
     }
 
     #[test]
-    fn branches_that_meet_again_leave_nothing_behind() {
+    fn branches_that_rejoin_leave_no_condition() {
         let n = place_term(SymbolicVariable(0));
         let first = Condition::at_most(&n, &constant(3)).expect("small");
         let second = Condition::equal(&n, &constant(7)).expect("small");

@@ -343,7 +343,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn terms_have_the_values_of_what_they_are_made_of(tree in trees(), at in prop::array::uniform3(-5..9_i64)) {
+        fn terms_evaluate_like_their_operands(tree in trees(), at in prop::array::uniform3(-5..9_i64)) {
             if let (Some(term), Some(expected)) = (term(&tree), value(&tree, &at)) {
                 let of = |place: SymbolicVariable| at[place.0 as usize];
                 prop_assert_eq!(value_of(&term, &of), Some(expected));
@@ -354,7 +354,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_equal_is_identical() {
+    fn equal_values_are_identical() {
         let n = place_term(SymbolicVariable(0));
         let next = n.clone().checked_add_constant(1).expect("fits");
         let triangle = quotient(&product(&n, &next).expect("short"), &constant(2));

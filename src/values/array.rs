@@ -6,7 +6,7 @@ use crate::syntax::{Name, Part};
 /// An array: a name, perhaps with the components that lead to it (`d%y`).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct ArrayKey {
-    /// The first name.
+    /// The symbol of the first part of the reference.
     pub symbol: SymbolId,
     /// The components that follow it.
     pub components: Vec<Name>,

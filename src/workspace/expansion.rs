@@ -75,7 +75,6 @@ impl ExpansionCommand {
 /// An expanded text with the origin of each line.
 #[derive(Debug)]
 pub(super) struct ExpandedText {
-    /// The text.
     pub text: Vec<u8>,
     original: Vec<u8>,
     lines: Vec<ExpandedLine>,

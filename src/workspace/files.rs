@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_stands_for_the_bytes_of_a_file() {
+    fn a_text_can_replace_the_bytes_of_a_file() {
         let below = Files::new(|path| Ok(path.to_string_lossy().into_owned().into_bytes()));
         let files = below.with_overlay(|path| (path == Path::new("b.f90")).then(|| b"unsaved".to_vec()));
         assert_eq!(files.read(Path::new("a.f90")).ok().as_deref(), Some(&b"a.f90"[..]));
@@ -185,7 +185,7 @@ mod tests {
 
     #[cfg(unix)]
     #[test]
-    fn what_has_no_end_is_not_read() {
+    fn endless_files_are_not_read() {
         let of = |path: &str| read(Path::new(path)).map(|bytes| bytes.len()).map_err(|error| error.to_string());
         assert_eq!(of("/dev/zero"), Err("not a regular file".to_owned()));
         #[cfg(target_os = "linux")]

@@ -146,7 +146,7 @@ fn installed_program() -> Option<PathBuf> {
     (program.is_absolute() && program.is_file()).then_some(program)
 }
 
-/// Converts a path that git printed.
+/// Converts the bytes of a path that git printed to a `PathBuf`.
 pub fn path_from_bytes(bytes: &[u8]) -> PathBuf {
     #[cfg(unix)]
     {

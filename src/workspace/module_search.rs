@@ -21,7 +21,7 @@ use crate::syntax::{StatementKind, Tree};
 /// The module dependencies of a file.
 #[derive(Debug, Default)]
 pub struct FileModules {
-    /// Those that it has, and its external functions. If further configurations change any of them, the
+    /// The modules and external functions of the file. If further configurations change any of them, the
     /// [merged](ModuleSummary::is_merged) summaries follow.
     pub modules: Vec<ModuleSummary>,
     /// The names of the modules that it uses, according to a quick scan of its text and included files.
@@ -222,7 +222,7 @@ mod tests {
     use super::*;
     use crate::workspace::Files;
 
-    /// Returns whether the first of some files, each a path with its text, may export something.
+    /// Returns whether the first of the given files, each a path with its text, may export something.
     fn may_be_known(files: &'static [(&str, &str)], defines: &[&str]) -> bool {
         let read = |path: &Path| match files.iter().find(|(of, _)| path == Path::new(of)) {
             Some((_, text)) => Ok(text.as_bytes().to_vec()),

@@ -14,9 +14,9 @@ const USE: &[u8] = b"use";
 /// The statements that a text may contain, judging by the first words of its statements and by its directives.
 #[derive(Debug, Default)]
 pub struct Openings {
-    /// MODULE or SUBMODULE.
+    /// Whether a statement may begin with MODULE or SUBMODULE.
     pub module: bool,
-    /// FUNCTION.
+    /// Whether a statement may be a FUNCTION statement.
     pub function: bool,
     /// Whether there are directives.
     pub is_preprocessed: bool,
@@ -160,7 +160,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn functions_are_told_by_what_stands_before_them() {
+    fn functions_are_recognised_by_their_prefixes() {
         for text in [
             "function f(x)",
             "      INTEGER FUNCTION F(X)",
@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn used_modules_are_told_by_their_names() {
+    fn used_modules_are_listed_by_name() {
         for text in [
             "use tools",
             "  USE Tools, only: t => u",

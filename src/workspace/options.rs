@@ -23,7 +23,7 @@ pub struct SourceOptions {
     pub fixed_line_length: FixedLineLength,
     /// The per-file overrides.
     pub forms: FileForms,
-    /// Where INCLUDE lines and `#include` look, after the directory of the including file.
+    /// The directories that INCLUDE and `#include` search, after the directory of the including file.
     pub include_directories: Vec<PathBuf>,
     /// Preprocessor macros that are defined from the start, as `NAME` or `NAME=VALUE`.
     pub defines: Vec<String>,

@@ -9,7 +9,7 @@ use std::sync::{Mutex, PoisonError};
 
 use super::{FileView, Project};
 
-/// Gives the files that a file may ask for.
+/// A function that returns the files on which a file may depend.
 pub type FileDependencies<'f> = &'f (dyn Fn(&FileView<'_>) -> Vec<PathBuf> + Sync);
 
 /// The id of a strongly connected component of the file dependency graph. Most components are a single file.

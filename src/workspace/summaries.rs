@@ -100,7 +100,7 @@ pub struct SummaryLookup<'s, S> {
     known: &'s FileSummaries<S>,
     summarise: &'s Summarise<'s, S>,
     asks: Option<FileDependencies<'s>>,
-    /// The configuration of the file that asks; `None` stands for the primary one.
+    /// The configuration of the requesting file, or `None` for the primary one.
     configuration: Option<&'s Configuration>,
     /// The component of the requesting file, once it is known.
     ring: Option<SccId>,

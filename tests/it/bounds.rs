@@ -83,7 +83,7 @@ fn outside_text_is_in_no_output() {
 }
 
 #[test]
-fn the_project_and_what_was_named_are_read() {
+fn the_project_and_the_named_paths_are_read() {
     let folder = package();
     let sees = |arguments: &[&str], text: &str| {
         let ran = folder.run(&[&["check", "-v", "--format", "concise"], arguments].concat());

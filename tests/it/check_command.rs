@@ -90,7 +90,7 @@ fn fixing_changes_no_more_than_the_comments() {
 }
 
 #[test]
-fn without_being_asked_only_what_is_safe_is_fixed() {
+fn only_safe_fixes_are_applied_by_default() {
     let text = specified("!= stencil readOnce, reflexive(dim=1) :: a");
     let folder = Folder::with(&[("a.f90", &text), ("b.f90", &specified("!= stencil backward(depth=1, dim=1) :: a"))]);
     let ran = folder.run(&["check", "--fix", "."]);
@@ -105,7 +105,7 @@ fn without_being_asked_only_what_is_safe_is_fixed() {
 }
 
 #[test]
-fn code_is_repaired_where_there_is_one_way_and_it_is_asked_for() {
+fn code_is_repaired_on_request_if_the_repair_is_unique() {
     let folder = Folder::with(&[("a.f90", &specified(WRONG).replace("a(i-1)", "0*n + a( i - 1 )"))]);
     let shown = folder.run(&["check", "--diff", "--fix-code", "a.f90"]);
     assert!(
@@ -206,7 +206,7 @@ fn each_fix_is_as_small_as_it_can_be() {
 }
 
 #[test]
-fn what_is_missing_is_sorted_in() {
+fn missing_specifications_are_inserted_in_order() {
     let kernel = |group: &str| {
         format!(
             "subroutine s(a, b, c, d, n)\nreal a(n), b(n), c(n), d(n)\ndo i = 2, n\n{group}b(i) = a(i-1)*c(i)*d(i)\nend do\nend\n"
@@ -249,7 +249,7 @@ fn the_variable_of_a_loop_is_spelt_as_in_the_source() {
 }
 
 #[test]
-fn the_number_of_a_line_is_no_part_of_the_program() {
+fn line_numbers_are_not_part_of_the_program() {
     let text = specified(WRONG).replace("end subroutine", "  if (n < 0) call fail(__LINE__)\nend subroutine");
     let folder = Folder::with(&[("a.F90", &text), ("b.F90", &text.replace(&format!("    {WRONG}\n"), ""))]);
     assert_eq!(folder.run(&["check", "--fix", "--unsafe-fixes", "a.F90"]).status, 0);
@@ -258,7 +258,7 @@ fn the_number_of_a_line_is_no_part_of_the_program() {
 }
 
 #[test]
-fn an_inactive_branch_of_an_included_file_is_told_once() {
+fn an_inactive_branch_of_an_included_file_is_reported_once() {
     let included = format!("#ifdef WIDE\n{}#endif\n", specified(RIGHT));
     let main = "#define WIDE\n#include \"step.F90\"\n#undef WIDE\n#include \"step.F90\"\n#include \"step.inc\"\n";
     let folder = Folder::with(&[("step.F90", &included), ("step.inc", &included), ("main.F90", main)]);
@@ -289,7 +289,7 @@ fn standard_input_is_filtered() {
 }
 
 #[test]
-fn missing_specifications_are_asked_for_and_inserted() {
+fn missing_specifications_can_be_required_and_inserted() {
     let folder = Folder::with(&[("a.f90", KERNEL), ("plain.f90", &KERNEL.replace("a(i) + a(i-1)", "a(i)"))]);
     assert_eq!(folder.run(&["check", "."]).status, 0);
     let all = folder.run(&["check", "--require", "all", "--format", "concise", "."]);
@@ -319,7 +319,7 @@ fn severities_are_a_matter_of_configuration() {
 }
 
 #[test]
-fn whoever_fails_for_a_warning_says_it_however_quiet() {
+fn a_warning_that_fails_the_run_is_printed_even_when_quiet() {
     let folder = Folder::with(&[("a.f90", "x = +*\nend\n")]);
     let quiet = folder.run(&["check", "-q", "a.f90"]);
     assert_eq!((quiet.status, quiet.output.as_str(), quiet.notes.as_str()), (0, "", ""));
@@ -328,7 +328,7 @@ fn whoever_fails_for_a_warning_says_it_however_quiet() {
 }
 
 #[test]
-fn what_cannot_be_written_is_told_and_left() {
+fn unwritable_files_are_reported_and_left_unchanged() {
     let folder = Folder::with(&[("a.f90", &specified(WRONG)), ("b.f90", &specified(WRONG))]);
     let mut permissions = fs::metadata(folder.path("a.f90")).unwrap().permissions();
     permissions.set_readonly(true);
@@ -371,7 +371,7 @@ fn fixing_changes_nothing_that_is_allowed_or_off() {
 }
 
 #[test]
-fn of_two_that_contradict_each_other_the_wrong_one_goes() {
+fn the_wrong_one_of_two_contradictory_specifications_is_removed() {
     let right = "!= stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a\n";
     let wrong = "!= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a\n";
     let worse = "!= stencil readOnce, pointed(dim=1) :: a\n";
@@ -406,7 +406,7 @@ fn inference_says_why_it_leaves_a_file_as_it_is() {
 }
 
 #[test]
-fn a_reference_is_told_as_it_would_have_to_be_written() {
+fn a_hint_shows_the_reference_as_it_should_be_written() {
     let text = "\
 subroutine s(a, b, n)
   integer :: n, i, j, k
@@ -480,7 +480,7 @@ fn subscripts_among_which_are_sections_are_changed_back() {
 /// Among the repairs for one statement, prefer one that also repairs the others. Here, shifting the left side would
 /// repair only one.
 #[test]
-fn a_change_that_clears_the_most_statements_is_told() {
+fn the_repair_that_clears_the_most_statements_is_preferred() {
     let text = "subroutine s(a, c, x, y, n)\n  integer :: n, i\n  real :: a(n), c(n), x(n), y(n), r\n  \
                 do i = 2, n-2\n    r = a(i+2)\n    \
                 != stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a\n    x(i) = r\n    \
@@ -511,7 +511,7 @@ fn a_chain_of_region_variables_is_followed_once() {
 }
 
 #[test]
-fn what_an_included_file_holds_is_told_once() {
+fn findings_in_an_included_file_are_reported_once() {
     let loop_of = |body: &str| KERNEL.replace("    b(i) = a(i) + a(i-1)\n", body);
     let included = specified(WRONG);
     let included = included.split_once("i = 2, n\n").unwrap().1.split_once("  end do").unwrap().0;
@@ -591,7 +591,7 @@ fn a_comment_that_is_replaced_joins_its_equal_however_it_was_worded() {
 }
 
 #[test]
-fn what_is_unknown_is_not_the_variable_of_the_loop() {
+fn an_unknown_is_not_the_loop_variable() {
     let text =
         "use m\nreal b(9), q(9)\ndo i = 1, 9\n!= stencil pointed(dim=1) :: q\nb(i) = q(i+h) + q(i)\nend do\nend\n";
     let ran = Folder::with(&[("a.f90", text)]).run(&["check", "a.f90"]);
@@ -599,7 +599,7 @@ fn what_is_unknown_is_not_the_variable_of_the_loop() {
 }
 
 #[test]
-fn what_is_unknown_is_spelt_as_in_the_source() {
+fn an_unknown_is_spelt_as_in_the_source() {
     let text =
         "use m\nreal b(9), q(9)\ndo i = 1, 9\n!= stencil pointed(dim=1) :: q\nb(i) = q(i+Ha&\n&Lo)\nend do\nend\n";
     let ran = Folder::with(&[("a.f90", text)]).run(&["check", "a.f90"]);
@@ -607,14 +607,14 @@ fn what_is_unknown_is_spelt_as_in_the_source() {
 }
 
 #[test]
-fn what_is_unknown_is_not_spelt_as_the_macro_that_gives_it() {
+fn an_unknown_is_not_spelt_as_the_macro_that_produces_it() {
     let text = "#define THE_H h\nuse m\nreal b(9), q(9)\ndo i = 1, 9\n!= stencil pointed(dim=1) :: q\nb(i) = q(i+THE_H)\nend do\nend\n";
     let ran = Folder::with(&[("a.F90", text)]).run(&["check", "a.F90"]);
     assert!(ran.output.contains("'h' is unknown"), "{}", ran.output);
 }
 
 #[test]
-fn statements_that_only_pass_for_macros_are_no_reason_for_fixed_form() {
+fn statements_that_only_resemble_macros_do_not_suggest_fixed_form() {
     let text = "      CHECKED(call start(p), ierr)\n".repeat(3) + "      end\n";
     let ran = Folder::with(&[("a.F90", &text)]).run(&["check", "--verbose", "a.F90"]);
     assert!(ran.output.contains("F001") && !ran.output.contains("F005"), "{}", ran.output);

@@ -270,7 +270,7 @@ fn a_read_only_file_is_refused_and_the_others_go_on() {
 }
 
 #[test]
-fn a_reader_who_leaves_is_no_error() {
+fn a_closed_pipe_is_not_an_error() {
     let folder = Folder::with(&[("a.f90", &KERNEL.repeat(2000))]);
     let mut command = folder.command(&["infer", "--report", "a.f90"]);
     let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
@@ -331,7 +331,7 @@ fn json_is_as_its_schema_says() {
 }
 
 #[test]
-fn the_schema_refuses_what_is_wrong() {
+fn the_schema_rejects_invalid_input() {
     let schema = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/infer.schema.json")).unwrap();
     let validator = jsonschema::validator_for(&serde_json::from_str(&schema).unwrap()).unwrap();
     let file = serde_json::json!({"path": "a.f90", "form": "round", "statements": 1, "notUnderstood": []});
@@ -455,7 +455,7 @@ fn every_phase_has_a_dump() {
 }
 
 #[test]
-fn statistics_tell_the_share_of_computations_of_which_all_is_said() {
+fn statistics_show_the_share_of_fully_specified_computations() {
     let text = KERNEL.to_owned() + &KERNEL.replace("a(i-1)", "a(2*i)") + &KERNEL.replace("a(i-1)", "a(i-n)");
     let folder = Folder::with(&[("a.f90", &text)]);
     let ran = folder.run(&["infer", "--report", "--statistics", "a.f90"]);

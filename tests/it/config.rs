@@ -106,7 +106,7 @@ fn the_manifest_of_a_package_may_hold_the_configuration() {
 }
 
 #[test]
-fn what_is_wrong_with_a_file_is_said_with_its_place() {
+fn an_error_in_a_file_is_reported_with_its_location() {
     let folder = Folder::with(&[("a.f90", KERNEL)]);
     let complaint = |text: &[u8]| {
         fs::write(folder.path("camfort.toml"), text).unwrap();
@@ -201,7 +201,7 @@ fn directories_and_macros_count_from_the_file() {
 }
 
 #[test]
-fn severities_change_what_is_told_and_the_exit_status() {
+fn severities_change_the_output_and_the_exit_status() {
     let contradicted = KERNEL.replace("    b(i)", "    != stencil readOnce, forward(depth=1, dim=1) :: a\n    b(i)");
     let folder = Folder::with(&[("a.f90", &contradicted), ("b.f90", "x = +*\nend\n")]);
     let ran = |config: &str| {
@@ -265,7 +265,7 @@ fn the_example_of_the_manual_is_a_configuration() {
 }
 
 #[test]
-fn too_many_globs_are_told_with_their_key() {
+fn too_many_globs_are_reported_with_their_key() {
     let globs: Vec<String> = (0..1000).map(|number| format!("\"{number}{}\"", "*x".repeat(100))).collect();
     let folder = Folder::with(&[("a.f90", KERNEL), ("camfort.toml", &format!("exclude = [{}]\n", globs.join(",")))]);
     let said = complaint_in(&folder, &["a.f90"]);

@@ -104,7 +104,7 @@ fn links_and_paths_resolve() {
 }
 
 #[test]
-fn what_is_not_there_is_found() {
+fn broken_links_and_paths_are_found() {
     let readme = root().join("README.md");
     let text = "See [there](docs/gone.md), [here](docs/ci.md#gitlab), [no](docs/ci.md#bitbucket) and `src/gone.rs`.";
     assert_eq!(broken_links(&readme, text).len(), 2);

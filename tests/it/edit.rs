@@ -54,7 +54,7 @@ fn a_line_that_is_not_the_inserted_one_is_noticed() {
 
 proptest! {
     #[test]
-    fn removing_what_was_inserted_gives_the_original(
+    fn removing_the_insertions_restores_the_original(
         original in proptest::collection::vec(prop_oneof![Just(b'\n'), Just(b'\r'), any::<u8>()], 1..60),
         lines in proptest::collection::vec(1u32..12, 0..6),
     ) {
@@ -88,7 +88,7 @@ fn a_diff_applies_to_names_with_blanks() {
 }
 
 #[test]
-fn a_file_is_replaced_and_nothing_is_left_beside_it() {
+fn replacing_a_file_leaves_no_temporary_file() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("a.f90");
     fs::write(&file, "old").unwrap();
@@ -110,7 +110,7 @@ fn a_file_that_was_changed_meanwhile_is_refused_by_name() {
 }
 
 #[test]
-fn a_directory_is_no_file() {
+fn a_directory_is_not_a_file() {
     let folder = tempfile::tempdir().unwrap();
     assert!(matches!(write_atomically(folder.path(), b"", b"x"), Err(WriteError::NotARegularFile(_))));
 }

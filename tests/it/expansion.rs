@@ -75,7 +75,7 @@ fn expanded_text_is_read_and_the_file_is_edited() {
 }
 
 #[test]
-fn without_a_good_command_the_file_is_read_as_it_stands() {
+fn without_a_working_command_the_file_is_read_unexpanded() {
     for (command, reason) in [
         ("false", "exit status: 1"),
         ("no_such_command_here", "No such file"),

@@ -74,7 +74,7 @@ fn choices(count: u32) -> impl Iterator<Item = Vec<i64>> {
 }
 
 #[test]
-fn of_all_jacobi_kernels_only_the_permutations_pass() {
+fn only_permutations_of_the_jacobi_kernel_pass() {
     let right: Reads = vec![vec![-1, 0], vec![1, 0], vec![0, 1], vec![0, -1]];
     let variants: Vec<Reads> = choices(8).map(|offsets| offsets.chunks(2).map(<[i64]>::to_vec).collect()).collect();
     let caught = caught(2, &right, &variants);
@@ -85,7 +85,7 @@ fn of_all_jacobi_kernels_only_the_permutations_pass() {
 }
 
 #[test]
-fn of_all_three_point_kernels_only_the_permutations_pass() {
+fn only_permutations_of_the_three_point_kernel_pass() {
     let right: Reads = vec![vec![-1], vec![0], vec![1]];
     let variants: Vec<Reads> = choices(3).map(|offsets| offsets.iter().map(|&offset| vec![offset]).collect()).collect();
     let caught = caught(1, &right, &variants);
@@ -96,7 +96,7 @@ fn of_all_three_point_kernels_only_the_permutations_pass() {
 }
 
 #[test]
-fn of_seven_point_kernels_only_the_permutations_pass() {
+fn only_permutations_of_the_seven_point_kernel_pass() {
     let mut right: Reads = vec![vec![0, 0, 0]];
     for dimension in 0..3 {
         for offset in [-1, 1] {

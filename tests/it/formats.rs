@@ -167,7 +167,7 @@ fn elsewhere() -> Vec<Case> {
 }
 
 #[test]
-fn people_are_told_once_of_what_is_missing_elsewhere() {
+fn missing_files_and_modules_are_reported_once_in_text_output() {
     let count = |text: &str, part: &str| text.matches(part).count();
     let full = document(Format::Full, Severity::Note, &elsewhere());
     assert_eq!(count(&full, "[F004]"), 1, "{full}");
@@ -297,7 +297,7 @@ fn every_document_is_valid() {
 }
 
 #[test]
-fn the_checks_of_documents_see_what_is_wrong() {
+fn the_validators_reject_invalid_documents() {
     let of = |format| document(format, Severity::Note, &ordinary());
     let broken = [
         (Format::Concise, "a line\n".to_owned()),
@@ -371,7 +371,7 @@ fn sarif_knows_every_rule_and_refers_to_it() {
 }
 
 #[test]
-fn services_get_what_a_person_sees_and_json_gets_everything() {
+fn services_get_the_visible_findings_and_json_gets_everything() {
     for format in ALL {
         let text = document(format, Severity::Error, &ordinary()).replace("&#x27;", "'");
         let has_note = text.contains("Module 'lost'");
@@ -381,7 +381,7 @@ fn services_get_what_a_person_sees_and_json_gets_everything() {
 }
 
 #[test]
-fn what_two_files_include_is_told_once() {
+fn a_file_that_two_files_include_is_reported_once() {
     let twice = || {
         let mut cases = ordinary();
         cases.extend(ordinary());
@@ -402,7 +402,7 @@ fn checked_folder() -> Folder {
 }
 
 #[test]
-fn what_check_prints_is_valid() {
+fn the_output_of_check_is_valid() {
     let folder = checked_folder();
     for (format, name) in
         ALL.into_iter().zip(["full", "concise", "json", "jsonl", "sarif", "github", "gitlab", "junit"])
@@ -444,7 +444,7 @@ fn the_commands_of_the_manual_for_ci_run() {
 
 /// Every file of a code base may include the same header that needs a macro.
 #[test]
-fn what_is_wrong_with_an_included_file_is_told_once() {
+fn a_fault_in_an_included_file_is_reported_once() {
     let text = "module m\n#include \"uses.f90\"\ncontains\nsubroutine s\nend subroutine\nend module\n";
     let uses = "use iso_fortran_env, only: dp => real64\n#if !defined(_OPENMP)\n   \"OpenMP is required.\"\n#endif\n";
     let folder = Folder::with(&[

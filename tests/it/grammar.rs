@@ -172,7 +172,7 @@ fn what_it_does(example: &str, layout: &Layout) -> String {
 
 /// The snapshot was reviewed by hand against sections 19.6.7 and 19.6.8 of the standard.
 #[test]
-fn every_form_says_what_it_does_to_names() {
+fn every_form_has_the_expected_accesses_and_effects() {
     let mut text = String::new();
     for form in &grammar().statement {
         let _ = writeln!(text, "{} ({})", form.name, form.kind);

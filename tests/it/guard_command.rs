@@ -85,7 +85,7 @@ fn the_work_tree_and_the_index_stay_as_they_are() {
 }
 
 #[test]
-fn what_can_t_be_compared_is_said() {
+fn uses_that_cannot_be_compared_are_reported() {
     let folder = repository();
     let fails = |arguments: &[&str], words: &str| {
         let ran = folder.run(arguments);
@@ -125,7 +125,7 @@ fn files_that_came_and_went_are_compared() {
 }
 
 #[test]
-fn an_include_file_concerns_what_includes_it() {
+fn a_changed_include_file_affects_its_includers() {
     let before = "subroutine one\n  include 'fields.inc'\n  t(1,2) = 0\nend subroutine\n";
     let files = [
         ("a/one.f90", before),
@@ -191,7 +191,7 @@ fn nothing_of_the_repository_is_executed() {
 }
 
 #[test]
-fn a_comment_allows_what_guard_finds_and_each_command_judges_its_own_rules() {
+fn allow_comments_apply_to_guard_and_each_command_judges_its_own_rules() {
     let folder = repository();
     let with = |first: &str, second: &str| {
         let text = USE.replace("temp(1,2)", "temp(2,1)");

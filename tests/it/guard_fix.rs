@@ -102,7 +102,7 @@ fn the_comment_of_a_statement_that_follows_gets_the_inferred_specification() {
 }
 
 #[test]
-fn what_flows_to_a_statement_must_follow_too() {
+fn reads_that_flow_to_a_statement_must_be_updated_too() {
     let comments = "      != stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: t\n";
     let text = |declared: &str, first: &str, second: &str| {
         program(declared, "", &format!("      west = {first}\n{comments}"), &format!("b(i,j) = {second} - west"))
@@ -120,7 +120,7 @@ fn what_flows_to_a_statement_must_follow_too() {
 }
 
 #[test]
-fn of_several_arrays_only_those_that_changed_are_rewritten() {
+fn only_the_arrays_that_changed_are_rewritten() {
     let comments = "      != stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: t, u\n";
     let before = program("t(nx,ny), u(nx,ny)", "", comments, "b(i,j) = t(i,j) - t(i-1,j) + u(i,j) - u(i-1,j)");
     let now = program("t(ny,nx), u(nx,ny)", "", comments, "b(i,j) = t(j,i) - t(j,i-1) + u(i,j) - u(i-1,j)");
@@ -133,7 +133,7 @@ fn of_several_arrays_only_those_that_changed_are_rewritten() {
 }
 
 #[test]
-fn what_is_wrong_with_an_array_that_did_not_change_is_left_to_check() {
+fn faults_of_an_unchanged_array_are_left_to_check() {
     let comments = "      != stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: t, u\n";
     let before = program("t(nx,ny), u(nx,ny)", "", comments, "b(i,j) = t(i,j) - t(i-1,j) + u(i,j)");
     let now = program("t(ny,nx), u(nx,ny)", "", comments, "b(i,j) = t(j,i) - t(j,i-1) + u(i,j)");
@@ -284,7 +284,7 @@ fn indices_that_moved_leave_a_region_variable_as_it_is() {
 }
 
 #[test]
-fn a_region_variable_of_which_nothing_is_left_is_told() {
+fn a_region_variable_that_becomes_empty_is_reported() {
     let region = "  != region :: r = backward(depth=1, dim=2, nonpointed)\n";
     let named = "      != stencil readOnce, r*pointed(dim=1) :: t\n";
     let before = program("t(nx,ny)", region, named, "b(i,j) = t(i,j-1)");
@@ -300,7 +300,7 @@ fn a_region_variable_of_which_nothing_is_left_is_told() {
 }
 
 #[test]
-fn a_specification_that_has_nothing_left_to_say_is_told_and_not_edited() {
+fn a_specification_that_becomes_empty_is_reported_and_not_edited() {
     let comments = "      != stencil readOnce, pointed(dim=2) :: t\n";
     let before = program("t(nx,ny)", "", comments, "b(i,j) = t(1,j)");
     let now = program("t(nx)", "", comments, "b(i,j) = t(1)");
@@ -372,7 +372,7 @@ fn a_half_done_refactoring_leaves_the_region_variable() {
 }
 
 #[test]
-fn what_is_included_or_comes_from_a_macro_is_told_and_not_edited() {
+fn included_and_expanded_comments_are_reported_and_not_edited() {
     let body = |statement: &str| {
         format!("  do j = 2, ny - 1\n    do i = 2, nx - 1\n{ROW}      {statement}\n    end do\n  end do\n")
     };
@@ -401,7 +401,7 @@ fn what_is_included_or_comes_from_a_macro_is_told_and_not_edited() {
 }
 
 #[test]
-fn a_declaration_in_an_included_file_is_told_with_its_new_text() {
+fn a_declaration_in_an_included_file_is_reported_with_its_new_text() {
     let text = |declared: &str, statement: &str| program(declared, "  include 'r.inc'\n", NAMED, statement);
     let before = text("t(nx,ny)", "b(i,j) = t(i,j) - t(i-1,j)");
     let now = text("t(ny,nx)", "b(i,j) = t(j,i) - t(j,i-1)");

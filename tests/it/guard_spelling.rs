@@ -79,7 +79,7 @@ fn misspelt(text: &str) -> BTreeSet<&str> {
 }
 
 #[test]
-fn no_name_comes_in_another_case() {
+fn every_name_keeps_its_letter_case() {
     let folder = versions(&[("grid.f90", GRID), ("called.f", CALLED), ("ocean.f90", OCEAN)]);
     assert_eq!(folder.run_in("before", &["guard", "--save", "../now/arrays.lock"]).status, 0);
     // A lock file does not record letter case, so the spelling of a removed name is unknown.
@@ -105,7 +105,7 @@ fn no_name_comes_in_another_case() {
 }
 
 #[test]
-fn of_several_spellings_the_nearest_in_the_code_is_taken() {
+fn the_nearest_spelling_in_the_code_is_used() {
     let text = "\
 subroutine one
   real :: flux({4,5|5,4})
@@ -120,7 +120,7 @@ end subroutine
 }
 
 #[test]
-fn the_name_of_a_macro_is_no_spelling_of_the_name_that_it_gives() {
+fn a_macro_name_does_not_spell_the_name_it_expands_to() {
     let text = "#define THE_Q q\nsubroutine one\n  real :: q({4,5|5,4})\n  THE_Q(2,3) = 0\nend subroutine\n";
     let output = versions(&[("a.F90", text)]).run(&["guard", "--base", "before", "now", "--format", "concise"]).output;
     assert!(output.contains("'q(2,3)' was not updated"), "{output}");

@@ -182,7 +182,7 @@ fn without_memory_a_run_fails_and_ends() {
 }
 
 #[test]
-fn names_of_files_and_keys_are_no_commands() {
+fn names_of_files_and_keys_cannot_inject_commands() {
     let contradicted = KERNEL.replace("    b(i)", "    != stencil readOnce, forward(depth=1, dim=1) :: a\n    b(i)");
     let name = "a\n::error::x\u{1b}[31m.f90";
     let folder = Folder::with(&[(name, &contradicted), ("d/camfort.toml", "\"k\\u001b\\n::error::\" = 1\n")]);

@@ -29,7 +29,7 @@ fn a_variable_that_the_slip_took_out_of_the_statement_is_brought_back() {
 }
 
 #[test]
-fn of_free_variables_that_is_told_which_the_array_has_elsewhere() {
+fn a_hint_prefers_the_free_variable_that_the_array_uses_elsewhere() {
     is_undone("x(i) = a(i,k)\ny(i) = a(i,k-1)", "a(i,k)", "a(i,i)");
 }
 
@@ -51,7 +51,7 @@ fn computed_indices_change_places() {
 }
 
 #[test]
-fn an_index_beside_a_section_is_repaired() {
+fn an_index_next_to_a_section_is_repaired() {
     is_undone("b(:,j) = a(:,j-1) + a(:,j)", "a(:,j-1)", "a(:,j+1)");
     is_undone("g(i,:,:) = f(i,:,:) + g(i,:,:)", "f(i,:,:)", "f(:,:,i)");
 }
@@ -62,7 +62,7 @@ fn the_left_side_is_trusted_if_it_is_subscripted_as_elsewhere() {
 }
 
 #[test]
-fn of_equally_good_changes_that_comes_first_which_leaves_less() {
+fn among_equal_repairs_the_one_that_leaves_less_comes_first() {
     let left = checked("y(i) = x(i)", "y(i)", "y(i+1)");
     assert!(
         left.contains("matches the specification if 'y(i+1)' is changed to 'y(i)', or 'x(i)' is changed to 'x(i+1)'\n"),
@@ -109,7 +109,7 @@ fn a_section_is_moved_at_both_ends_unless_it_is_too_long_or_short() {
 }
 
 #[test]
-fn what_another_statement_confirms_is_not_changed() {
+fn a_read_that_another_statement_confirms_is_not_changed() {
     for definition in
         ["t = x(i+1)\ny(i) = x(i) - t\nz(i) = x(i) + t", "m = i+1\ny(i) = x(i) - x(m)\nz(i) = x(i) + x(m)"]
     {

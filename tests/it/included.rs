@@ -73,7 +73,7 @@ fn only_files_below_the_paths_given_are_annotated() {
 
 /// A branch that another file does not compile is not a disagreement, but a wrong specification is.
 #[test]
-fn what_a_file_does_not_compile_does_not_count() {
+fn branches_that_a_file_does_not_compile_do_not_count() {
     let second = includer("two", 1, "real :: a(n)").replace("include 'body.inc'", "#include \"body.inc\"");
     let first = second.replace("subroutine two", "#define ONE\nsubroutine one");
     let body = format!("#ifdef ONE\n{BODY}#endif\n    b(i) = 2 * b(i)\n");
@@ -90,7 +90,7 @@ fn what_a_file_does_not_compile_does_not_count() {
 
 /// A file that is both named and included is annotated only where both readings agree.
 #[test]
-fn a_file_that_is_given_agrees_with_those_that_include_it() {
+fn a_named_file_must_agree_with_its_includers() {
     let work = "#ifndef SHIFT\n#define SHIFT 1\n#endif\nsubroutine WORK(a, b, n)\n  integer :: n, i\n  \
                 real :: a(n), b(n)\n  \
                 do i = 3, n\n    b(i) = a(i-SHIFT)\n    b(i) = 2 * b(i)\n  end do\nend subroutine\n";

@@ -14,7 +14,7 @@ use serde_json::Value;
 type Found = (String, u64, u64, String);
 
 #[test]
-fn what_is_wrong_with_data_is_found_and_nothing_else() {
+fn exactly_the_faults_in_the_data_are_found() {
     let base = base();
     let mut wrong = Vec::new();
     let mut count = 0;
@@ -102,7 +102,7 @@ fn values_that_declarations_give_are_known() {
 
 /// With `--approximate`, the known part of a partly unknown condition gives a warning.
 #[test]
-fn what_is_known_of_a_condition_is_told_as_a_warning() {
+fn the_known_part_of_a_condition_gives_a_warning() {
     let directory = tempfile::tempdir().unwrap();
     let file = |name: &str, text: &str| {
         std::fs::write(directory.path().join(name), text).unwrap();
@@ -197,7 +197,7 @@ fn small_programs_have_their_plans_and_findings() {
 
 /// Two external procedures with the same name are ambiguous, unless one is in the file of another program.
 #[test]
-fn of_two_procedures_of_one_name_none_is_taken() {
+fn two_procedures_with_one_name_are_ambiguous() {
     let directory = tempfile::tempdir().unwrap();
     let file = |name: &str, text: &str| std::fs::write(directory.path().join(name), text).unwrap();
     let reads = "subroutine fetch(n)\ninteger :: n\nread (*, *) n\nend subroutine\n";

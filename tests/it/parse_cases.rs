@@ -63,7 +63,7 @@ fn faults(name: &str, case: &Case) -> Vec<String> {
 }
 
 #[test]
-fn every_statement_is_understood_and_only_what_is_listed_is_found() {
+fn every_statement_is_parsed_and_only_listed_findings_occur() {
     let table = std::fs::read_to_string(folder().join("cases.toml")).expect("the table is there");
     let cases: BTreeMap<String, Case> = toml::from_str(&table).expect("the table is valid TOML");
     let mut wrong: Vec<String> = cases.iter().flat_map(|(name, case)| faults(name, case)).collect();

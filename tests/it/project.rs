@@ -55,7 +55,7 @@ fn inferred(folder: &Folder, arguments: &[&str]) -> String {
 }
 
 #[test]
-fn one_file_says_the_same_as_the_whole_tree() {
+fn one_file_gives_the_same_result_as_the_whole_tree() {
     for mark in ["camfort.toml", "fpm.toml", ".git/config"] {
         let folder =
             Folder::with(&[(mark, ""), ("lib/grid.f90", GRID), ("lib/sizes.f90", SIZES), ("src/step.f90", STEP)]);
@@ -85,7 +85,7 @@ fn a_run_may_be_isolated() {
 }
 
 #[test]
-fn what_is_not_understood_in_another_file_may_do_anything() {
+fn unparsed_code_in_another_file_may_do_anything() {
     let user = "subroutine step(a, b, n)\n  integer :: n, i\n  real :: a(n), b(n)\n  real, external :: f\n  do i = 2, n\n    \
                 b(i) = f(a(i-1))\n  end do\nend subroutine\n";
     let function = |body: &str| format!("real function f(x)\n  real :: x\n{body}  f = 2*x\nend function\n");

@@ -105,7 +105,7 @@ fn many_definitions_that_reach_many_uses() {
 
 /// If the search gives up, the result must not claim that nothing is read.
 #[test]
-fn what_is_given_up_has_a_reason() {
+fn an_abandoned_search_has_a_reason() {
     let (definitions, uses) = ("if (c > 0) x = a(i)\n".repeat(1_500), "b(i) = x\n".repeat(1_500));
     let last = "!= stencil pointed(dim=1) :: a\nb(i) = x\n";
     let text =
@@ -117,7 +117,7 @@ fn what_is_given_up_has_a_reason() {
 
 /// Neither unchanged function arguments nor the ordering of roots use up the search budget.
 #[test]
-fn the_budget_is_for_what_flows() {
+fn only_flowing_values_use_the_budget() {
     for repeated in ["b(i) = a(i-1)*f(dt)\n", "if (dt > 0) t = t + a(i)\n"] {
         let first = format!("do i = 2, n\nt = 0\n{}b(i) = t\nend do\n", repeated.repeat(1_500));
         let second = "do i = 2, n\nu = u + c(i-1)\nend do\n";
@@ -179,7 +179,7 @@ fn many_labels() {
 
 /// Each assignment is searched exactly once, however many paths lead around the loop.
 #[test]
-fn values_that_come_around() {
+fn values_that_flow_around_a_loop() {
     for text in [crate::large_inputs::ring(100), crate::large_inputs::accumulations(100)] {
         let printed = run_text("around.f90", &text);
         assert!(printed.contains("stencil backward(depth=1, dim=1) :: a"), "{printed}");

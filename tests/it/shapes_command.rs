@@ -17,7 +17,7 @@ fn assumptions_of_procedures_are_listed() {
 }
 
 #[test]
-fn what_shapes_does_not_decide_is_listed() {
+fn undecided_checks_are_listed() {
     let text = "subroutine step(a, b, n)\n  integer, intent(in) :: n\n  real, intent(inout) :: a(n), b(n)\n  \
                 if (all(a(1:n) > b(1:n)) .eqv. is_wide(n)) a(n + 1) = 0\nend subroutine\n";
     let folder = Folder::with(&[("a.f90", text)]);
@@ -37,7 +37,7 @@ fn a_unit_that_shapes_gives_up_is_listed() {
 }
 
 #[test]
-fn shapes_names_what_does_not_fit() {
+fn shapes_names_the_arrays_that_do_not_fit() {
     for (statement, told) in [
         ("print *, 0.5*b*c", "'b' and 'c' have different extents"),
         ("print *, min(x, b, x, c)", "'b' and 'c' have different extents"),
@@ -52,7 +52,7 @@ fn shapes_names_what_does_not_fit() {
 }
 
 #[test]
-fn what_leaves_its_bounds_is_shown_with_its_region() {
+fn an_access_out_of_bounds_is_shown_with_its_region() {
     let text = "subroutine step(a, b, n)\n  integer :: n, i\n  real :: a(n), b(n)\n  do i = 1, n\n    \
                 b(i) = a(i) + a(i-1)\n  end do\nend subroutine\n";
     let folder = Folder::with(&[("a.f90", text)]);

@@ -163,7 +163,7 @@ fn partial_results_add_up_to_the_whole() {
 }
 
 #[test]
-fn a_file_in_two_partial_results_is_said_and_counted_once() {
+fn a_file_in_two_partial_results_is_reported_and_counted_once() {
     let folder = two_packages();
     let single = folder.run(&["survey", "--partial", "a", "one"]).output;
     folder.run(&["survey", "--partial", "b", "one"]);
@@ -206,7 +206,7 @@ fn an_interrupted_run_goes_on() {
 }
 
 #[test]
-fn what_is_no_partial_result_is_left_alone() {
+fn a_file_that_is_not_a_partial_result_is_left_alone() {
     let folder = two_packages();
     fs::write(folder.path("notes.txt"), "my notes\n").unwrap();
     fs::write(folder.path("short.txt"), "my").unwrap();
@@ -256,7 +256,7 @@ fn a_changed_file_asks_for_a_new_partial_result() {
 }
 
 #[test]
-fn usage_and_missing_paths_are_told() {
+fn usage_errors_and_missing_paths_are_reported() {
     let folder = two_packages();
     for wrong in [&["survey", "--share", "3/2", "one"][..], &["survey", "--share", "0/2", "one"], &["survey", "merge"]]
     {

@@ -140,7 +140,7 @@ fn every_class_has_a_fixture() {
 
 /// The classification agrees with inference: the same computations, the same specifications, the same reasons.
 #[test]
-fn the_study_counts_what_inference_says() {
+fn the_survey_agrees_with_inference() {
     let files: Vec<PathBuf> = ["corpus", "tests/fixtures/infer", "tests/fixtures/reasons"]
         .iter()
         .flat_map(|folder| fortran_files(&root().join(folder)))

@@ -20,7 +20,6 @@ const MIN_CONVENTION: usize = 3;
 /// The number of agreeing pairs that outvote one pair on their own.
 const MIN_MAJORITY: usize = 3;
 
-/// An axis of the callee.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum CalleeAxis {
     Inferred(usize),

@@ -35,13 +35,13 @@ pub struct DimensionAxis {
     pub deviating_procedures: usize,
 }
 
-/// Returns the only axis among those of some variables.
+/// Returns the axis if the iterator yields exactly one distinct axis.
 pub fn common_axis(mut axes: impl Iterator<Item = usize>) -> Option<usize> {
     let first = axes.next()?;
     axes.all(|axis| axis == first).then_some(first)
 }
 
-/// Returns the axes of the dimensions of an array. `axis_of` returns the axis of some variables.
+/// Returns the axes of the dimensions of an array. `axis_of` returns the axis of the given variables.
 pub fn dimension_axes(
     dimensions: &[DimensionEvidence],
     axis_of: &dyn Fn(&[usize]) -> Option<usize>,

@@ -77,7 +77,7 @@ end subroutine
     };
 }
 
-/// X001.
+/// The rule X001, `mixed-axis-range`.
 pub static MIXED_AXIS_RANGE: Rule = Rule {
     code: "X001",
     name: "mixed-axis-range",
@@ -95,7 +95,7 @@ skips elements or accesses memory outside the array.",
     ..AXIS_RULE
 };
 
-/// X002.
+/// The rule X002, `wrong-axis-subscript`.
 pub static WRONG_AXIS_SUBSCRIPT: Rule = Rule {
     code: "X002",
     name: "wrong-axis-subscript",
@@ -113,7 +113,7 @@ bounds checking does not detect the mistake.",
     ..AXIS_RULE
 };
 
-/// X003.
+/// The rule X003, `wrong-axis-argument`.
 pub static WRONG_AXIS_ARGUMENT: Rule = Rule {
     code: "X003",
     name: "wrong-axis-argument",

@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn what_names_connect_is_compared_and_nothing_else() {
+    fn only_files_connected_by_names_are_compared() {
         let changed = ["MODULE Grid\n use sizes\n real :: t(nx,ny)\n call paint(t)\nend module"];
         let unchanged = [
             "subroutine one\n use GRID\n t(1,1) = 0\nend",

@@ -14,7 +14,7 @@ use crate::workspace::{SourceOptions, files, revision};
 pub enum Base {
     /// A lock file.
     Lock(Snapshot),
-    /// Sources.
+    /// The source files of a directory or a git revision.
     Program(Box<Program>),
 }
 

@@ -25,7 +25,6 @@ use crate::syntax::*;
 /// Collects the array uses of a statement, in source order.
 pub(super) struct UseCollector<'r, 't> {
     pub recorder: &'r FileRecorder<'t>,
-    /// The statement.
     pub id: StatementId,
     pub uses: Vec<ArrayUse>,
     pub loops: Vec<LoopBounds>,

@@ -28,7 +28,6 @@ pub struct FileComments {
     pub regions: Vec<RecordedRegion>,
 }
 
-/// A specification comment.
 #[derive(Clone, Debug)]
 pub struct SpecificationComment {
     /// The parsed specification.

@@ -24,7 +24,7 @@ use crate::workspace::{Driver, OtherFiles, Project, SourceOptions};
 
 /// The context for checking the comments of a program.
 pub struct Comments<'c> {
-    /// The threads.
+    /// The driver that analyses files in parallel.
     pub driver: &'c Driver,
     /// The current version of the program.
     pub program: &'c Program,
@@ -80,7 +80,7 @@ impl Comments<'_> {
         files.map(|file| file.path.clone()).collect()
     }
 
-    /// Collects the comments of some files, skipping unreadable files.
+    /// Collects the comments of the given files, skipping unreadable files.
     fn described(&self, session: &Session<'_, Check>, paths: &[PathBuf]) -> Vec<FileComments> {
         let one = |path: &PathBuf| {
             let view = session.project().read(path).ok()?;

@@ -44,7 +44,7 @@ struct StatementOutcome {
 pub enum ReadChange {
     /// The change affects no statement of the computation.
     Nothing,
-    /// Every use follows.
+    /// Every use is up to date.
     Follows {
         /// The change of the array's dimensions.
         layout: Layout,

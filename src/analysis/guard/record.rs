@@ -127,7 +127,6 @@ impl FileRecorder<'_> {
         Provenance(self.paths.get(at).map(|(_, path)| (path.clone(), start, end)))
     }
 
-    /// The text of a name.
     pub fn text(&self, name: Name) -> &str {
         self.tree.names.text(name)
     }

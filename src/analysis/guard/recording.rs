@@ -123,7 +123,7 @@ impl Sides {
 
 /// Records programs as snapshots.
 pub struct ProgramRecorder<'r> {
-    /// The threads.
+    /// The driver that analyses files in parallel.
     pub driver: &'r Driver,
     /// The options of the analysis.
     pub options: GuardOptions,
@@ -137,8 +137,8 @@ impl ProgramRecorder<'_> {
         self.files(program, &program.paths(), &program.files, &|_, _| {})
     }
 
-    /// Records some files of a program, using the modules of other files too. `reduce` removes the irrelevant parts
-    /// from the units of a file.
+    /// Records the given files of a program, using the modules of other files too. `reduce` removes the irrelevant
+    /// parts from the units of a file.
     fn files(
         &mut self,
         program: &Program,

@@ -89,7 +89,7 @@ fn is_transformed(before: &Unf<IntegerSet>, now: &Unf<IntegerSet>, layout: &Layo
     expected.is_same_set(&now, &mut Budget::new(STEPS)).ok()
 }
 
-/// Projects a region onto some dimensions, in the given order and with the given shifts. Returns `None` if that is
+/// Projects a region onto the given dimensions, in the given order and with the given shifts. Returns `None` if that is
 /// impossible.
 pub fn in_dimensions(region: &Unf<IntegerSet>, moves: &[(usize, i64)]) -> Option<Unf<IntegerSet>> {
     let mut schemes = Vec::new();

@@ -71,7 +71,7 @@ macro_rules! call {
 const FOLLOWED: Example =
     Example::Versions { before: BEFORE, now: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j,1)") };
 
-/// G001.
+/// The rule G001, `layout-changed`.
 pub static LAYOUT_CHANGED: Rule = Rule {
     code: "G001",
     name: "layout-changed",
@@ -88,7 +88,7 @@ their extents. If the extents are equal, they are matched by the majority of the
     ..Rule::DEFAULT
 };
 
-/// G002.
+/// The rule G002, `stale-array-use`.
 pub static STALE_ARRAY_USE: Rule = Rule {
     code: "G002",
     name: "stale-array-use",
@@ -106,7 +106,7 @@ but they do not catch swapped dimensions or shifted bounds.",
     ..Rule::DEFAULT
 };
 
-/// G003.
+/// The rule G003, `unexplained-use-change`.
 pub static UNEXPLAINED_USE_CHANGE: Rule = Rule {
     code: "G003",
     name: "unexplained-use-change",
@@ -124,7 +124,7 @@ in a separate commit.",
     ..Rule::DEFAULT
 };
 
-/// G004.
+/// The rule G004, `use-not-compared`.
 pub static USE_NOT_COMPARED: Rule = Rule {
     code: "G004",
     name: "use-not-compared",
@@ -144,7 +144,7 @@ matters.
     ..Rule::DEFAULT
 };
 
-/// G005.
+/// The rule G005, `use-follows`.
 pub static USE_FOLLOWS: Rule = Rule {
     code: "G005",
     name: "use-follows",
@@ -161,7 +161,7 @@ pub static USE_FOLLOWS: Rule = Rule {
     ..Rule::DEFAULT
 };
 
-/// G006.
+/// The rule G006, `argument-shape-differs`.
 pub static ARGUMENT_SHAPE_DIFFERS: Rule = Rule {
     code: "G006",
     name: "argument-shape-differs",
@@ -184,7 +184,7 @@ detect this.",
     ..Rule::DEFAULT
 };
 
-/// G007.
+/// The rule G007, `specification-out-of-date`.
 pub static SPECIFICATION_OUT_OF_DATE: Rule = Rule {
     code: "G007",
     name: "specification-out-of-date",

@@ -203,9 +203,9 @@ pub enum UseKind {
     Inquiry(Arc<str>, u32),
     /// It is an item of an I/O statement.
     InputOutput,
-    /// DATA.
+    /// It appears in a DATA statement.
     Data,
-    /// EQUIVALENCE.
+    /// It appears in an EQUIVALENCE statement.
     Equivalence,
     /// It is assigned the result of RESHAPE with this shape.
     Reshape,

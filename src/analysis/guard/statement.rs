@@ -16,7 +16,6 @@ use super::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, Use
 use super::verdict::{self, LoopChange, Pair, UseVerdict};
 use crate::intrinsics::{self, ResultShape};
 
-/// The loops of a unit.
 pub(super) struct UnitLoops<'s> {
     unit: &'s UnitSnapshot,
     /// For each statement, the index of the statement that opens its innermost enclosing loop.
@@ -51,9 +50,9 @@ pub(super) struct ComparedStatement<'a, 's> {
     pub changes: &'a ChangedArrays<'s>,
     pub calls: &'a ProceduresByName<'a, 's>,
     pub unit: &'s UnitSnapshot,
-    /// Its number in the unit.
+    /// The index of the statement in its unit.
     pub at: usize,
-    /// Its old unit, and its number there.
+    /// The old version of its unit, and its index in that unit.
     pub before: Option<(&'s UnitSnapshot, usize)>,
     /// The loops of the old unit and of the new one.
     pub loops: (&'a UnitLoops<'s>, &'a UnitLoops<'s>),
@@ -408,7 +407,7 @@ struct ElementwiseShape {
     before: usize,
 }
 
-/// An array whose specification changed beyond what the layout explains, although its uses in the statement follow.
+/// An array whose specification changed more than its new layout explains, although its subscripts are up to date.
 pub(super) struct Suspicion {
     used: ArrayUse,
     unit: String,

@@ -91,7 +91,7 @@ subroutine step(temp, new, nx, ny)
 end subroutine
 ";
 
-/// A loop over one dimension; what follows it ends the procedure.
+/// A procedure with a loop over one dimension.
 const LOOP: &str = "\
 subroutine step(a, b, n)
   integer :: n, i
@@ -108,7 +108,7 @@ fn lock_text(snapshot: &Snapshot) -> String {
 }
 
 #[test]
-fn a_lock_file_says_what_the_sources_say() {
+fn a_lock_file_gives_the_same_result_as_the_sources() {
     for text in
         [STEP, include_str!("../../../corpus/ocean_tracer.f90"), include_str!("../../../corpus/multigrid_2d.f90")]
     {
@@ -240,7 +240,7 @@ end subroutine
 }
 
 #[test]
-fn what_is_not_known_is_not_called_right() {
+fn unknown_results_are_not_reported_as_correct() {
     let before = "\
 subroutine step(z)
   use things
@@ -265,7 +265,7 @@ end subroutine
 }
 
 #[test]
-fn of_statements_that_are_alike_each_finds_its_own() {
+fn similar_statements_are_matched_with_their_own_counterparts() {
     let before = "\
 subroutine step(t)
   real :: t(4,5,6)
@@ -297,7 +297,7 @@ fn among_many_that_are_alike_the_one_that_stayed_is_found() {
 }
 
 #[test]
-fn the_order_of_many_dimensions_is_told_by_their_extents() {
+fn the_order_of_many_dimensions_follows_from_their_extents() {
     let before = "subroutine step(t)\n  real :: t(2,3,4,5,6)\n  t(1,2,3,4,5) = 0\nend subroutine\n";
     let now = before.replace("t(2,3,4,5,6)", "t(6,2,3,4,5)");
     assert_eq!(lines(&compared(before, &now), UseClass::StillOld), [3]);
@@ -338,7 +338,7 @@ fn an_index_may_be_written_otherwise_if_the_specification_follows() {
 }
 
 #[test]
-fn what_changes_outside_of_the_subscripts_is_found_by_the_specification() {
+fn specifications_reveal_changes_outside_the_subscripts() {
     let before = STEP
         .replace("      new(i,j) = temp(i-1,j)", "      im = i - 1\n      new(i,j) = temp(im,j)")
         .replace(", i, j", ", i, j, im");
@@ -393,7 +393,7 @@ end program
 }
 
 #[test]
-fn a_common_block_that_is_declared_in_two_ways_is_told() {
+fn a_common_block_with_two_layouts_is_reported() {
     let before = "\
 subroutine one
   common /fields/ t(10,20)
@@ -479,7 +479,7 @@ end program
 }
 
 #[test]
-fn programs_beside_each_other_are_kept_apart() {
+fn separate_programs_are_kept_apart() {
     let program = |bounds: &str, index: &str| {
         format!(
             "program main\n  common /fields/ t{bounds}\n  call fill(t)\n  t{index} = 0\nend\n\
@@ -497,7 +497,7 @@ fn programs_beside_each_other_are_kept_apart() {
 }
 
 #[test]
-fn what_stands_in_a_subscript_is_judged_by_itself() {
+fn a_use_in_a_subscript_is_judged_separately() {
     let before = "\
 subroutine step(a, map, n)
   integer :: n, map(n), i
@@ -515,7 +515,7 @@ end subroutine
 }
 
 #[test]
-fn a_layout_that_nothing_tells_is_not_made_up() {
+fn an_ambiguous_layout_is_not_guessed() {
     let before = "\
 subroutine step(a, n, m)
   integer :: n, m
@@ -566,7 +566,7 @@ end submodule
 }
 
 #[test]
-fn what_was_not_understood_is_told() {
+fn unparsed_statements_are_reported() {
     let before = "subroutine step\n  real :: t(4,5)\n  t(1,2) =* 0\n  t(1,2) = 0\nend subroutine\n";
     let now = before.replace("t(4,5)", "t(5,4)").replace("t(1,2) = 0", "t(2,1) = 0");
     let comparison = compared(before, &now);

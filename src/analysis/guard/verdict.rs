@@ -11,7 +11,6 @@ use crate::diagnostics::counts::counted;
 /// The verdict on one use.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct UseVerdict {
-    /// The class of the use.
     pub class: UseClass,
     /// The message, which is empty if the use follows the change.
     pub why: String,
@@ -88,9 +87,7 @@ impl LoopChange {
 /// The old and new version of a use, with the change of its array.
 #[derive(Clone, Copy, Debug)]
 pub struct Pair<'s> {
-    /// The old use.
     pub old: &'s ArrayUse,
-    /// The new use.
     pub new: &'s ArrayUse,
     /// How the array changed.
     pub layout: &'s Layout,

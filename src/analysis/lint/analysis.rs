@@ -21,7 +21,7 @@ pub struct LintOptions {
     pub check: CheckOptions,
     /// For the A rules.
     pub shapes: ShapeOptions,
-    /// For R001.
+    /// The options for rule R001.
     pub requires: RequireOptions,
     /// For the X rules.
     pub axes: StatedAxes,

@@ -34,7 +34,7 @@ pub fn findings(view: &FileView<'_>, registry: Registry, levels: &Levels) -> Vec
     findings
 }
 
-/// Runs some families on a view, and applies the `allow` comments that are active in that view.
+/// Runs the given families on a view, and applies the `allow` comments that are active in that view.
 fn unsuppressed(view: &FileView<'_>, families: &[&LocalFamily], registry: Registry, levels: &Levels) -> Vec<Finding> {
     if families.is_empty() {
         return Vec::new();
@@ -44,7 +44,7 @@ fn unsuppressed(view: &FileView<'_>, families: &[&LocalFamily], registry: Regist
     Allowances::unsuppressed(&view.tree().source, registry, levels, findings, is_judged)
 }
 
-/// Returns the twin findings within some statements, unless they are turned off or allowed by a comment. `infer`
+/// Returns the twin findings within the given statements, unless they are turned off or allowed by a comment. `infer`
 /// reports them, because a specification inferred from such a statement would record the slip as intended.
 pub fn twin_findings_in(view: &FileView<'_>, statements: &[Span], registry: Registry, levels: &Levels) -> Vec<Finding> {
     if statements.is_empty() || !levels.is_any_on(twins::RULES, view.path()) {

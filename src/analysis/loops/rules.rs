@@ -15,7 +15,7 @@ pub const RULES: &[&Rule] = &[
 
 const LOOP_RULE: Rule = Rule { level: Level::Warning, commands: &["lint"], ..Rule::DEFAULT };
 
-/// L001.
+/// The rule L001, `stale-loop-variable`.
 pub static STALE_LOOP_VARIABLE: Rule = Rule {
     code: "L001",
     name: "stale-loop-variable",
@@ -58,7 +58,7 @@ end subroutine
     ..LOOP_RULE
 };
 
-/// L002.
+/// The rule L002, `loop-repeats-assignment`.
 pub static LOOP_REPEATS_ASSIGNMENT: Rule = Rule {
     code: "L002",
     name: "loop-repeats-assignment",
@@ -98,7 +98,7 @@ end subroutine
     ..LOOP_RULE
 };
 
-/// L003.
+/// The rule L003, `whole-array-in-loop`.
 pub static WHOLE_ARRAY_IN_LOOP: Rule = Rule {
     code: "L003",
     name: "whole-array-in-loop",
@@ -138,7 +138,7 @@ end subroutine
     ..LOOP_RULE
 };
 
-/// L004.
+/// The rule L004, `suspicious-loop-range`.
 pub static SUSPICIOUS_LOOP_RANGE: Rule = Rule {
     code: "L004",
     name: "suspicious-loop-range",
@@ -179,7 +179,7 @@ end subroutine
     ..LOOP_RULE
 };
 
-/// L005.
+/// The rule L005, `duplicate-operand`.
 pub static DUPLICATE_OPERAND: Rule = Rule {
     code: "L005",
     name: "duplicate-operand",
@@ -219,7 +219,7 @@ end subroutine
     ..LOOP_RULE
 };
 
-/// L006.
+/// The rule L006, `overwritten-value`.
 pub static OVERWRITTEN_VALUE: Rule = Rule {
     code: "L006",
     name: "overwritten-value",
@@ -253,7 +253,7 @@ end subroutine
     ..LOOP_RULE
 };
 
-/// L007.
+/// The rule L007, `swapped-arguments`.
 pub static SWAPPED_ARGUMENTS: Rule = Rule {
     code: "L007",
     name: "swapped-arguments",

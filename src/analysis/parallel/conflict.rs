@@ -36,7 +36,7 @@ pub struct ParallelAccess<'a> {
 /// The pairs of iterations that may run at the same time.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Concurrency {
-    /// Any two.
+    /// Any two iterations.
     Any,
     /// Two with different numbers.
     Different,

@@ -40,7 +40,7 @@ pub struct NestEffects<'n, 'f, 't> {
     pub nest: &'n ConstructNest<'f, 't>,
     /// In the order of execution.
     accesses: Vec<CertainAccess<'f>>,
-    /// In source order.
+    /// The calls, in source order.
     calls: Vec<RegionCall<'t>>,
     /// The statements between the acquisition and the release of a lock.
     locked: Vec<Range<StatementId>>,
@@ -165,20 +165,20 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         }
     }
 
-    /// Returns the accesses of some statements.
+    /// Returns the accesses of the given statements.
     pub fn within(&self, statements: &Range<StatementId>) -> &[CertainAccess<'f>] {
         let before = |end: StatementId| self.accesses.partition_point(|access| access.data.statement < end);
         &self.accesses[before(statements.start)..before(statements.end.max(statements.start))]
     }
 
-    /// Returns the calls in some statements.
+    /// Returns the calls in the given statements.
     pub fn calls_in(&self, statements: &Range<StatementId>) -> &[RegionCall<'t>] {
         let before = |end: StatementId| self.calls.partition_point(|call| call.statement < end);
         &self.calls[before(statements.start)..before(statements.end.max(statements.start))]
     }
 
-    /// Returns the accesses to each variable that some statements write, among those that pass a test. The variables
-    /// are in the order of their first accesses.
+    /// Returns the accesses to each variable that the given statements write, among those that pass a test. The
+    /// variables are in the order of their first accesses.
     pub fn written_variables(
         &self,
         statements: &Range<StatementId>,

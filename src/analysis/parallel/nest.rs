@@ -57,7 +57,6 @@ pub struct SharingClause<'f> {
 pub struct ParallelConstruct<'f> {
     /// The directive. DO CONCURRENT has none.
     pub directive: Option<&'f ParsedDirective>,
-    /// The END directive.
     pub end: Option<&'f ParsedDirective>,
     /// The directives from the opening one to the END directive.
     pub directives: Range<DirectiveId>,
@@ -76,7 +75,7 @@ pub struct ParallelConstruct<'f> {
 }
 
 impl<'f> ParallelConstruct<'f> {
-    /// Tests whether the name of the directive has one of some leaves.
+    /// Tests whether the name of the directive has one of the given leaves.
     pub fn has(&self, leaves: &[DirectiveLeaf]) -> bool {
         self.directive.is_some_and(|directive| leaves.iter().any(|&leaf| directive.has(leaf)))
     }
@@ -230,13 +229,13 @@ impl<'f, 't> ConstructNest<'f, 't> {
         self.constructs.push(construct);
     }
 
-    /// Returns the loops that start in some statements.
+    /// Returns the loops that start in the given statements.
     pub fn loops_in(&self, statements: Range<StatementId>) -> impl Iterator<Item = AccessLoopId> + use<> {
         let before = |end: StatementId| self.unit.loops.raw.partition_point(|inner| inner.header < end);
         (before(statements.start)..before(statements.end)).map(AccessLoopId::new)
     }
 
-    /// Returns the accesses of some statements.
+    /// Returns the accesses of the given statements.
     pub fn accesses_in(&self, statements: &Range<StatementId>) -> &'f [DataAccess] {
         if statements.is_empty() { &[] } else { self.unit.within(statements.start..=statements.end - 1) }
     }
@@ -257,7 +256,7 @@ impl<'f, 't> ConstructNest<'f, 't> {
         std::iter::successors(innermost, |&index| self.constructs[index].parent)
     }
 
-    /// Returns the innermost construct that is or encloses a construct and has one of some leaves.
+    /// Returns the innermost construct that is or encloses a construct and has one of the given leaves.
     pub fn enclosing(&self, innermost: Option<usize>, leaves: &[DirectiveLeaf]) -> Option<usize> {
         self.chain(innermost).find(|&index| self.constructs[index].has(leaves))
     }
@@ -314,7 +313,7 @@ impl<'f, 't> ConstructNest<'f, 't> {
         file.is_in_inactive_text(file.tree.names.text(file.resolved.symbol(symbol).name), lines)
     }
 
-    /// Returns the directives, other than END directives, that stand before, between or directly after some statements.
+    /// Returns the directives before, between or directly after the given statements, excluding END directives.
     pub fn directives_in(
         &self,
         statements: &Range<StatementId>,

@@ -59,7 +59,8 @@ fn has_own_copy(nest: &ConstructNest<'_, '_>, index: usize, symbol: SymbolId) ->
     nest.constructs[index].attribute(symbol).is_some_and(|clause| clause.sharing == Sharing::Private)
 }
 
-/// Tests whether a write that stands after a read may still be executed before it, in a loop within some statements.
+/// Tests whether a write that follows a read in the source may still execute before it, in a loop within the given
+/// statements.
 fn may_precede(
     nest: &ConstructNest<'_, '_>,
     write: &DataAccess,

@@ -15,7 +15,7 @@ pub const RULES: &[&Rule] = &[
 
 const PARALLEL_RULE: Rule = Rule { commands: &["lint"], ..Rule::DEFAULT };
 
-/// P001.
+/// The rule P001, `shared-write`.
 pub static SHARED_WRITE: Rule = Rule {
     code: "P001",
     name: "shared-write",
@@ -57,7 +57,7 @@ end subroutine
     ..PARALLEL_RULE
 };
 
-/// P002.
+/// The rule P002, `loop-carried-dependence`.
 pub static LOOP_CARRIED_DEPENDENCE: Rule = Rule {
     code: "P002",
     name: "loop-carried-dependence",
@@ -95,7 +95,7 @@ end subroutine
     ..PARALLEL_RULE
 };
 
-/// P003.
+/// The rule P003, `private-not-initialised`.
 pub static PRIVATE_NOT_INITIALISED: Rule = Rule {
     code: "P003",
     name: "private-not-initialised",
@@ -136,7 +136,7 @@ end subroutine
     ..PARALLEL_RULE
 };
 
-/// P004.
+/// The rule P004, `private-value-lost`.
 pub static PRIVATE_VALUE_LOST: Rule = Rule {
     code: "P004",
     name: "private-value-lost",
@@ -179,7 +179,7 @@ end subroutine
     ..PARALLEL_RULE
 };
 
-/// P005.
+/// The rule P005, `missing-barrier`.
 pub static MISSING_BARRIER: Rule = Rule {
     code: "P005",
     name: "missing-barrier",
@@ -232,7 +232,7 @@ end subroutine
     ..PARALLEL_RULE
 };
 
-/// P006.
+/// The rule P006, `data-clause-too-small`.
 pub static DATA_CLAUSE_TOO_SMALL: Rule = Rule {
     code: "P006",
     name: "data-clause-too-small",
@@ -270,7 +270,7 @@ end subroutine
     ..PARALLEL_RULE
 };
 
-/// P007.
+/// The rule P007, `malformed-directive`.
 pub static MALFORMED_DIRECTIVE: Rule = Rule {
     code: "P007",
     name: "malformed-directive",

@@ -79,7 +79,7 @@ impl ConditionRecord {
     }
 }
 
-/// Converts a formula. `counters` has the numbers and names of the enclosing quantifiers.
+/// Converts a formula to its JSON record. `counters` has the numbers and names of the enclosing quantifiers.
 fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionRecord {
     let mut go = |part: &Formula| Box::new(record(part, counters));
     match formula.kind() {

@@ -6,16 +6,13 @@ use crate::names::{Resolved, Shape, SymbolId, SymbolType};
 /// The parts of a type that a schema can express.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SchemaType {
-    /// The type of an element.
     pub base: ElementType,
     /// The extent of each dimension, if it is constant.
     pub extents: Vec<Option<i64>>,
 }
 
-/// The type of an element.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ElementType {
-    /// An intrinsic type.
     Intrinsic(Type),
     /// A derived type with these components.
     Object(Vec<(String, SchemaType)>),

@@ -168,7 +168,7 @@ impl PropertyNames<'_> {
         }
     }
 
-    /// Converts a disjunction, merging the alternatives that compare one value with strings.
+    /// Converts a disjunction to JSON Schema, merging the alternatives that compare one value with strings.
     fn alternatives(&self, parts: &[Formula]) -> Option<Value> {
         let mut said: Vec<Value> = Vec::new();
         let mut met: Vec<Formula> = Vec::new();

@@ -81,7 +81,7 @@ impl UnitShapes {
     }
 }
 
-/// What is asked of a file.
+/// The options for the analysis of one file.
 #[derive(Clone)]
 pub struct FileRequest<'v> {
     /// The solver for conditions.

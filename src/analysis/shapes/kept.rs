@@ -32,9 +32,7 @@ pub struct ShapesOfFile {
 pub struct OutOfBoundsFinding {
     /// The index of the finding.
     pub finding: usize,
-    /// The statement.
     pub statement: StatementId,
-    /// The array.
     pub array: String,
 }
 

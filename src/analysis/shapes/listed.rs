@@ -24,9 +24,9 @@ pub struct UndecidedStatement {
 /// The details of procedures that the user asked to see.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Shown {
-    /// Their preconditions.
+    /// Whether to list their preconditions.
     pub assumptions: bool,
-    /// Their undecided checks.
+    /// Whether to list their undecided checks.
     pub undecided: bool,
 }
 

@@ -26,7 +26,7 @@ pub const ALL: &[&Rule] = &[
 /// The fields that these rules share.
 const OF_SHAPES: Rule = Rule { commands: &["shapes", "lint"], ..Rule::DEFAULT };
 
-/// A001.
+/// The rule A001, `shapes-differ`.
 pub static SHAPES_DIFFER: Rule = Rule {
     code: "A001",
     name: "shapes-differ",
@@ -61,7 +61,7 @@ end subroutine
     ..OF_SHAPES
 };
 
-/// A002.
+/// The rule A002, `intrinsic-arguments-differ`.
 pub static INTRINSIC_ARGUMENTS_DIFFER: Rule = Rule {
     code: "A002",
     name: "intrinsic-arguments-differ",
@@ -95,7 +95,7 @@ end subroutine
     ..OF_SHAPES
 };
 
-/// A003.
+/// The rule A003, `argument-too-small`.
 pub static ARGUMENT_TOO_SMALL: Rule = Rule {
     code: "A003",
     name: "argument-too-small",
@@ -144,7 +144,7 @@ end subroutine
     ..OF_SHAPES
 };
 
-/// A004.
+/// The rule A004, `out-of-bounds`.
 pub static OUT_OF_BOUNDS: Rule = Rule {
     code: "A004",
     name: "out-of-bounds",
@@ -190,7 +190,7 @@ end subroutine
     ..OF_SHAPES
 };
 
-/// A005.
+/// The rule A005, `section-out-of-bounds`.
 pub static SECTION_OUT_OF_BOUNDS: Rule = Rule {
     code: "A005",
     name: "section-out-of-bounds",
@@ -220,7 +220,7 @@ end subroutine
     ..OF_SHAPES
 };
 
-/// A006.
+/// The rule A006, `extent-negative`.
 pub static EXTENT_NEGATIVE: Rule = Rule {
     code: "A006",
     name: "extent-negative",
@@ -252,7 +252,7 @@ end subroutine
     ..OF_SHAPES
 };
 
-/// A007.
+/// The rule A007, `dummy-bounds-differ`.
 pub static DUMMY_BOUNDS_DIFFER: Rule = Rule {
     code: "A007",
     name: "dummy-bounds-differ",
@@ -297,7 +297,7 @@ end subroutine
     ..OF_SHAPES
 };
 
-/// A008.
+/// The rule A008, `substring-out-of-bounds`.
 pub static SUBSTRING_OUT_OF_BOUNDS: Rule = Rule {
     code: "A008",
     name: "substring-out-of-bounds",
@@ -335,7 +335,7 @@ end subroutine
     ..OF_SHAPES
 };
 
-/// A009.
+/// The rule A009, `count-exceeds-buffer`.
 pub static COUNT_EXCEEDS_BUFFER: Rule = Rule {
     code: "A009",
     name: "count-exceeds-buffer",
@@ -371,7 +371,7 @@ end subroutine
     ..OF_SHAPES
 };
 
-/// A010.
+/// The rule A010, `only-when-square`.
 pub static ONLY_WHEN_SQUARE: Rule = Rule {
     code: "A010",
     name: "only-when-square",
@@ -416,7 +416,7 @@ end subroutine
     ..OF_SHAPES
 };
 
-/// A011.
+/// The rule A011, `only-when-one`.
 pub static ONLY_WHEN_ONE: Rule = Rule {
     code: "A011",
     name: "only-when-one",
@@ -453,7 +453,7 @@ end subroutine
     ..OF_SHAPES
 };
 
-/// A012.
+/// The rule A012, `contradictory-sizes`.
 pub static CONTRADICTORY_SIZES: Rule = Rule {
     code: "A012",
     name: "contradictory-sizes",
@@ -487,7 +487,7 @@ end subroutine
     ..OF_SHAPES
 };
 
-/// A013.
+/// The rule A013, `permuted-extents`.
 pub static PERMUTED_EXTENTS: Rule = Rule {
     code: "A013",
     name: "permuted-extents",
@@ -531,7 +531,7 @@ end subroutine
     ..OF_SHAPES
 };
 
-/// A020.
+/// The rule A020, `may-fail`.
 pub static MAY_FAIL: Rule = Rule {
     code: "A020",
     name: "may-fail",
@@ -575,7 +575,7 @@ end program
     ..OF_SHAPES
 };
 
-/// A021.
+/// The rule A021, `call-breaks-assumption`.
 pub static CALL_BREAKS_ASSUMPTION: Rule = Rule {
     code: "A021",
     name: "call-breaks-assumption",
@@ -623,7 +623,7 @@ end subroutine
     ..OF_SHAPES
 };
 
-/// A022.
+/// The rule A022, `relies-on-short-circuit`.
 pub static RELIES_ON_SHORT_CIRCUIT: Rule = Rule {
     code: "A022",
     name: "relies-on-short-circuit",
@@ -661,7 +661,7 @@ end subroutine
     ..OF_SHAPES
 };
 
-/// A023.
+/// The rule A023, `contradicted-fact`.
 pub static CONTRADICTED_FACT: Rule = Rule {
     code: "A023",
     name: "contradicted-fact",

@@ -63,7 +63,7 @@ pub fn index_records(offsets: &Offsets, names: &ConstantNames) -> Vec<IndexRecor
     offsets.iter().enumerate().map(record).collect()
 }
 
-/// Converts an encoded index in a dimension, counted from 0.
+/// Decodes an index to its JSON record. `dimension` counts from 0.
 pub fn index_record(dimension: usize, code: i64, names: &ConstantNames) -> IndexRecord {
     match DecodedIndex::decode(code) {
         DecodedIndex::Offset(Direction::Usual, offset) => IndexRecord::Offset(offset),

@@ -167,7 +167,7 @@ impl Category {
         self.is_static() && self.contiguity == Some(Contiguity::Contiguous)
     }
 
-    /// Hypothesis 3: static and contiguous, over the origin or beside it.
+    /// Tests hypothesis 3: the pattern is static and contiguous, and touches or adjoins the origin.
     pub fn is_near(&self) -> bool {
         self.is_contiguous() && self.position != Some(Position::Away)
     }

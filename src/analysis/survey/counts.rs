@@ -13,7 +13,7 @@ use super::size::Sizes;
 /// The number of occurrences of each key. Keys that never occur are absent.
 pub type Histogram<K> = BTreeMap<K, u64>;
 
-/// The counts of some files.
+/// The survey counts for a set of files.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Counts {
@@ -143,7 +143,7 @@ pub struct Study {
 }
 
 impl Study {
-    /// Adds some counts to a package.
+    /// Adds the given counts to a package.
     pub fn add(&mut self, package: &str, counts: &Counts) {
         self.packages.entry(package.to_owned()).or_default().add(counts);
     }

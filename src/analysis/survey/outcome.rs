@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn actions_are_told_by_constants_and_operators() {
+    fn actions_are_classified_by_constants_and_operators() {
         assert_eq!(action_of("pointed(dim=1)*pointed(dim=2)"), (Action::AllPointed, 1, 0, false));
         assert_eq!(action_of("forward(depth=1, dim=1)*pointed(dim=2)"), (Action::Single, 1, 0, false));
         assert_eq!(

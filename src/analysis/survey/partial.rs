@@ -13,7 +13,7 @@ use crate::diagnostics::fingerprint::fnv1a;
 /// The format version, which is raised when records change their meaning.
 const VERSION: u32 = 1;
 
-/// The first line.
+/// The first line of a partial result file.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PartialHeader {
@@ -61,7 +61,7 @@ pub struct FileCounts {
 pub struct Digest(u128);
 
 impl Digest {
-    /// Computes the digest of some bytes.
+    /// Computes the digest of the given bytes.
     pub fn new(bytes: &[u8]) -> Self {
         Digest(fnv1a(bytes))
     }
@@ -171,7 +171,7 @@ impl<R: BufRead> PartialReader<R> {
 /// file.
 #[derive(Debug, Default)]
 pub struct PartialMerge {
-    /// The sums.
+    /// The counts merged so far.
     pub study: Study,
     /// The number of duplicate files.
     pub met_again: u64,

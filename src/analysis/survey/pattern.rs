@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn what_hangs_together_is_contiguous() {
+    fn connected_reads_are_contiguous() {
         let contiguous: &[&[&[i64]]] = &[
             &[&[0]],
             &[&[5]],
@@ -116,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn the_nearest_point_tells_the_position() {
+    fn the_nearest_point_determines_the_position() {
         assert_eq!(position(&set(&[&[0, 0], &[7, 7]])), Position::Origin);
         assert_eq!(position(&set(&[&[1, 0], &[7, 7]])), Position::Straddle);
         assert_eq!(position(&set(&[&[1, -1]])), Position::Straddle);
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn the_text_tells_the_points() {
+    fn the_text_lists_the_points() {
         let pattern = BTreeSet::from([vec![Some(-1), None], vec![Some(0), Some(12)]]);
         assert_eq!(text(&pattern), "(-1,*) (0,12)");
         assert_eq!(points(&text(&pattern)), Some(pattern));

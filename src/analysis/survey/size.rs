@@ -54,7 +54,7 @@ impl Sizes {
         }
     }
 
-    /// Combines the sizes of one file in two configurations. The file is understood if it is in both.
+    /// Combines the sizes of one file in two configurations. The file counts as parsed only if it parses in both.
     pub(super) fn with_configuration(self, other: Self) -> Self {
         let not_understood_statements = self.not_understood_statements.max(other.not_understood_statements);
         Sizes { not_understood_statements, ..if self.understood_files == 0 { self } else { other } }
@@ -136,14 +136,14 @@ mod tests {
     }
 
     #[test]
-    fn lines_end_in_every_way() {
+    fn all_line_endings_are_accepted() {
         assert_eq!(physical("a\nb\r\nc\rd", SourceForm::Free), (4, 4));
         assert_eq!(physical("", SourceForm::Free), (0, 0));
         assert_eq!(physical("a\n\n", SourceForm::Free), (2, 1));
     }
 
     #[test]
-    fn comments_are_told_by_the_form() {
+    fn comment_syntax_depends_on_the_source_form() {
         let text = "c comment\n* comment\n! comment\n   ! comment\n!$omp parallel\n      x = 1 ! code\n#define A\n\t\n";
         assert_eq!(physical(text, SourceForm::Fixed), (8, 2));
         assert_eq!(physical("call f\ncall g\n ! no\n", SourceForm::Free), (3, 2));

@@ -133,7 +133,7 @@ fn of_left(left: LeftClass) -> Category {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 128, ..ProptestConfig::default() })]
 
-    /// A partition of the files, merged in any order and grouping, gives what the files give together.
+    /// Merging the parts of any partition, in any order and grouping, gives the same counts as the whole.
     #[test]
     fn any_partition_gives_the_whole(
         records in records(), parts in prop::collection::vec(0..3_usize, 8), swap in any::<bool>(),
@@ -168,7 +168,7 @@ proptest! {
 
     /// Parsing a partial result returns all its records or, if it is truncated, a prefix of them.
     #[test]
-    fn records_come_back(records in records(), cut in any::<prop::sample::Index>()) {
+    fn records_round_trip(records in records(), cut in any::<prop::sample::Index>()) {
         let header = PartialHeader::new("paper false".to_owned());
         let text = line(&header) + &records.iter().map(line).collect::<String>();
         let read = |text: &str| -> Result<Vec<FileCounts>, PartialError> {

@@ -7,7 +7,7 @@ pub const RULES: &[&Rule] = &[&TWIN_OFFSET_DIFFERS, &TWIN_NAME_NOT_RENAMED, &TWI
 
 const TWIN_RULE: Rule = Rule { level: Level::Warning, commands: &["lint", "infer"], ..Rule::DEFAULT };
 
-/// T001.
+/// The rule T001, `twin-offset-differs`.
 pub static TWIN_OFFSET_DIFFERS: Rule = Rule {
     code: "T001",
     name: "twin-offset-differs",
@@ -50,7 +50,7 @@ end subroutine
     ..TWIN_RULE
 };
 
-/// T002.
+/// The rule T002, `twin-name-not-renamed`.
 pub static TWIN_NAME_NOT_RENAMED: Rule = Rule {
     code: "T002",
     name: "twin-name-not-renamed",
@@ -85,7 +85,7 @@ end subroutine
     ..TWIN_RULE
 };
 
-/// T003.
+/// The rule T003, `twin-range-differs`.
 pub static TWIN_RANGE_DIFFERS: Rule = Rule {
     code: "T003",
     name: "twin-range-differs",
@@ -125,7 +125,7 @@ end subroutine
     ..TWIN_RULE
 };
 
-/// T004.
+/// The rule T004, `odd-one-out`.
 pub static ODD_ONE_OUT: Rule = Rule {
     code: "T004",
     name: "odd-one-out",

@@ -76,7 +76,7 @@ fn points(count: usize, maximum: i32) -> i32 {
     i32::try_from(count).map_or(maximum, |count| count.min(maximum))
 }
 
-/// Returns some points if a condition holds.
+/// Returns `points` if the condition holds, and 0 otherwise.
 fn when(condition: bool, points: i32) -> i32 {
     if condition { points } else { 0 }
 }

@@ -7,7 +7,7 @@ pub const RULES: &[&Rule] = &[&NEVER_DEFINED, &ELEMENTS_NOT_DEFINED, &CONDITIONA
 
 const UNDEFINED_RULE: Rule = Rule { level: Level::Error, commands: &["lint"], ..Rule::DEFAULT };
 
-/// U001.
+/// The rule U001, `never-defined`.
 pub static NEVER_DEFINED: Rule = Rule {
     code: "U001",
     name: "never-defined",
@@ -50,7 +50,7 @@ end subroutine
     ..UNDEFINED_RULE
 };
 
-/// U002.
+/// The rule U002, `elements-not-defined`.
 pub static ELEMENTS_NOT_DEFINED: Rule = Rule {
     code: "U002",
     name: "elements-not-defined",
@@ -97,7 +97,7 @@ end subroutine
     ..UNDEFINED_RULE
 };
 
-/// U003.
+/// The rule U003, `conditionally-defined`.
 pub static CONDITIONALLY_DEFINED: Rule = Rule {
     code: "U003",
     name: "conditionally-defined",
@@ -135,7 +135,7 @@ end subroutine
     ..UNDEFINED_RULE
 };
 
-/// U004.
+/// The rule U004, `not-allocated`.
 pub static NOT_ALLOCATED: Rule = Rule {
     code: "U004",
     name: "not-allocated",

@@ -49,7 +49,6 @@ impl Temporary {
         Ok(Temporary { file, _entry: Registration(path) })
     }
 
-    /// The file.
     pub fn as_file(&self) -> &File {
         self.file.as_file()
     }

@@ -204,12 +204,12 @@ pub struct SpanRecord {
 }
 
 impl SpanRecord {
-    /// Converts a span, for a record of the file with these texts.
+    /// Converts a span to its JSON record. `texts` belongs to the file that the record describes.
     pub fn new(texts: &SourceTexts, span: Span) -> Self {
         SpanRecord::within(&texts.root().path, &Location::from_span(texts, span))
     }
 
-    /// Converts a location, for a record of `file`.
+    /// Converts a location to its JSON record. The path is included only if it differs from `file`.
     fn within(file: &Path, at: &Location) -> Self {
         let path = (at.path != file).then(|| path_text(&at.path));
         SpanRecord { start: at.start.into(), end: at.end.into(), path }

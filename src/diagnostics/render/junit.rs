@@ -26,7 +26,6 @@ pub fn suite(name: &str, cases: Vec<TestCase>) -> TestSuite {
     suite
 }
 
-/// The case of a finding.
 pub fn case(root: &Path, finding: &Finding) -> TestCase {
     let (at, rule) = (&finding.location, finding.rule);
     let mut status = match finding.severity {

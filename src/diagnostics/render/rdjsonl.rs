@@ -92,7 +92,7 @@ fn byte_column(text: Option<&SourceText>, at: LineColumn) -> u32 {
     before.map(char::len_utf8).sum::<usize>() as u32 + 1
 }
 
-/// Converts a change of whole lines. Returns `None` if the new lines are not valid Unicode.
+/// Converts a change of whole lines to a reviewdog suggestion. Returns `None` if the new lines are not valid Unicode.
 fn suggestion(change: &LineChange) -> Option<SuggestionRecord> {
     let line_start = |line| Position { line, column: 1 };
     let range =

@@ -28,7 +28,7 @@ struct Tool {
     driver: ToolComponent,
 }
 
-/// 3.19
+/// `toolComponent` (SARIF 2.1.0, section 3.19).
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct ToolComponent {
@@ -38,7 +38,7 @@ struct ToolComponent {
     rules: Vec<ReportingDescriptor>,
 }
 
-/// 3.49
+/// `reportingDescriptor` (section 3.49).
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct ReportingDescriptor {
@@ -50,7 +50,7 @@ struct ReportingDescriptor {
     default_configuration: ReportingConfiguration,
 }
 
-/// 3.50
+/// `reportingConfiguration` (section 3.50).
 #[derive(Serialize)]
 struct ReportingConfiguration {
     level: &'static str,
@@ -64,7 +64,7 @@ struct Message {
     markdown: Option<String>,
 }
 
-/// 3.27
+/// `result` (section 3.27).
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct SarifResult {
@@ -81,7 +81,7 @@ struct SarifResult {
     fixes: Vec<SarifFix>,
 }
 
-/// 3.28
+/// `location` (section 3.28).
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct SarifLocation {
@@ -92,7 +92,7 @@ struct SarifLocation {
     message: Option<Message>,
 }
 
-/// 3.29
+/// `physicalLocation` (section 3.29).
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct PhysicalLocation {
@@ -100,7 +100,7 @@ struct PhysicalLocation {
     region: TextRegion,
 }
 
-/// 3.4
+/// `artifactLocation` (section 3.4).
 #[derive(Serialize)]
 struct ArtifactLocation {
     uri: String,
@@ -116,7 +116,7 @@ struct TextRegion {
     end_column: u32,
 }
 
-/// 3.55
+/// `fix` (section 3.55).
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct SarifFix {
@@ -124,7 +124,7 @@ struct SarifFix {
     artifact_changes: [ArtifactChange; 1],
 }
 
-/// 3.56
+/// `artifactChange` (section 3.56).
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct ArtifactChange {
@@ -132,7 +132,7 @@ struct ArtifactChange {
     replacements: Vec<ReplacementRecord>,
 }
 
-/// 3.57
+/// `replacement` (section 3.57).
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct ReplacementRecord {
@@ -140,7 +140,7 @@ struct ReplacementRecord {
     inserted_content: ArtifactContent,
 }
 
-/// 3.3
+/// `artifactContent` (section 3.3).
 #[derive(Serialize)]
 struct ArtifactContent {
     text: String,
@@ -225,7 +225,8 @@ fn region(start: LineColumn, end: LineColumn) -> TextRegion {
     TextRegion { start_line: start.line, start_column: start.column, end_line: end.line, end_column: end.column }
 }
 
-/// Converts a fix of whole lines, using the file's line ends. Returns `None` if the lines are not valid Unicode.
+/// Converts a fix of whole lines to SARIF, using the file's line ends. Returns `None` if the lines are not valid
+/// Unicode.
 fn sarif_fix(root: &Path, texts: Option<&SourceTexts>, path: &Path, fix: &Fix) -> Option<SarifFix> {
     let text = texts.and_then(|texts| texts.of_path(path));
     let replacements = fix.changes.iter().map(|change| replacement(text, change)).collect::<Option<_>>()?;

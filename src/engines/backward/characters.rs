@@ -28,7 +28,7 @@ pub fn with_characters(condition: &Formula) -> Formula {
     })
 }
 
-/// The character that a node gives the code of.
+/// Returns the character whose code a node computes.
 fn code_of(node: &Formula) -> Option<&Formula> {
     match node.kind() {
         Kind::Call(name, arguments) if matches!(&**name, "ichar" | "iachar") => arguments.first(),

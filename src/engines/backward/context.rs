@@ -62,7 +62,7 @@ impl Hypotheses {
     }
 }
 
-/// Simplifies a condition under some facts.
+/// Simplifies a condition under the given facts.
 fn within(condition: &Formula, facts: &Hypotheses) -> Formula {
     if let Some(truth) = facts.decide(condition) {
         return logical(truth);

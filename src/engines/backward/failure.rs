@@ -60,7 +60,7 @@ pub struct Failures {
     pub certain: FxHashMap<FlowPosition, bool>,
     /// The calls whose requirements are incomplete, because some failing statements are too many calls away.
     pub too_deep: Vec<SourceLocation>,
-    /// Where the program may end without a failure, in the order of the statements.
+    /// The statements at which the program may end normally, in source order.
     pub ends: Vec<NormalEnd>,
 }
 

@@ -142,7 +142,7 @@ impl SymbolicUnit<'_> {
             .collect()
     }
 
-    /// Returns the largest difference between two terms under some conditions. It is known to be at most a border
+    /// Returns the largest difference between two terms under the given conditions. It is known to be at most a border
     /// width.
     fn forced_slack(&mut self, under: &[Condition], left: &Term, right: &Term) -> i64 {
         let mut is_forced = |slack: i64| {

@@ -21,7 +21,7 @@ impl SymbolicUnit<'_> {
         matches!(self.places.info(place).origin, PlaceOrigin::Entry(_))
     }
 
-    /// Returns the largest value of a term over the iterations of some loops, given outermost first.
+    /// Returns the largest value of a term over the iterations of the given loops, given outermost first.
     ///
     /// Returns `None` unless the term is linear in their counters and the result depends only on values on entry.
     pub fn largest_value(&self, loops: &[LoopRegionId], term: &Term) -> Option<Term> {
@@ -30,7 +30,7 @@ impl SymbolicUnit<'_> {
         (!is_unknown).then_some(largest)
     }
 
-    /// Replaces the counters of some loops, given outermost first, by the ends at which a linear term is largest.
+    /// Replaces the counters of the given loops, given outermost first, by the ends at which a linear term is largest.
     pub fn largest_in_loops(&self, loops: &[LoopRegionId], term: &Term) -> Option<Term> {
         let mut largest = term.clone();
         for counter in loops.iter().rev().flat_map(|&region| self.regions[region].counters.iter().rev()) {

@@ -168,8 +168,8 @@ impl SymbolicUnit<'_> {
         self.stopping_calls.iter().any(|&call| of.first <= call && call <= of.end)
     }
 
-    /// Instantiates an obligation for some iterations. Returns nothing if the instance would constrain only unknown
-    /// values.
+    /// Instantiates an obligation for the given iterations. Returns nothing if the instance would constrain only
+    /// unknown values.
     fn instance(&mut self, iterations: Iterations, reached: &Condition, condition: &Condition) -> Option<Instance> {
         let replacement = self.replacements.numbers.get(&iterations).copied().unwrap_or_else(|| {
             let made = self.replacement(&iterations);
@@ -209,7 +209,7 @@ impl SymbolicUnit<'_> {
         Some(replacement)
     }
 
-    /// Returns the path condition of a statement in some iterations, assuming that it is reached in at least one
+    /// Returns the path condition of a statement in the given iterations, assuming that it is reached in at least one
     /// iteration.
     fn reached_there(
         &mut self,

@@ -66,7 +66,7 @@ impl SymbolicUnit<'_> {
         Condition::all(known.into_iter().chain([condition]))
     }
 
-    /// Returns the definitions and facts about the variables of some conditions.
+    /// Returns the definitions and facts about the variables of the given conditions.
     pub fn known_of(&mut self, conditions: &[Condition], with_facts: bool) -> Vec<Condition> {
         self.known_within(conditions, with_facts, MAX_DEFINED)
     }

@@ -15,7 +15,7 @@ pub struct PlaceInfo {
     pub text: Arc<str>,
     /// The loop in which it has a different value in each iteration.
     pub region: LoopRegionId,
-    /// Where its value comes from.
+    /// The source of its value.
     pub origin: PlaceOrigin,
     /// A condition that always holds for it.
     pub definition: Option<Condition>,

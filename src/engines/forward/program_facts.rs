@@ -198,7 +198,7 @@ impl<'t> SymbolicUnit<'t> {
         bounds.chunks(2).map(|pair| explicit_dimension(pair[0].clone()?, pair[1].clone()?)).collect()
     }
 
-    /// Returns a sentence about each fact of the program that some conditions and arrays depend on.
+    /// Describes each whole-program fact on which the given conditions and arrays depend, in one sentence each.
     pub fn fact_sources(&mut self, conditions: &[Condition], arrays: &[&str]) -> Vec<String> {
         let places = self.closure(conditions);
         let of_arrays = arrays.iter().filter_map(|&array| self.applied.array_sources.get(array));

@@ -37,8 +37,8 @@ impl<'t> SymbolicUnit<'t> {
         is_reshaped.then_some((target, value))
     }
 
-    /// Forgets the shapes of arrays that are assigned as a whole at some positions. An array keeps its shape if the
-    /// value is a scalar, or has the same shape provided that the other arrays keep theirs.
+    /// Forgets the shapes of arrays that are assigned as a whole at the given positions. An array keeps its shape if
+    /// the value is a scalar, or has the same shape provided that the other arrays keep theirs.
     pub(super) fn havoc_assigned(
         &mut self,
         before: &SymbolicState,

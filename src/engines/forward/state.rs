@@ -30,11 +30,9 @@ pub type Dimensions = Rc<[DimensionBounds]>;
 /// An element of one version of an array. Any change to the array creates a new version.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct ArrayElement {
-    /// The array.
     pub array: ArrayKey,
     /// The term that identifies the version, or `None` for the values on entry.
     pub values: Option<Term>,
-    /// The subscripts.
     pub subscripts: Vec<Term>,
 }
 

@@ -22,7 +22,6 @@ use super::unit::{SymbolicUnit, from_extent};
 /// The position and path condition of a statement's execution.
 #[derive(Clone)]
 pub struct Execution<'s> {
-    /// Its position.
     pub position: FlowPosition,
     /// The enclosing regions.
     pub chain: &'s [LoopRegionId],

@@ -208,7 +208,7 @@ fn an_undeclared_name_assigned_with_parentheses_is_an_array() {
 }
 
 #[test]
-fn statement_functions_stand_before_the_first_executable_statement() {
+fn statement_functions_precede_the_first_executable_statement() {
     let case = case(
         "module m
         real host(9)

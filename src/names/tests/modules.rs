@@ -73,7 +73,7 @@ fn missing_modules_are_noted_once_and_make_names_doubtful() {
 }
 
 #[test]
-fn rings_of_modules_are_cut_and_noted_once() {
+fn module_cycles_are_cut_and_recorded_once() {
     let (one, two) = (
         "module ring_one; use ring_two; integer, parameter :: n1 = n2 + 1, m1 = 5; end module",
         "module ring_two; use ring_one; integer, parameter :: n2 = n1 + 1, m2 = 6; end module",

@@ -6,7 +6,7 @@ const UNKNOWN: PartClass = PartClass::Unknown;
 const SCALAR: PartClass = PartClass::Scalar;
 
 #[test]
-fn what_is_defined_or_sectioned_is_an_array_wherever_the_type_has_the_name() {
+fn a_defined_or_sectioned_component_is_an_array_in_every_object_of_its_type() {
     let case = case(
         "module m
         use lost
@@ -41,7 +41,7 @@ fn what_is_defined_or_sectioned_is_an_array_wherever_the_type_has_the_name() {
 }
 
 #[test]
-fn where_the_name_of_the_type_is_not_known_the_path_tells() {
+fn components_of_an_unnamed_type_are_matched_by_path() {
     let text = "module m
         use lost
         use halves

@@ -83,7 +83,7 @@ fn directions_and_fixed_indices_stand_by_themselves() {
 }
 
 #[test]
-fn what_needs_too_many_constants_lies_between_bounds() {
+fn a_set_that_needs_too_many_constants_gets_bounds() {
     let irregular: Vec<i64> = (0..30).map(|n| n * n).collect();
     assert_eq!(offsets(&irregular), format!("F1 <= F{}", 29 * 29));
     let both: Vec<i64> = irregular.iter().flat_map(|offset| [*offset, -offset]).collect();
@@ -256,7 +256,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(150))]
 
     #[test]
-    fn what_the_paper_can_say_is_said_so(reads in (1usize..=3).prop_flat_map(|rank| super::laws::reads(rank, 9))) {
+    fn regions_that_the_paper_can_express_use_its_constants(reads in (1usize..=3).prop_flat_map(|rank| super::laws::reads(rank, 9))) {
         let paper = infer_regions(&reads, RegionLanguage::Paper);
         let extended = infer_regions(&reads, RegionLanguage::Extended);
         let has_bounds = matches!(paper, Inferred::Bounds { .. });

@@ -329,8 +329,8 @@ fn at_least(row: &Row, least: i64) -> Option<LinearFormula> {
     Some(not_negative(row.clone().checked_add_constant(least.checked_neg()?)?))
 }
 
-/// Constrains the result to the maximum (sign 1) or minimum (sign -1) of some rows: it bounds all of them and equals
-/// one.
+/// Constrains the result to the maximum (sign 1) or minimum (sign -1) of the given rows: it bounds all of them and
+/// equals one.
 fn extreme(result: &Row, operands: &[Row], sign: i64) -> Option<Vec<LinearFormula>> {
     let mut known = Vec::new();
     let mut one_of = Vec::new();

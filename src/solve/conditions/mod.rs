@@ -58,7 +58,7 @@ pub struct ConditionSolver {
     left: u32,
 }
 
-/// The work limit of one solver, which takes at most some tenths of a second.
+/// The work limit of one solver, which takes at most a few tenths of a second.
 const MAX_WORK: u32 = 4_000;
 
 /// The work that one query to Z3 counts as.
@@ -97,17 +97,17 @@ impl ConditionSolver {
         answer
     }
 
-    /// Returns whether the conjunction of some conditions is certainly unsatisfiable.
+    /// Returns whether the conjunction of the given conditions is certainly unsatisfiable.
     pub fn is_impossible(&mut self, conditions: &[Condition]) -> bool {
         self.find_out(conditions, Effort::Refute) == Some(false)
     }
 
-    /// Returns whether the conjunction of some conditions is certainly satisfiable.
+    /// Returns whether the conjunction of the given conditions is certainly satisfiable.
     pub fn is_possible(&mut self, conditions: &[Condition]) -> bool {
         self.can_hold(conditions) == Some(true)
     }
 
-    /// Returns whether the conjunction of some conditions is satisfiable, or `None` if that is unknown.
+    /// Returns whether the conjunction of the given conditions is satisfiable, or `None` if that is unknown.
     pub fn can_hold(&mut self, conditions: &[Condition]) -> Option<bool> {
         self.find_out(conditions, Effort::Decide)
     }

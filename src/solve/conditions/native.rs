@@ -20,7 +20,6 @@ const WORK_FOR_NO: usize = 60_000;
 
 /// The answer of the native procedure, and the work that it took.
 pub struct Decided {
-    /// The answer.
     pub answer: Satisfiable,
     /// Whether the linear relaxation is satisfiable, so that the answer cannot be *no*.
     pub is_relaxed: bool,

@@ -43,7 +43,6 @@ impl Inequalities {
         self.sums.len()
     }
 
-    /// Returns all rows.
     pub fn iter(&self) -> impl Iterator<Item = &Row> {
         self.sums.iter()
     }

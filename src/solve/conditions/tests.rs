@@ -101,7 +101,7 @@ fn renumbered(condition: &Condition, by: u32) -> Condition {
 
 proptest! {
     #[test]
-    fn answers_are_shared_by_what_differs_in_the_numbers_of_places(parts in prop::collection::vec(conditions(), 8)) {
+    fn answers_are_shared_between_queries_that_differ_in_variable_numbers(parts in prop::collection::vec(conditions(), 8)) {
         let condition = Condition::all(parts.into_iter().map(|part| Condition::any([part, Condition::Logical(SymbolicVariable(9), true)])));
         let shared = Arc::<SharedAnswers>::default();
         let ask = |shared: &Arc<SharedAnswers>, condition: &Condition| {
@@ -123,7 +123,7 @@ proptest! {
     }
 
     #[test]
-    fn what_is_repaired_holds(condition in conditions(), at in prop::array::uniform5(-4..9_i64)) {
+    fn repaired_specifications_hold(condition in conditions(), at in prop::array::uniform5(-4..9_i64)) {
         let mut values = Valuation::default();
         for (place, value) in (0..).map(SymbolicVariable).zip(at) {
             values.replace(place, value);
@@ -137,7 +137,7 @@ proptest! {
 }
 
 #[test]
-fn what_bounds_ask_is_decided_natively() {
+fn bounds_queries_are_decided_natively() {
     let place = |number: u32| place_term(SymbolicVariable(number));
     let (n, m, i) = (place(0), place(1), place(2));
     let at_most = |left: &Term, right: &Term| Condition::at_most(left, right).expect("small");

@@ -11,7 +11,7 @@ use crate::symbolic::Condition;
 use ::z3::ast::{Bool, Int};
 use ::z3::{Params, SatResult};
 
-/// The resource limit of one query, in Z3's own unit. It takes some milliseconds.
+/// The resource limit of one query, in Z3's own unit. It takes a few milliseconds.
 const RESOURCES: u32 = 8_000;
 
 /// The stack size of the querying thread, in bytes. It equals the stack that Z3 has as a standalone program.

@@ -20,7 +20,6 @@ pub(super) enum BodyPiece {
     Quoted(usize),
 }
 
-/// A macro.
 #[derive(Debug)]
 pub(super) struct Macro {
     pub name: Vec<u8>,

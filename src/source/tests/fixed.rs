@@ -31,7 +31,7 @@ fn any_sign_but_blank_and_zero_in_column_six_continues() {
 }
 
 #[test]
-fn comments_and_blank_lines_stand_between_continuation_lines() {
+fn comments_and_blank_lines_may_separate_continuation_lines() {
     cooked(Fixed, "      A = 1\nC     no\n\n  ! no\n     1+ 2\n", &["a=1+2"]);
 }
 
@@ -41,12 +41,12 @@ fn ampersand_in_column_one_continues() {
 }
 
 #[test]
-fn tab_reaches_column_seven_and_a_digit_behind_it_continues() {
+fn tab_reaches_column_seven_and_a_digit_after_it_continues() {
     cooked(Fixed, "\tA = 1\n\t1+ 2\n10\tB = 3\n \t2+ 4\n", &["a=1+2", "10|b=3+4"]);
 }
 
 #[test]
-fn columns_behind_72_do_not_count() {
+fn columns_after_72_do_not_count() {
     let line = format!("{:<72}{}\n", "      A = 1", "+ 2");
     cooked(Fixed, &line, &["a=1"]);
     let with = |length| PrescanOptions { fixed_line_length: length, ..options(Fixed) };
@@ -100,12 +100,12 @@ fn hollerith_constants_go_on_in_the_next_line() {
 }
 
 #[test]
-fn blanks_cut_off_behind_a_hollerith_constant_come_back() {
+fn blanks_cut_off_after_a_hollerith_constant_are_restored() {
     cooked(Fixed, "      A = 4HX\n      B = 1\n", &["a=4hX   ", "b=1"]);
 }
 
 #[test]
-fn names_and_lengths_before_an_h_are_no_hollerith_constants() {
+fn names_and_lengths_before_an_h_are_not_hollerith_constants() {
     cooked(
         Fixed,
         "      REAL*8 HEAP\n      X2H = Y3HA\n      DO 10 H = 1, 5\n      INTEGER*2HOLD\n",
@@ -114,7 +114,7 @@ fn names_and_lengths_before_an_h_are_no_hollerith_constants() {
 }
 
 #[test]
-fn the_length_of_any_type_is_no_count_of_a_hollerith_constant() {
+fn the_length_of_a_type_is_not_a_hollerith_count() {
     cooked(
         Fixed,
         "      MY_REAL*4 HEAP(N)\n      DOUBLE PRECISION*8 HX, Y\n      DATA A /N*2HAB/\n      K = N*2HAB\n",
@@ -143,7 +143,7 @@ fn two_constants_stay_two() {
 }
 
 #[test]
-fn record_sign_is_no_quote() {
+fn record_sign_is_not_a_quote() {
     cooked(Fixed, "      READ (10'IREC) A\n      WRITE (L ' 3) 'x'\n", &["read(10'irec)a", "write(l'3)'x'"]);
 }
 

@@ -25,7 +25,7 @@ fn without_a_second_ampersand_there_is_a_blank() {
 }
 
 #[test]
-fn lines_of_ampersands_stand_between() {
+fn lines_of_ampersands_may_separate_continuation_lines() {
     cooked(Free, "a = 1 &\n  &\n & ! remark\n & + 2\n", &["a=1+2"]);
     cooked(Free, "a = 1 &\n  &\n\n! remark\n & + 2\n", &["a=1+2"]);
 }

@@ -44,7 +44,7 @@ fn conditionals_nest_and_branch() {
 }
 
 #[test]
-fn conditionals_stand_inside_of_statements() {
+fn conditionals_may_occur_inside_statements() {
     cooked(Free, "call s(a, &\n#ifdef X\n  b, &\n#else\n  c, &\n#endif\n  d)\n", &["call s(a,c,d)"]);
     cooked(Fixed, "      CALL S(A,\n#ifdef X\n     1  B,\n#else\n     1  C,\n#endif\n     2  D)\n", &["calls(a,c,d)"]);
 }
@@ -98,7 +98,7 @@ fn function_like_macros() {
 }
 
 #[test]
-fn macro_uses_open_uses_that_what_follows_closes() {
+fn an_expansion_may_open_a_macro_call_that_later_text_closes() {
     let defines = "#define P(x, y) a(x)+a(y)\n#define F(x) P(x,\n#define G(x) F(x)\n#define H(x) 0 + P\n";
     let check = |form, source: &str, expected: &[&str]| cooked(form, &format!("{defines}{source}"), expected);
     check(Free, "b = F(i) i-1) + 1\n", &["b=a(i)+a(i-1)+1"]);
@@ -155,7 +155,7 @@ fn pasting_and_quoting() {
 }
 
 #[test]
-fn concatenation_is_no_comment() {
+fn concatenation_is_not_a_comment() {
     cooked(Free, "#define JOIN(a, b) a // b\ns = JOIN('x', 'y') // 'z' /* 2\n", &["s='x'//'y'//'z'/*2"]);
 }
 
@@ -250,7 +250,7 @@ fn includes_are_inlined() {
 }
 
 #[test]
-fn include_directories_are_searched_behind_that_of_the_file() {
+fn include_directories_are_searched_after_that_of_the_file() {
     let options = PrescanOptions {
         include_directories: vec!["inc".into()],
         ..options_with_files(
@@ -319,7 +319,7 @@ fn backslashes_splice_lines_of_preprocessed_files() {
 }
 
 #[test]
-fn code_behind_a_comment_that_ends_in_a_backslash_is_part_of_it() {
+fn code_after_a_comment_that_ends_in_a_backslash_is_part_of_it() {
     let lost = |line: &str| {
         format!("{line}: The preprocessor joins this line to the comment above it, which ends in a backslash")
     };
@@ -332,7 +332,7 @@ fn code_behind_a_comment_that_ends_in_a_backslash_is_part_of_it() {
     cooked_with(&options, "#include \"last.h\"\nx = 1\ninclude 'plain.inc'\n", &["x=1", "y=2"]);
 }
 
-/// Returns the messages for a text that is preprocessed with some macros.
+/// Returns the messages for a text that is preprocessed with the given macros.
 fn reasons(form: FormChoice, defines: &[&str], text: &str) -> Vec<String> {
     let defines = defines.iter().map(|&define| define.to_owned()).collect();
     let options = PrescanOptions { defines, ..options(form) };

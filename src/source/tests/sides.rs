@@ -37,7 +37,7 @@ fn comments_between_continuation_lines_are_inside() {
 }
 
 #[test]
-fn comments_behind_an_unfinished_statement_are_not_inside() {
+fn comments_after_an_unfinished_statement_are_not_inside() {
     comments(Free, "a = 1 &\n! y\n", &[("! y", 1, true)]);
 }
 

@@ -8,7 +8,7 @@ use super::names::Identifier;
 /// An input/output statement.
 #[derive(Clone, PartialEq, Debug)]
 pub struct InputOutput {
-    /// Which statement.
+    /// The kind of statement, such as READ or WRITE.
     pub operation: IoOperation,
     /// Whether the control list is in parentheses: `read (5) x` as opposed to `read 5, x`.
     pub bracketed: bool,

@@ -183,12 +183,12 @@ impl Tree {
 /// A construct: an opening statement, perhaps further headers, perhaps an end.
 #[derive(Clone, Debug)]
 pub struct Construct {
-    /// Which construct.
+    /// The kind of construct.
     pub kind: ConstructKind,
     /// Opening statement and the further headers (`else if`, `case`, `elsewhere`, `contains` of a type), in order.
     pub headers: Vec<StatementId>,
-    /// Its END statement; for a labelled DO the terminal statement when it is an `end do` of its own. `None` when a
-    /// labelled DO ends on a terminal statement, or the end is missing.
+    /// Its END statement. This is `None` if the end is missing, or if a labelled DO ends on a statement other than its
+    /// own END DO.
     pub end: Option<StatementId>,
     /// The last statement that belongs to it (its end, the shared terminal statement, or the last before a missing
     /// end).
@@ -225,7 +225,7 @@ pub enum ConstructKind {
 /// A program unit, subprogram or interface body.
 #[derive(Clone, Debug)]
 pub struct Unit {
-    /// Which unit.
+    /// The kind of program unit.
     pub kind: UnitKind,
     /// Its opening statement; `None` for a main program without PROGRAM.
     pub opening: Option<StatementId>,

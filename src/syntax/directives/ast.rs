@@ -22,7 +22,7 @@ pub struct ParsedDirective {
     pub api: DirectiveApi,
     /// Whether it starts with END.
     pub is_end: bool,
-    /// The parts of its name, outermost first. Empty if the name is not understood.
+    /// The parts of its name, outermost first. Empty if the name is not recognised.
     pub leaves: Vec<DirectiveLeaf>,
     /// Its clauses. A list directly after the name, as in `threadprivate(a)`, is a clause with the directive's name.
     pub clauses: Vec<Clause>,
@@ -32,9 +32,9 @@ pub struct ParsedDirective {
     pub span: Span,
     /// The statement after it. At the end of a file, this is the number of statements.
     pub next: StatementId,
-    /// Whether a macro gives some of its text.
+    /// Whether part of its text comes from a macro.
     pub is_from_macro: bool,
-    /// Why it is not understood. The clauses before the fault are kept.
+    /// The reason why it could not be parsed. The clauses before the fault are kept.
     pub fault: Option<DirectiveFault>,
 }
 
@@ -55,7 +55,7 @@ impl ParsedDirective {
     }
 }
 
-/// The reason why a directive is not understood.
+/// The reason why a directive could not be parsed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum DirectiveFault {
     /// The directive's name is not in the standard. The value is the word in lower case.
@@ -189,6 +189,6 @@ pub struct DirectiveRegion {
     pub statements: Range<StatementId>,
     /// The index of the innermost region of the same standard around it.
     pub parent: Option<usize>,
-    /// False if this region or one around it is not properly nested, or has a directive that is not understood.
+    /// False if this region or an enclosing one is not properly nested, or has a directive that could not be parsed.
     pub is_understood: bool,
 }

@@ -35,7 +35,7 @@ pub struct Directives {
 }
 
 impl Directives {
-    /// Parses the directives of a file. A directive that is not understood has a [fault](ParsedDirective::fault).
+    /// Parses the directives of a file. A directive that cannot be parsed has a [fault](ParsedDirective::fault).
     pub fn parse(tree: &Tree) -> Directives {
         let Some((joined, text)) = join(&tree.source) else { return Directives::default() };
         let context = ParseContext::new(&text, ParsedStatements::All);

@@ -21,7 +21,6 @@ use crate::syntax::parse::lexical::{
 };
 use crate::syntax::parse::reference::reference;
 
-/// Parses one directive.
 pub(super) fn directive(cx: &ParseContext<'_>, joined: JoinedDirective) -> ParsedDirective {
     let mut directive = ParsedDirective {
         api: joined.api,

@@ -314,7 +314,7 @@ fn an_end_by_name_reaches_the_construct_of_that_name() {
 }
 
 #[test]
-fn what_was_not_understood_still_opens_and_ends() {
+fn unparsed_statements_still_open_and_end_constructs() {
     let text = "subroutine s(a, b
 if (x ?? y) then
 x = 1
@@ -336,7 +336,7 @@ end subroutine s
 }
 
 #[test]
-fn a_fragment_without_header_and_end_is_no_finding() {
+fn a_fragment_without_header_and_end_is_accepted() {
     assert_eq!(free("real :: a(3)\ncommon /c/ a\n"), "MainProgram 1-2\n");
 }
 
@@ -392,7 +392,7 @@ const LINES: &[&str] = &[
 ];
 
 proptest! {
-    /// Whatever the order of statements, the tree is one: ranges nest, and every statement lies where it belongs.
+    /// Any sequence of statements gives a valid tree: ranges nest, and every statement is in the right range.
     #[test]
     fn every_sequence_of_statements_gives_a_tree(picks in prop::collection::vec(0..LINES.len(), 0..60)) {
         let text = picks.iter().map(|&pick| format!("{}\n", LINES[pick])).collect::<String>();
@@ -434,7 +434,7 @@ proptest! {
 }
 
 #[test]
-fn kinds_of_units_and_constructs_are_told_apart() {
+fn kinds_of_units_and_constructs_are_distinguished() {
     let text =
         "pure real function f(x)\nassociate (y => x)\nblock\ncritical\nend critical\nend block\nend associate\nend\n";
     let tree = tree(FormChoice::Free, text);

@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn assignments_are_told_from_keyword_statements() {
+    fn assignments_are_distinguished_from_keyword_statements() {
         for text in [
             "a=1",
             "if(1,2)=0",

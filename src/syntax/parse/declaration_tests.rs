@@ -370,7 +370,7 @@ fn a_macro_may_stand_for_a_type() {
 }
 
 #[test]
-fn no_macro_stands_for_a_type_behind_executable_statements() {
+fn a_macro_is_not_a_type_after_executable_statements() {
     let tree = parse(prescan("a.F90", b"MY_T x\nx = 1\nHelper x\nMY_T :: y\n".to_vec(), &PrescanOptions::default()));
     let declares = |at: usize| matches!(tree.statements[StatementId::from(at)].kind, StatementKind::TypeDeclaration(_));
     assert_eq!([0, 2, 3].map(declares), [true, false, true]);
@@ -431,7 +431,7 @@ fn statements_of_others_are_left_alone() {
 }
 
 #[test]
-fn what_is_wrong_is_said_at_its_place() {
+fn an_error_is_reported_at_its_location() {
     for (text, remaining) in
         [("integer::", 0), ("real x(", 0), ("data x", 0), ("subroutine s(a,b", 0), ("end do 3", 1), ("use m,only a", 1)]
     {

@@ -53,7 +53,7 @@ mod tests {
     }
 
     #[test]
-    fn brackets_count_outside_of_texts() {
+    fn parentheses_count_only_outside_strings() {
         for inner in
             ["", "1x,2(i3,3(1x,f4.1,:,',')),/", "'it''s (odd'", "5hABC(D,i3", "2x4hEND),a", "' no newline'$", "1h1//1x"]
         {

@@ -19,7 +19,7 @@ fn digit_count(input: Input<'_>) -> usize {
     input.iter().position(|byte| !byte.is_ascii_digit()).unwrap_or(input.len())
 }
 
-/// R709 kind-param, with its underscore: `_8`, `_dp`. Returns what follows, `input` itself when there is none.
+/// Skips a kind parameter such as `_8` or `_dp` (R709), if there is one, and returns the remaining input.
 fn kind_suffix(input: Input<'_>) -> Input<'_> {
     match input {
         [b'_', next, ..] if is_name_byte(*next) => {
@@ -54,8 +54,8 @@ pub fn number<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Express
     literal(cx, input, rest, LiteralKind::Integer(value))
 }
 
-/// The decimal point and the digits after it, unless the point begins an operator: in `1.eq.i` the number is 1, in
-/// `1.e5` and `1..eq.x` the point belongs to the number. Returns what follows.
+/// Skips the decimal point and its digits, and returns the remaining input. A point that begins an operator is not
+/// skipped: in `1.eq.i` the number is 1, but in `1.e5` and `1..eq.x` the point belongs to the number.
 fn fraction(input: Input<'_>) -> Input<'_> {
     let [b'.', behind @ ..] = input else { return input };
     let starts_exponent = exponent(behind).len() < behind.len();
@@ -65,8 +65,8 @@ fn fraction(input: Input<'_>) -> Input<'_> {
     &behind[digit_count(behind)..]
 }
 
-/// R717 exponent with its letter: `e5`, `d+01`, `q0`; DEC's letter alone is one of 0: `8e`. Returns what follows,
-/// `input` itself when there is none.
+/// Skips an exponent such as `e5`, `d+01` or `q0` (R717), if there is one, and returns the remaining input. DEC allows
+/// the letter alone for an exponent of 0: `8e`.
 fn exponent(input: Input<'_>) -> Input<'_> {
     let [b'e' | b'd' | b'q', behind @ ..] = input else { return input };
     let (signed, digits) = match behind {
@@ -151,7 +151,8 @@ pub fn named_constant_prefix<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Opt
     }
 }
 
-/// R725 logical-literal-constant: `input` begins with `.true.` or `.false.`, `behind` follows the second point.
+/// Parses a logical literal (R725). `input` begins with `.true.` or `.false.`, and `behind` is the text after the
+/// second dot.
 pub fn logical<'i>(cx: &ParseContext<'_>, input: Input<'i>, behind: Input<'i>, value: bool) -> Parsed<'i, Expression> {
     literal(cx, input, kind_suffix(behind), LiteralKind::Logical(value))
 }

@@ -8,17 +8,17 @@ use super::lexical::{Input, word_length};
 /// A condition on the text after a keyword.
 pub type Lookahead = fn(Input<'_>) -> bool;
 
-/// Anything.
+/// Accepts any text.
 pub fn any(_: Input<'_>) -> bool {
     true
 }
 
-/// Nothing more.
+/// Accepts only the end of the statement.
 pub fn end(rest: Input<'_>) -> bool {
     rest.is_empty()
 }
 
-/// An opening parenthesis.
+/// Accepts text that starts with an opening parenthesis.
 pub fn bracket(rest: Input<'_>) -> bool {
     rest.first() == Some(&b'(')
 }
@@ -28,7 +28,7 @@ pub fn end_or_bracket(rest: Input<'_>) -> bool {
     end(rest) || bracket(rest)
 }
 
-/// A digit.
+/// Accepts text that starts with a digit.
 pub fn number(rest: Input<'_>) -> bool {
     rest.first().is_some_and(u8::is_ascii_digit)
 }
@@ -49,7 +49,7 @@ pub fn output_list(rest: Input<'_>) -> bool {
     }
 }
 
-/// A slash.
+/// Accepts text that starts with a slash.
 pub fn slash(rest: Input<'_>) -> bool {
     rest.first() == Some(&b'/')
 }

@@ -18,7 +18,7 @@ pub fn macro_word<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Identi
     Some((Identifier { name, span: cx.span(input, behind) }, blank(behind)))
 }
 
-/// Where the source has the first blank within the name at the beginning of a statement of fixed form.
+/// Returns the position of the first source blank inside the name that begins a fixed-form statement.
 pub fn gap_in_name(cx: &ParseContext<'_>, input: Input<'_>, length: usize) -> Option<usize> {
     if !cx.fixed_form() {
         return None;

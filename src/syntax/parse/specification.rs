@@ -71,7 +71,7 @@ pub fn namelist<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, State
     Ok((rest, StatementKind::Namelist(groups)))
 }
 
-/// `[/name/] entities [,] /name/ entities …`; the first group may lack its slashes, and nothing may stand between them.
+/// Parses `[/name/] entities [,] /name/ entities …`. The first group may omit its slashes, and a name may be empty.
 fn named_groups<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<NamedGroup>> {
     let mut groups = Vec::new();
     let mut rest = input;

@@ -8,7 +8,7 @@
 /// mentioned.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Access {
-    /// Its value is used. Whether `f(x)` is an array element or calls a function, only name resolution determines.
+    /// Its value is used. Only name resolution can determine whether `f(x)` is an array element or a function call.
     Read,
     /// R1217 output-item: its value is used. The variable of an implied DO around it is defined.
     Output,

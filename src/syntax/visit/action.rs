@@ -163,7 +163,7 @@ pub(super) fn walk_do_control<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mu
     }
 }
 
-/// Visits what the header of a FORALL or a DO CONCURRENT accesses.
+/// Visits the names and expressions in the header of a FORALL or DO CONCURRENT.
 pub(super) fn walk_header<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, header: &'t ConcurrentHeader) {
     let ConcurrentHeader { type_spec, controls, mask, locality } = header;
     type_spec.iter().for_each(|type_spec| walk_type_spec(visitor, type_spec));

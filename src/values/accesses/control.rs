@@ -122,7 +122,7 @@ impl<'a, 't> ControlState<'a, 't> {
         }
     }
 
-    /// Begins a loop whose body may change some variables.
+    /// Begins a loop whose body may change the given variables.
     pub fn open_loop(
         &mut self,
         statements: RangeInclusive<StatementId>,
@@ -223,7 +223,7 @@ impl<'a, 't> ControlState<'a, 't> {
         }
     }
 
-    /// Tests whether a forward jump has a target within some statements.
+    /// Tests whether a forward jump has a target within the given statements.
     pub fn is_entered(&self, statements: &RangeInclusive<StatementId>) -> bool {
         self.jumps.iter().any(|jump| statements.contains(&jump.target))
     }

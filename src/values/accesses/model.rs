@@ -126,7 +126,7 @@ pub struct StatementPoint {
     pub statement: StatementId,
     /// The innermost loop around it.
     pub innermost: Option<AccessLoopId>,
-    /// Its guard.
+    /// The condition under which it is executed.
     pub guard: Condition,
 }
 
@@ -180,7 +180,7 @@ pub enum ValueOrigin {
 /// The description of a symbolic variable.
 #[derive(Clone, Debug)]
 pub struct ValueInfo {
-    /// The meaning.
+    /// The source-level value that the variable stands for.
     pub origin: ValueOrigin,
     /// The innermost loop whose iterations may give it different values.
     pub scope: Option<AccessLoopId>,

@@ -52,7 +52,6 @@ impl SummarisedCall<'_> {
     }
 }
 
-/// The uses of one unit.
 #[derive(Default)]
 pub(super) struct UnitUses<'t> {
     /// The uses in the order of their statements, and within a statement in the order of execution.

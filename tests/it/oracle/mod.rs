@@ -25,7 +25,7 @@ use kernel::{Kernel, Style, kernel};
 const KERNELS: u64 = 2_000;
 
 #[test]
-fn inference_finds_what_the_generator_put_in() {
+fn inference_recovers_the_generated_reads() {
     judge_all(|seed| kernel(seed, Style::Plain));
 }
 

@@ -42,13 +42,12 @@ pub struct ListReader {
 pub(super) enum Unread {
     /// Nothing: the value was read to its end.
     Nothing,
-    /// One character.
     Character,
     /// The rest of the line.
     Line,
 }
 
-/// The ways in which reading a value can end without one.
+/// The reasons why reading can end without a value.
 pub(super) enum ReadEnd {
     /// A null value.
     Null,

@@ -179,7 +179,7 @@ impl ListReader {
         }
     }
 
-    /// Converts the characters that were read, from an offset on.
+    /// Converts the characters that were read to a real number, starting at an offset.
     fn convert_real(
         &mut self,
         from: usize,

@@ -21,7 +21,7 @@ pub enum Scanned {
 pub struct Field {
     /// The value; `None` when its kind is not represented.
     pub value: Option<Value>,
-    /// Its first character; of a blank field its first column.
+    /// The position of its first character, or of the first column if the field is blank.
     pub place: DataPosition,
     /// The information that is lost although the value is valid.
     pub loss: Option<Loss>,
@@ -39,7 +39,7 @@ pub enum Loss {
 /// A value that the runtime refuses.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Fault {
-    /// Its first character.
+    /// The position of its first character.
     pub place: DataPosition,
     /// Its text, truncated if it is long.
     pub text: String,

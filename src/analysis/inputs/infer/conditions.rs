@@ -32,7 +32,6 @@ const MAX_SIZE: usize = 200;
 /// A condition that must hold after a READ, and the failure that occurs otherwise.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DataCondition {
-    /// The condition.
     pub condition: DataExpression,
     /// The line of the failure.
     pub site: CodeLine,
@@ -299,7 +298,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         Rc::clone(self.conditions.get(&node).unwrap_or(&self.nothing))
     }
 
-    /// Returns the condition before a node, with some variables made unknown.
+    /// Returns the condition before a node, with the given variables made unknown.
     fn without(&self, node: CodeNodeId, is_one: &impl Fn(DataVariableId) -> bool) -> Rc<DataExpression> {
         let condition = self.condition_before(node);
         if condition.mentions(is_one) { Rc::new(condition.without(is_one)) } else { condition }

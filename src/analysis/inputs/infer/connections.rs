@@ -28,7 +28,6 @@ impl IoUnit {
 pub enum ConnectionSource {
     /// No OPEN so far.
     Never,
-    /// This OPEN.
     Open(CodeNodeId),
     /// The unit was closed.
     Closed,
@@ -81,7 +80,6 @@ impl Connections {
         self.units.get(&unit).cloned().unwrap_or_else(|| Rc::new([ConnectionSource::Never].into()))
     }
 
-    /// Connects a unit.
     pub fn connect(&mut self, unit: IoUnit, source: ConnectionSource) {
         Rc::make_mut(&mut self.units).insert(unit, Rc::new([source].into()));
     }

@@ -17,7 +17,6 @@ use crate::analysis::inputs::plan::{PlanFile, Step};
 /// The files of a plan, and which READ reads which.
 #[derive(Default)]
 pub struct DataFiles {
-    /// The files.
     pub files: Vec<PlanFile>,
     /// Which of them are text files that are read from the start.
     is_text: Vec<bool>,

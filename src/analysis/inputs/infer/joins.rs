@@ -88,7 +88,7 @@ impl Structure<'_, '_> {
         [NEAR, usize::MAX].into_iter().all(|most| self.fails_outside(from, &self.behind(next, most)))
     }
 
-    /// Returns whether a path from a node fails without passing a READ or one of some nodes.
+    /// Returns whether a path from a node fails without passing a READ or one of the given nodes.
     fn fails_outside(&self, from: CodeNodeId, behind: &FixedBitSet) -> bool {
         let mut met = FxHashSet::default();
         let mut pending = vec![from];

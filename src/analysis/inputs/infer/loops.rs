@@ -51,7 +51,7 @@ impl Structure<'_, '_> {
         }
     }
 
-    /// Returns the targets of the edges that leave some nodes, excluding failures.
+    /// Returns the targets of the edges that leave the given nodes, excluding failures.
     fn exits(&self, nodes: &FxHashSet<CodeNodeId>) -> BTreeSet<CodeNodeId> {
         let next = nodes.iter().flat_map(|&node| successors(&self.program.nodes[node].kind));
         next.filter(|next| !nodes.contains(next) && !self.is_dead(*next)).collect()
@@ -113,7 +113,7 @@ impl Structure<'_, '_> {
         }
     }
 
-    /// Returns a step that forgets the variables that some nodes change.
+    /// Returns a step that forgets the variables that the given nodes change.
     fn forgotten(&self, nodes: &FxHashSet<CodeNodeId>) -> Step {
         let mut changed: Vec<DataVariableId> = self.flow.changed(nodes).into_iter().collect();
         changed.sort_unstable();

@@ -47,7 +47,6 @@ impl Enclosure {
 /// A node at which some paths after a branch join, while others bypass it.
 pub(super) struct MergePoint {
     pub(super) at: CodeNodeId,
-    /// The nodes before it.
     pub(super) before: FxHashSet<CodeNodeId>,
     /// The nodes from it to the join of all paths.
     pub(super) behind: FxHashSet<CodeNodeId>,

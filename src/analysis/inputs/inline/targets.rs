@@ -72,7 +72,7 @@ pub(super) fn reached(of: &ProcedureCode, is_entry: bool) -> Vec<CodeNodeId> {
     if is_entry { (0..of.nodes.len()).collect() } else { in_order(&of.nodes, of.entry) }
 }
 
-/// Returns the possible callees of a call in some files.
+/// Returns the possible callees of a call in the given files.
 pub(super) fn targets_in(files: Vec<Arc<FileCode>>, call: &Invocation) -> Vec<CallTarget> {
     let mut found = Vec::new();
     if call.name.is_empty() {

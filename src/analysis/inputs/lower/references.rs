@@ -7,7 +7,8 @@ use crate::program::calls::{CallForm, CallResolution, CallSite};
 use crate::syntax::visit::{Access, walk_references};
 use crate::syntax::{Reference, StatementId};
 
-/// File, module and name, or key, of a procedure, and what is done with it. All three are empty if it is unknown.
+/// The file, module and name (or key) of a procedure, and how it is used. The three strings are empty if the procedure
+/// is unknown.
 pub(super) type ProcedureUse = ([String; 3], CallKind);
 
 impl<'t> Lower<'t> {

@@ -21,7 +21,7 @@ pub fn finding(tree: &Tree, rule: &'static Rule, span: Span, message: impl Into<
     Finding::new(rule, Location::from_span(&tree.source.texts, span), message)
 }
 
-/// The comments of a file and of what it includes.
+/// Returns the comments of a file and of the files that it includes.
 pub fn comment_texts(tree: &Tree) -> Vec<CommentText<'_>> {
     let texts = &tree.source.texts;
     let text_of = |comment: &Comment| CommentText {

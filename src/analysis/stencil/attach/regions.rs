@@ -64,7 +64,7 @@ impl RegionDeclarations {
     }
 }
 
-/// Where a region variable is declared.
+/// The declaration site of a region variable.
 #[derive(Clone, Copy, Debug)]
 pub enum RegionSource<'t> {
     /// In this file or an included one.
@@ -229,8 +229,8 @@ struct Exports<'t> {
 }
 
 impl<'t> Exports<'t> {
-    /// Returns the region that some modules export under a name, directly or indirectly. It is unknown if two export
-    /// different regions.
+    /// Returns the region that the given modules export under a name, directly or indirectly. It is unknown if two
+    /// export different regions.
     fn of_modules<'m>(&mut self, modules: impl Iterator<Item = &'m str>, name: &str, depth: usize) -> Option<Denotation>
     where
         't: 'm,

@@ -47,7 +47,7 @@ fn attached(text: &str) -> (Vec<String>, Vec<(&'static str, String)>) {
 
 const SAID: &str = "!= stencil readOnce, pointed(dim=1) :: a\n";
 
-/// Attaches a specification that precedes some lines of a subroutine.
+/// Attaches a specification that precedes the given lines of a subroutine.
 fn before(lines: &str) -> (Vec<String>, Vec<(&'static str, String)>) {
     attached(&format!("subroutine s(a, b, n)\n integer :: n, i\n real :: a(n), b(n)\n{SAID}{lines}end subroutine\n"))
 }
@@ -78,7 +78,7 @@ fn a_specification_above_a_construct_speaks_of_all_of_it() {
 }
 
 #[test]
-fn what_belongs_to_nothing_is_found() {
+fn unattached_items_are_reported() {
     let said = "stencil readOnce, pointed(dim=1) :: a".to_owned();
     assert_eq!(before(""), (vec![], vec![("S006", said.clone())]));
     assert_eq!(before(" b(i) ?= a(i)\n"), (vec![], vec![("S006", said.clone())]));
@@ -100,7 +100,7 @@ fn a_malformed_specification_is_found_at_its_fault_and_counted() {
 }
 
 #[test]
-fn region_variables_are_seen_behind_their_declaration_in_their_unit_and_below() {
+fn region_variables_are_visible_after_their_declaration_and_in_inner_units() {
     let text = "\
 != region :: outside = pointed(dim=1)
 module m
@@ -155,7 +155,7 @@ fn a_region_variable_has_one_meaning_in_a_scope() {
 }
 
 #[test]
-fn a_comment_in_a_branch_that_is_not_compiled_is_found_where_it_stands() {
+fn a_specification_in_an_inactive_branch_is_reported_there() {
     let text = "subroutine s\n#ifdef NO\n  != stencil pointed(dim=1) :: a\n  ! a remark on a stencil\n  !> an access to it\n#endif\nend\n";
     with_scopes("s.F90", text, |_, scopes| {
         let found = inactive(scopes.tree);

@@ -43,7 +43,6 @@ pub type CommentEdits = BTreeMap<usize, CommentEdit>;
 
 /// A finding with its statement, array and edits.
 pub struct AttributedFinding {
-    /// The finding.
     pub finding: Finding,
     /// The statement that the specifications in question are attached to.
     pub anchor: Option<StatementId>,
@@ -54,7 +53,7 @@ pub struct AttributedFinding {
 }
 
 impl AttributedFinding {
-    /// Attributes a finding to some comments above a statement.
+    /// Attributes a finding to the given comments above a statement.
     pub fn at_statement(finding: Finding, anchor: StatementId, comments: impl IntoIterator<Item = usize>) -> Self {
         let edits = comments.into_iter().map(|number| (number, CommentEdit::default())).collect();
         AttributedFinding { finding, anchor: Some(anchor), array: None, edits }

@@ -16,7 +16,6 @@ pub struct Claim<'s> {
     pub attached: &'s Attached,
     /// The name in it.
     pub variable: &'s SpelledName,
-    /// The computation.
     pub computation: &'s Computation,
     /// The array that the name refers to.
     pub array: ComputationArray<'s>,
@@ -25,7 +24,6 @@ pub struct Claim<'s> {
 /// A claim with the meaning of its region for the rank of the array.
 #[derive(Clone, Debug)]
 pub struct DenotedClaim<'s> {
-    /// The claim.
     pub claim: Claim<'s>,
     /// The set that its region denotes.
     pub meaning: Denotation,
@@ -40,7 +38,6 @@ impl<'s> Claim<'s> {
     }
 }
 
-/// An array of a computation.
 #[derive(Clone, Copy, Debug)]
 pub struct ComputationArray<'s> {
     /// How it is read.
@@ -70,7 +67,6 @@ impl<'s> ComputationArray<'s> {
     }
 }
 
-/// The arrays of a computation.
 pub fn arrays(computation: &Computation) -> impl Iterator<Item = ComputationArray<'_>> {
     computation.arrays.iter().map(|array| ComputationArray { described: array.as_ref() })
 }

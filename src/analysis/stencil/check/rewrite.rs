@@ -65,7 +65,6 @@ pub fn last_of_inferred_group(
     comments.last().filter(|_| between.is_empty()).map(|last| last.number)
 }
 
-/// A comment of a group.
 struct GroupComment<'s> {
     number: usize,
     attached: &'s Attached,

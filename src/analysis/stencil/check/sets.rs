@@ -25,8 +25,8 @@ pub struct ComparedSets {
 }
 
 impl ComparedSets {
-    /// Builds the sets for some reads and a region. A dimension in which every read is fixed is compared only if the
-    /// region has fixed indices there. If the region allows any fixed index, all are treated as equal.
+    /// Builds the sets for the given reads and a region. A dimension in which every read is fixed is compared only if
+    /// the region has fixed indices there. If the region allows any fixed index, all are treated as equal.
     pub fn new(reads: &[RelativeRead], meaning: &Unf<Interval>) -> Self {
         let specified = meaning.to_index();
         let components = |dimension: usize| specified.schemes().iter().map(move |scheme| &scheme.components[dimension]);
@@ -127,7 +127,7 @@ fn holds_any_fixed(component: &Component<IntegerSet>) -> bool {
     matches!(component, Component::Within(set) if any_fixed().is_subset(set))
 }
 
-/// Widens every fixed index in some dimensions to all fixed indices.
+/// Widens every fixed index in the given dimensions to all fixed indices.
 fn with_fixed_alike(union: &Unf<IntegerSet>, dimensions: &[bool]) -> Unf<IntegerSet> {
     let alike = |(dimension, component): (usize, &Component<IntegerSet>)| match component {
         Component::Within(set) if dimensions[dimension] && has_fixed(component) => {

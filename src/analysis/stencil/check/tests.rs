@@ -21,7 +21,7 @@ impl Solver for Stubborn {
     }
 }
 
-/// Checks a loop that has some specifications above `b(i) = a(i) + a(i-1)`.
+/// Checks a loop that has the given specifications above `b(i) = a(i) + a(i-1)`.
 fn checked(comments: &str, answer: Answer) -> Checked {
     let text = format!(
         "subroutine s(a, b, n)\ninteger :: n, i\nreal :: a(n), b(n)\ndo i = 2, n\n{comments}b(i) = a(i) + a(i-1)\nend do\nend\n"
@@ -60,7 +60,7 @@ fn codes(checked: &Checked) -> Vec<&'static str> {
 const RIGHT: &str = "!= stencil readOnce, backward(depth=1, dim=1) :: a\n";
 
 #[test]
-fn what_is_not_decided_is_no_pass() {
+fn an_undecided_check_does_not_pass() {
     let result = checked(RIGHT, Answer::Unknown("limit".to_owned()));
     assert_eq!((codes(&result), result.specifications, result.holding), (vec!["S016"], 1, 0));
     assert!(result.broken.contains(&rules::UNDECIDED) && result.findings[0].fix.is_none());

@@ -24,7 +24,6 @@ use crate::values::{ExpressionContext, ValueContext};
 /// The reads of a call that flow into one variable.
 #[derive(Default)]
 pub(super) struct CallReads {
-    /// The reads.
     pub reads: Vec<ArrayReference>,
     /// The scalars that flow into the variable.
     pub taken: BTreeSet<VariableId>,
@@ -88,7 +87,6 @@ pub(super) fn handed_reads(
     reader.found
 }
 
-/// A CALL.
 pub(super) struct SubroutineCall<'a, 't> {
     unit: &'a UnitContext<'t>,
     position: FlowPosition,

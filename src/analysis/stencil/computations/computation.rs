@@ -90,7 +90,7 @@ impl Undescribed {
 /// One computation root with the arrays that flow to it, in the order of their first reads.
 #[derive(Clone, Debug)]
 pub struct Computation {
-    /// The root.
+    /// The assignment that is the root of the computation.
     pub statement: StatementId,
     /// The unit that contains it.
     pub unit: UnitId,

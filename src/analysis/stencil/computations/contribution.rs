@@ -11,7 +11,6 @@ pub type SharedDistance = Rc<[(LoopId, Option<i64>)]>;
 /// A read that flows to a root.
 #[derive(Clone, Debug)]
 pub struct Contribution {
-    /// The read.
     pub read: Rc<ArrayReference>,
     /// The position of the statement that contains the read.
     pub position: FlowPosition,

@@ -32,7 +32,6 @@ pub(super) enum DimensionKind<'e> {
     Section(Start, Option<&'e Section>),
     /// A vector subscript (R923): an array of indices.
     Vector(&'e Expression),
-    /// One index.
     Index(&'e Expression),
     /// Anything else, such as a section of a name that may not be an array.
     Unknown(&'e ArgumentValue),

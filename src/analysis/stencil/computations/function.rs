@@ -158,7 +158,6 @@ impl Library for NoLibrary {
 
 /// The read summaries of the procedures that a file can reference.
 pub struct Functions<'t> {
-    /// The procedures of the file.
     pub procedures: &'t FileProcedures<'t>,
     /// The procedures of other files.
     pub(super) library: &'t dyn Library,

@@ -16,7 +16,6 @@ use crate::values::ArrayKey;
 enum Taken {
     /// A scalar, which receives one element.
     Scalar,
-    /// An array.
     Array,
     /// The rank is unknown.
     Unknown,
@@ -44,7 +43,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Records the non-local arrays that some procedures of this file read, as reads at `span`.
+    /// Records the non-local arrays that the given procedures of this file read, as reads at `span`.
     pub(super) fn nonlocal_arrays(&mut self, procedures: Vec<UnitId>, span: Span) {
         let context = self.context();
         let arrays = self.unit.functions.procedures.nonlocal_arrays(context.statement, procedures);
@@ -64,7 +63,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Marks the array that forms an argument as handed over, among the reads from index `from` on.
+    /// Marks the array of an actual argument as passed to a procedure, among the reads from index `from` onward.
     pub(super) fn hand_over(&mut self, from: usize, argument: &Expression) {
         let Some(handed) = self.array_handed(argument) else { return };
         let of_argument = self.found[from..].iter_mut().filter(|read| read.span == handed.span);

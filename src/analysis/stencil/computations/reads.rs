@@ -427,7 +427,7 @@ fn subscripts_on_paper(evaluator: &Evaluator<'_, '_>, part: &Part, class: &PartC
     }
 }
 
-/// Whether an assignment to this target gives values to an array: its left side is a section or a whole array.
+/// Returns whether the target of an assignment is a section or a whole array.
 pub fn is_array_valued(context: ExpressionContext<'_>, target: &Reference) -> bool {
     let classes = context.resolved.classify(context.tree, context.statement, target);
     target.parts.iter().zip(&classes).any(|(part, class)| match (class, part.lists.first()) {

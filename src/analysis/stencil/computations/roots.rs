@@ -100,7 +100,7 @@ impl UnitContext<'_> {
         reads_nothing
     }
 
-    /// Whether the assignment at a position gives values to a whole array or a section of it.
+    /// Returns whether the assignment at a position defines a section or a whole array.
     fn is_array_valued(&self, position: FlowPosition) -> bool {
         !self.values.paper
             && self

@@ -34,7 +34,7 @@ pub enum SubscriptKind {
     Window(Vec<Index>),
     /// A section that is aligned with an axis of the left side, or is one.
     Aligned {
-        /// Which axis.
+        /// The number of the axis.
         axis: u32,
         /// The offset from the left side, or the reason why it is unknown.
         offset: Result<i64, Reason>,

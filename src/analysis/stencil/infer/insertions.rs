@@ -18,7 +18,7 @@ pub fn insertions(tree: &Tree, inference: &Inference, covered: &Covered, marker:
     lines_above(tree, inference.computations.iter().filter(is_here), covered, marker)
 }
 
-/// The lines to be inserted above some computations of one text, in their order.
+/// Returns the comment lines to insert above the given computations of one file, in order.
 pub(super) fn lines_above<'c>(
     tree: &Tree,
     computations: impl Iterator<Item = &'c InferredComputation>,

@@ -41,7 +41,7 @@ pub struct Inference {
 /// A computation root with the specifications of the arrays that it reads.
 #[derive(Clone, Debug)]
 pub struct InferredComputation {
-    /// The root.
+    /// The assignment that is the root of the computation.
     pub statement: StatementId,
     /// The statement above which its comments go: the root, or the opening of an enclosing construct on the same line.
     pub above: StatementId,

@@ -54,7 +54,7 @@ fn an_interval_that_no_constant_denotes_is_split() {
 }
 
 #[test]
-fn what_the_paper_s_regions_can_not_say_has_bounds_the_lower_one_first() {
+fn regions_that_the_paper_cannot_express_get_bounds_with_the_lower_first() {
     let lines = |assignment| texts(inferred_in(Language { paper: true, fixed: false }, assignment));
     assert_eq!(lines("b(i) = a(i+2)"), ["stencil readOnce, atMost, forward(depth=2, dim=1, nonpointed) :: a"]);
     assert_eq!(
@@ -65,13 +65,13 @@ fn what_the_paper_s_regions_can_not_say_has_bounds_the_lower_one_first() {
 }
 
 #[test]
-fn what_lies_away_from_the_origin_is_shifted() {
+fn offsets_away_from_the_origin_are_shifted() {
     assert_eq!(lines("b(i) = a(i+2)"), ["stencil readOnce, shifted(by=2, dim=1) :: a"]);
     assert_eq!(lines("b(i) = a(i) + a(i+2)"), ["stencil readOnce, pointed(dim=1) + shifted(by=2, dim=1) :: a"]);
 }
 
 #[test]
-fn which_variable_is_followed_and_what_is_fixed_is_said() {
+fn loop_variables_and_fixed_indices_are_specified() {
     assert_eq!(lines("d(i,j) = c(j,i)"), ["stencil readOnce, pointed(along=2, dim=1)*pointed(along=1, dim=2) :: c"]);
     assert_eq!(lines("b(i) = a(j)"), ["stencil readOnce, pointed(dim=1, free) :: a"]);
     assert_eq!(lines("b(i) = a(i) - a(1)"), ["stencil readOnce, pointed(dim=1) + fixed(at=1, dim=1) :: a"]);
@@ -81,7 +81,7 @@ fn which_variable_is_followed_and_what_is_fixed_is_said() {
 }
 
 #[test]
-fn lines_stand_by_their_first_names_and_terms_by_their_dimensions() {
+fn lines_are_sorted_by_first_name_and_terms_by_dimension() {
     // Arrays with the same specification share a line, sorted by name without regard to letter case.
     let found = lines("d(i,j) = E(i) + a(i) + c(i,j-1) + c(i-1,j) + b(j)");
     assert_eq!(

@@ -4,7 +4,7 @@ use super::SPECIFIED_LOOP;
 use crate::diagnostics::rules::PLAIN_LOOP;
 use crate::diagnostics::{Example, Level, Rule};
 
-/// S010.
+/// The rule S010, `region-differs`.
 pub static REGION_DIFFERS: Rule = Rule {
     code: "S010",
     name: "region-differs",
@@ -44,7 +44,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S011.
+/// The rule S011, `missing-read-once`.
 pub static MISSING_READ_ONCE: Rule = Rule {
     code: "S011",
     name: "missing-read-once",
@@ -73,7 +73,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S012.
+/// The rule S012, `repeated-read`.
 pub static REPEATED_READ: Rule = Rule {
     code: "S012",
     name: "repeated-read",
@@ -100,7 +100,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S013.
+/// The rule S013, `kind-differs`.
 pub static KIND_DIFFERS: Rule = Rule {
     code: "S013",
     name: "kind-differs",
@@ -138,7 +138,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S014.
+/// The rule S014, `array-not-read`.
 pub static ARRAY_NOT_READ: Rule = Rule {
     code: "S014",
     name: "array-not-read",
@@ -164,7 +164,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S015.
+/// The rule S015, `not-specifiable`.
 pub static NOT_SPECIFIABLE: Rule = Rule {
     code: "S015",
     name: "not-specifiable",
@@ -200,7 +200,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S016.
+/// The rule S016, `undecided`.
 pub static UNDECIDED: Rule = Rule {
     code: "S016",
     name: "undecided",
@@ -219,7 +219,7 @@ simplified: `camfort-rs infer --report` shows the inferred form.
     ..Rule::DEFAULT
 };
 
-/// S017.
+/// The rule S017, `old-spelling`.
 pub static OLD_SPELLING: Rule = Rule {
     code: "S017",
     name: "old-spelling",
@@ -259,7 +259,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S018.
+/// The rule S018, `not-checked`.
 pub static NOT_CHECKED: Rule = Rule {
     code: "S018",
     name: "not-checked",
@@ -310,7 +310,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S020.
+/// The rule S020, `missing-specification`.
 pub static MISSING_SPECIFICATION: Rule = Rule {
     code: "S020",
     name: "missing-specification",
@@ -333,7 +333,7 @@ nontrivial` reports only arrays whose specification would say more than `pointed
     ..Rule::DEFAULT
 };
 
-/// S021.
+/// The rule S021, `overlong-specification`.
 pub static OVERLONG_SPECIFICATION: Rule = Rule {
     code: "S021",
     name: "overlong-specification",
@@ -372,7 +372,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S022.
+/// The rule S022, `misspelt-specification`.
 pub static MISSPELT_SPECIFICATION: Rule = Rule {
     code: "S022",
     name: "misspelt-specification",

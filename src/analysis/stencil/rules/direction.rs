@@ -3,7 +3,7 @@
 use super::SPECIFIED_LOOP;
 use crate::diagnostics::{Example, Level, Rule};
 
-/// S024.
+/// The rule S024, `other-loop-variable`.
 pub static OTHER_LOOP_VARIABLE: Rule = Rule {
     code: "S024",
     name: "other-loop-variable",
@@ -48,7 +48,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S025.
+/// The rule S025, `fixed-index-differs`.
 pub static FIXED_INDEX_DIFFERS: Rule = Rule {
     code: "S025",
     name: "fixed-index-differs",
@@ -87,7 +87,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S026.
+/// The rule S026, `bound-not-tight`.
 pub static BOUND_NOT_TIGHT: Rule = Rule {
     code: "S026",
     name: "bound-not-tight",

@@ -3,7 +3,7 @@
 use super::SPECIFIED_LOOP;
 use crate::diagnostics::{Example, Level, Rule};
 
-/// S001.
+/// The rule S001, `malformed-specification`.
 pub static MALFORMED_SPECIFICATION: Rule = Rule {
     code: "S001",
     name: "malformed-specification",
@@ -29,7 +29,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S002.
+/// The rule S002, `unknown-region-variable`.
 pub static UNKNOWN_REGION_VARIABLE: Rule = Rule {
     code: "S002",
     name: "unknown-region-variable",
@@ -68,7 +68,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S003.
+/// The rule S003, `region-variable-redefined`.
 pub static REGION_VARIABLE_REDEFINED: Rule = Rule {
     code: "S003",
     name: "region-variable-redefined",
@@ -108,7 +108,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S004.
+/// The rule S004, `unused-region-variable`.
 pub static UNUSED_REGION_VARIABLE: Rule = Rule {
     code: "S004",
     name: "unused-region-variable",
@@ -148,7 +148,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S005.
+/// The rule S005, `invalid-dimension`.
 pub static INVALID_DIMENSION: Rule = Rule {
     code: "S005",
     name: "invalid-dimension",
@@ -176,7 +176,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S006.
+/// The rule S006, `unattached-specification`.
 pub static UNATTACHED_SPECIFICATION: Rule = Rule {
     code: "S006",
     name: "unattached-specification",
@@ -204,7 +204,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S007.
+/// The rule S007, `duplicate-specification`.
 pub static DUPLICATE_SPECIFICATION: Rule = Rule {
     code: "S007",
     name: "duplicate-specification",
@@ -233,7 +233,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S008.
+/// The rule S008, `contradictory-specifications`.
 pub static CONTRADICTORY_SPECIFICATIONS: Rule = Rule {
     code: "S008",
     name: "contradictory-specifications",
@@ -265,7 +265,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// S009.
+/// The rule S009, `inactive-specification`.
 pub static INACTIVE_SPECIFICATION: Rule = Rule {
     code: "S009",
     name: "inactive-specification",

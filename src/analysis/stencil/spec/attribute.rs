@@ -11,9 +11,7 @@ pub(super) struct ConstantForm {
     pub word: &'static str,
     /// The current word, if this one is obsolete.
     pub now: Option<&'static str>,
-    /// The required attributes.
     pub required: &'static [RegionAttribute],
-    /// The optional attributes.
     pub optional: &'static [RegionAttribute],
     /// Returns the interval that it denotes along the usual direction. Named constants are handled separately.
     pub interval: fn(&Attributes) -> Option<Interval>,

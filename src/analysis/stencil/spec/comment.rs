@@ -63,7 +63,7 @@ pub struct SpecificationText {
     pub own_line: bool,
     /// The comments that it consists of, as indices of the list given.
     pub comments: Range<usize>,
-    /// Where the parts of `text` start, in it and in the source.
+    /// The start of each part, as an offset in `text` and in the source.
     parts: Vec<(usize, u32)>,
 }
 
@@ -76,8 +76,8 @@ impl SpecificationText {
     }
 }
 
-/// Returns all specifications among some comments, in source order. A comment that ends in `&` continues in the next
-/// one, if that has the same marker followed by `&`.
+/// Returns all specifications among the given comments, in source order. A comment that ends in `&` continues in the
+/// next one, if that has the same marker followed by `&`.
 pub fn specification_texts(comments: &[CommentText<'_>]) -> Vec<SpecificationText> {
     let mut found = Vec::new();
     let mut next = 0;

@@ -260,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn errors_are_told_with_their_place() {
+    fn errors_are_reported_with_their_location() {
         assert_eq!(
             meaning("pointed(dim=1)*pointed(dim=3)", 2),
             Err(DenoteError::InvalidDimension { dimension: 3, rank: 2, offset: 41 })

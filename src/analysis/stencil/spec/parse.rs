@@ -41,9 +41,9 @@ pub struct SyntaxError {
 pub struct OldSpelling {
     /// Offset of the word in the text.
     pub offset: usize,
-    /// The word.
+    /// The obsolete keyword.
     pub old: &'static str,
-    /// The current word.
+    /// The keyword that replaces it.
     pub new: &'static str,
 }
 

@@ -89,7 +89,6 @@ struct Page {
     names: Vec<String>,
     /// The number of the picture of each shape that was drawn.
     drawn: BTreeMap<String, usize>,
-    /// The pictures.
     pictures: Vec<Value>,
 }
 

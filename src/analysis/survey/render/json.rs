@@ -33,7 +33,7 @@ struct PackageTables<'a> {
     tables: StudyTables,
 }
 
-/// The document.
+/// Renders a study as a JSON document.
 pub fn render(study: &Study) -> String {
     let packages = study.packages.iter().map(|(name, counts)| PackageTables { name, tables: StudyTables::new(counts) });
     let document =

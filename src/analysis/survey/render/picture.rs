@@ -60,7 +60,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_far_away_is_left_out() {
+    fn distant_points_are_omitted() {
         assert_eq!(count("(0) (100)", "read"), 1);
         assert!(picture("(0) (100)").is_some_and(|one| one.drawing.contains("+1 far off")));
         assert!(picture("(0) (1)").is_some_and(|one| !one.drawing.contains("far off")));

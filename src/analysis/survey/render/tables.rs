@@ -152,7 +152,7 @@ fn rounded(count: u64, whole: u64) -> f64 {
 }
 
 impl StudyTables {
-    /// All tables of some counts.
+    /// Builds all tables from the counts.
     pub fn new(counts: &Counts) -> Self {
         let computations = counts.computations();
         let hypotheses = (1..).zip(HYPOTHESES).map(|(number, (statement, holds))| {

@@ -81,7 +81,6 @@ pub enum OutlineItem {
     },
 }
 
-/// The outline of a text.
 #[derive(Debug, Default)]
 pub struct TextOutline {
     pub items: Vec<OutlineItem>,

@@ -257,7 +257,7 @@ fn percent_function<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, E
     Ok((rest, Expression { kind, span: cx.span(input, rest) }))
 }
 
-/// The name between two dots at the beginning of `input`, letters only, and what follows the second dot.
+/// Returns the letters between two dots at the start of `input`, and the remaining input.
 pub(super) fn dotted_name(input: Input<'_>) -> Option<(&[u8], Input<'_>)> {
     let inner = input.strip_prefix(b".")?;
     let length = inner.iter().position(|byte| !byte.is_ascii_alphabetic())?;
@@ -281,7 +281,8 @@ pub(super) fn intrinsic_operator(name: &[u8]) -> Option<(u8, BinaryOperator)> {
     })
 }
 
-/// R1007 to R1021 and R1023: the binary operator at the beginning of `input`, its level, and what follows it.
+/// Parses the binary operator at the start of `input` (R1007 to R1021, R1023). Returns it with its precedence level and
+/// the remaining input.
 fn binary_operator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(u8, BinaryOperator, Input<'i>)> {
     let (length, level, operator) = match input {
         [b'*', b'*', ..] => (2, POWER, BinaryOperator::Power),

@@ -176,7 +176,7 @@ fn lone_operands_leave_slashes_alone() {
 }
 
 #[test]
-fn spans_leave_out_the_blank_behind_a_name() {
+fn spans_exclude_the_blank_after_a_name() {
     let span = with_cooked(SourceForm::Free, "a+bc then", |cx, input| expression(cx, input).map(|(_, e)| e.span).ok());
     assert_eq!(span, Some(Span::new(0, 4)));
 }

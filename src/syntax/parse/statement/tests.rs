@@ -83,7 +83,7 @@ fn headers_and_their_expressions() {
 }
 
 #[test]
-fn what_is_not_understood_says_where() {
+fn a_parse_failure_has_a_location() {
     check(
         SourceForm::Free,
         &[
@@ -146,7 +146,7 @@ fn macros_stand_for_statements_in_preprocessed_files() {
 }
 
 #[test]
-fn parameters_without_brackets_are_told_by_the_blank() {
+fn parameters_without_parentheses_are_recognised_by_the_blank() {
     assert_eq!(outline_of(&written("a.f", SourceForm::Fixed, "PARAMETER PI = 3")), "Parameter [3]");
     assert_eq!(outline_of(&written("a.f", SourceForm::Fixed, "PARAMETERPI = 3")), "Assignment [3]");
 }

@@ -36,7 +36,7 @@ pub enum Slip {
     Name,
 }
 
-/// Where a change is made.
+/// The part of the code that a change edits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum ChangeSite {
     /// In a reference on the right side, or one that flows to it.

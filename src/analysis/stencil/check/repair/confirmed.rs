@@ -20,7 +20,7 @@ pub struct Confirmed {
 }
 
 impl Confirmed {
-    /// Collects the confirmed reads of some statements without findings.
+    /// Collects the confirmed reads of the given statements without findings.
     pub fn new<'j, 's: 'j>(input: CheckInput<'_>, conforming: impl Iterator<Item = &'j JudgedStatement<'s>>) -> Self {
         let mut confirmed = Confirmed::default();
         for judged in conforming {

@@ -189,7 +189,7 @@ pub fn suspects(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: Arra
     suspects
 }
 
-/// Whether specifications hold for some reads of an array.
+/// Whether specifications hold for the given reads of an array.
 fn holds(input: CheckInput<'_>, left: &LeftSide, claims: &[&Attached], reads: &[ClassifiedRead]) -> bool {
     if reads.is_empty() {
         return false;

@@ -72,7 +72,7 @@ pub struct FlowSearch<'a, 't> {
     unknown_calls: FxHashMap<FlowPosition, Rc<Own>>,
     /// The definitions that reach each node.
     reaching: IndexVec<FlowNodeId, Option<Rc<Inflow>>>,
-    /// The reads that are handed to each set of unknown calls, by the loop of the root. Most roots of a loop reach the
+    /// The reads that are passed to each set of unknown calls, by the loop of the root. Most roots of a loop reach the
     /// same calls.
     handed_over: FxHashMap<(Option<LoopId>, Vec<FlowNodeId>), Vec<Contribution>>,
     /// The number of definitions, calls and reads in the two caches above.
@@ -407,7 +407,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
     }
 
     /// Returns the definitions to follow from a node, or `None` if the limit was reached. A call with unknown reads has
-    /// none, because its inputs are handed over.
+    /// none, because its inputs count as passed to an unknown procedure.
     fn followed(&mut self, node: FlowNodeId) -> Option<Rc<Inflow>> {
         if self.is_unknown_call(node) { Some(Rc::default()) } else { self.reaching(node) }
     }

@@ -31,7 +31,7 @@ struct Program {
     before: Vec<Assigned>,
     body: Body,
     behind: Vec<Assigned>,
-    /// The scalar that the loop gives to an array element at its end.
+    /// The scalar that the loop assigns to an array element at its end.
     result: usize,
 }
 
@@ -65,7 +65,6 @@ struct Assigned {
 /// The kind of statement that defines a scalar.
 #[derive(Clone, Copy, Debug)]
 enum Form {
-    /// An assignment.
     Assignment,
     /// A call of `pick`, to whose result the first scalar flows and the second does not.
     Known,
@@ -92,7 +91,7 @@ fn assignments(most: usize) -> impl Strategy<Value = Vec<Assigned>> {
     prop::collection::vec(assigned(), 0..=most)
 }
 
-/// A body of some items, which may hold bodies again to this depth.
+/// Generates a loop body, with nested bodies up to the given depth.
 fn body(items: std::ops::Range<usize>, depth: u32) -> BoxedStrategy<Body> {
     let simple = prop_oneof![
         6 => assigned().prop_map(Item::Always),
@@ -425,7 +424,7 @@ fn all_that_is_on_some_path_is_found_and_nothing_else() {
 }
 
 #[test]
-fn what_leads_back_into_a_ring_waits_for_its_head() {
+fn a_node_that_leads_back_into_a_cycle_waits_for_its_head() {
     // Reads would be missing if a member of the cycle of `x2` and `x3` counted as complete before its head. Few random
     // programs show this.
     let text = "

@@ -35,7 +35,7 @@ fn assert_error(line: &str, at: usize, message: &str) {
 }
 
 #[test]
-fn errors_stand_at_the_first_wrong_token() {
+fn errors_are_located_at_the_first_wrong_token() {
     assert_error("    != stencil readOnce, pointed(dim=) :: a", 38, "Expected a positive integer but found ')'");
     assert_error("    != stencil readOnce, forward(depth 1, dim=1) :: a", 40, "Expected '=' but found '1'");
     assert_error("    != stencil readOnce, (pointed(dim=1) :: a", 42, "Expected '+', '*' or ')' but found '::'");
@@ -147,7 +147,7 @@ fn shifts_and_fixed_indices_say_by_and_at_what() {
 }
 
 #[test]
-fn errors_in_continued_specifications_stand_on_their_line() {
+fn errors_in_continued_specifications_are_located_on_their_line() {
     let source = "!= stencil readOnce, &\n  != & pointed(dim=1)* &\n  != &  pointed(dim=x) :: a\n";
     assert_eq!(error(source), (3, 21, "Expected a positive integer but found 'x'".to_owned()));
     let lonely = "Expected a comment with the same marker and '&' on the next line but found none".to_owned();

@@ -114,7 +114,7 @@ fn line() -> impl Strategy<Value = SpecificationLine> {
 
 proptest! {
     #[test]
-    fn what_is_printed_reads_back(line in line()) {
+    fn printed_text_parses_back(line in line()) {
         let text = line.to_string();
         let parsed = parse(text.as_bytes()).map_err(|error| TestCaseError::fail(format!("{text}: {error}")))?;
         prop_assert_eq!(without_places(parsed.line), line);
