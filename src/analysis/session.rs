@@ -127,7 +127,7 @@ impl<'p, A: Analysis> Session<'p, A> {
         Session { project: collector.project(), state }
     }
 
-    /// The files.
+    /// Returns the files.
     pub fn project(&self) -> &'p Project {
         self.project
     }

@@ -30,7 +30,7 @@ impl FindingCounts {
         *self.by_rule.entry(finding.rule).or_default() += 1;
     }
 
-    /// Number of findings of a severity.
+    /// Returns the number of findings of a severity.
     pub fn of_severity(&self, severity: Severity) -> usize {
         self.by_severity.get(&severity).copied().unwrap_or(0)
     }

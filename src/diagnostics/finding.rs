@@ -22,7 +22,7 @@ pub struct Location {
 }
 
 impl Location {
-    /// The location of a span of a translation unit.
+    /// Returns the location of a span of a translation unit.
     pub fn from_span(texts: &SourceTexts, span: Span) -> Self {
         let (path, start, end) = texts.locate(span);
         Location { path: path.to_path_buf(), start, end }

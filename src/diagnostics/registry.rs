@@ -41,12 +41,12 @@ impl Registry {
         self.retired.iter().find(|rule| rule.code.eq_ignore_ascii_case(word) || rule.name.eq_ignore_ascii_case(word))
     }
 
-    /// Every rule.
+    /// Returns every rule.
     pub fn rules(self) -> impl Iterator<Item = &'static Rule> {
         self.lists.iter().flat_map(|list| list.iter().copied())
     }
 
-    /// The rule with this code, name or alias, in any letter case.
+    /// Returns the rule with this code, name or alias, in any letter case.
     pub fn find(self, word: &str) -> Option<&'static Rule> {
         let matches = |name: &&str| name.eq_ignore_ascii_case(word);
         self.rules().find(|rule| [rule.code, rule.name].iter().chain(rule.aliases).any(matches))

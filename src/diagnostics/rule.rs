@@ -18,7 +18,7 @@ pub enum Severity {
 }
 
 impl Severity {
-    /// The word that reports use.
+    /// Returns the word that reports use.
     pub fn name(self) -> &'static str {
         Level::from(Some(self)).name()
     }
@@ -38,7 +38,7 @@ pub enum Level {
 }
 
 impl Level {
-    /// The word that the configuration uses.
+    /// Returns the word that the configuration uses.
     pub fn name(self) -> &'static str {
         match self {
             Level::Off => "off",
@@ -48,7 +48,7 @@ impl Level {
         }
     }
 
-    /// The severity of the findings; `None` is off.
+    /// Returns the severity of the findings, or `None` if the rule is off.
     pub fn severity(self) -> Option<Severity> {
         match self {
             Level::Off => None,

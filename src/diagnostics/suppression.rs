@@ -41,7 +41,7 @@ struct LineRange {
 }
 
 impl LineRange {
-    /// The lines from the beginning of one span to the end of another in the same file.
+    /// Returns the lines from the beginning of one span to the end of another in the same file.
     fn between(texts: &SourceTexts, first: Span, last: Span) -> Self {
         let (path, start, _) = texts.locate(first);
         LineRange { path: path.to_path_buf(), first: start.line, last: texts.locate(last).2.line }

@@ -47,7 +47,7 @@ impl Dominators {
         (first..=last).contains(&self.preorder(other))
     }
 
-    /// The dominance frontier of a block.
+    /// Returns the dominance frontier of a block.
     pub fn frontier(&self, block: BlockId) -> &[BlockId] {
         self.frontier.items(block)
     }
@@ -198,7 +198,7 @@ mod tests {
     use super::*;
     use crate::flow::{Block, FlowPosition};
 
-    /// A graph of blocks of one statement each.
+    /// Returns a graph of blocks of one statement each.
     fn control(count: usize, edges: &[(usize, usize)]) -> ControlFlow {
         let positions = || (0..count).map(FlowPosition::new);
         let mut graph = DiGraph::new();
@@ -215,7 +215,7 @@ mod tests {
         }
     }
 
-    /// The blocks that can be reached from the virtual entry without passing a block.
+    /// Returns the blocks that can be reached from the virtual entry without passing a block.
     fn reached_without(flow: &ControlFlow, starts: &[BlockId], avoided: BlockId) -> IndexVec<BlockId, bool> {
         let mut reached: IndexVec<BlockId, bool> = index_vec![false; flow.blocks.len()];
         let mut pending: Vec<BlockId> = starts.to_vec();

@@ -37,13 +37,13 @@ impl Variables {
         *self.components.entry((symbol, components)).or_insert_with_key(|key| self.keys.push(key.clone()))
     }
 
-    /// The variable with this base and components, if the unit mentions it.
+    /// Returns the variable with this base and components, if the unit mentions it.
     pub fn get(&self, symbol: SymbolId, components: Vec<Name>) -> Option<VariableId> {
         if components.is_empty() { self.plain.get(&symbol) } else { self.components.get(&(symbol, components)) }
             .copied()
     }
 
-    /// The base of a variable.
+    /// Returns the base of a variable.
     pub fn symbol(&self, id: VariableId) -> SymbolId {
         self.keys[id].0
     }
@@ -136,7 +136,7 @@ impl Effects {
         effects
     }
 
-    /// The definitions of the statement at a position.
+    /// Returns the definitions of the statement at a position.
     pub fn definitions_at(&self, position: FlowPosition) -> &[Definition] {
         let all = self.definitions.as_raw_slice();
         &all[all.partition_point(|one| one.position < position)..all.partition_point(|one| one.position <= position)]
@@ -179,7 +179,7 @@ impl Effects {
         self.uses.truncate(kept);
     }
 
-    /// A definition of `d` defines `d%x`, and one of `d%x` a part of `d`.
+    /// Adds the implied definitions: defining `d` defines `d%x`, and defining `d%x` defines a part of `d`.
     pub fn define_parts_and_wholes(&mut self) {
         if self.variables.components.is_empty() {
             return;

@@ -40,7 +40,7 @@ impl<G: Idx, T: Copy + Default> Grouped<G, T> {
         Grouped { ends, items: row }
     }
 
-    /// The items of a group.
+    /// Returns the items of a group.
     pub fn items(&self, group: G) -> &[T] {
         let first = group.index().checked_sub(1).map_or(0, |before| self.ends.raw[before]);
         &self.items[first as usize..self.ends[group] as usize]

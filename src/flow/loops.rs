@@ -61,7 +61,7 @@ pub struct LoopNest {
 }
 
 impl LoopNest {
-    /// The innermost loop around the statement at a position.
+    /// Returns the innermost loop around the statement at a position.
     pub fn innermost(&self, position: FlowPosition) -> Option<LoopId> {
         self.innermost.get(position).copied().flatten()
     }
@@ -116,7 +116,7 @@ pub fn loops(tree: &Tree, resolved: &Resolved, statements: &IndexSlice<FlowPosit
     nest
 }
 
-/// The last statement of the DO or FORALL construct that a statement opens.
+/// Returns the last statement of the DO or FORALL construct that a statement opens.
 fn last_of_loop(tree: &Tree, id: StatementId) -> Option<StatementId> {
     let construct = &tree.constructs[tree.construct_of[id]?];
     let is_loop = matches!(construct.kind, ConstructKind::Do | ConstructKind::Forall);

@@ -28,7 +28,7 @@ pub struct Reaching {
 }
 
 impl UnitFlow {
-    /// The definitions that reach a use (an index into [`super::Effects::uses`]), in order.
+    /// Returns the definitions that reach a use (an index into [`super::Effects::uses`]), in order.
     pub fn reaching(&self, index: usize) -> Vec<Reaching> {
         self.reaching_at_most(index, usize::MAX).unwrap_or_default()
     }
@@ -157,7 +157,7 @@ impl UnitFlow {
         Reaching { definition, scope: self.around(scope, position) }
     }
 
-    /// The innermost loop around a scope and a position. A loop's header belongs to it.
+    /// Returns the innermost loop around a scope and a position. A loop's header belongs to it.
     fn around(&self, scope: Option<LoopId>, position: FlowPosition) -> Option<LoopId> {
         let mut at = scope;
         while let Some(id) = at.filter(|&id| !self.positions_of(id).contains(&position)) {

@@ -55,7 +55,7 @@ pub struct SsaValues {
 }
 
 impl SsaValues {
-    /// The indices of the values of a variable in [`SsaValues::all`].
+    /// Returns the indices of the values of a variable in [`SsaValues::all`].
     pub(super) fn of_variable(&self, variable: VariableId) -> Range<usize> {
         variable.index().checked_sub(1).map_or(0, |before| self.ends.raw[before])..self.ends[variable]
     }
@@ -254,7 +254,7 @@ impl OneVariable<'_> {
         self.sites.iter().for_each(|site| self.site_at[site.block] = None);
     }
 
-    /// The value at the entry of a block.
+    /// Returns the value at the entry of a block.
     fn at_entry(&self, block: BlockId) -> Option<Local> {
         let number = self.dominators.preorder(block);
         let count = self.reach.partition_point(|&(first, _)| first <= number);
@@ -274,7 +274,7 @@ impl OneVariable<'_> {
         if definitions.is_empty() { Local::Join(at) } else { Local::Definition(definitions.end - 1) }
     }
 
-    /// The value at the exit of a block.
+    /// Returns the value at the exit of a block.
     fn at_exit(&self, block: BlockId) -> Option<Local> {
         let end = self.flow.blocks[block].last;
         let count = self.definitions.partition_point(|&id| self.position(id) <= end);

@@ -123,7 +123,7 @@ impl Intrinsic {
         matches!(self.class, IntrinsicClass::Inquiry | IntrinsicClass::TypeInquiry)
     }
 
-    /// The position of the dummy argument with this keyword, from 0.
+    /// Returns the position of the dummy argument with this keyword, from 0.
     pub fn position(&self, keyword: &str) -> Option<usize> {
         self.arguments.iter().position(|dummy| dummy.name == keyword)
     }

@@ -308,7 +308,7 @@ fn blocks(ranges: Vec<(i64, i64)>) -> Vec<(i64, i64)> {
     between.filter(|(first, _)| members.contains(*first)).collect()
 }
 
-/// The printable intervals along a direction that consist of these blocks.
+/// Returns the printable intervals along a direction that consist of these blocks.
 fn intervals(direction: Direction, blocks: &[(i64, i64)]) -> Vec<Interval> {
     let side = |is_above: bool| {
         blocks.iter().copied().filter(move |(first, _)| if is_above { *first > 0 } else { *first < 0 })

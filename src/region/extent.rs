@@ -4,7 +4,7 @@ use super::line::ANY_FIXED;
 
 /// A non-empty set of integers, in some representation, that can constrain a component of a scheme.
 pub trait Extent: Clone + Ord {
-    /// The common elements, in the same form; `None` if there are none.
+    /// Returns the common elements, in the same form, or `None` if there are none.
     fn intersection(&self, other: &Self) -> Option<Self>;
 
     /// Returns whether this set is a subset of `other`.

@@ -75,8 +75,8 @@ pub fn infer_regions(reads: &[SubscriptScheme], language: RegionLanguage) -> Inf
     }
 }
 
-/// The fewest products of region constants that denote the same set as these; `None` if the set is empty or the search
-/// exceeds its budget.
+/// Returns the fewest products of region constants that denote the same set as these, or `None` if the set is empty or
+/// the search exceeds its budget.
 pub fn shortest(union: &Unf<Interval>) -> Option<Unf<Interval>> {
     let mut budget = Budget::new(SHAPE_STEPS);
     let components = || union.schemes().iter().flat_map(|scheme| &scheme.components);

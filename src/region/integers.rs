@@ -9,7 +9,7 @@ pub struct IntegerSet {
 }
 
 impl IntegerSet {
-    /// The set of one integer.
+    /// Returns the set of one integer.
     pub fn single(value: i64) -> Self {
         IntegerSet { ranges: vec![(value, value)] }
     }
@@ -34,7 +34,7 @@ impl IntegerSet {
         (!merged.is_empty()).then_some(IntegerSet { ranges: merged })
     }
 
-    /// The ranges, in ascending order, both ends included.
+    /// Returns the ranges, in ascending order, both ends included.
     pub fn ranges(&self) -> &[(i64, i64)] {
         &self.ranges
     }
@@ -56,13 +56,13 @@ impl IntegerSet {
         IntegerSet { ranges: vec![(i64::MIN, i64::MAX)] }.difference(self)
     }
 
-    /// All elements of either set.
+    /// Returns all elements of either set.
     pub fn union(&self, other: &Self) -> Self {
         let both = self.ranges.iter().chain(&other.ranges).copied();
         IntegerSet::from_ranges(both).unwrap_or_else(|| self.clone())
     }
 
-    /// The elements of this set that are not in the other; `None` if there are none.
+    /// Returns the elements of this set that are not in the other, or `None` if there are none.
     pub fn difference(&self, other: &Self) -> Option<Self> {
         let mut rest = Vec::new();
         let mut taken = other.ranges.iter().peekable();

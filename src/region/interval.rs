@@ -136,7 +136,7 @@ impl Interval {
         self.contains_zero
     }
 
-    /// Which constant denotes the interval.
+    /// Returns the kind of region constant that denotes the interval.
     pub fn shape(&self) -> IntervalKind {
         match (self.lower, self.upper) {
             _ if self.direction.is_none() => IntervalKind::Fixed,
@@ -172,7 +172,7 @@ impl Interval {
         0i64.clamp(self.lower, self.upper)
     }
 
-    /// The number of its elements.
+    /// Returns the number of its elements.
     pub fn size(&self) -> u64 {
         let is_hole = self.lower <= 0 && 0 <= self.upper && !self.contains_zero;
         self.lower.abs_diff(self.upper).saturating_add(u64::from(!is_hole))
@@ -231,7 +231,7 @@ impl Interval {
         (zero + self.lower.clamp(-REACH, REACH), zero + self.upper.clamp(-REACH, REACH), zero)
     }
 
-    /// The same set as a set of integers.
+    /// Returns the same set as a set of integers.
     pub fn to_integers(&self) -> IntegerSet {
         let (first, last, zero) = self.integers();
         let below_and_above = [(first, last.min(zero - 1)), (first.max(zero + 1), last)];

@@ -108,13 +108,13 @@ pub fn integers_of(code: i64) -> (i64, i64) {
     if code == SOME_FIXED { ANY_FIXED } else { (code, code) }
 }
 
-/// The first and the last integer of the offsets along a direction; `None` if its dimension is too high.
+/// Returns the first and the last integer of the offsets along a direction, or `None` if its dimension is too high.
 pub fn offsets_along(direction: Direction) -> Option<(i64, i64)> {
     let end = |value| DecodedIndex::Offset(direction, value).code();
     Some((end(-REACH)?, end(REACH)?))
 }
 
-/// The band of an integer, and its distance from the middle of the band.
+/// Returns the band of an integer, and its distance from the middle of the band.
 fn split(code: i64) -> (i64, i64) {
     let band = code.saturating_add(1 << (BAND_BITS - 1)) >> BAND_BITS;
     (band, code - (band << BAND_BITS))

@@ -19,7 +19,7 @@ pub(super) trait Sections {
     /// Whether a set is empty.
     fn is_empty(&self, set: &Self::Set) -> bool;
 
-    /// The components that a maximal product inside a set can have in the first dimension, and perhaps more.
+    /// Returns the components that a maximal product inside a set can have in the first dimension, and perhaps more.
     fn first_components(&self, set: &Self::Set, budget: &mut Budget) -> Result<Vec<Component<Interval>>, Exhausted>;
 
     /// Returns the intersection of a set's sections at all values of a component of the first dimension.

@@ -15,7 +15,7 @@ pub enum Component<T> {
 }
 
 impl<T: Extent> Component<T> {
-    /// The common elements; `None` if there are none.
+    /// Returns the common elements, or `None` if there are none.
     pub fn intersection(&self, other: &Self) -> Option<Self> {
         match (self, other) {
             (Component::Every, _) => Some(other.clone()),
@@ -72,7 +72,7 @@ pub type IntervalScheme = Scheme<Interval>;
 pub type SubscriptScheme = Scheme<i64>;
 
 impl<T: Extent> Scheme<T> {
-    /// The product of these components.
+    /// Returns the product of these components.
     pub fn new(components: Vec<Component<T>>) -> Self {
         Scheme { components }
     }
@@ -82,7 +82,7 @@ impl<T: Extent> Scheme<T> {
         Scheme { components: vec![Component::Every; rank] }
     }
 
-    /// The number of dimensions.
+    /// Returns the number of dimensions.
     pub fn rank(&self) -> usize {
         self.components.len()
     }
@@ -92,7 +92,7 @@ impl<T: Extent> Scheme<T> {
         self.components.iter().all(Component::is_every)
     }
 
-    /// The common elements of two schemes of equal rank; `None` if there are none.
+    /// Returns the common elements of two schemes of equal rank, or `None` if there are none.
     pub fn intersection(&self, other: &Self) -> Option<Self> {
         let pairs = self.components.iter().zip(&other.components);
         pairs.map(|(left, right)| left.intersection(right)).collect::<Option<Vec<_>>>().map(Scheme::new)
@@ -120,12 +120,12 @@ impl<T: Extent> Scheme<T> {
 }
 
 impl IntervalScheme {
-    /// The number of dimensions that are constrained: the constants of the printed product.
+    /// Returns the number of dimensions that are constrained: the constants of the printed product.
     pub fn constants(&self) -> usize {
         self.components.iter().filter(|component| !component.is_every()).count()
     }
 
-    /// The number of its elements, unconstrained dimensions not counted.
+    /// Returns the number of its elements, unconstrained dimensions not counted.
     pub fn size(&self) -> u128 {
         let factor = |component: &Component<Interval>| match component {
             Component::Every => 1,
@@ -134,14 +134,14 @@ impl IntervalScheme {
         self.components.iter().fold(1, |size, component| size.saturating_mul(factor(component)))
     }
 
-    /// The same set as an index scheme.
+    /// Returns the same set as an index scheme.
     pub fn to_index(&self) -> IndexScheme {
         self.map(Interval::to_integers)
     }
 }
 
 impl SubscriptScheme {
-    /// The same set as an index scheme.
+    /// Returns the same set as an index scheme.
     pub fn to_index(&self) -> IndexScheme {
         self.map(|code| IntegerSet::range(integers_of(*code)))
     }

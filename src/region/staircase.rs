@@ -79,7 +79,7 @@ fn distance(vector: &Corner) -> (usize, usize, u128) {
 /// The direction of a component and its side of the origin, or `None` for a fixed index.
 type HalfAxis = Option<(Direction, i64)>;
 
-/// The sides of a vector's components; none if one of them is unconstrained.
+/// Returns the sides of a vector's components, or none if one of them is unconstrained.
 fn sides(vector: &Corner) -> Option<Vec<HalfAxis>> {
     let side = |component: &Component<DecodedIndex>| match component {
         Component::Within(DecodedIndex::Offset(direction, value)) => Some(Some((*direction, value.signum()))),
@@ -90,7 +90,7 @@ fn sides(vector: &Corner) -> Option<Vec<HalfAxis>> {
 }
 
 impl Staircase {
-    /// The least staircase that holds these vectors.
+    /// Returns the least staircase that holds these vectors.
     pub(super) fn around(vectors: impl IntoIterator<Item = Corner>, budget: &mut Budget) -> Result<Self, Exhausted> {
         let distinct: BTreeSet<Corner> = vectors.into_iter().collect();
         let mut farthest_first: Vec<Corner> = distinct.into_iter().collect();
@@ -116,7 +116,7 @@ impl Staircase {
         Ok(Staircase { corners })
     }
 
-    /// The corners, sorted.
+    /// Returns the corners, sorted.
     pub(super) fn corners(&self) -> &[Corner] {
         &self.corners
     }
@@ -158,7 +158,7 @@ impl Sections for Staircases {
         set.is_empty()
     }
 
-    /// Only the depths of the corners can occur.
+    /// Returns the candidates for the first component. Only the depths of the corners can occur.
     fn first_components(&self, set: &Staircase, _: &mut Budget) -> Result<Vec<Component<Interval>>, Exhausted> {
         let mut directions: BTreeMap<Direction, BTreeSet<i64>> = BTreeMap::new();
         let mut fixed: BTreeSet<DecodedIndex> = BTreeSet::new();
@@ -176,7 +176,7 @@ impl Sections for Staircases {
         Ok(all.map(Component::Within).chain([Component::Every]).collect())
     }
 
-    /// The section over the component's extremes.
+    /// Returns the section over the component's extremes.
     fn section_over(
         &mut self,
         set: &Staircase,
@@ -212,7 +212,7 @@ fn touching_intervals(direction: Direction, values: &BTreeSet<i64>) -> Vec<Inter
     intervals.flatten().filter_map(|interval| interval.along(direction)).collect()
 }
 
-/// The greatest staircase inside the union of these reads: the vectors whose elongation consists of reads.
+/// Returns the greatest staircase inside the union of these reads: the vectors whose elongation consists of reads.
 pub(super) fn exact_part(reads: &[Corner], budget: &mut Budget) -> Result<Staircase, Exhausted> {
     let tails: Vec<&[Component<DecodedIndex>]> = reads.iter().map(Vec::as_slice).collect();
     exact_tails(&tails, budget)

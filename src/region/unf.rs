@@ -23,7 +23,7 @@ impl<T: Extent> Unf<T> {
         Unf { rank, schemes }
     }
 
-    /// The empty set.
+    /// Returns the empty set.
     pub fn empty(rank: usize) -> Self {
         Unf { rank, schemes: Vec::new() }
     }
@@ -33,12 +33,12 @@ impl<T: Extent> Unf<T> {
         Unf { rank, schemes: vec![Scheme::every(rank)] }
     }
 
-    /// The number of dimensions.
+    /// Returns the number of dimensions.
     pub fn rank(&self) -> usize {
         self.rank
     }
 
-    /// The schemes of the union.
+    /// Returns the schemes of the union.
     pub fn schemes(&self) -> &[Scheme<T>] {
         &self.schemes
     }
@@ -53,18 +53,18 @@ impl<T: Extent> Unf<T> {
         self.schemes.iter().any(|scheme| scheme.holds(point))
     }
 
-    /// Least upper bound: the elements of either.
+    /// Returns the union, which is the least upper bound.
     pub fn union(&self, other: &Self) -> Self {
         Unf::new(self.rank, self.schemes.iter().chain(&other.schemes).cloned())
     }
 
-    /// Greatest lower bound: the common elements (products distribute over the union).
+    /// Returns the intersection, which is the greatest lower bound. Products distribute over the union.
     pub fn intersection(&self, other: &Self) -> Self {
         let pairs = self.schemes.iter().flat_map(|left| other.schemes.iter().map(move |right| (left, right)));
         Unf::new(self.rank, pairs.filter_map(|(left, right)| left.intersection(right)))
     }
 
-    /// The same set without the schemes that lie inside another one, in canonical order.
+    /// Returns the same set without the schemes that lie inside another one, in canonical order.
     pub fn drop_subsumed(mut self) -> Self {
         self.schemes.sort_unstable();
         self.schemes.dedup();
@@ -80,21 +80,21 @@ impl<T: Extent> Unf<T> {
 }
 
 impl Unf<i64> {
-    /// The same set as a union of index schemes.
+    /// Returns the same set as a union of index schemes.
     pub fn to_index(&self) -> Unf<IntegerSet> {
         self.map(|code| IntegerSet::range(integers_of(*code)))
     }
 }
 
 impl Unf<Interval> {
-    /// The same set as a union of index schemes.
+    /// Returns the same set as a union of index schemes.
     pub fn to_index(&self) -> Unf<IntegerSet> {
         self.map(Interval::to_integers)
     }
 }
 
 impl Unf<IntegerSet> {
-    /// The elements of this union that are not in the other, as pairwise disjoint parts of each scheme.
+    /// Returns the elements of this union that are not in the other, as pairwise disjoint parts of each scheme.
     pub fn difference(&self, other: &Self, budget: &mut Budget) -> Result<Self, Exhausted> {
         let mut rest = Unf::empty(self.rank);
         for scheme in &self.schemes {

@@ -43,7 +43,7 @@ impl<'t> LineIndex<'t> {
         start + line.len()
     }
 
-    /// The position of a byte.
+    /// Returns the position of a byte.
     pub fn position(&self, offset: usize) -> Position {
         let mut offset = offset.min(self.text.len());
         while !self.text.is_char_boundary(offset) {
@@ -75,7 +75,7 @@ impl<'t> PositionMap<'t> {
         Range { start: self.position(location.start), end: self.position(location.end) }
     }
 
-    /// The position of a line and column.
+    /// Returns the position of a line and column.
     pub fn position(&self, at: LineColumn) -> Position {
         let start = self.source().line_start(at.line) as usize;
         let rest = &self.lines.text[start..];
@@ -86,17 +86,17 @@ impl<'t> PositionMap<'t> {
         self.lines.position(start + length)
     }
 
-    /// The position of the beginning of a line.
+    /// Returns the position of the beginning of a line.
     pub fn line_start(&self, line: u32) -> Position {
         self.lines.position(self.source().line_start(line) as usize)
     }
 
-    /// The line and column of a position.
+    /// Returns the line and column of a position.
     pub fn line_column(&self, position: Position) -> LineColumn {
         self.source().line_column(self.lines.offset(position) as u32)
     }
 
-    /// The text of a line, from 1, without its end.
+    /// Returns the text of a line, from 1, without its end.
     pub fn line(&self, line: u32) -> &[u8] {
         self.source().line(line)
     }

@@ -21,7 +21,7 @@ pub struct RegionNavigator<'r> {
 }
 
 impl RegionNavigator<'_> {
-    /// The mention of a region variable at a position.
+    /// Returns the mention of a region variable at a position.
     pub fn mention(&self, position: Position) -> Option<&RegionMention> {
         let at = self.places.line_column(position);
         self.outcome.regions.iter().find(|mention| holds(&mention.location, at))
@@ -64,7 +64,7 @@ impl RegionNavigator<'_> {
         Ok(WorkspaceEdit { changes: Some(changes), ..WorkspaceEdit::default() })
     }
 
-    /// The changes of one file, if it mentions the variable.
+    /// Returns the changes of one file, if it mentions the variable.
     fn edits(
         &self,
         uri: &Uri,
@@ -95,7 +95,7 @@ impl RegionNavigator<'_> {
         project.paths().iter().filter(|path| *path != self.path).filter(has_word).cloned().collect()
     }
 
-    /// The text of another file, and the region variables that it mentions.
+    /// Returns the text of another file, and the region variables that it mentions.
     fn mentions_in(&self, path: &Path) -> Option<(String, Vec<RegionMention>)> {
         let view = self.session.project().read(path).ok()?;
         let mentions = self.session.ask(|assist, context| assist.regions(&view, context));

@@ -17,7 +17,7 @@ pub struct Memo {
 type Query = (Unf<IntegerSet>, Unf<IntegerSet>);
 
 impl Memo {
-    /// How many queries have been put to a solver.
+    /// Returns the number of queries that reached the solver.
     #[cfg(test)]
     pub fn queries(&self) -> usize {
         self.lock().len()

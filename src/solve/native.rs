@@ -17,7 +17,7 @@ impl Native {
 }
 
 impl Default for Native {
-    /// The limit is enough for any hand-written specification, and takes less than a second.
+    /// Uses a limit that is enough for any hand-written specification, and takes less than a second.
     fn default() -> Self {
         Native::new(2_000_000)
     }

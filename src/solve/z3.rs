@@ -26,19 +26,19 @@ const MAX_ATOMS: usize = 100_000;
 const ROOM_BYTES: usize = 32 << 20;
 
 impl Z3 {
-    /// A procedure with Z3's own, machine-independent measure of work (`rlimit`) as its limit; 0 is no limit.
+    /// Creates a solver that is limited by Z3's machine-independent measure of work (`rlimit`). 0 means no limit.
     pub fn new(resources: u32) -> Self {
         Z3 { resources }
     }
 
-    /// The version of the linked library.
+    /// Returns the version of the linked library.
     pub fn version() -> &'static str {
         ::z3::full_version()
     }
 }
 
 impl Default for Z3 {
-    /// The limit takes a few seconds, while typical specifications take milliseconds.
+    /// Uses a limit of a few seconds. Typical specifications take milliseconds.
     fn default() -> Self {
         Z3::new(20_000_000)
     }

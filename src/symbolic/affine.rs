@@ -24,37 +24,37 @@ pub fn gcd(mut left: u64, mut right: u64) -> u64 {
 }
 
 impl<A, const N: usize> Affine<A, N> {
-    /// A number.
+    /// Returns the sum that is a constant.
     pub fn constant(value: i64) -> Self {
         Affine { terms: SmallVec::new(), constant: value }
     }
 
-    /// An atom.
+    /// Returns the sum that consists of one atom.
     pub fn atom(atom: A) -> Self {
         Affine { terms: smallvec![(atom, 1)], constant: 0 }
     }
 
-    /// The constant that is added to the terms.
+    /// Returns the constant that is added to the terms.
     pub fn constant_term(&self) -> i64 {
         self.constant
     }
 
-    /// The atoms in ascending order, each with its coefficient, which is not 0.
+    /// Returns the atoms in ascending order, each with its coefficient, which is not 0.
     pub fn terms(&self) -> impl Iterator<Item = (&A, i64)> {
         self.terms.iter().map(|(atom, coefficient)| (atom, *coefficient))
     }
 
-    /// The atoms in ascending order.
+    /// Returns the atoms in ascending order.
     pub fn atoms(&self) -> impl Iterator<Item = &A> {
         self.terms.iter().map(|(atom, _)| atom)
     }
 
-    /// The sum as a number, if it has no atoms.
+    /// Returns the value of the sum if it has no atoms.
     pub fn as_constant(&self) -> Option<i64> {
         self.terms.is_empty().then_some(self.constant)
     }
 
-    /// The only atom, with its coefficient.
+    /// Returns the only atom, with its coefficient.
     pub fn single_term(&self) -> Option<(&A, i64)> {
         match self.terms.as_slice() {
             [(atom, coefficient)] => Some((atom, *coefficient)),
@@ -62,13 +62,13 @@ impl<A, const N: usize> Affine<A, N> {
         }
     }
 
-    /// The same terms with another constant.
+    /// Returns the same terms with another constant.
     #[must_use]
     pub fn with_constant(self, constant: i64) -> Self {
         Affine { constant, ..self }
     }
 
-    /// The greatest common divisor of the coefficients, 0 if there are no terms; `None` if it is 2^63.
+    /// Returns the greatest common divisor of the coefficients, 0 if there are no terms, or `None` if it is 2^63.
     pub fn divisor(&self) -> Option<i64> {
         let divisor = self
             .terms
@@ -96,7 +96,7 @@ impl<A, const N: usize> Affine<A, N> {
         Some(self.with_constant(constant))
     }
 
-    /// The product with a number; `None` on overflow.
+    /// Returns the product with a number, or `None` on overflow.
     #[must_use]
     pub fn checked_mul(mut self, factor: i64) -> Option<Self> {
         if factor == 0 {
@@ -111,7 +111,7 @@ impl<A, const N: usize> Affine<A, N> {
 }
 
 impl<A: Ord, const N: usize> Affine<A, N> {
-    /// The coefficient of an atom, 0 if it does not occur.
+    /// Returns the coefficient of an atom, 0 if it does not occur.
     pub fn coefficient(&self, atom: &A) -> i64 {
         self.terms.iter().find(|(other, _)| other == atom).map_or(0, |&(_, coefficient)| coefficient)
     }

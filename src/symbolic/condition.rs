@@ -73,7 +73,7 @@ impl Condition {
         bounded(difference(left, right)?).map(|term| Condition::compare(Relation::Zero, term))
     }
 
-    /// The negation.
+    /// Returns the negation.
     #[must_use]
     pub fn not(&self) -> Condition {
         match self {
@@ -363,14 +363,14 @@ fn normalised(relation: Relation, mut term: Term) -> Condition {
     Condition::Compare(relation, compared(term))
 }
 
-/// The parts of a conjunction or disjunction.
+/// Returns the parts of a conjunction or disjunction.
 fn connected(parts: Vec<Condition>) -> Shared<Vec<Condition>, Condition> {
     let size = parts.iter().map(Condition::size).sum();
     let places = parts.iter().fold(0, |bits, part| bits | part.place_bits());
     Shared::new(parts, size, places)
 }
 
-/// The term of a comparison.
+/// Returns the term of a comparison.
 fn compared(term: Term) -> Shared<Term, Condition> {
     let mut places = 0;
     any_place(&term, &mut |place| {

@@ -54,7 +54,7 @@ pub type Term = Affine<Atom>;
 /// Terms with more atoms than this are not multiplied.
 const MAX_ATOMS: usize = 8;
 
-/// The number as a term.
+/// Returns the number as a term.
 pub fn constant(value: i64) -> Term {
     Affine::constant(value)
 }
@@ -64,12 +64,12 @@ pub fn place_term(place: SymbolicVariable) -> Term {
     Affine::atom(Atom::SymbolicVariable(place))
 }
 
-/// The sum of two terms.
+/// Returns the sum of two terms.
 pub fn sum(left: &Term, right: &Term) -> Option<Term> {
     left.clone().checked_add_multiple(right, 1)
 }
 
-/// The difference of two terms.
+/// Returns the difference of two terms.
 pub fn difference(left: &Term, right: &Term) -> Option<Term> {
     left.clone().checked_add_multiple(right, -1)
 }
@@ -78,7 +78,7 @@ fn applied(operation: Operation, operands: Vec<Term>) -> Term {
     Affine::atom(Atom::Applied(Arc::new(Applied { operation, operands })))
 }
 
-/// The product of two terms, multiplied out; `None` on overflow, or if it would be long.
+/// Returns the product of two terms, multiplied out, or `None` on overflow, or if it would be long.
 pub fn product(left: &Term, right: &Term) -> Option<Term> {
     if let Some(factor) = left.as_constant() {
         return right.clone().checked_mul(factor);
@@ -105,7 +105,7 @@ pub fn product(left: &Term, right: &Term) -> Option<Term> {
     Some(result)
 }
 
-/// The product of two atoms, its factors in order.
+/// Returns the product of two atoms, its factors in order.
 fn monomial(left: &Atom, right: &Atom) -> Term {
     let factors = |atom: &Atom| match atom {
         Atom::Applied(of) if of.operation == Operation::Product => of.operands.clone(),
@@ -117,7 +117,7 @@ fn monomial(left: &Atom, right: &Atom) -> Term {
     applied(Operation::Product, operands)
 }
 
-/// The quotient of two terms, truncated towards 0; `None` if the divisor is 0.
+/// Returns the quotient of two terms, truncated towards 0, or `None` if the divisor is 0.
 pub fn quotient(left: &Term, right: &Term) -> Option<Term> {
     if let Some(divisor) = right.as_constant() {
         if let Some(value) = left.as_constant() {
@@ -186,7 +186,7 @@ fn extreme(operation: Operation, operands: Vec<Term>) -> Option<Term> {
     if kept.len() > 1 { Some(applied(operation, kept)) } else { kept.pop() }
 }
 
-/// The operands of a term that is such an operation itself.
+/// Returns the operands of a term if it applies the given operation.
 fn operands_within(operation: Operation, term: &Term) -> &[Term] {
     if let Some((Atom::Applied(of), 1)) = term.single_term()
         && of.operation == operation
@@ -197,7 +197,7 @@ fn operands_within(operation: Operation, term: &Term) -> &[Term] {
     std::slice::from_ref(term)
 }
 
-/// The absolute value of a term.
+/// Returns the absolute value of a term.
 pub fn absolute(operand: Term) -> Option<Term> {
     match operand.as_constant() {
         Some(value) => value.checked_abs().map(constant),
@@ -205,7 +205,7 @@ pub fn absolute(operand: Term) -> Option<Term> {
     }
 }
 
-/// The result of an operation on these operands, simplified.
+/// Returns the result of an operation on these operands, simplified.
 fn apply(operation: Operation, operands: Vec<Term>) -> Option<Term> {
     match (operation, operands.as_slice()) {
         (Operation::Product, all) => all.iter().try_fold(constant(1), |result, factor| product(&result, factor)),

@@ -60,7 +60,7 @@ impl BoundCopies {
         }
     }
 
-    /// The array and dimension whose lower bound an expression holds.
+    /// Returns the array and dimension whose lower bound an expression holds.
     pub(super) fn copied_bound(
         &self,
         context: ExpressionContext<'_>,

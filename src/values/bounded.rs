@@ -59,7 +59,7 @@ impl Bounded {
         Some(Bounded { key: BoundedKey::new(context, reference)?, name })
     }
 
-    /// The whole array that an expression is.
+    /// Returns the array if the expression is a whole array.
     pub fn of_whole(context: ExpressionContext<'_>, expression: &Expression) -> Option<Self> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         let classes = context.resolved.classify(context.tree, context.statement, reference);
@@ -90,7 +90,7 @@ impl Bounded {
         Some((array, dimension))
     }
 
-    /// The name of the lower bound of one of its dimensions.
+    /// Returns the name of the lower bound of one of its dimensions.
     pub fn bound(&self, dimension: usize) -> String {
         format!("lbound({},{dimension})", self.name)
     }

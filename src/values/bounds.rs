@@ -35,7 +35,7 @@ pub enum LowerBound {
 }
 
 impl LowerBound {
-    /// The bound as an index.
+    /// Returns the bound as an index.
     pub fn index(&self) -> Index {
         match self {
             LowerBound::Known(lower) => Index::constant(*lower),
@@ -157,7 +157,7 @@ impl<'t> LowerBounds<'t> {
         }
     }
 
-    /// The lower bound of one dimension of an array that is declared without it.
+    /// Returns the lower bound of one dimension of an array that is declared without it.
     pub fn lower_bound(&self, array: &Bounded, dimension: usize) -> LowerBound {
         self.follow(array, dimension, COPIES)
     }
@@ -192,7 +192,7 @@ impl<'t> LowerBounds<'t> {
         }
     }
 
-    /// The expression that declares the lower bound of one dimension of an array, and the statement.
+    /// Returns the expression that declares the lower bound of one dimension of an array, and the statement.
     pub fn declared(&self, symbol: SymbolId, dimension: usize) -> Option<(StatementId, &'t Expression)> {
         let (statement, spec) = self.declared.get(&symbol)?;
         Some((*statement, written_lower(spec.dimensions.get(dimension)?)?))
@@ -221,7 +221,7 @@ fn bounds_of(context: ExpressionContext<'_>, copies: &BoundCopies, array: &Refer
     Some(bounds.collect())
 }
 
-/// A lower bound that is written in a statement that allocates.
+/// Returns a lower bound that is written in a statement that allocates.
 fn written_bound(context: ExpressionContext<'_>, copies: &BoundCopies, lower: &Expression) -> GivenBound {
     if let Some(lower) = context.constant(lower) {
         return GivenBound::Known(lower);
@@ -234,7 +234,7 @@ fn written_bound(context: ExpressionContext<'_>, copies: &BoundCopies, lower: &E
     }
 }
 
-/// The lower bounds of an array that is allocated like another one.
+/// Returns the lower bounds of an array that is allocated like another one.
 fn bounds_of_source(context: ExpressionContext<'_>, options: &[(Identifier, Expression)]) -> Option<Vec<GivenBound>> {
     let is_source = |name: Identifier| matches!(context.tree.names.text(name.name), "source" | "mold");
     let (_, source) = options.iter().find(|(name, _)| is_source(*name))?;
@@ -254,7 +254,7 @@ fn bounds_of_value(context: ExpressionContext<'_>, value: &Expression) -> Option
     }
 }
 
-/// A lower bound of a whole array.
+/// Returns a lower bound of a whole array.
 fn bound_of_whole(context: ExpressionContext<'_>, value: &Expression, array: &Bounded, dimension: usize) -> GivenBound {
     let ExpressionKind::Reference(reference) = &value.kind else { return GivenBound::Known(1) };
     let shapes = context.resolved.shapes(context.tree, context.statement, reference);
@@ -262,7 +262,8 @@ fn bound_of_whole(context: ExpressionContext<'_>, value: &Expression, array: &Bo
     declared.map_or_else(|| GivenBound::Same(array.clone(), dimension), GivenBound::Known)
 }
 
-/// The lower bounds of a pointer that gets a target: those of a whole array, else 1; `None` if they are not known.
+/// Returns the lower bounds of a pointer that gets a target: those of a whole array, else 1, or `None` if they are not
+/// known.
 fn bounds_of_target(context: ExpressionContext<'_>, target: &Expression) -> Option<Vec<GivenBound>> {
     let ExpressionKind::Reference(reference) = &target.kind else { return None };
     let classes = context.resolved.classify(context.tree, context.statement, reference);

@@ -10,7 +10,7 @@ use crate::flow::{FlowPosition, LoopId, Reaching, SsaValue};
 pub type Distance = SmallVec<[(LoopId, Option<i64>); 4]>;
 
 impl<'t> ValueContext<'t> {
-    /// The innermost loop around both positions.
+    /// Returns the innermost loop around both positions.
     pub fn common_loop(&self, left: FlowPosition, right: FlowPosition) -> Option<LoopId> {
         self.flow.loops.common(self.flow.loops.innermost(left), self.flow.loops.innermost(right))
     }
@@ -38,8 +38,8 @@ impl<'t> ValueContext<'t> {
         distance
     }
 
-    /// Like [`Self::distance`], but a value that may be older than it seems has no fixed distance. A variable that is
-    /// not redefined in each iteration may keep its value through several.
+    /// Like [`Self::distance`], but returns no fixed distance for a variable that is not redefined in every iteration,
+    /// because its value may be several iterations old.
     pub fn surest_distance(&self, index: usize, reaching: Reaching) -> Distance {
         let variable = self.flow.effects.uses[index].variable;
         let mut distance = self.distance(index, reaching);

@@ -43,12 +43,12 @@ impl<'a, 't> Evaluator<'a, 't> {
         Evaluator { values, context: values.expression_context(position), position, bindings: None }
     }
 
-    /// The values that an expression may have, at least one.
+    /// Returns the values that an expression may have, at least one.
     pub fn evaluate(&self, expression: &Expression) -> Vec<Index> {
         self.linear(expression).filter(|values| !values.is_empty()).unwrap_or_else(|| self.opaque(expression))
     }
 
-    /// The linear forms; `None` when a number overflows or there are too many.
+    /// Returns the linear forms of an expression, or `None` if a number overflows or there are too many forms.
     fn linear(&self, expression: &Expression) -> Option<Vec<Index>> {
         match &expression.kind {
             ExpressionKind::Parenthesised(inner) => self.linear(inner),
@@ -99,7 +99,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         (found.len() <= VALUES).then_some(found)
     }
 
-    /// A constant, or an opaque atom.
+    /// Returns a constant, or an opaque atom.
     pub(super) fn folded(&self, expression: &Expression) -> Vec<Index> {
         match self.context.constant(expression) {
             Some(value) => vec![Index::constant(value)],
@@ -162,7 +162,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         Some(self.folded(expression))
     }
 
-    /// In paper mode, `e` of `mod(e, n)`.
+    /// Returns `e` for `mod(e, n)` in paper mode.
     fn modulo_argument<'r>(&self, reference: &'r Reference) -> Option<&'r Expression> {
         let [part] = reference.parts.as_slice() else { return None };
         let function = intrinsics::function(self.context.tree.names.text(part.name.name))?;
@@ -191,7 +191,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         Some(self.values.scalar_values(self.position, symbol)?.to_vec())
     }
 
-    /// An expression as one opaque atom.
+    /// Returns an expression as one opaque atom.
     pub(super) fn opaque(&self, expression: &Expression) -> Vec<Index> {
         let mut text = self.context.text(expression.span);
         let mut inside = OpaqueDependencies::default();

@@ -21,7 +21,7 @@ pub struct ExpressionContext<'t> {
 }
 
 impl ExpressionContext<'_> {
-    /// The intrinsic function that a reference calls, with its arguments.
+    /// Returns the intrinsic function that a reference calls, with its arguments.
     pub fn intrinsic<'r>(&self, reference: &'r Reference) -> Option<(&'static Intrinsic, &'r ArgumentList)> {
         let [part] = reference.parts.as_slice() else { return None };
         let [list] = part.lists.as_slice() else { return None };
@@ -42,7 +42,7 @@ impl ExpressionContext<'_> {
         self.intrinsic(reference).is_some_and(|(function, _)| function.is_inquiry())
     }
 
-    /// The text of a part of the statement: lower case, without blanks and continuations.
+    /// Returns the text of a part of the statement: lower case, without blanks and continuations.
     pub fn text(&self, span: Span) -> String {
         let source = &self.tree.source;
         let statement = source.statements.get(self.statement.index());
@@ -76,7 +76,7 @@ impl ExpressionContext<'_> {
         }
     }
 
-    /// The value of an integer constant expression.
+    /// Returns the value of an integer constant expression.
     pub fn constant(&self, expression: &Expression) -> Option<i64> {
         // A value with a kind parameter may be too large for that kind.
         if let ExpressionKind::Literal(Literal { kind: LiteralKind::Integer(Some(value)), text }) = &expression.kind

@@ -23,7 +23,7 @@ pub enum IndexAtom {
 }
 
 impl IndexAtom {
-    /// The variable, if it is one.
+    /// Returns the variable if the atom is one.
     fn variable(&self) -> Option<SymbolId> {
         match self {
             IndexAtom::Variable(symbol) => Some(*symbol),
@@ -103,22 +103,22 @@ impl Derivation {
 }
 
 impl Index {
-    /// A constant.
+    /// Returns a constant.
     pub fn constant(value: i64) -> Self {
         Index { form: Affine::constant(value), ..Index::default() }
     }
 
-    /// A scalar variable.
+    /// Returns a scalar variable.
     pub fn variable(symbol: SymbolId) -> Self {
         Index { form: Affine::atom(IndexAtom::Variable(symbol)), ..Index::default() }
     }
 
-    /// One opaque atom, by its text.
+    /// Creates an opaque atom that is identified by its text.
     pub fn opaque(text: String, inside: OpaqueDependencies) -> Self {
         Index { form: Affine::atom(IndexAtom::Opaque(text)), inside, ..Index::default() }
     }
 
-    /// Every scalar variable in it, those inside opaque atoms too.
+    /// Returns every scalar variable in it, those inside opaque atoms too.
     pub fn variables(&self) -> impl Iterator<Item = SymbolId> + '_ {
         self.form.atoms().filter_map(IndexAtom::variable).chain(self.inside.variables.iter().copied())
     }

@@ -37,7 +37,7 @@ impl ValueContext<'_> {
         left.and_then(|left| left.form.as_constant()).is_some_and(|left| left >= 1)
     }
 
-    /// The first and the last value of a loop's variable.
+    /// Returns the first and the last value of a loop's variable.
     #[expect(clippy::wildcard_enum_match_arm, reason = "of any other loop no bounds are known")]
     pub(super) fn bounds_of(&self, id: LoopId, symbol: SymbolId) -> Option<(Index, Index)> {
         let of = &self.flow.loops.loops[id];

@@ -37,7 +37,7 @@ impl ValueContext<'_> {
         self.loop_of(position, symbol).is_some()
     }
 
-    /// The loop around a position that counts a variable.
+    /// Returns the loop around a position that counts a variable.
     pub(super) fn loop_of(&self, position: FlowPosition, symbol: SymbolId) -> Option<LoopId> {
         let mut counted = self.flow.induction_variables(self.flow.loops.innermost(position));
         counted.find(|(_, variable)| variable.symbol == symbol).map(|(id, _)| id)

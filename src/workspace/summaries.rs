@@ -141,8 +141,8 @@ impl<'s, S> SummaryLookup<'s, S> {
         SummaryLookup { configuration: None, ring, files, depth: Cell::new(Some(0)), ..*self }
     }
 
-    /// The summary of a file; `None` if it can't be read, if the configuration affects it, or if too many files are
-    /// under way already.
+    /// Returns the summary of a file. Returns `None` if the file is unreadable, if the configuration affects it, or if
+    /// too many summaries are already in progress.
     pub fn of_file(&self, file: &Path) -> Option<Arc<S>> {
         if self.configuration.is_some_and(|configuration| self.project.is_affected(file, configuration)) {
             return None;

@@ -270,7 +270,7 @@ pub enum SymbolicSubscript {
 }
 
 impl SymbolicSubscript {
-    /// A subscript of a reference.
+    /// Converts a subscript of a reference to its symbolic form.
     pub fn from_argument(argument: &Argument, names: &NameTable) -> Self {
         let bound = |bound: &Option<Box<Expression>>| bound.as_deref().map(|bound| sum_of(bound, names));
         match &argument.value {
@@ -284,7 +284,7 @@ impl SymbolicSubscript {
         }
     }
 
-    /// A dimension of a declaration.
+    /// Converts a dimension of a declaration to its symbolic form.
     pub fn of_dimension(dimension: &DimensionSpec, names: &NameTable) -> Self {
         let affine = |bound: &Expression| sum_of(bound, names);
         match dimension {
@@ -376,7 +376,7 @@ mod tests {
     use crate::source::{PrescanOptions, prescan::prescan};
     use crate::syntax::{StatementKind, nesting};
 
-    /// The sum of an expression in Fortran, and its text.
+    /// Parses a Fortran expression, and returns its sum and the text of that sum.
     fn sum(text: &str) -> (TextualSum, String) {
         let source = prescan("a.f90", format!("x = {text}\nend\n").into_bytes(), &PrescanOptions::default());
         let tree = nesting::parse(source);

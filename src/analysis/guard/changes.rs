@@ -57,7 +57,7 @@ impl<'s> ChangedArrays<'s> {
         ChangedArrays { declared, layouts, bounds, names: aligned.names.clone() }
     }
 
-    /// The arrays whose layout changed and is known.
+    /// Returns the arrays whose layout changed and is known.
     pub fn changed_layouts(&self) -> BTreeMap<String, Layout> {
         let changed = self.layouts.iter().filter(|(_, layout)| layout.is_known && !layout.is_same());
         changed.map(|(array, layout)| (array.clone(), layout.clone())).collect()
@@ -79,7 +79,7 @@ impl<'s> ChangedArrays<'s> {
         Some((declared.bounds_before()?.len(), declared.bounds_now()?.len()))
     }
 
-    /// The arrays whose declaration changed.
+    /// Returns the arrays whose declaration changed.
     pub fn reported(&self) -> BTreeMap<String, ArrayReport> {
         let mut arrays = BTreeMap::new();
         for (name, declared) in &self.declared {

@@ -108,7 +108,7 @@ impl ArrayFindings {
     }
 }
 
-/// The findings of a comparison: the arrays with suspicious uses first, then by name.
+/// Returns the findings of a comparison: the arrays with suspicious uses first, then by name.
 pub fn groups(comparison: &ProgramComparison, speller: Speller<'_>) -> Vec<ArrayFindings> {
     let mut arrays: Vec<&ArrayReport> = comparison.arrays.iter().collect();
     let worst = |array: &ArrayReport| array.uses.iter().map(|used| used.class).min().unwrap_or(UseClass::Follows);
@@ -212,7 +212,7 @@ fn finding(array: &ArrayReport, used: &ComparedUse, speller: Speller<'_>) -> Opt
     Some(finding)
 }
 
-/// The closing sentence of a comparison.
+/// Returns the closing sentence of a comparison.
 pub fn closing(comparison: &ProgramComparison) -> String {
     let count = |class: UseClass| comparison.arrays.iter().map(|array| array.count(class)).sum::<usize>();
     let changed = comparison.arrays.iter().filter(|array| array.is_changed()).count();

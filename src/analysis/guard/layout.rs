@@ -62,12 +62,12 @@ impl Layout {
         (0..self.old_rank).filter(|&old| !self.from.contains(&Some(old))).collect()
     }
 
-    /// The dimensions that are new.
+    /// Returns the dimensions that are new.
     pub fn added(&self) -> Vec<usize> {
         (0..self.rank()).filter(|&new| self.from[new].is_none()).collect()
     }
 
-    /// Returns the current dimension of an old one.
+    /// Returns the new position of an old dimension, or `None` if it was removed.
     pub fn now(&self, old: usize) -> Option<usize> {
         self.from.iter().position(|&from| from == Some(old))
     }
@@ -118,7 +118,8 @@ fn direction(shift: i64) -> &'static str {
     if shift < 0 { "lower" } else { "higher" }
 }
 
-/// The likeliest layout for these bounds; `votes` counts the uses that follow one.
+/// Returns the most likely change of layout between two declarations. `votes` counts the uses that agree with a
+/// candidate.
 pub fn deduce(old: &[SymbolicSubscript], new: &[SymbolicSubscript], votes: &dyn Fn(&Layout) -> usize) -> Layout {
     let mut ways = candidates(old.len(), new.len());
     ways.push(by_extents(old, new));

@@ -85,7 +85,7 @@ pub struct ArrayReport {
 }
 
 impl ArrayReport {
-    /// How many uses are of a class.
+    /// Returns the number of uses in a class.
     pub fn count(&self, class: UseClass) -> usize {
         self.uses.iter().filter(|used| used.class == class).count()
     }

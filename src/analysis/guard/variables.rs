@@ -97,7 +97,7 @@ impl<'f> Network<'f> {
         network
     }
 
-    /// Everything that is connected to a comment.
+    /// Returns the comments and region variables that are connected to a comment.
     fn connected(&self, first: usize) -> Connected<'f> {
         let mut connected = Connected::default();
         let (mut comments, mut regions) = (vec![first], Vec::new());
@@ -238,7 +238,7 @@ impl Renumbering {
         })
     }
 
-    /// The region, pointed in the new dimensions.
+    /// Returns the region with `pointed` added in the new dimensions.
     fn pointed(&self, region: Region) -> Region {
         if self.pointed.is_empty() || is_pointed(&region) {
             return region;
@@ -279,7 +279,7 @@ fn is_pointed(region: &Region) -> bool {
     }
 }
 
-/// The lowest dimension of a factor, by which factors are ordered; region variables come first.
+/// Returns the lowest dimension of a factor, by which factors are ordered; region variables come first.
 fn lowest_dimension(region: &Region) -> usize {
     match region {
         Region::Variable(_) => 0,

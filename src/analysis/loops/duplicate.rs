@@ -179,7 +179,8 @@ impl<'t> DuplicateSearch<'_, 't> {
         Some(self.duplicate([first, second], DuplicateKind::Extremum, true))
     }
 
-    /// In a long list of alternatives, a repeated entry is more often redundant than wrong.
+    /// Finds repeated operands in a logical operation. In a long list of alternatives, a repeated entry is more often
+    /// redundant than wrong.
     fn in_logical(&self, operations: &'t Operations) -> Option<Duplicate<'t>> {
         let [(before, first), (after, second)] = self.repeated(operations.operands())?;
         let is_strong = after == before + 1 || operations.rest.len() < 4;

@@ -227,7 +227,7 @@ impl Assist {
     }
 }
 
-/// The computations of the named file, with the `lines` that can be inserted for each.
+/// Returns the computations of the named file, with the `lines` that can be inserted for each.
 fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineInsertion>) -> Vec<AssistedComputation> {
     let tree = input.scopes.tree;
     let inferred: HashMap<_, &InferredComputation> =
@@ -300,7 +300,7 @@ fn arrays(
     computation.arrays.iter().map(assisted).collect()
 }
 
-/// A specification of the named file.
+/// Returns a specification of the named file.
 fn written(input: CheckInput<'_>, attached: &Attached) -> Option<WrittenSpecification> {
     let texts = &input.scopes.tree.source.texts;
     let span = whole_span(&attached.text);
@@ -312,7 +312,7 @@ fn written(input: CheckInput<'_>, attached: &Attached) -> Option<WrittenSpecific
     })
 }
 
-/// The text of a specification with single blanks.
+/// Returns the text of a specification with single blanks.
 fn one_line(text: &SpecificationText) -> String {
     let words: Vec<String> = String::from_utf8_lossy(&text.text).split_whitespace().map(str::to_owned).collect();
     words.join(" ")
@@ -368,7 +368,7 @@ fn uses(
     });
 }
 
-/// A region variable that this file declares.
+/// Returns a region variable that this file declares.
 fn own_variable(tree: &Tree, declared: &attach::DeclaredRegion) -> RegionVariable {
     let of_module = declared.unit.filter(|unit| tree.units[*unit].kind == UnitKind::Module);
     let scope = match of_module {

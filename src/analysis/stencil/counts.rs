@@ -67,7 +67,7 @@ impl Additive for InferenceCounts {
 }
 
 impl InferenceCounts {
-    /// The counts of one file, without those of the edit.
+    /// Returns the counts of one file, without those of the edit.
     pub fn new(inference: &Inference) -> Self {
         let computations = &inference.computations;
         let mut unspecified = BTreeMap::new();
@@ -115,7 +115,7 @@ impl InferenceCounts {
         }
     }
 
-    /// The arrays without a specification by reason, the most frequent first.
+    /// Formats the number of arrays without a specification for each reason, the most frequent first.
     pub fn table(&self) -> String {
         let reasons = self.unspecified.iter().map(|(reason, &count)| (count, reason.name(), reason.explanation()));
         table("array", " without a specification", reasons.collect())

@@ -88,7 +88,7 @@ impl Library for SummaryLookup<'_, FileFunctions> {
     }
 }
 
-/// The summary of a file.
+/// Returns the summary of a file.
 pub fn summarise(view: &FileView<'_>, others: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
     computations::file_functions(view.tree(), view.names(), others)
 }

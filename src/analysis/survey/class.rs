@@ -40,11 +40,11 @@ classes! {
     /// The class of an assignment's left side, by its indices.
     LeftClass {
         Variable = "variable": "a scalar",
-        InductionVariables = "induction-variables": "every index an induction variable: b(i,j)",
-        Neighbourhood = "neighbourhood": "every index i + c, some c not 0: b(i,j-1)",
-        NeighbourhoodAbsolute = "neighbourhood+absolute": "indices i + c and absolute ones: b(i,1)",
-        Affine = "affine": "indices f*i + c, perhaps beside i + c: b(2*i+1,j)",
-        AffineAbsolute = "affine+absolute": "the same beside absolute ones: b(2*i,1)",
+        InductionVariables = "induction-variables": "every index is an induction variable: b(i,j)",
+        Neighbourhood = "neighbourhood": "every index is i + c, and some c is not 0: b(i,j-1)",
+        NeighbourhoodAbsolute = "neighbourhood+absolute": "indices i + c and absolute indices: b(i,1)",
+        Affine = "affine": "scaled indices f*i + c, possibly with i + c: b(2*i+1,j)",
+        AffineAbsolute = "affine+absolute": "scaled and absolute indices: b(2*i,1)",
         Absolute = "absolute": "absolute indices only: b(1,2)",
         Other = "other": "an index of another form: b(idx(i))",
     }
@@ -53,10 +53,10 @@ classes! {
 classes! {
     /// The class of the reads of one array, by their indices.
     RightClass {
-        Neighbourhood = "neighbourhood": "every index i + c: a(i,j-1)",
-        NeighbourhoodAbsolute = "neighbourhood+absolute": "indices i + c and absolute ones: a(i,1)",
-        Affine = "affine": "indices f*i + c, perhaps beside i + c: a(2*i+1,j)",
-        AffineAbsolute = "affine+absolute": "the same beside absolute ones: a(2*i,1)",
+        Neighbourhood = "neighbourhood": "every index is i + c: a(i,j-1)",
+        NeighbourhoodAbsolute = "neighbourhood+absolute": "indices i + c and absolute indices: a(i,1)",
+        Affine = "affine": "scaled indices f*i + c, possibly with i + c: a(2*i+1,j)",
+        AffineAbsolute = "affine+absolute": "scaled and absolute indices: a(2*i,1)",
         Absolute = "absolute": "absolute indices only: a(1,2)",
         Other = "other": "an index of another form: a(idx(i))",
     }
@@ -73,8 +73,8 @@ classes! {
 classes! {
     /// The position of the reads relative to the origin.
     Position {
-        Origin = "origin": "over the origin: a(i)",
-        Straddle = "straddle": "beside the origin: a(i-1) + a(i+1)",
+        Origin = "origin": "includes the origin: a(i)",
+        Straddle = "straddle": "next to the origin: a(i-1) + a(i+1)",
         Away = "away": "away from the origin: a(i+2)",
     }
 }
@@ -90,11 +90,11 @@ classes! {
 classes! {
     /// The relation between the induction variables on the left and on the right.
     Relation {
-        Direct = "direct": "the same, each in the same dimension: b(i,j) = a(i,j)",
-        Permutation = "permutation": "the same in other dimensions: b(i,j) = a(j,i)",
-        LeftSubset = "left-subset": "fewer on the left: b(i) = a(i,j)",
-        LeftSuperset = "left-superset": "more on the left: b(i,j) = a(i)",
-        Inconsistent = "inconsistent": "neither: b(i) = a(j)",
+        Direct = "direct": "same variables in the same dimensions: b(i,j) = a(i,j)",
+        Permutation = "permutation": "same variables in different dimensions: b(i,j) = a(j,i)",
+        LeftSubset = "left-subset": "fewer variables on the left: b(i) = a(i,j)",
+        LeftSuperset = "left-superset": "more variables on the left: b(i,j) = a(i)",
+        Inconsistent = "inconsistent": "unrelated variables: b(i) = a(j)",
     }
 }
 
@@ -102,10 +102,10 @@ classes! {
     /// The class of a specification, by its constants other than `pointed` (paper, section 7).
     Action {
         AllPointed = "all-pointed": "pointed only",
-        Single = "single-action": "one forward, backward or centered",
-        MultiProduct = "multi-action, only *": "several, joined by * only",
-        MultiSum = "multi-action, only +": "several, joined by + only",
-        MultiBoth = "multi-action, * and +": "several, joined by * and +",
+        Single = "single-action": "one constant other than pointed",
+        MultiProduct = "multi-action, only *": "several constants, joined by * only",
+        MultiSum = "multi-action, only +": "several constants, joined by + only",
+        MultiBoth = "multi-action, * and +": "several constants, joined by * and +",
     }
 }
 
@@ -113,8 +113,8 @@ classes! {
     /// How a specification relates to the code (paper, section 4.3).
     Bound {
         Exact = "exact": "the specification describes exactly the reads",
-        AtMost = "atMost": "the code reads no more",
-        AtLeast = "atLeast": "the code reads no less",
+        AtMost = "atMost": "the code reads at most the specified elements",
+        AtLeast = "atLeast": "the code reads at least the specified elements",
     }
 }
 

@@ -35,7 +35,7 @@ pub fn left_class(left: Option<&[IndexForm]>) -> LeftClass {
     }
 }
 
-/// The class of the reads of one array.
+/// Returns the class of the reads of one array.
 pub fn right_class(reads: &[FormedRead]) -> RightClass {
     match Forms::new(reads.iter().flat_map(|read| &read.indices)) {
         Forms { other: true, .. } => RightClass::Other,
@@ -85,7 +85,7 @@ pub fn classify(left: Option<&[IndexForm]>, reads: &[FormedRead], is_array: bool
     ReadClasses { category, shape }
 }
 
-/// Number of references to the array, as they are written.
+/// Returns the number of references to the array, as they are written.
 pub fn references(reads: &[FormedRead]) -> usize {
     reads.iter().map(|read| (read.span.start, read.span.end, read.ordinal)).collect::<BTreeSet<_>>().len()
 }
@@ -171,7 +171,7 @@ fn shifts_of(left: &[IndexForm]) -> Option<BTreeMap<Scan, i64>> {
     Some(shifts)
 }
 
-/// The offsets of the reads, relative to those on the left.
+/// Returns the offsets of the reads, relative to those on the left.
 fn points(reads: &[FormedRead], shifts: &BTreeMap<Scan, i64>) -> BTreeSet<OffsetVector> {
     let component = |index: &IndexForm| {
         let (scan, offset) = scan(index)?;

@@ -72,7 +72,7 @@ pub fn find(paths: &[PathBuf], split: bool, exclusions: &Exclusions) -> anyhow::
     Ok(found)
 }
 
-/// The directories in a directory, without hidden ones.
+/// Returns the directories in a directory, without hidden ones.
 fn directories_in(path: &Path) -> anyhow::Result<Vec<PathBuf>> {
     let entries = fs::read_dir(path).with_context(|| format!("cannot read '{}'", path.display()))?;
     let mut found = Vec::new();

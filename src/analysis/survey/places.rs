@@ -20,12 +20,12 @@ pub struct Occurrence {
 }
 
 impl Occurrence {
-    /// The array.
+    /// Returns the array.
     pub fn array(&self) -> &ArrayRow {
         &self.assignment.arrays[0]
     }
 
-    /// The counts of a study of this computation alone.
+    /// Returns the counts of a study of this computation alone.
     pub fn counts(&self) -> Counts {
         let file = FileSurvey { assignments: vec![self.assignment.clone()], ..FileSurvey::default() };
         Counts { arrays: BTreeMap::from([(self.arrays, 1)]), ..Counts::of_file(&file) }

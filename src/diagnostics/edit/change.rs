@@ -16,7 +16,7 @@ pub struct LineChange {
 }
 
 impl LineChange {
-    /// The new lines as text; `None` if one isn't Unicode.
+    /// Returns the new lines as text, or `None` if one isn't Unicode.
     pub fn unicode_lines(&self) -> Option<Vec<&str>> {
         self.lines.iter().map(|line| std::str::from_utf8(line).ok()).collect()
     }

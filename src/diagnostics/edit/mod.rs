@@ -99,7 +99,7 @@ fn split_byte_order_mark(text: &[u8]) -> (&[u8], &[u8]) {
     text.split_at(length)
 }
 
-/// The lines of a text, each with its line end.
+/// Returns the lines of a text, each with its line end.
 fn lines(text: &[u8]) -> Vec<&[u8]> {
     let line_end = line_end(text);
     text.split_inclusive(|&byte| byte == line_end).collect()

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use crate::diagnostics::{Finding, Severity, paths};
 
-/// The command for a finding.
+/// Returns the command for a finding.
 pub fn command(root: &Path, finding: &Finding) -> String {
     let kind = match finding.severity {
         Severity::Error => "error",

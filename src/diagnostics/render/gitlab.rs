@@ -33,7 +33,7 @@ struct LinesRecord {
     end: u32,
 }
 
-/// The issue for a finding, as JSON.
+/// Returns the issue for a finding, as JSON.
 pub fn issue(root: &Path, finding: &Finding, fingerprint: String) -> String {
     let Finding { rule, location, .. } = finding;
     json::text(&Issue {

@@ -12,12 +12,12 @@ struct Version {
     version: u32,
 }
 
-/// The first line: the version of the format.
+/// Returns the first line: the version of the format.
 pub fn head() -> String {
     Tags::Type.line("version", &Version { version: VERSION })
 }
 
-/// The lines of one file: the file, its entries, its findings.
+/// Returns the lines of one file: the file, its entries, its findings.
 pub fn render<E: Entry>(report: &Report<'_, E>) -> Vec<Piece> {
     let Records { file, entries, findings } = Records::new(report, Tags::Type);
     let listing = file.into_iter().chain(entries).collect();

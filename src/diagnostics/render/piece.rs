@@ -19,12 +19,12 @@ pub struct Piece {
 }
 
 impl Piece {
-    /// Text that reports a finding.
+    /// Creates a piece that reports a finding.
     pub fn of_finding(number: usize, text: String) -> Self {
         Piece { finding: Some(number), text }
     }
 
-    /// Text about the file and its entries.
+    /// Creates a piece about the file and its entries.
     pub fn of_listing(text: String) -> Self {
         Piece { finding: None, text }
     }

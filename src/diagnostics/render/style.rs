@@ -26,7 +26,7 @@ impl Palette {
         }
     }
 
-    /// The renderer of source excerpts with these colours.
+    /// Returns the renderer of source excerpts with these colours.
     pub(super) fn renderer(&self) -> Renderer {
         if self.has_colours { Renderer::styled() } else { Renderer::plain() }
     }

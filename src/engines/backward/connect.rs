@@ -15,7 +15,7 @@ const MAX_PAIR: u64 = 1_000;
 /// The maximum number of parts that are compared pairwise.
 const MAX_COMPARED: usize = 40;
 
-/// The negation.
+/// Returns the negation.
 pub fn not(of: &Formula) -> Formula {
     match of.kind() {
         Kind::Logical(value) => logical(!value),
@@ -37,7 +37,7 @@ pub fn not(of: &Formula) -> Formula {
     }
 }
 
-/// The comparison of two values that holds where another one does not.
+/// Returns the comparison that is true exactly when the given one is false.
 fn complement(of: SignedRelation, left: &Formula, right: &Formula) -> SignedRelation {
     let is_real = |side: &Formula| matches!(side.type_(), Type::Real(_));
     if of.relation.is_order() && (is_real(left) || is_real(right)) {
@@ -150,8 +150,8 @@ fn closed(relation: RelationalOperator, bound: i64) -> (RelationalOperator, i64)
     }
 }
 
-/// Two comparisons of one value with one number as one: `x >= c` and `x /= c` is `x > c`, `x < c` or `x == c` is
-/// `x <= c`.
+/// Merges two comparisons of the same value with the same number: `x >= c` and `x /= c` gives `x > c`, and `x < c` or
+/// `x == c` gives `x <= c`.
 fn fused(is_all: bool, one: &Formula, other: &Formula) -> Option<Formula> {
     let (Kind::Compare(first, left, bound), Kind::Compare(second, right, limit)) = (one.kind(), other.kind()) else {
         return None;

@@ -32,7 +32,7 @@ impl Failure {
         Requirement { condition, at, message, via, is_one_of_several }
     }
 
-    /// The failure without its condition.
+    /// Records this failure as undecided, without its condition.
     pub fn undecided(&self, reason: GivenUp) -> Undecided {
         Undecided { at: self.at.clone(), message: self.message.clone(), via: self.via.clone(), reason }
     }

@@ -68,12 +68,12 @@ impl Linear {
         (!limits::reached!(MAX_TERMS, self.terms.len() >= MAX_TERMS)).then(|| self.terms.push((atom.clone(), factor)))
     }
 
-    /// The factor of an expression.
+    /// Returns the factor of an expression.
     pub fn factor(&self, atom: &Formula) -> i64 {
         self.terms.iter().find(|(other, _)| other == atom).map_or(0, |(_, factor)| *factor)
     }
 
-    /// The sum as an expression.
+    /// Returns the sum as an expression.
     pub fn formula(&self) -> Formula {
         let mut made: Option<Formula> = None;
         let raw = |operator, left, right| Formula::new(Kind::Arithmetic(operator, left, right));

@@ -48,7 +48,7 @@ impl RelationalOperator {
         }
     }
 
-    /// The relation with its sides exchanged.
+    /// Returns the relation with its sides exchanged.
     pub fn reversed(self) -> Self {
         match self {
             RelationalOperator::Equal | RelationalOperator::NotEqual => self,

@@ -14,7 +14,7 @@ pub fn as_section(counter: &QuantifiedRange, body: &Formula) -> Option<Formula> 
     (made.rank() > 0 && !is_left).then_some(made)
 }
 
-/// An elementwise expression over sections; `None` if it is not elementwise.
+/// Rewrites an elementwise expression in terms of sections. Returns `None` if it is not elementwise.
 fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
     let bound = Formula::new(Kind::Bound(counter.number));
     if !formula.any_node(&mut |node| *node == bound) {
@@ -70,7 +70,7 @@ fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
     }
 }
 
-/// A mask with one array, all of whose rows the counter runs through.
+/// Returns a mask with one array, all of whose rows the counter runs through.
 fn section_of_mask(counter: &QuantifiedRange, mask: &Formula) -> Option<Formula> {
     let bound = Formula::new(Kind::Bound(counter.number));
     let Kind::Compare(of, left, right) = mask.kind() else { return None };
@@ -87,7 +87,7 @@ fn section_of_mask(counter: &QuantifiedRange, mask: &Formula) -> Option<Formula>
     (!is_left).then(|| Formula::new(Kind::Compare(*of, left, right.clone())))
 }
 
-/// The triplet that an index runs through, if the counter moves it by one.
+/// Returns the triplet that an index runs through, if the counter moves it by one.
 fn triplet(
     counter: &QuantifiedRange,
     bound: &Formula,

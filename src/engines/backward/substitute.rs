@@ -96,7 +96,7 @@ fn again(counter: &Arc<QuantifiedRange>, range: [Formula; 3], body: Formula) -> 
 }
 
 impl FormulaSubscript {
-    /// The subscript with its parts changed.
+    /// Returns the subscript with its parts changed.
     pub fn map(&self, change: &mut dyn FnMut(&Formula) -> Formula) -> FormulaSubscript {
         match self {
             FormulaSubscript::Index(index) => FormulaSubscript::Index(change(index)),
@@ -108,7 +108,7 @@ impl FormulaSubscript {
     }
 }
 
-/// The expression with one part of it replaced everywhere.
+/// Returns the expression with one part of it replaced everywhere.
 pub fn replace(formula: &Formula, part: &Formula, by: &Formula) -> Formula {
     if part == by {
         return formula.clone();

@@ -20,7 +20,7 @@ pub(crate) enum BindingStrength {
     Primary,
 }
 
-/// The text of an expression.
+/// Returns the text of an expression.
 pub fn text(formula: &Formula) -> String {
     write(formula).0
 }
@@ -99,7 +99,7 @@ fn subscript(of: &FormulaSubscript) -> String {
     }
 }
 
-/// A sum without blanks, as in subscripts.
+/// Formats a sum without blanks, as in subscripts.
 fn tight(formula: &Formula) -> String {
     text(formula).replace(" + ", "+").replace(" - ", "-")
 }
@@ -122,7 +122,7 @@ fn compare(of: SignedRelation, left: &Formula, right: &Formula) -> String {
     format!("{} {sign} {}", inside(left, BindingStrength::Concatenation), inside(right, BindingStrength::Concatenation))
 }
 
-/// A real number as a literal of its kind.
+/// Formats a real number as a literal of its kind.
 fn real(of: Real) -> String {
     let digits = if of.kind == 4 { format!("{:?}", of.value() as f32) } else { format!("{:?}", of.value()) };
     // `1e-6` as `1.0e-6`.

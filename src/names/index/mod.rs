@@ -255,7 +255,7 @@ impl ModuleIndex {
         entry.symbols.get(*entry.by_name.get(name)? as usize)
     }
 
-    /// Returns a missing module from which a module may import a name.
+    /// Returns the missing module, if any, from which `module` may import `name`.
     pub(super) fn missing_behind<'a>(&'a self, module: u32, name: &'a str) -> Option<&'a str> {
         let found = self.tables().visit_sources(module, name, false, |source| match source {
             NameSource::Missing(module) => ControlFlow::Break(module),

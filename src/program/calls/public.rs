@@ -29,8 +29,8 @@ impl<P> PublicProcedures<P> {
         PublicProcedures { by_name: named.collect(), has_program: tree.has_main_program() }
     }
 
-    /// The procedure of a module, or the external one, that a file refers to. An external procedure beside a main
-    /// program is not linked with another main program.
+    /// Returns the module procedure or external procedure that a file refers to. An external procedure in the file of a
+    /// main program is not linked with any other main program.
     pub fn get(&self, module: Option<&str>, name: &str, from: &Tree) -> Option<&P> {
         if module.is_none() && self.has_program && from.has_main_program() {
             return None;

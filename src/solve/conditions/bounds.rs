@@ -14,7 +14,7 @@ pub struct VariableBounds {
 const FAR: i64 = 1 << 40;
 
 impl VariableBounds {
-    /// The bounds that the rows of a conjunction give.
+    /// Returns the bounds that the rows of a conjunction give.
     pub fn new(conjunction: &Conjunction<'_>, variable_count: usize) -> Self {
         let mut bounds = VariableBounds { of: vec![(-FAR, FAR); variable_count], is_empty: false };
         for _ in 0..4 {
@@ -36,7 +36,7 @@ impl VariableBounds {
         self.of[variable as usize]
     }
 
-    /// The greatest value of a factor times a variable.
+    /// Returns the greatest value of a factor times a variable.
     fn greatest(&self, variable: Variable, factor: i64) -> Option<i64> {
         let (least, most) = self.get(variable);
         let bound = if factor > 0 { most } else { least };
@@ -82,7 +82,7 @@ impl VariableBounds {
         changed
     }
 
-    /// The greatest value of a row times a sign.
+    /// Returns the greatest value of a row times a sign.
     fn greatest_of(&self, row: &Row, sign: i64) -> Option<i64> {
         row.terms().try_fold(row.constant_term().checked_mul(sign)?, |sum, (&variable, factor)| {
             sum.checked_add(self.greatest(variable, factor * sign)?)

@@ -70,7 +70,7 @@ pub fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: 
     if give_values(&steps, values).is_some() { Eliminated::Values } else { Eliminated::Unclear }
 }
 
-/// The equality that is eliminated next: one with a coefficient of 1 or -1, if there is one.
+/// Returns the equality that is eliminated next: one with a coefficient of 1 or -1, if there is one.
 fn take_equality(zero: &mut Vec<Row>) -> Option<Row> {
     let has_unit = |sum: &Row| sum.terms().any(|(_, factor)| factor.abs() == 1);
     let at = zero.iter().position(has_unit).or(if zero.is_empty() { None } else { Some(0) })?;
@@ -150,7 +150,7 @@ fn give_values(steps: &[EliminationStep], values: &mut [i64]) -> Option<()> {
     Some(())
 }
 
-/// The value of a row without the term of one variable; `None` on overflow.
+/// Returns the value of a row without the term of one variable, or `None` on overflow.
 fn value_without(row: &Row, variable: Variable, values: &[i64]) -> Option<i64> {
     let mut others = row.terms().filter(|(other, _)| **other != variable);
     others.try_fold(row.constant_term(), |sum, (&other, factor)| {

@@ -65,7 +65,7 @@ struct Inexact {
 const MAX_PRODUCTS: usize = 3;
 
 impl Problem {
-    /// The problem of a condition; `None` on overflow.
+    /// Converts a condition to a linear problem. Returns `None` on overflow.
     pub fn new(condition: &Condition) -> Option<Self> {
         let mut problem = Problem {
             formulas: Vec::new(),
@@ -81,7 +81,7 @@ impl Problem {
         Some(problem)
     }
 
-    /// How many variables there are.
+    /// Returns the number of variables.
     pub fn variable_count(&self) -> usize {
         self.count as usize
     }
@@ -295,14 +295,14 @@ impl Problem {
         Some(std::iter::once(LinearFormula::Zero(balance)).chain(range).collect())
     }
 
-    /// A new variable.
+    /// Returns a new variable.
     fn fresh(&mut self) -> Variable {
         self.count += 1;
         self.count - 1
     }
 }
 
-/// The value of a row; `None` on overflow.
+/// Returns the value of a row, or `None` on overflow.
 pub fn value_of(row: &Row, values: &[i64]) -> Option<i64> {
     row.terms().try_fold(row.constant_term(), |sum, (&variable, factor)| {
         sum.checked_add(factor.checked_mul(*values.get(variable as usize)?)?)

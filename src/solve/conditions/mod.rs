@@ -189,7 +189,7 @@ fn decided(condition: &Condition, effort: Effort, procedure: DecisionProcedure) 
     }
 }
 
-/// The answer that needs no search.
+/// Returns the answer if it needs no search.
 fn trivial(condition: &Condition) -> Option<Satisfiable> {
     match condition {
         Condition::True => Some(Satisfiable::Model(Model::new())),

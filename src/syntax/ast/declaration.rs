@@ -70,7 +70,7 @@ pub enum IntrinsicType {
 }
 
 impl IntrinsicType {
-    /// The keyword that names it.
+    /// Returns the keyword that names it.
     pub fn keyword(self) -> &'static str {
         match self {
             IntrinsicType::Integer => "integer",
@@ -151,7 +151,7 @@ pub enum Attribute {
 }
 
 impl Attribute {
-    /// The shape of a DIMENSION attribute.
+    /// Returns the shape of a DIMENSION attribute.
     pub fn dimension(&self) -> Option<&ArraySpec> {
         if let Attribute::Dimension(shape) = self { Some(shape) } else { None }
     }

@@ -75,7 +75,7 @@ pub struct Operations {
 }
 
 impl Operations {
-    /// All operands.
+    /// Returns all operands.
     pub fn operands(&self) -> impl Iterator<Item = &Expression> {
         std::iter::once(&self.first).chain(self.rest.iter().map(|(_, operand)| operand))
     }
@@ -192,7 +192,7 @@ impl Reference {
         }
     }
 
-    /// The arguments of a procedure that it calls.
+    /// Returns the arguments of a procedure that it calls.
     pub fn arguments(&self) -> impl Iterator<Item = &Argument> {
         self.parts.last().into_iter().flat_map(|part| &part.lists).flat_map(|list| &list.items)
     }

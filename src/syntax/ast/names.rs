@@ -22,17 +22,17 @@ impl NameTable {
         NameTable { interner: StringInterner::with_capacity(names) }
     }
 
-    /// The name with this text; the caller lower-cases.
+    /// Interns a text, which must be in lower case, and returns its name.
     pub fn intern(&mut self, text: &str) -> Name {
         Name(self.interner.get_or_intern(text))
     }
 
-    /// The name with this text, if the tree has one.
+    /// Returns the name with this text, if the tree has one.
     pub fn get(&self, text: &str) -> Option<Name> {
         self.interner.get(text).map(Name)
     }
 
-    /// The text of a name.
+    /// Returns the text of a name.
     pub fn text(&self, name: Name) -> &str {
         self.interner.resolve(name.0).unwrap_or_default()
     }

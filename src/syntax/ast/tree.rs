@@ -130,12 +130,12 @@ impl Tree {
         std::iter::successors(Some(unit), |&unit| self.units[unit].parent).any(|unit| is_pattern(&unit))
     }
 
-    /// The statement that opens a unit; a main program need not have one.
+    /// Returns the statement that opens a unit; a main program need not have one.
     pub fn opening(&self, unit: UnitId) -> Option<&StatementKind> {
         Some(&self.statements.get(self.units.get(unit)?.opening?)?.kind)
     }
 
-    /// The FUNCTION or SUBROUTINE statement that opens a unit, which may be an interface body.
+    /// Returns the FUNCTION or SUBROUTINE statement that opens a unit, which may be an interface body.
     pub fn subprogram(&self, unit: UnitId) -> Option<&Subprogram> {
         let (StatementKind::Subroutine(subprogram) | StatementKind::Function(subprogram)) = self.opening(unit)? else {
             return None;
@@ -143,12 +143,12 @@ impl Tree {
         Some(subprogram)
     }
 
-    /// The name of a unit that is a module.
+    /// Returns the name of a unit that is a module.
     pub fn module_name(&self, unit: UnitId) -> Option<Name> {
         if let StatementKind::Module(name) = self.opening(unit)? { Some(name.name) } else { None }
     }
 
-    /// The name in the opening statement of a unit.
+    /// Returns the name in the opening statement of a unit.
     pub fn unit_name(&self, unit: UnitId) -> Option<Name> {
         let opening = self.opening(unit)?;
         if let StatementKind::Program(name)
@@ -165,8 +165,8 @@ impl Tree {
         }
     }
 
-    /// The name of a unit with those of its hosts: `module::procedure`. Units without a name are `main program` and
-    /// `block data`.
+    /// Returns the name of a unit with those of its hosts: `module::procedure`. Units without a name are `main program`
+    /// and `block data`.
     pub fn unit_path(&self, unit: UnitId) -> String {
         let name = |unit: UnitId| match self.unit_name(unit) {
             Some(name) => self.names.text(name),

@@ -153,7 +153,8 @@ impl Builder {
         self.tree.unit_of.push(self.units.last().map(|unit| unit.id));
     }
 
-    /// A statement that opens and ends nothing. Outside all units it begins a main program without PROGRAM.
+    /// Records a statement that neither opens nor ends a block. Outside all units, it begins a main program without
+    /// PROGRAM.
     fn plain(&mut self, id: StatementId) {
         self.ensure_unit(id);
         self.take_back_declaration(id);
@@ -177,12 +178,12 @@ impl Builder {
         }
     }
 
-    /// The innermost open construct of the innermost unit.
+    /// Returns the innermost open construct of the innermost unit.
     pub(super) fn innermost(&self) -> Option<ConstructId> {
         self.own_constructs().last().copied()
     }
 
-    /// The open constructs of the innermost unit.
+    /// Returns the open constructs of the innermost unit.
     fn own_constructs(&self) -> &[ConstructId] {
         let base = self.units.last().map_or(0, |unit| unit.base);
         self.open.get(base..).unwrap_or_default()
@@ -234,7 +235,7 @@ impl Builder {
         self.close_construct(None, before_it(before));
     }
 
-    /// F006 at a statement, unless the statement could not be parsed and has a finding of its own.
+    /// Reports F006 at a statement, unless the statement could not be parsed and so has its own finding.
     pub(super) fn note_at(&mut self, id: StatementId, text: String) {
         let statement = &self.tree.statements[id];
         if !matches!(statement.kind, StatementKind::Unparsed(_)) {
@@ -303,7 +304,7 @@ impl Builder {
         self.innermost()
     }
 
-    /// The statement that opens a construct.
+    /// Returns the statement that opens a construct.
     fn opening(&self, construct: ConstructId) -> StatementId {
         self.tree.constructs[construct].headers.first().copied().unwrap_or_default()
     }
@@ -335,7 +336,7 @@ impl Builder {
         self.note_at(id, format!("{} '{name}' ends {}", end_text(of), construct_text(&self.tree, construct)));
     }
 
-    /// The unit that `id` belongs to; a main program without PROGRAM when there is none yet.
+    /// Returns the unit that `id` belongs to. Opens a main program without PROGRAM if no unit is open.
     pub(super) fn ensure_unit(&mut self, id: StatementId) -> UnitId {
         match self.units.last() {
             Some(unit) => unit.id,
@@ -374,12 +375,12 @@ fn is_executable(kind: &StatementKind) -> bool {
     )
 }
 
-/// The name after an END statement.
+/// Returns the name after an END statement.
 pub(super) fn end_name(statement: &Statement) -> Option<Name> {
     if let StatementKind::End { name, .. } = &statement.kind { name.map(|name| name.name) } else { None }
 }
 
-/// The label of the statement that ends a labelled DO.
+/// Returns the label of the statement that ends a labelled DO.
 fn loop_label(statement: &Statement) -> Option<u32> {
     if let StatementKind::Do { label, .. } = &statement.kind { *label } else { None }
 }

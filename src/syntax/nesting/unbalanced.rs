@@ -4,7 +4,7 @@ use crate::syntax::ast::names::Name;
 use crate::syntax::ast::statement::{EndOf, StatementKind};
 use crate::syntax::ast::tree::{ConstructId, ConstructKind, Tree, UnitId, UnitKind};
 
-/// The keywords of an END statement.
+/// Returns the keywords of an END statement.
 pub fn end_text(of: EndOf) -> &'static str {
     match of {
         EndOf::Program => "END PROGRAM",
@@ -35,7 +35,7 @@ pub fn end_text(of: EndOf) -> &'static str {
     }
 }
 
-/// A construct with its name, if it has one.
+/// Describes a construct, with its name if it has one.
 pub fn construct_text(tree: &Tree, id: ConstructId) -> String {
     let construct = &tree.constructs[id];
     let keywords = match construct.kind {
@@ -60,7 +60,7 @@ pub fn construct_text(tree: &Tree, id: ConstructId) -> String {
     with_name(tree, keywords, construct_name(tree, id))
 }
 
-/// The name of a construct or of the type that it defines.
+/// Returns the name of a construct or of the type that it defines.
 pub fn construct_name(tree: &Tree, id: ConstructId) -> Option<Name> {
     let opening = *tree.constructs[id].headers.first()?;
     let statement = &tree.statements[opening];
@@ -76,7 +76,7 @@ pub fn construct_name(tree: &Tree, id: ConstructId) -> Option<Name> {
     identifier.map(|identifier| identifier.name)
 }
 
-/// A unit with its name, if it has one.
+/// Describes a unit, with its name if it has one.
 pub fn unit_text(tree: &Tree, id: UnitId) -> String {
     let unit = &tree.units[id];
     let opening = tree.opening(id);

@@ -77,7 +77,7 @@ impl Builder {
         self.open_unit(UnitKind::MainProgram, None, first)
     }
 
-    /// PROGRAM, MODULE, SUBMODULE, BLOCK DATA: nothing encloses them.
+    /// Opens a PROGRAM, MODULE, SUBMODULE or BLOCK DATA, which no other unit can enclose.
     pub(super) fn open_outermost(&mut self, id: StatementId, kind: UnitKind) {
         self.close_all(id);
         self.open_unit(kind, Some(id), id);
@@ -107,7 +107,7 @@ impl Builder {
         self.belong(id);
     }
 
-    /// TEMPLATE, REQUIREMENT: a unit within the specification part of another one.
+    /// Opens a TEMPLATE or REQUIREMENT, which is a unit inside the specification part of another.
     pub(super) fn open_template(&mut self, id: StatementId) {
         while self.innermost().is_some() {
             self.close_unended(id);
@@ -116,7 +116,7 @@ impl Builder {
         self.belong(id);
     }
 
-    /// A type that lacks its END TYPE may have caught the CONTAINS of its unit: then the unit gets it back.
+    /// Moves a CONTAINS statement from a type without END TYPE back to its unit.
     fn take_contains_from_type(&mut self) {
         let (Some(construct), Some(unit)) = (self.innermost(), self.units.last()) else { return };
         let unit = &mut self.tree.units[unit.id];
@@ -148,7 +148,7 @@ impl Builder {
         unit.kind == UnitKind::Template && unit.contains.is_none()
     }
 
-    /// CONTAINS: of the type definition that is open, or of the unit.
+    /// Records a CONTAINS statement for the open type definition, or else for the unit.
     pub(super) fn contains(&mut self, id: StatementId) {
         let unit = self.ensure_unit(id);
         let in_type = self.innermost().filter(|construct| self.kind(*construct) == ConstructKind::DerivedType);
@@ -166,7 +166,7 @@ impl Builder {
         self.belong(id);
     }
 
-    /// END INTERFACE ends the body before it too, when that lacks its own END.
+    /// Closes an interface body that lacks its own END when END INTERFACE is reached.
     pub(super) fn leave_interface_body(&mut self, id: StatementId, of: EndOf) {
         while of == EndOf::Interface
             && self.units.last().is_some_and(|unit| {

@@ -22,7 +22,7 @@ pub fn assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Sta
     Ok((rest, StatementKind::Assignment { target, value }))
 }
 
-/// The assignment that a one-line WHERE or FORALL governs. A FORALL may also govern a WHERE.
+/// Parses the assignment that a one-line WHERE or FORALL governs. A FORALL may also govern a WHERE.
 fn governed_assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Box<Statement>> {
     let (rest, kind) = if is_assignment(input) {
         assignment(cx, input)?
@@ -58,7 +58,7 @@ pub fn elsewhere<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stat
     Ok((rest, StatementKind::ElseWhere(mask, name)))
 }
 
-/// A construct name at the end of a statement, if there is one.
+/// Parses a construct name at the end of a statement, if there is one.
 pub fn optional_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {
     if input.is_empty() {
         return Ok((input, None));
@@ -128,7 +128,7 @@ fn concurrent_control<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
     Ok((rest, ConcurrentControl { variable, lower, upper, step }))
 }
 
-/// An expression after a separator, if the separator is there.
+/// Parses an expression after a separator, if the separator is there.
 pub fn optional_expression<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,

@@ -9,7 +9,7 @@ use super::expression::expression;
 use super::lexical::{Input, ParseContext, Parsed, comma_list, fail, identifier, parenthesised, symbol, word_length};
 use crate::syntax::ast::expression::{Expression, ExpressionKind, ImpliedDo};
 
-/// An expression that begins with `(` and is not an array constructor.
+/// Parses an expression that begins with `(` and is not an array constructor.
 pub fn bracketed<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, kind) = parenthesised(cx, input, |inner| inside(cx, inner))?;
     Ok((rest, Expression { kind, span: cx.span(input, rest) }))

@@ -34,7 +34,7 @@ pub fn calls_or_transfers(text: &[u8]) -> bool {
     BEGINNINGS.iter().any(|beginning| action.starts_with(beginning)) && !is_assignment(action)
 }
 
-/// Offset of the `=` or `=>` that directly follows a designator at the beginning of `text`.
+/// Returns the offset of the `=` or `=>` that directly follows a designator at the beginning of `text`.
 fn designator_end(text: &[u8]) -> Option<usize> {
     if !text.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || matches!(byte, b'_' | b'$')) {
         return None;
@@ -53,7 +53,7 @@ fn designator_end(text: &[u8]) -> Option<usize> {
     }
 }
 
-/// Offset after the parenthesis that closes the one at `at`.
+/// Returns the offset after the parenthesis that closes the one at `at`.
 pub fn behind_brackets(text: &[u8], at: usize) -> Option<usize> {
     let mut depth = 0usize;
     // Everything before this offset has been scanned.

@@ -35,8 +35,8 @@ fn skip_initializer_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option
     (is_macro && matches!(rest.first(), None | Some(b','))).then_some(rest)
 }
 
-/// An entity without an initial value: R803 up to its char-length, R874 common-block-object. DEC and others also have
-/// the length before the shape (`name*8(3)`).
+/// Parses an entity without an initial value: R803 up to its char-length, R874 common-block-object. DEC and others also
+/// have the length before the shape (`name*8(3)`).
 pub fn plain_entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
     let (rest, name) = entity_name(cx, input)?;
     let (rest, leading) = length_behind(cx, rest)?;
@@ -47,7 +47,7 @@ pub fn plain_entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, E
     Ok((rest, Entity { name, shape, coshape, length, initial: None, span: cx.span(input, rest) }))
 }
 
-/// A name, or DEC's `%fill`.
+/// Parses a name, or DEC's `%fill`.
 fn entity_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Identifier> {
     match input.strip_prefix(b"%fill") {
         Some(rest) => {
@@ -139,7 +139,7 @@ pub fn coarray_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, C
     Ok((blank(rest), Coshape { dimensions }))
 }
 
-/// One dimension: R816 explicit-shape-spec, R819, R820, R821, R822.
+/// Parses one dimension: R816 explicit-shape-spec, R819, R820, R821, R822.
 fn dimension_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DimensionSpec> {
     match input {
         [b'*', ..] => return Ok((&input[1..], DimensionSpec::Star(None))),
@@ -205,7 +205,7 @@ pub fn attribute<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Attr
     }
 }
 
-/// The attributes that are a word and nothing more.
+/// Returns the attributes that are a word and nothing more.
 fn simple_attribute(word: &[u8]) -> Option<Attribute> {
     Some(match word {
         b"abstract" => Attribute::Abstract,

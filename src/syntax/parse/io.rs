@@ -68,12 +68,12 @@ input_output! {
     unlock_file = UnlockFile, list_or_unit;
 }
 
-/// With the control list in parentheses.
+/// Builds a statement whose control list is in parentheses.
 fn statement(operation: IoOperation, control: Vec<IoControl>, items: Vec<Expression>) -> StatementKind {
     StatementKind::InputOutput(Box::new(InputOutput { operation, bracketed: true, control, items }))
 }
 
-/// With one control item and no parentheses around it.
+/// Builds a statement with one control item and no parentheses.
 fn bare_statement(operation: IoOperation, value: Expression, items: Vec<Expression>) -> StatementKind {
     let control = vec![IoControl { keyword: None, value: Some(value) }];
     StatementKind::InputOutput(Box::new(InputOutput { operation, bracketed: false, control, items }))
@@ -170,7 +170,7 @@ fn control_list<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperat
     })
 }
 
-/// One item of a control list, or the two of DEC's `unit'record`.
+/// Parses one item of a control list, or the two of DEC's `unit'record`.
 fn control<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -198,7 +198,7 @@ fn control<'i>(
     Ok((next, ()))
 }
 
-/// The value after `keyword=`; a label may have a `*` in front (an extension).
+/// Parses the value after `keyword=`; a label may have a `*` in front (an extension).
 fn keyword_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     match input {
         [b'*', b'0'..=b'9', ..] => number(cx, &input[1..]),

@@ -14,7 +14,7 @@ fn literal<'i>(cx: &ParseContext<'_>, input: Input<'i>, rest: Input<'i>, kind: L
     Ok((blank(rest), Expression { kind: ExpressionKind::Literal(Literal { kind, text }), span: cx.span(input, rest) }))
 }
 
-/// Number of digits at the beginning.
+/// Returns the number of digits at the beginning.
 fn digit_count(input: Input<'_>) -> usize {
     input.iter().position(|byte| !byte.is_ascii_digit()).unwrap_or(input.len())
 }
@@ -83,7 +83,7 @@ fn exponent(input: Input<'_>) -> Input<'_> {
     }
 }
 
-/// A Hollerith constant: as many characters of `text` as the digits say.
+/// Parses a Hollerith constant, whose digits give its number of characters.
 fn hollerith<'i>(cx: &ParseContext<'_>, input: Input<'i>, digits: usize, text: Input<'i>) -> Parsed<'i, Expression> {
     let length = std::str::from_utf8(&input[..digits]).ok().and_then(|digits| digits.parse::<usize>().ok());
     match length {
@@ -123,7 +123,8 @@ fn character_behind<'i>(
     }
 }
 
-/// Length of a quoted text, both quotes included; a doubled quote does not end it. `None` when it is not closed.
+/// Returns the length of a quoted text, both quotes included; a doubled quote does not end it. `None` when it is not
+/// closed.
 pub fn quoted_length(quoted: Input<'_>, quote: u8) -> Option<usize> {
     let mut at = 1;
     loop {

@@ -23,7 +23,7 @@ pub fn bracket(rest: Input<'_>) -> bool {
     rest.first() == Some(&b'(')
 }
 
-/// Nothing more, or an opening parenthesis.
+/// Accepts the end of the statement, or an opening parenthesis.
 pub fn end_or_bracket(rest: Input<'_>) -> bool {
     end(rest) || bracket(rest)
 }
@@ -33,7 +33,7 @@ pub fn number(rest: Input<'_>) -> bool {
     rest.first().is_some_and(u8::is_ascii_digit)
 }
 
-/// Not the rest of `double precision` or `double complex` in fixed form.
+/// Accepts anything except the rest of `double precision` or `double complex` in fixed form.
 pub fn not_double(rest: Input<'_>) -> bool {
     !(rest.starts_with(b"ubleprecision") || rest.starts_with(b"ublecomplex"))
 }

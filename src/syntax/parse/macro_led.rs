@@ -43,7 +43,7 @@ pub fn macro_led<'i>(
     may_be_type(cx, word, behind).then(|| declaration(cx, word, behind))
 }
 
-/// A declaration whose type is a macro that the user has named as one.
+/// Parses a declaration whose type is a macro that the user has named as one.
 pub fn declaration_of_named_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     let ends_word = |length: usize| match input.get(length) {
         Some(b' ' | b'*' | b',' | b':') => true,

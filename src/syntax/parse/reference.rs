@@ -58,7 +58,8 @@ fn part<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Part> {
     Ok((blank(rest), Part { name, lists, image }))
 }
 
-/// The text after `{real, operator(+)}`, with which a template procedure is instantiated where it is used (F202Y).
+/// Returns the text after `{real, operator(+)}`, with which a template procedure is instantiated where it is used
+/// (F202Y).
 fn behind_instantiation<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Input<'i>> {
     let inside = input.strip_prefix(b"{").filter(|_| !cx.fixed_form())?;
     let length = inside.iter().position(|&byte| !is_name_byte(byte) && !b" (),.:=<>+-*/".contains(&byte))?;
@@ -114,7 +115,7 @@ fn list_between<'i>(
     Ok((blank(rest), ArgumentList { items, span: cx.span(input, rest) }))
 }
 
-/// One or more items with commas between them, which take no more memory than they need.
+/// Parses one or more comma-separated items into a list without spare capacity.
 fn arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ThinVec<Argument>> {
     let (mut rest, first) = argument(cx, input)?;
     if rest.first() != Some(&b',') {
@@ -151,7 +152,7 @@ pub fn argument<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Argum
     Ok((rest, Argument { keyword, value, span: cx.span(input, rest) }))
 }
 
-/// Length of the name before a `=` that makes it a keyword, if there is one.
+/// Returns the length of the name before a `=` that makes it a keyword, if there is one.
 pub(super) fn keyword_length(input: Input<'_>) -> Option<usize> {
     let length = input.iter().position(|&byte| !is_name_byte(byte))?;
     let starts = input.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || matches!(byte, b'_' | b'$'));
@@ -189,7 +190,7 @@ fn argument_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Arg
     }
 }
 
-/// A lone `*`: a format, a unit, an assumed length.
+/// Parses a lone `*`: a format, a unit, an assumed length.
 pub fn star<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, ()) = symbol("*", input)?;
     match rest.first() {
@@ -206,7 +207,7 @@ pub fn section<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Sectio
     section_behind(cx, rest, lower)
 }
 
-/// The rest of a section, from its first colon on.
+/// Parses the rest of a section, from its first colon on.
 fn section_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>, lower: Option<Box<Expression>>) -> Parsed<'i, Section> {
     let (rest, ()) = symbol(":", input)?;
     let (rest, upper) = bound(cx, rest)?;
@@ -217,7 +218,7 @@ fn section_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>, lower: Option<Box
     Ok((rest, Section { lower, upper, stride }))
 }
 
-/// An expression that may be missing before a colon, a comma or a closing parenthesis.
+/// Parses an expression that may be missing before a colon, a comma or a closing parenthesis.
 fn bound<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Box<Expression>>> {
     if matches!(input.first(), Some(b':' | b',' | b')' | b']')) {
         return Ok((input, None));

@@ -57,7 +57,7 @@ fn template<'i>(cx: &ParseContext<'_>, input: Input<'i>, requirement: bool) -> P
     Ok((rest, StatementKind::Template { requirement, name, parameters }))
 }
 
-/// A statement of which the text after its keyword is kept as it is.
+/// Parses a statement whose text after the keyword is stored unchanged.
 fn kept<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,

@@ -36,8 +36,8 @@ pub fn type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Type
     Ok((rest, TypeSpec { kind, span: cx.span(input, rest) }))
 }
 
-/// The type of R864 implicit-spec. Parentheses belong to the type only if another pair follows, so `(a-h)` is not a
-/// kind.
+/// Parses the type of R864 implicit-spec. Parentheses belong to the type only if another pair follows, so `(a-h)` is
+/// not a kind.
 pub fn implicit_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     match intrinsic_keyword(cx, input) {
         Some((rest, base)) if rest.first() == Some(&b'(') && !bracket_behind_bracket(rest) => {
@@ -51,8 +51,8 @@ pub fn implicit_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed
     }
 }
 
-/// A macro, perhaps with a length, before the parenthesis with the letters: `implicit MYREAL (a-h)`, `implicit MYREAL*8
-/// (a-h)`.
+/// Parses a macro, perhaps with a length, before the parenthesis with the letters: `implicit MYREAL (a-h)`,
+/// `implicit MYREAL*8 (a-h)`.
 fn implicit_macro_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i>, TypeSpec)> {
     let (rest, name) = identifier(cx, input).ok()?;
     let rest = match rest.strip_prefix(b"*") {
@@ -63,13 +63,13 @@ fn implicit_macro_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(I
     (rest.first() == Some(&b'(')).then(|| (rest, TypeSpec { kind, span: cx.span(input, rest) }))
 }
 
-/// An undefined macro in the position of a type, with optional arguments.
+/// Parses an undefined macro in the position of a type, with optional arguments.
 pub fn macro_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     let (rest, (name, arguments)) = name_with_arguments(cx, input)?;
     Ok((rest, TypeSpec { kind: TypeSpecKind::Macro(name, arguments), span: cx.span(input, rest) }))
 }
 
-/// A name, perhaps with a list in parentheses: R754 derived-type-spec, a macro.
+/// Parses a name, perhaps with a list in parentheses: R754 derived-type-spec, a macro.
 pub fn name_with_arguments<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -133,7 +133,7 @@ fn intrinsic_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>, base: Intrinsic
     Ok((rest, TypeSpecKind::Intrinsic { base, kind, length: None }))
 }
 
-/// The `8` of `real*8`, perhaps in parentheses.
+/// Parses the `8` of `real*8`, perhaps in parentheses.
 fn byte_count<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, i64> {
     let (rest, bytes) = match input.first() {
         Some(b'(') => parenthesised(cx, input, digits)?,
@@ -161,7 +161,7 @@ fn char_selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Opt
     }
 }
 
-/// The items between the parentheses of R721: `len=`, `kind=`, or by position the length, then the kind.
+/// Parses the items between the parentheses of R721: `len=`, `kind=`, or by position the length, then the kind.
 fn char_selector_items<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -197,7 +197,7 @@ pub fn char_length<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Le
     }
 }
 
-/// The digits of `character*8`: digits only, because `*8e` in `character*8e` is followed by the name `e`.
+/// Parses the digits of `character*8`: digits only, because `*8e` in `character*8e` is followed by the name `e`.
 fn integer_constant<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, value) = digits(input)?;
     let length = input.iter().take_while(|byte| byte.is_ascii_digit()).count();
@@ -217,7 +217,7 @@ fn type_param_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, L
     }
 }
 
-/// The types that are not intrinsic: R703, F2023 `typeof` and `classof`, DEC RECORD.
+/// Parses the types that are not intrinsic: R703, F2023 `typeof` and `classof`, DEC RECORD.
 fn derived<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKind> {
     let begins = |words: &'static str, next: u8| match keyword(cx, words, input) {
         Ok((rest, ())) if rest.first() == Some(&next) => Some(rest),
@@ -271,8 +271,8 @@ fn inside_class<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeS
     Ok((rest, TypeSpecKind::Class(name, parameters)))
 }
 
-/// The types of a dummy argument of a generic subprogram: `type(integer, real)`, `real(kind=sp, dp)`; `None` if it has
-/// one type only.
+/// Returns the types of a dummy argument of a generic subprogram: `type(integer, real)`, `real(kind=sp, dp)`, or `None`
+/// if it has one type only.
 fn generic_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i>, TypeSpec)> {
     let open = memchr::memchr(b'(', input)?;
     let has_kinds_only = matches!(&input[..open], b"integer" | b"real" | b"complex" | b"logical");

@@ -224,7 +224,7 @@ fn dummies_ahead(input: Input<'_>) -> bool {
     items.all(is_dummy) && (suffix.is_empty() || suffix.starts_with(b"result(") || suffix.starts_with(b"bind("))
 }
 
-/// The dummy arguments of R1530, R1535, R1541 with their parentheses, if there are any.
+/// Parses the dummy arguments of R1530, R1535, R1541 with their parentheses, if there are any.
 fn dummy_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<DummyArgument>> {
     match input {
         [b'(', b')', ..] => Ok((blank(&input[2..]), Vec::new())),

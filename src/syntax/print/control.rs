@@ -26,7 +26,7 @@ impl Writer<'_> {
         }
     }
 
-    /// A keyword and a value in parentheses.
+    /// Prints a keyword and a value in parentheses.
     pub(super) fn condition(&mut self, keyword: &str, condition: &Expression) {
         self.put(keyword);
         self.bracketed([condition], Self::expression);
@@ -79,7 +79,7 @@ impl Writer<'_> {
         self.separated(labels, |writer, label| writer.number(label));
     }
 
-    /// A header and the statement that it governs.
+    /// Prints a header and the statement that it governs.
     pub(super) fn governed(&mut self, keyword: &str, condition: &Expression, action: &Statement) {
         self.condition(keyword, condition);
         self.put(" ");

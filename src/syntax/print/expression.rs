@@ -177,7 +177,7 @@ impl Writer<'_> {
         self.bracketed(&list.items, Self::argument);
     }
 
-    /// A list, if there is one.
+    /// Prints a list, if there is one.
     pub(super) fn optional_arguments(&mut self, list: &Option<ArgumentList>) {
         list.iter().for_each(|list| self.argument_list(list));
     }

@@ -47,7 +47,7 @@ pub enum Style {
     Bracketed,
 }
 
-/// The text of a tree, in the encoding of its source.
+/// Returns the text of a tree, in the encoding of its source.
 pub fn unparse(tree: &Tree) -> Vec<u8> {
     let mut writer = Writer::new(&tree.names, Style::Fortran);
     writer.latin1 = std::str::from_utf8(&tree.source.cooked).is_err();
@@ -58,14 +58,14 @@ pub fn unparse(tree: &Tree) -> Vec<u8> {
     writer.out
 }
 
-/// The text of one expression.
+/// Returns the text of one expression.
 pub fn expression_text(expression: &Expression, names: &NameTable, style: Style) -> String {
     let mut writer = Writer::new(names, style);
     writer.expression(expression);
     writer.text()
 }
 
-/// The text of one statement without its label.
+/// Returns the text of one statement without its label.
 #[cfg(test)]
 pub fn statement_text(kind: &StatementKind, names: &NameTable, style: Style) -> String {
     let mut writer = Writer::new(names, style);
@@ -145,7 +145,7 @@ impl<'a> Writer<'a> {
         self.put(&number.to_string());
     }
 
-    /// The items with `, ` between them.
+    /// Prints the items with `, ` between them.
     fn separated<'t, T: 't>(
         &mut self,
         items: impl IntoIterator<Item = &'t T>,
@@ -159,7 +159,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// The items with `, ` between them, in parentheses.
+    /// Prints the items with `, ` between them, in parentheses.
     fn bracketed<'t, T: 't>(&mut self, items: impl IntoIterator<Item = &'t T>, write: impl FnMut(&mut Self, &'t T)) {
         self.put("(");
         self.separated(items, write);
@@ -170,21 +170,21 @@ impl<'a> Writer<'a> {
         self.separated(names, Self::identifier);
     }
 
-    /// A keyword and a name.
+    /// Prints a keyword and a name.
     fn named(&mut self, keyword: &str, name: &Identifier) {
         self.put(keyword);
         self.put(" ");
         self.identifier(name);
     }
 
-    /// A name between slashes.
+    /// Prints a name between slashes.
     fn slashed(&mut self, name: &Identifier) {
         self.put("/");
         self.identifier(name);
         self.put("/");
     }
 
-    /// A blank and a name, if there is one.
+    /// Prints a blank and a name, if there is one.
     fn trailing_name(&mut self, name: &Option<Identifier>) {
         if let Some(name) = name {
             self.put(" ");
@@ -196,7 +196,7 @@ impl<'a> Writer<'a> {
         self.bracketed(labels, |writer, label| writer.number(label));
     }
 
-    /// A statement with its label, on a line of its own.
+    /// Prints a statement with its label, on a line of its own.
     fn line(&mut self, statement: &Statement, depth: usize) {
         if let Some(label) = statement.label {
             self.number(label);

@@ -12,7 +12,7 @@ use crate::syntax::ast::statement::StatementKind;
 use crate::syntax::ast::tree::Tree;
 use crate::syntax::directives::Directives;
 
-/// The text of a tree.
+/// Returns the text of a tree.
 pub fn tree_text(tree: &Tree) -> String {
     let mut text = String::new();
     let directives = Directives::parse(tree);

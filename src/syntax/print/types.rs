@@ -39,7 +39,7 @@ impl Writer<'_> {
         }
     }
 
-    /// A statement whose text after its keyword is kept as it is.
+    /// Prints a statement whose text after the keyword was stored unchanged.
     pub(super) fn keyword_and_text(&mut self, keyword: &'static str, text: Name) {
         self.put(keyword);
         self.name(text);
@@ -73,7 +73,7 @@ impl Writer<'_> {
         self.put(")");
     }
 
-    /// The name between slashes of DEC RECORD.
+    /// Prints the name between slashes of DEC RECORD.
     pub(super) fn structure_name(&mut self, spec: &TypeSpec) {
         if let TypeSpecKind::Record(name) = &spec.kind {
             self.slashed(name);

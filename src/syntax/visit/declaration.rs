@@ -36,7 +36,7 @@ pub(super) fn walk_subprogram<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, subp
     subprogram.length.iter().for_each(|length| walk_length(visitor, length));
 }
 
-/// The name, the dummy arguments, the result and the binding of a procedure or an ENTRY.
+/// Visits the name, dummy arguments, result and binding of a procedure or an ENTRY.
 pub(super) fn walk_heading<'t, V: Visitor<'t> + ?Sized>(
     visitor: &mut V,
     name: Identifier,

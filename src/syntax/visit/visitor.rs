@@ -25,10 +25,10 @@ pub trait StatementVisitor<'t>: Visitor<'t> {
     /// Returns the name table, which is needed to interpret the keywords of specifiers.
     fn names(&self) -> &'t NameTable;
 
-    /// The statement that a one-line IF, WHERE or FORALL governs; it is visited by
-    /// [`walk_statement`](super::walk_statement).
+    /// Visits the statement that a one-line IF, WHERE or FORALL governs. [`walk_statement`](super::walk_statement)
+    /// visits its contents.
     fn action(&mut self, action: &'t Statement);
 
-    /// A statement that could not be parsed: it may do anything to any name in its text.
+    /// Visits a statement that could not be parsed. It may do anything to any name in its text.
     fn not_understood(&mut self);
 }

@@ -50,7 +50,7 @@ impl CommentLines {
         self.sign == other.sign && self.note.is_empty() && other.note.is_empty()
     }
 
-    /// The numbers of the lines between these and those of a later comment.
+    /// Returns the numbers of the lines between this comment and a later one.
     pub fn lines_up_to(&self, later: &CommentLines) -> Range<u32> {
         self.first + self.count..later.first
     }

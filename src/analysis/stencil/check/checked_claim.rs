@@ -17,7 +17,7 @@ pub struct CheckedClaim<'s> {
     pub holds: bool,
 }
 
-/// The claims of one specification, one for each of its names.
+/// Returns the claims of one specification, one for each of its names.
 pub fn claims<'s>(
     input: CheckInput<'s>,
     number: usize,

@@ -71,7 +71,7 @@ fn old_words<'t>(
     })
 }
 
-/// S021, and the shorter region.
+/// Returns the S021 finding for an overlong specification, with the shorter region.
 pub fn overlong(input: CheckInput<'_>, claim: &DenotedClaim<'_>) -> Option<(Finding, Region)> {
     let region = shorter(&claim.meaning)?;
     let message = format!("The specification can be shortened to '{region}'");

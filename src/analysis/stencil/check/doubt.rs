@@ -77,7 +77,7 @@ fn sentence(doubt: Doubt) -> String {
     }
 }
 
-/// The left side of a computation.
+/// Returns the left side of a computation.
 fn left_side<'s>(input: CheckInput<'s>, computation: &Computation) -> Option<&'s Reference> {
     assignment_of(&input.scopes.tree.statements[computation.statement].kind).map(|(target, ..)| target)
 }

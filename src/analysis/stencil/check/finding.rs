@@ -101,12 +101,12 @@ pub fn violation_finding(
     finding
 }
 
-/// A finding on the assignment of a computation.
+/// Returns a finding on the assignment of a computation.
 fn at_computation(input: CheckInput<'_>, computation: &Computation, rule: &'static Rule, message: String) -> Finding {
     finding(input.scopes.tree, rule, input.statement_span(computation.statement), message)
 }
 
-/// The kind with its article.
+/// Returns the kind with its article.
 fn a(kind: ComputationKind) -> String {
     match kind {
         ComputationKind::Stencil => format!("a {kind}"),
@@ -286,7 +286,7 @@ pub fn not_checked(input: CheckInput<'_>, claim: &Claim<'_>, doubt: &str) -> Fin
     finding
 }
 
-/// S015: the array is read in a way that has no specification; or S018.
+/// Reports an array whose reads no specification can describe (S015), or that cannot be checked (S018).
 pub fn not_specifiable(input: CheckInput<'_>, claim: Claim<'_>, undescribed: &Undescribed) -> Finding {
     if let Some(doubt) = doubt::of_undescribed(input, claim.computation, undescribed) {
         let mut finding = not_checked(input, &claim, &doubt);
@@ -304,7 +304,7 @@ pub fn not_specifiable(input: CheckInput<'_>, claim: Claim<'_>, undescribed: &Un
     finding
 }
 
-/// S014: the array is not read; or S018.
+/// Reports an array that is not read (S014), or that cannot be checked (S018).
 pub fn not_read(
     input: CheckInput<'_>,
     attached: &Attached,

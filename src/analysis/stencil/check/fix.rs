@@ -69,12 +69,12 @@ fn joined(found: &[AttributedFinding], is_wanted: impl Fn(&Rule) -> bool) -> Com
     joined
 }
 
-/// A fix that is safe by itself.
+/// Returns a fix that is safe by itself.
 fn safe_fix(description: &'static str, change: LineChange) -> Fix {
     Fix { description, safe_changes: Some(vec![change.clone()]), changes: vec![change] }
 }
 
-/// S017 in the declaration of a region variable.
+/// Returns the fix for an old spelling (S017) in the declaration of a region variable.
 pub fn declaration_fix(tree: &Tree, declared: &DeclaredRegion) -> Option<Fix> {
     let text = todays_words(&declared.text, declared.old_spellings.iter(), declared.text.text.len());
     let change = lines_instead(tree, &declared.text, &[text.trim_end().to_owned()])?;

@@ -48,7 +48,7 @@ fn above_assignment<'s>(
     }
 }
 
-/// The computation whose root (or wanted assignment) a statement is.
+/// Returns the computation for an assignment that is a root or was requested explicitly.
 pub fn computation_of(input: CheckInput<'_>, statement: StatementId) -> Option<&Computation> {
     let computations = input.computations;
     let at = computations.binary_search_by_key(&statement, |computation| computation.statement).ok()?;
@@ -89,7 +89,7 @@ fn above_construct<'s>(
     Err(unattached(input, attached, variable, message))
 }
 
-/// S006 at a name in a specification.
+/// Returns an S006 finding at a name in a specification.
 fn unattached(input: CheckInput<'_>, attached: &Attached, variable: &SpelledName, message: String) -> Box<Finding> {
     let span = span_of(&attached.text, variable.offset, variable.text.len());
     Box::new(finding(input.scopes.tree, &rules::UNATTACHED_SPECIFICATION, span, message))

@@ -375,7 +375,7 @@ impl<'s> Checking<'s, '_> {
         Language { paper: self.input.paper, fixed: have_fixed }
     }
 
-    /// S026, once for the bounds of a group on an array that hold.
+    /// Reports bounds that hold but could be tighter (S026), once for each array of a group.
     fn tighten(&mut self, group: &ClaimGroup<'s>, access: &ArrayAccess) {
         let is_bound =
             |denoted: &&DenotedClaim<'s>| denoted.claim.attached.specification.approximation != Approximation::Exact;
@@ -413,7 +413,7 @@ impl<'s> Checking<'s, '_> {
         })
     }
 
-    /// S021, once for each comment.
+    /// Reports an overlong specification (S021), once for each comment.
     fn shorten(&mut self, denoted: &DenotedClaim<'s>) {
         let number = denoted.claim.number;
         if self.shortened.contains(&number) {

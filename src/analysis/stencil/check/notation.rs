@@ -41,7 +41,7 @@ pub fn read(access: &ArrayAccess, offsets: &[Option<i64>]) -> String {
     with_noun("offset", &tuple(offsets.iter().enumerate().map(component)))
 }
 
-/// A set of indices: `(-1..1, 0) and (0, -1..1)`; `any` where a dimension is unconstrained.
+/// Formats a set of indices as `(-1..1, 0) and (0, -1..1)`, with `any` for an unconstrained dimension.
 pub fn set(union: &Unf<IntegerSet>) -> String {
     let boxes: Vec<String> = union.schemes().iter().take(MAX_BOXES).map(box_text).collect();
     let more = union.schemes().len() - boxes.len();
@@ -107,12 +107,12 @@ fn along(direction: Direction) -> String {
     }
 }
 
-/// The indices of a read.
+/// Formats the indices of a read.
 pub fn offsets(offsets: &[Option<i64>]) -> String {
     tuple(offsets.iter().map(|offset| offset.map_or_else(|| "any".to_owned(), index)))
 }
 
-/// One vector of indices.
+/// Formats one vector of indices.
 pub fn vector(offsets: &[i64]) -> String {
     tuple(offsets.iter().copied().map(index))
 }

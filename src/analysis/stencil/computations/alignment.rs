@@ -161,7 +161,7 @@ pub(super) fn through_operator(alignments: &Alignments, is_defined: bool) -> Ali
     }
 }
 
-/// The alignments of an array whose elements a function moves by a constant along one dimension.
+/// Returns the alignments of an array whose elements a function moves by a constant along one dimension.
 fn shifted(alignments: &Alignments, dimension: Option<i64>, by: Option<i64>) -> Alignments {
     let along = dimension.and_then(|dimension| usize::try_from(dimension.checked_sub(1)?).ok());
     let (Some(along), Alignments::Each(each)) = (along, alignments) else {
@@ -182,7 +182,7 @@ fn shifted(alignments: &Alignments, dimension: Option<i64>, by: Option<i64>) -> 
     Alignments::Each(each)
 }
 
-/// The alignments of an array that a function reduces: along one dimension, or all of it.
+/// Returns the alignments of an array that a function reduces: along one dimension, or all of it.
 fn reduced(alignments: &Alignments, dimension: Option<Option<i64>>) -> Alignments {
     match (dimension, alignments) {
         (None, _) | (_, Alignments::All(Alignment::Reduced)) => Alignments::All(Alignment::Reduced),
@@ -201,7 +201,7 @@ fn reduced(alignments: &Alignments, dimension: Option<Option<i64>>) -> Alignment
     }
 }
 
-/// The alignments of an array that SPREAD copies along a new dimension.
+/// Returns the alignments of an array that SPREAD copies along a new dimension.
 fn spread_source(alignments: &Alignments, dimension: Option<i64>) -> Alignments {
     match (alignments, dimension.and_then(|dimension| usize::try_from(dimension.checked_sub(1)?).ok())) {
         (Alignments::All(alignment), _) => Alignments::All(alignment.clone()),

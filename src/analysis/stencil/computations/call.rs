@@ -77,7 +77,7 @@ impl Reader<'_, '_> {
         true
     }
 
-    /// The reads of a statement function's expression (R1544), its dummy arguments replaced.
+    /// Collects the reads of a statement function (R1544), with its dummy arguments replaced by the actual ones.
     fn statement_function(&mut self, statement: StatementId, list: &ArgumentList, span: Span) -> bool {
         let context = self.evaluator.context;
         let StatementKind::Assignment { target, value } = &context.tree.statements[statement].kind else {
@@ -122,7 +122,7 @@ impl Reader<'_, '_> {
         self.rename(before, span);
     }
 
-    /// The reads of a function that has a summary.
+    /// Collects the reads of a function that has a summary.
     pub(super) fn function(&mut self, summary: &FunctionReads, name: &str, list: &ArgumentList, span: Span) {
         let context = self.evaluator.context;
         let mut actuals: Vec<Option<&Expression>> = vec![None; summary.dummies.len()];

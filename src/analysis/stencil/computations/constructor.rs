@@ -24,7 +24,7 @@ struct Along {
 }
 
 impl Reader<'_, '_> {
-    /// The reads of the values of an array constructor.
+    /// Collects the reads in an array constructor.
     pub(super) fn constructor(&mut self, values: &[Expression], alignments: &Alignments) {
         let Alignment::Aligned { axis, shift: Ok(shift) } = alignments.dimension(0, 1) else {
             // The positions of the elements are not modelled.
@@ -69,7 +69,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// The reads of the items of an implied DO that is aligned with the left side.
+    /// Collects the reads of an implied DO that is aligned with the left side.
     fn implied_along(&mut self, implied: &ImpliedDo, along: Along, position: Option<&Index>) {
         let context = self.context();
         let Some(symbol) = context.resolved.symbol_at(context.statement, implied.variable.name) else { return };
@@ -114,7 +114,7 @@ impl Reader<'_, '_> {
         begin.plus(position, -step)?.plus(&moved, 1)?.plus(&first, -1)?.plus(&axis_index(along.axis, symbol), 1)
     }
 
-    /// The step of an implied DO, if that is the stride of the section on the left.
+    /// Returns the step of an implied DO, if that is the stride of the section on the left.
     fn step_along(&self, implied: &ImpliedDo, left: &Start) -> Option<i64> {
         let step = match &implied.step {
             Some(step) => single(&self.evaluator.evaluate(step))?.form.as_constant()?,

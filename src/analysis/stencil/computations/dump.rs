@@ -5,7 +5,7 @@ use std::fmt::Write;
 use super::Computation;
 use crate::syntax::Tree;
 
-/// Each root with the offsets of its reads, array by array.
+/// Formats each root with the offsets of its reads, array by array.
 pub fn dump(tree: &Tree, computations: &[Computation]) -> String {
     let mut text = String::new();
     // Writing to a string does not fail.

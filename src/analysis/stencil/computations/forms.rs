@@ -68,7 +68,7 @@ pub(super) fn describe(unit: &UnitContext<'_>, root: &Root) -> FormedComputation
     }
 }
 
-/// The reads of one reference: several if an index has several values.
+/// Returns the reads of one reference: several if an index has several values.
 fn formed_reads(values: &ValueContext<'_>, root: FlowPosition, contribution: &Contribution) -> Vec<FormedRead> {
     let read: &ArrayReference = &contribution.read;
     let formed = |indices| FormedRead { indices, span: read.span, ordinal: read.ordinal };
@@ -96,7 +96,7 @@ fn formed_reads(values: &ValueContext<'_>, root: FlowPosition, contribution: &Co
     vec![formed(indices)]
 }
 
-/// The indices of the left side of a root; `None` if it is a scalar.
+/// Returns the indices of the left side of a root, or `None` if it is a scalar.
 fn left_forms(unit: &UnitContext<'_>, root: &Root) -> Option<Vec<IndexForm>> {
     let Root { position, written: ref references, .. } = *root;
     let path = FlowPath { root: position, read: position, distance: Distance::new() };
@@ -131,7 +131,7 @@ fn form(values: &ValueContext<'_>, path: &FlowPath, subscript: &Subscript) -> In
     affine(values, path, subscript).unwrap_or(IndexForm::Other(reason))
 }
 
-/// The form of a subscript that is `f * i + c`.
+/// Returns the form of a subscript that is `f * i + c`.
 fn affine(values: &ValueContext<'_>, path: &FlowPath, subscript: &Subscript) -> Option<IndexForm> {
     let SubscriptKind::Index(indices) = &subscript.kind else { return None };
     let [index] = indices.as_slice() else { return None };

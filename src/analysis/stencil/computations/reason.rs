@@ -62,7 +62,7 @@ impl Reason {
         Reason::SearchLimit,
     ];
 
-    /// The name used in reports, JSON and the survey.
+    /// Returns the name used in reports, JSON and the survey.
     pub fn name(self) -> &'static str {
         match self {
             Reason::AbsoluteOnly => "absolute-only",

@@ -20,7 +20,7 @@ use crate::values::{
 const WINDOW: i64 = 64;
 
 impl Reader<'_, '_> {
-    /// The dimensions of the arrays in a reference whose parts are of these classes, in order.
+    /// Returns the dimensions of the arrays in a reference whose parts are of these classes, in order.
     pub(super) fn dimensions<'e>(
         &self,
         reference: &'e Reference,
@@ -255,7 +255,7 @@ pub(super) fn is_one(values: &[Index]) -> bool {
     matches!(values, [one] if one.form.as_constant() == Some(1))
 }
 
-/// All of the elements between two indices that differ by a constant.
+/// Returns all of the elements between two indices that differ by a constant.
 fn elements(lower: &Index, upper: &Index) -> Option<Vec<Index>> {
     let last = upper.plus(lower, -1)?.form.as_constant()?;
     if !(0..WINDOW).contains(&last) {

@@ -58,7 +58,7 @@ impl<'t> Functions<'t> {
         statements.any(|&id| matches!(self.procedures.tree.statements[id].kind, StatementKind::Entry { .. }))
     }
 
-    /// The dummy arguments of a procedure, each with its symbol.
+    /// Returns the dummy arguments of a procedure, each with its symbol.
     fn dummies(&self, unit: UnitId) -> Option<Vec<(Name, Option<SymbolId>)>> {
         let subprogram = self.procedures.subprogram(unit)?;
         let &last = self.procedures.statements(unit).last()?;
@@ -69,13 +69,13 @@ impl<'t> Functions<'t> {
         Some(dummies.collect())
     }
 
-    /// The effects of a procedure that is summarised.
+    /// Returns the effects of a procedure that is summarised.
     fn effects_of(&self, unit: UnitId) -> Effects {
         // A function with a summary has no side effects.
         self.effects_knowing(unit, &|symbol| self.procedures.is_pure(symbol) || self.reads_of(symbol).is_some())
     }
 
-    /// The effects of a unit's own statements.
+    /// Returns the effects of a unit's own statements.
     pub(super) fn effects(&self, unit: UnitId) -> Effects {
         self.effects_knowing(unit, &|symbol| self.procedures.is_pure(symbol))
     }
@@ -257,8 +257,8 @@ impl<'t> Functions<'t> {
         })
     }
 
-    /// The scalar components of dummy structures that the procedure uses: the actual argument may be an element of an
-    /// array.
+    /// Returns the scalar components of dummy structures that the procedure uses: the actual argument may be an element
+    /// of an array.
     fn scalar_components(
         &self,
         variables: &Variables,
@@ -336,7 +336,7 @@ pub fn file_functions(tree: &Tree, resolved: &Resolved, library: &dyn Library) -
     found
 }
 
-/// The positions at which a procedure returns.
+/// Returns the positions at which a procedure returns.
 fn returns(context: &UnitContext<'_>) -> impl Iterator<Item = FlowPosition> {
     let statements = &context.values.flow.statements;
     let returns = statements.iter_enumerated().filter(|&(position, &id)| {
@@ -346,7 +346,7 @@ fn returns(context: &UnitContext<'_>) -> impl Iterator<Item = FlowPosition> {
     returns.map(|(position, _)| position)
 }
 
-/// A read of a function, expressed in terms of its dummy arguments.
+/// Returns a read of a function, expressed in terms of its dummy arguments.
 fn read(
     values: &ValueContext<'_>,
     contribution: &Contribution,
@@ -389,7 +389,7 @@ fn several(
     }
 }
 
-/// An index by the dummy arguments; `None` if it does not depend on them.
+/// Expresses an index in terms of the dummy arguments. Returns `None` if it does not depend on them.
 fn index(
     values: &ValueContext<'_>,
     position: FlowPosition,

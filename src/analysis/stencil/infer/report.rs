@@ -33,7 +33,7 @@ pub struct ListedComputation<'i> {
 }
 
 impl ListedComputation<'_> {
-    /// The specifications that would be inserted, if they are wanted.
+    /// Returns the specifications that would be inserted, if they are wanted.
     fn texts(&self) -> Vec<String> {
         let wanted = self.computation.specifications.iter().filter(|_| self.selection.specifications);
         wanted.filter_map(|specification| remaining(specification, self.covered)).collect()
@@ -110,7 +110,7 @@ fn by_cause(unspecified: &[Unspecified]) -> Vec<Vec<&Unspecified>> {
     groups
 }
 
-/// Why arrays got no specification, and the source to blame.
+/// Formats the reasons why arrays got no specification, with the source text that caused each.
 fn reason_text(texts: &SourceTexts, arrays: &[&Unspecified], palette: &Palette) -> String {
     let Some(first) = arrays.first() else { return String::new() };
     let names: Vec<String> = arrays.iter().map(|array| format!("'{}'", array.variable)).collect();

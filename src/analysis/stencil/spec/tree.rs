@@ -56,8 +56,8 @@ pub struct RegionConstant {
 }
 
 impl RegionConstant {
-    /// The constant for a printable interval in a dimension counted from 1; `None` if there is none (the fixed index of
-    /// a named constant needs its name).
+    /// Returns the constant for a printable interval in a dimension counted from 1, or `None` if there is none (the
+    /// fixed index of a named constant needs its name).
     pub fn new(interval: Interval, dimension: usize, dimension_offset: usize) -> Option<Self> {
         let has_text = interval.is_printable() && !matches!(interval.fixed(), Some(DecodedIndex::Named(_)));
         (has_text && dimension > 0).then_some(RegionConstant {
@@ -68,7 +68,7 @@ impl RegionConstant {
         })
     }
 
-    /// The fixed index of a named constant; `None` if there is no such dimension.
+    /// Returns the fixed index of a named constant, or `None` if there is no such dimension.
     pub fn named(name: SpelledName, dimension: usize, dimension_offset: usize) -> Option<Self> {
         let interval = Interval::from_index(DecodedIndex::named(&name.text));
         (dimension > 0).then_some(RegionConstant { interval, dimension, index_name: Some(name), dimension_offset })
@@ -94,7 +94,7 @@ impl RegionConstant {
         self.dimension
     }
 
-    /// The named constant that is its fixed index.
+    /// Returns the name of the fixed index, if it is a named constant.
     pub fn index_name(&self) -> Option<&SpelledName> {
         self.index_name.as_ref()
     }
@@ -187,7 +187,7 @@ fn convert_interval(interval: &Interval, dimension: usize, names: IndexNames<'_>
     }
 }
 
-/// The name of the fixed index that an interval is.
+/// Returns the name of an interval's fixed index.
 fn index_name(interval: &Interval, dimension: usize, names: IndexNames<'_>) -> Option<String> {
     interval.fixed().and_then(DecodedIndex::code).and_then(|code| names(dimension, code))
 }
@@ -213,7 +213,7 @@ fn order(left: &IntervalScheme, right: &IntervalScheme, names: IndexNames<'_>) -
     orders.fold(Ordering::Equal, Ordering::then)
 }
 
-/// The operand alone, or all of them under the operator; `None` if there are none.
+/// Joins operands with an operator. Returns a single operand unchanged, and `None` for an empty list.
 pub fn flatten(mut operands: Vec<Region>, operator: impl FnOnce(Vec<Region>) -> Region) -> Option<Region> {
     match operands.len() {
         0 | 1 => operands.pop(),

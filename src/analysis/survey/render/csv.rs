@@ -4,7 +4,7 @@ use super::full::percent;
 use super::outline::parts;
 use crate::analysis::survey::Study;
 
-/// The lines, with a heading.
+/// Renders a study as CSV, with a heading line.
 pub fn render(study: &Study) -> String {
     let mut text = line(&["package", "table", "row", "count", "whole", "percent"]);
     for (name, part) in parts(study) {
@@ -25,7 +25,7 @@ pub fn render(study: &Study) -> String {
     text
 }
 
-/// One line (RFC 4180).
+/// Formats one line of CSV (RFC 4180).
 pub fn line(fields: &[&str]) -> String {
     fields.iter().map(|field| cell(field)).collect::<Vec<_>>().join(",") + "\n"
 }

@@ -28,7 +28,7 @@ pub struct Heading {
     pub command: String,
 }
 
-/// The tables of each package by name, and of their sum if there are several.
+/// Returns the tables of each package by name, and of their sum if there are several.
 pub fn parts(study: &Study) -> Vec<(&str, StudyTables)> {
     let mut parts: Vec<(&str, StudyTables)> =
         study.packages.iter().map(|(name, counts)| (name.as_str(), StudyTables::new(counts))).collect();

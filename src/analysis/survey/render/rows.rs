@@ -73,7 +73,7 @@ pub const COLUMNS: [Column; 27] = [
     ("sums", ColumnValue::Number(|row| Some(row.specification()?.sums))),
 ];
 
-/// The computations of a file, in source order.
+/// Returns the computations of a file, in source order.
 pub fn computations<'a>(file: &'a FileName, survey: &'a FileSurvey) -> impl Iterator<Item = ComputationRow<'a>> {
     survey.assignments.iter().flat_map(move |assignment| {
         assignment.arrays.iter().map(move |array| ComputationRow { file, assignment, array })

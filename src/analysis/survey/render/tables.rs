@@ -372,7 +372,7 @@ fn shapes(counts: &Counts) -> Table {
     rows.push(TableRow { is_rest: true, ..rest });
     let phrase = "no neighbourhood pattern, or inconsistent reads";
     rows.push(TableRow::new(&["no shape"], phrase, counts.computations() - counts.shapes.values().sum::<u64>()));
-    let title = "Most frequent shapes (offsets that are read; * is everything)";
+    let title = "Most frequent shapes (offsets that are read; * is any index)";
     table(SHAPES, title, TableTotal::Computations, &["shape"], rows)
 }
 

@@ -164,7 +164,7 @@ fn reduce<'i>(
     (Left::Operand(value), begin)
 }
 
-/// The node of finished operations.
+/// Builds the expression node for a finished chain of operations.
 fn node(cx: &ParseContext<'_>, start: Input<'_>, rest: Input<'_>, operations: Box<Operations>) -> Expression {
     Expression { kind: ExpressionKind::Binary(operations), span: cx.span(start, rest) }
 }
@@ -223,7 +223,7 @@ fn primary<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression
     }
 }
 
-/// A constant, or R908 substring of one.
+/// Parses a constant, or R908 substring of one.
 fn substring<'i>(cx: &ParseContext<'_>, input: Input<'i>, constant: Parsed<'i, Expression>) -> Parsed<'i, Expression> {
     let (rest, constant) = constant?;
     let is_text = matches!(&constant.kind, ExpressionKind::Literal(literal) if literal.kind == LiteralKind::Character);

@@ -46,7 +46,8 @@ impl<'s> Conventions<'s> {
         after.cast_signed() - before.cast_signed()
     }
 
-    /// The number of subscripts whose name no other reference has in that dimension, and of those that repeat a name.
+    /// Counts the subscripts whose name no other reference uses in that dimension, and the subscripts that repeat a
+    /// name.
     fn deviant(&self, array: &'s ArrayKey, reference: Span, subscripts: &[String]) -> usize {
         let names: Vec<Vec<u8>> = subscripts.iter().map(|text| first_name(text.as_bytes())).collect();
         let of_subscript = |(dimension, name): (usize, &Vec<u8>)| {
@@ -58,7 +59,7 @@ impl<'s> Conventions<'s> {
     }
 }
 
-/// The first name in a subscript, in lower case; empty if it has none.
+/// Returns the first name in a subscript, in lower case, or empty if it has none.
 fn first_name(subscript: &[u8]) -> Vec<u8> {
     let mut words = subscript.split(|&byte| !is_name_byte(byte));
     words.find(|word| word.first().is_some_and(u8::is_ascii_alphabetic)).unwrap_or_default().to_ascii_lowercase()

@@ -24,7 +24,8 @@ pub fn changes(
     names.iter().flat_map(|name| of_name(input, judged, arrays, name)).collect()
 }
 
-/// The scalars that are whole subscripts of a read and computed from a loop's variable, in lower case.
+/// Returns the lower-case names of the scalars that form a whole subscript of a read and are computed from a loop
+/// variable.
 pub fn scalars(input: CheckInput<'_>, read: &ClassifiedRead) -> impl Iterator<Item = String> {
     (0..read.subscripts.len()).filter(|_| !read.is_plain).filter_map(move |dimension| scalar(input, read, dimension))
 }
@@ -72,7 +73,8 @@ fn of_name(input: CheckInput<'_>, judged: &JudgedStatement<'_>, arrays: &[ArrayI
     distances().filter_map(moved).collect()
 }
 
-/// The right side of the one assignment to a scalar in the unit of a computation; `None` if there are several, or none.
+/// Returns the right side of the one assignment to a scalar in the unit of a computation, or `None` if there are
+/// several, or none.
 fn definition(input: CheckInput<'_>, judged: &JudgedStatement<'_>, name: &str) -> Option<Span> {
     let tree = input.scopes.tree;
     let name = tree.names.get(name)?;

@@ -48,7 +48,7 @@ pub struct Repairs<'j, 's> {
 /// The number of statements that conform after each change, keyed by its span and text.
 pub type ClearedStatements = HashMap<(Span, String), usize>;
 
-/// How many statements each change clears.
+/// Counts the statements that each change repairs.
 pub fn cleared(repairs: &[Repairs<'_, '_>]) -> ClearedStatements {
     let mut cleared = ClearedStatements::new();
     for (_, change) in repairs.iter().flat_map(|repairs| &repairs.candidates) {
@@ -83,7 +83,7 @@ impl<'j, 's> Repairs<'j, 's> {
         Repairs { judged, candidates }
     }
 
-    /// The findings of the statement, by their numbers.
+    /// Returns the findings of the statement, by their numbers.
     pub fn findings(&self) -> impl Iterator<Item = usize> {
         self.judged.groups.iter().filter_map(|group| group.finding)
     }
@@ -168,7 +168,7 @@ struct Likelihood {
     disorder: Disorder,
 }
 
-/// All changes that may clear every finding.
+/// Returns all changes that may clear every finding.
 fn changes(input: CheckInput<'_>, judged: &JudgedStatement<'_>, confirmed: &Confirmed) -> Vec<Change> {
     let failing = judged.failing();
     let spans = |array: ArrayId| judged.reads(array).iter().map(|read| read.span).collect::<BTreeSet<Span>>();

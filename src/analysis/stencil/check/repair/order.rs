@@ -37,7 +37,7 @@ pub fn disorder(judged: &JudgedStatement<'_>, change: &Change) -> Disorder {
     (upwards.min(downwards), is_downwards != (down_in_others > up_in_others))
 }
 
-/// The other arrays of a computation.
+/// Returns the other arrays of a computation.
 fn others<'j>(judged: &'j JudgedStatement<'_>, array: ArrayId) -> impl Iterator<Item = ArrayId> + 'j {
     (0..judged.computation.arrays.len()).map(ArrayId::Read).filter(move |other| *other != array)
 }

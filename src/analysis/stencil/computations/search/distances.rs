@@ -40,7 +40,7 @@ impl Distances {
         Rc::clone(&self.all[id as usize])
     }
 
-    /// The sum of two distances.
+    /// Returns the sum of two distances.
     pub(super) fn sum(&mut self, left: DistanceId, right: DistanceId) -> DistanceId {
         if right == 0 {
             return left;
@@ -55,7 +55,7 @@ impl Distances {
     }
 }
 
-/// The sum of two distances.
+/// Returns the sum of two distances.
 pub(super) fn add(left: &[(LoopId, Option<i64>)], right: &[(LoopId, Option<i64>)]) -> Distance {
     let mut sum = Distance::from_slice(left);
     for &(id, iterations) in right {

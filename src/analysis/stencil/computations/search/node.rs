@@ -25,7 +25,7 @@ pub(super) enum FlowNode {
 }
 
 impl FlowNode {
-    /// The position of the statement.
+    /// Returns the position of the statement.
     pub(super) fn position(self) -> FlowPosition {
         match self {
             FlowNode::Statement(position) | FlowNode::Called(position, _) | FlowNode::Returned(position, _) => position,
@@ -81,17 +81,17 @@ impl Nodes {
         }
     }
 
-    /// The node of the statement at a position.
+    /// Returns the node of the statement at a position.
     pub(super) fn statement(&self, position: FlowPosition) -> FlowNodeId {
         FlowNodeId::from_raw(position.raw())
     }
 
-    /// The position of a node that is a statement.
+    /// Returns the position of a node that is a statement.
     pub(super) fn position_of_statement(&self, id: FlowNodeId) -> Option<FlowPosition> {
         (id.index() < self.statements).then(|| position_of(id))
     }
 
-    /// The node of a definition by a CALL.
+    /// Returns the node of a definition by a CALL.
     pub(super) fn called(&self, definition: Definition) -> Option<FlowNodeId> {
         let at = self.called.binary_search(&(definition.position, definition.variable)).ok()?;
         Some(FlowNodeId::new(self.statements + at))

@@ -130,7 +130,7 @@ fn is_own_result(unit: &UnitContext<'_>, node: FlowNode, definition: Definition)
         && statement().kind.action().is_none()
 }
 
-/// The node of a definition that is followed.
+/// Returns the node of a definition that is followed.
 fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Option<FlowNodeId> {
     match definition.kind {
         DefinitionKind::Assigned => Some(nodes.statement(definition.position)),
