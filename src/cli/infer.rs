@@ -287,7 +287,7 @@ impl Task for InferTask {
         }
     }
 
-    fn finish(&self) -> FileOutcome<InferenceCounts> {
+    fn finish(&self, _: &Session<'_, Self::Analysis>) -> FileOutcome<InferenceCounts> {
         let included = std::mem::take(&mut *self.included.lock().unwrap_or_else(PoisonError::into_inner));
         let mut outcome = FileOutcome::default();
         for one in included {

@@ -1,12 +1,10 @@
-//! `camfort-rs inputs PATH…`: prints reading plans, or validates data files against them.
+//! `camfort-rs inputs PATH…`: prints reading plans or namelist groups, or validates data files against them.
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, OnceLock, PoisonError};
 
 use anyhow::{Context, bail};
-use clap::Args;
+use clap::{Args, ValueEnum};
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
@@ -17,10 +15,12 @@ use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
 use crate::analysis::Session;
+use crate::analysis::inputs::namelists::{Catalogue, reference_markdown, reference_schema, reference_text};
 use crate::analysis::inputs::{
-    DataPath, InputOptions, Inputs, Plan, check, data_path, files, findings, is_known, plan_text, reads_nothing, split,
+    FileValidation, InputFile, InputOptions, Inputs, Plan, data_path, files, is_known, plan_text, reads_nothing, split,
+    validate,
 };
-use crate::diagnostics::{Contents, Document, Finding, FindingCounts, Format, Location, Report};
+use crate::diagnostics::{Contents, Document, FindingCounts, Format, Location, Report};
 use crate::source::SourceTexts;
 use crate::workspace::FileView;
 use crate::workspace::files;
@@ -28,18 +28,16 @@ use crate::workspace::files;
 /// The end of the help of `inputs`.
 pub const INPUTS_EXAMPLES: &str = "\
 Examples:
+  camfort-rs inputs --check run.nml                     validate a namelist file against this project
+  camfort-rs inputs --namelists                         list the namelist groups and their variables
   camfort-rs inputs src/main.f90                        show the input that the program expects
-  camfort-rs inputs --check run.nml src/                validate a data file
   camfort-rs inputs --check '*=in.txt' --check 10=grades.txt src/
                                                         name the units; '*' is standard input
   camfort-rs inputs --approximate src/main.f90          also show partly known conditions
   camfort-rs inputs --format json src/main.f90 > plan.json
   camfort-rs inputs --plan plan.json --check run.nml    validate without the sources
 
-Exit status: 0 no error found, 1 an error in the data, 2 the run itself failed.";
-
-/// The maximum size of a data file whose lines are quoted.
-const MAX_QUOTED: u64 = 8 << 20;
+Exit status: 0 no error found, 1 an error in the data, 2 a file could not be checked or the run itself failed.";
 
 /// Arguments of `inputs`.
 #[derive(Args, Debug)]
@@ -47,8 +45,9 @@ pub struct InputsArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
-    /// Validate a data file against the reading plan. NAME is a unit number, `*` for standard input, or the FILE= value
-    /// of the OPEN statement. Omit NAME if the program reads only one file, or only one with this name
+    /// Validate a namelist or data file; repeatable. NAME is a unit number, `*` for standard input, or the FILE= value
+    /// of the OPEN statement. Omit NAME for a namelist file, or if the program reads only one file with this name or only
+    /// one file at all
     #[arg(long, value_name = "[NAME=]FILE")]
     pub check: Vec<String>,
     /// Load the reading plan from a file written by `--format json`, instead of analysing sources
@@ -57,6 +56,16 @@ pub struct InputsArguments {
     /// Also show partly known conditions, and warn about data for READ statements that may not be reached
     #[arg(long, conflicts_with = "plan")]
     pub approximate: bool,
+    /// Print the namelist groups with the type, default and comment of each variable; `schema` is JSON Schema
+    #[arg(
+        long,
+        value_enum,
+        value_name = "text|markdown|schema",
+        hide_possible_values = true,
+        conflicts_with = "check"
+    )]
+    #[arg(num_args = 0..=1, require_equals = true, default_missing_value = "text")]
+    pub namelists: Option<ReferenceFormat>,
 
     #[command(flatten)]
     pub source: SourceArguments,
@@ -64,21 +73,27 @@ pub struct InputsArguments {
     pub output_options: OutputArguments,
 }
 
+/// The values of `--namelists`.
+#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
+#[allow(missing_docs, reason = "the values of the option")]
+pub enum ReferenceFormat {
+    Text,
+    Markdown,
+    Schema,
+}
+
 /// The task that is run on each file.
 #[derive(Debug)]
 struct InputsTask {
-    check: Vec<String>,
+    /// The files of `--check`.
+    files: Vec<InputFile>,
+    reference: Option<ReferenceFormat>,
     options: InputOptions,
     is_json: bool,
     output_settings: OutputSettings,
-    /// Whether a program reads the data files that were named.
-    is_data_read: AtomicBool,
-    /// Whether programs that read nothing are listed.
-    is_verbose: bool,
-    /// The number of programs that read nothing, and the text for one of them.
-    silent: Mutex<(usize, String)>,
-    /// The unchecked parts of the data files.
-    unchecked: Mutex<Unchecked>,
+    /// The plans that are not printed with their source file, each with the path of that file.
+    plans: Mutex<Vec<(PathBuf, Plan)>>,
+    coverage: OnceLock<DataCoverage>,
 }
 
 impl Task for InputsTask {
@@ -100,44 +115,16 @@ impl Task for InputsTask {
         view: &FileView<'_>,
         _: &FindingFilter<'_, Inputs>,
     ) -> FileOutcome<()> {
-        let plans = session.analyse(view).plans;
+        let plans = if self.reference.is_some() { Vec::new() } else { session.analyse(view).plans };
         let mut outcome = FileOutcome { summary: Summary::new(view, ()), ..FileOutcome::default() };
-        if self.check.is_empty() {
-            for plan in &plans {
-                if !self.is_json && !self.is_verbose && reads_nothing(plan) {
-                    if let Ok(mut silent) = self.silent.lock() {
-                        *silent = (silent.0 + 1, self.written(view.path(), plan));
-                    }
-                    continue;
-                }
-                outcome.data.extend(self.written(view.path(), plan).into_bytes());
-            }
-            outcome.report = self.output_settings.output.render(Report::of_findings(view.path(), None, Vec::new()));
-            return outcome;
-        }
-        let (mut found, mut texts) = (Vec::new(), None);
-        for plan in &plans {
-            match checked(plan, &self.check) {
-                Ok(Some(DataFindings { findings, texts: of, unchecked })) => {
-                    self.unchecked.lock().unwrap_or_else(PoisonError::into_inner).extend(unchecked);
-                    self.is_data_read.store(true, Ordering::Relaxed);
-                    found.extend(findings);
-                    texts = texts.or(of);
-                }
-                Ok(None) if reads_nothing(plan) && !self.is_verbose => {}
-                // One of several programs may read other files.
-                Ok(None) => outcome.notes.push(format!(
-                    "the program in '{}' was skipped: {}",
-                    view.path().display(),
-                    known(plan)
-                )),
-                Err(error) => {
-                    self.is_data_read.store(true, Ordering::Relaxed);
-                    outcome.failures.push(format!("{error:#}"));
-                }
+        for plan in plans {
+            if self.files.is_empty() && (self.is_json || self.output_settings.verbose || !reads_nothing(&plan)) {
+                outcome.data.extend(self.written(view.path(), &plan).into_bytes());
+            } else {
+                self.plans.lock().unwrap_or_else(PoisonError::into_inner).push((view.path().to_path_buf(), plan));
             }
         }
-        outcome.report = self.output_settings.output.render(Report::of_findings(view.path(), texts.as_ref(), found));
+        outcome.report = self.output_settings.output.render(Report::of_findings(view.path(), None, Vec::new()));
         outcome
     }
 
@@ -145,30 +132,21 @@ impl Task for InputsTask {
         &self.output_settings
     }
 
-    fn finish(&self) -> FileOutcome<()> {
-        let mut outcome = FileOutcome::default();
-        if let Ok(silent) = self.silent.lock() {
-            outcome.data = match &*silent {
-                (0, _) => Vec::new(),
-                (1, text) => text.clone().into_bytes(),
-                (count, _) => format!("{count} programs read nothing\n").into_bytes(),
-            };
-        }
-        if !self.check.is_empty() && !self.is_data_read.load(Ordering::Relaxed) {
-            outcome
-                .failures
-                .push(format!("none of the programs reads {}, so nothing was checked", self.check.join(", ")));
-        }
-        outcome
+    fn finish(&self, session: &Session<'_, Inputs>) -> FileOutcome<()> {
+        let mut plans = std::mem::take(&mut *self.plans.lock().unwrap_or_else(PoisonError::into_inner));
+        plans.sort_by(|one, other| one.0.cmp(&other.0));
+        let text = match (self.reference, plans.as_slice()) {
+            (Some(format), _) => session.ask(|inputs, _| reference(inputs.catalogue(), format)),
+            _ if !self.files.is_empty() => return session.ask(|inputs, _| self.check(inputs.catalogue(), &plans)),
+            (None, []) => String::new(),
+            (None, [(path, plan)]) => self.written(path, plan),
+            (None, _) => format!("{} programs read nothing\n", plans.len()),
+        };
+        FileOutcome { data: text.into_bytes(), ..FileOutcome::default() }
     }
 
     fn closing(&self, summary: &Summary<()>, failed: bool) -> String {
-        let unchecked = self.unchecked.lock().unwrap_or_else(PoisonError::into_inner);
-        if self.check.is_empty() || failed {
-            String::new()
-        } else {
-            closing(&summary.findings, &unchecked, self.options.approximate)
-        }
+        self.coverage.get().map_or(String::new(), |coverage| coverage.closing(&summary.findings, failed))
     }
 }
 
@@ -181,77 +159,115 @@ impl InputsTask {
         let name = if plan.program.is_empty() { String::new() } else { format!("program {}  ", plan.program) };
         format!("{name}{}\n{}", path.display(), plan_text(plan))
     }
-}
 
-/// Data files, each with the first line that was not checked.
-type Unchecked = BTreeSet<(PathBuf, u32)>;
-
-/// Returns the closing sentences of a run. They mention unchecked data, so that silence is not mistaken for success.
-fn closing(findings: &FindingCounts, unchecked: &Unchecked, is_approximate: bool) -> String {
-    let mut text = match findings.sentence() {
-        sentence if !sentence.is_empty() => format!("{sentence}\n"),
-        _ if unchecked.is_empty() => "no problems found in the data\n".to_owned(),
-        _ => String::new(),
-    };
-    for (path, line) in unchecked {
-        let hint = if *line == 1 && !is_approximate { " (--approximate assumes that it does)" } else { "" };
-        let path = path.to_string_lossy().replace(char::is_control, "?");
-        text += &format!(
-            "'{path}' is not checked from line {line} on: it is unknown whether or how the program reads that part{hint}\n"
-        );
-    }
-    text
-}
-
-/// The result of checking data files against a plan.
-struct DataFindings {
-    findings: Vec<Finding>,
-    /// The texts of the files, where they are small enough to be quoted.
-    texts: Option<SourceTexts>,
-    unchecked: Unchecked,
-}
-
-/// Checks data files against a plan. Returns `None` if one of them matches no file of the plan.
-fn checked(plan: &Plan, check: &[String]) -> anyhow::Result<Option<DataFindings>> {
-    let data: Option<Vec<DataPath>> = check.iter().map(|typed| of_typed(plan, typed)).collect();
-    let Some(data) = data else { return Ok(None) };
-    let checked = self::check(plan, &data);
-    if let Some((path, reason)) = checked.unreadable.first() {
-        bail!("cannot read '{}': {reason}", path.display());
-    }
-    let mut findings = findings(plan, &data, &checked.facts);
-    let mut texts: Option<SourceTexts> = None;
-    for of in &data {
-        let is_named = findings.iter().any(|finding| finding.location.path == of.path);
-        let is_small = std::fs::metadata(&of.path).is_ok_and(|it| it.len() <= MAX_QUOTED);
-        if is_named
-            && is_small
-            && let Ok(bytes) = files::read(&of.path)
-        {
-            match &mut texts {
-                Some(texts) => {
-                    texts.add(&of.path, bytes);
-                }
-                None => texts = Some(SourceTexts::new(&of.path, bytes)),
+    /// Validates the files of `--check`.
+    fn check(&self, catalogue: &Catalogue, programs: &[(PathBuf, Plan)]) -> FileOutcome<()> {
+        let plans: Vec<&Plan> = programs.iter().map(|(_, plan)| plan).collect();
+        let validation = validate(Some(catalogue), &plans, &self.files);
+        let (mut outcome, coverage) =
+            report(&self.files, validation.files, &self.output_settings, self.options.approximate);
+        // One of several programs may read other files.
+        for (path, plan) in validation.skipped_plans.iter().map(|&index| &programs[index]) {
+            if self.output_settings.verbose || !reads_nothing(plan) {
+                outcome.notes.push(format!("the program in '{}' was skipped: {}", path.display(), known(plan)));
             }
         }
+        self.coverage.get_or_init(|| coverage);
+        outcome
     }
-    let is_quoted = |path: &Path| texts.as_ref().is_some_and(|texts| texts.of_path(path).is_some());
-    for finding in &mut findings {
-        let Location { path, start, .. } = &finding.location;
-        if !is_quoted(path) {
-            finding.remark(format!("At {}:{}:{}", path.display(), start.line, start.column));
+}
+
+fn reference(catalogue: &Catalogue, format: ReferenceFormat) -> String {
+    match format {
+        ReferenceFormat::Text if catalogue.groups().is_empty() => "no namelist group is read\n".to_owned(),
+        ReferenceFormat::Text => reference_text(catalogue),
+        ReferenceFormat::Markdown => reference_markdown(catalogue),
+        ReferenceFormat::Schema => format!("{:#}\n", reference_schema(catalogue)),
+    }
+}
+
+/// The parts of the data files that were checked, so that silence is not mistaken for success.
+#[derive(Debug, Default)]
+struct DataCoverage {
+    /// One line for each namelist file, and for each other file that was checked only in part.
+    lines: String,
+    has_gaps: bool,
+}
+
+impl DataCoverage {
+    /// Returns the closing sentences of a run.
+    fn closing(&self, findings: &FindingCounts, failed: bool) -> String {
+        match findings.sentence() {
+            sentence if !sentence.is_empty() => format!("{sentence}\n{}", self.lines),
+            _ if failed || self.has_gaps => self.lines.clone(),
+            _ => format!("no problems found in the data\n{}", self.lines),
         }
     }
-    Ok(Some(DataFindings { findings, texts, unchecked: checked.unchecked.into_iter().collect() }))
+
+    /// Records the result for a file. Returns the reason if no part of the file could be checked.
+    fn add(&mut self, file: &InputFile, result: &FileValidation, is_approximate: bool) -> Option<String> {
+        let path = file.path.to_string_lossy().replace(char::is_control, "?");
+        self.has_gaps |= result.unchecked_from.is_some();
+        if let Some(reason) = &result.failure {
+            return Some(format!("cannot read '{path}': {reason}"));
+        }
+        if let Some(groups) = &result.namelists {
+            self.has_gaps |= groups.checked_groups < groups.groups || groups.skipped_values > 0;
+            let rest =
+                result.unchecked_from.map(|line| format!("; text outside the groups is skipped from line {line} on"));
+            self.lines += &format!("{path}: {groups}{}\n", rest.unwrap_or_default());
+        }
+        match (&result.namelists, result.unchecked_from) {
+            _ if result.is_checked() && result.namelists.is_some() => None,
+            (Some(_), _) => Some(format!("no group of '{path}' could be checked")),
+            (None, _) if !result.has_plan => {
+                Some(format!("none of the programs reads '{path}', so nothing was checked in it"))
+            }
+            (None, _) if !result.is_checked() => {
+                let hint = if is_approximate { "" } else { " (--approximate assumes that it does)" };
+                Some(format!("'{path}' is not checked: it is unknown whether or how the program reads it{hint}"))
+            }
+            (None, Some(line)) => {
+                let reason = "it is unknown whether or how the program reads that part";
+                self.lines += &format!("'{path}' is not checked from line {line} on: {reason}\n");
+                None
+            }
+            (None, None) => None,
+        }
+    }
 }
 
-/// Matches an argument of `--check` to a file of the plan.
-fn of_typed(plan: &Plan, typed: &str) -> Option<DataPath> {
-    let (name, path) = split(typed);
-    data_path(plan, name, PathBuf::from(path))
+/// Renders the results for the data files.
+fn report(
+    files: &[InputFile],
+    results: Vec<FileValidation>,
+    settings: &OutputSettings,
+    is_approximate: bool,
+) -> (FileOutcome<()>, DataCoverage) {
+    let (mut outcome, mut coverage) = (FileOutcome::default(), DataCoverage::default());
+    let (mut findings, mut texts) = (Vec::new(), None::<SourceTexts>);
+    for (file, mut result) in files.iter().zip(results) {
+        outcome.failures.extend(coverage.add(file, &result, is_approximate));
+        match (file.bytes.as_ref().filter(|_| !result.findings.is_empty()), &mut texts) {
+            (Some(bytes), Some(texts)) => _ = texts.add(&file.path, bytes.clone()),
+            (Some(bytes), None) => texts = Some(SourceTexts::new(&file.path, bytes.clone())),
+            // The lines of a large file are not quoted.
+            (None, _) => {
+                for finding in &mut result.findings {
+                    let Location { path, start, .. } = &finding.location;
+                    finding.remark(format!("At {}:{}:{}", path.display(), start.line, start.column));
+                }
+            }
+        }
+        findings.extend(result.findings);
+    }
+    if let Some(first) = files.first() {
+        outcome.report = settings.output.render(Report::of_findings(&first.path, texts.as_ref(), findings));
+    }
+    (outcome, coverage)
 }
 
+/// Describes the files that a plan reads.
 fn known(plan: &Plan) -> String {
     let names = files(plan).into_iter().map(|(index, unit, name)| {
         let name = match &plan.files[index].expression {
@@ -271,31 +287,31 @@ fn known(plan: &Plan) -> String {
 
 /// Runs the command.
 pub fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
-    let InputsArguments { paths, check, plan, approximate, source, output_options } = arguments;
-    let flags = Flags { primary_only: true, ..run::flags(paths, source, output_options) };
+    let InputsArguments { paths, check, plan, approximate, namelists, source, output_options } = arguments;
+    let files: Vec<InputFile> =
+        check.iter().map(|typed| split(typed)).map(|(name, path)| InputFile::load(name, path.into())).collect();
+    // Plans follow the primary configuration, but a namelist group may be read in any branch.
+    let needs_groups = namelists.is_some() || files.iter().any(InputFile::has_groups);
+    let mut flags: Flags = run::flags(paths, source, output_options);
+    flags.primary_only |= !needs_groups;
     let mut settings: Settings = run::settings(flags, paths, source)?;
     let is_json = settings.format == Format::Json;
     if check.is_empty() {
-        // A plan is printed as it is, with nothing around it.
+        // A plan or a table is printed as it is, with nothing around it.
         settings.format = Format::Full;
     }
     let output_settings = OutputSettings::new(output_options, &settings, Contents::Findings, false, false)?;
     if let Some(plan) = plan {
-        return run_plan(plan, check, &output_settings, &settings, output_options, terminal);
+        return run_plan(plan, &files, &output_settings, &settings, output_options, terminal);
     }
-    let is_data_read = AtomicBool::new(false);
-    let options = InputOptions { approximate: *approximate, ..settings.input_options() };
-    let is_verbose = output_options.verbose;
-    let silent = Mutex::default();
     let task = InputsTask {
-        check: check.clone(),
-        options,
+        files,
+        reference: namelists.map(|format| if is_json { ReferenceFormat::Schema } else { format }),
+        options: InputOptions { approximate: *approximate, namelists: needs_groups, ..settings.input_options() },
         is_json,
         output_settings,
-        is_data_read,
-        is_verbose,
-        silent,
-        unchecked: Mutex::default(),
+        plans: Mutex::default(),
+        coverage: OnceLock::new(),
     };
     run::run(&task, settings, paths, output_options, false, terminal)
 }
@@ -303,7 +319,7 @@ pub fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Resu
 /// Checks data files against a saved plan.
 fn run_plan(
     path: &Path,
-    check: &[String],
+    files: &[InputFile],
     output_settings: &OutputSettings,
     settings: &Settings,
     options: &OutputArguments,
@@ -312,22 +328,25 @@ fn run_plan(
     let text = files::read_text(path).with_context(|| format!("cannot read '{}'", path.display()))?;
     let plan: Plan =
         serde_json::from_str(&text).with_context(|| format!("'{}' is not a reading plan", path.display()))?;
-    let found = checked(&plan, check)?;
-    let DataFindings { findings: found, texts, unchecked } = found.with_context(|| {
-        let unmatched = check.iter().find(|typed| of_typed(&plan, typed).is_none()).map_or("", String::as_str);
-        format!("cannot match '{unmatched}' to an input of the program ({}); use --check UNIT=FILE", known(&plan))
-    })?;
+    if let Some(file) = files.iter().find(|file| data_path(&plan, file.name.as_deref(), file.path.clone()).is_none()) {
+        let name = file.name.as_ref().map_or(String::new(), |name| format!("{name}="));
+        let (path, inputs) = (file.path.display(), known(&plan));
+        bail!("cannot match '{name}{path}' to an input of the program ({inputs}); use --check UNIT=FILE");
+    }
+    let (outcome, coverage) =
+        report(files, validate(None, &[&plan], files).files, output_settings, plan.is_approximate);
     terminal.write_to(options.output_file.as_deref())?;
     let mut document = Document::new(&output_settings.output, output_settings.contents);
     terminal.print(document.head().as_bytes())?;
-    let report = output_settings.output.render(Report::of_findings(path, texts.as_ref(), found));
-    let emitted = document.add(report)?;
+    let emitted = document.add(outcome.report)?;
     let mut counts = FindingCounts::default();
     emitted.findings.iter().for_each(|finding| counts.add(finding));
     output_settings.print(&emitted.text, terminal)?;
     document.tail(|text| output_settings.print(text, terminal))?;
+    outcome.failures.iter().for_each(|failure| terminal.note(&format!("error: {failure}")));
+    let failed = !outcome.failures.is_empty();
     if !options.quiet {
-        terminal.lines(&closing(&counts, &unchecked, plan.is_approximate));
+        terminal.lines(&coverage.closing(&counts, failed));
     }
-    Ok(run::exit(false, &counts, &settings.exit))
+    Ok(run::exit(failed, &counts, &settings.exit))
 }

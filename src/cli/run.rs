@@ -77,7 +77,7 @@ pub trait Task: Sync {
         Ok(())
     }
     /// Does the remaining work after all files have been processed.
-    fn finish(&self) -> FileOutcome<Self::Counts> {
+    fn finish(&self, _session: &Session<'_, Self::Analysis>) -> FileOutcome<Self::Counts> {
         FileOutcome::default()
     }
     /// Returns the table of `--statistics`.
@@ -401,7 +401,7 @@ impl<T: Task> Run<'_, T> {
         });
         progress.finish();
         ended.unwrap_or(Ok(()))?;
-        self.print(task.finish())
+        self.print(task.finish(&session))
     }
 
     /// Prints and counts the result for one file.

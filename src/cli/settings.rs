@@ -214,7 +214,7 @@ impl Settings {
 
     /// Returns the options of `inputs`.
     pub fn input_options(&self) -> InputOptions {
-        InputOptions { failures: self.failures.clone(), approximate: false }
+        InputOptions { failures: self.failures.clone(), ..InputOptions::default() }
     }
 
     /// Formats all settings as an equivalent configuration file, with the origin of each in a comment.

@@ -325,7 +325,7 @@ fn own(number: usize, case: &Case, out: &mut String) {
                     None => field.value,
                 };
             }
-            NamelistEvent::Value(_, Scanned::Null) => {}
+            NamelistEvent::Value(_, Scanned::Null) | NamelistEvent::Ignored(..) => {}
             NamelistEvent::Value(_, Scanned::Bad(_) | Scanned::End)
             | NamelistEvent::UnknownName(..)
             | NamelistEvent::Subscript(..)

@@ -39,7 +39,7 @@ fn what_computes_leaves_room_for_what_reads() {
 fn what_is_not_checked_is_said_to_be() {
     let source = "logical, external :: is_root\nif (is_root()) then\nread *, n\nelse\nread *, x\nend if\nend\n";
     let printed = checked(source, "x\n", &["main.f90"]);
-    assert!(printed.starts_with("'run.nml' is not checked from line 1 on"), "{printed}");
+    assert!(printed.starts_with("error: 'run.nml' is not checked: it is unknown"), "{printed}");
     let printed = checked(source, "x\n", &["--approximate", "main.f90"]);
     assert!(printed.starts_with("run.nml:1:1: I001 warning") && !printed.contains("not checked"), "{printed}");
 }

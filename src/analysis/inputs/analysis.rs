@@ -10,6 +10,7 @@ use super::code::FileCode;
 use super::infer::{Flow, plan, thread_statuses};
 use super::inline::{Sources, assemble};
 use super::lower::lower_file;
+use super::namelists::Catalogue;
 use super::plan::Plan;
 use super::rules;
 use crate::analysis::{Analysis, Context};
@@ -27,6 +28,8 @@ pub struct InputOptions {
     pub failures: FailureOptions,
     /// Whether a plan includes conditions that are partly unknown.
     pub approximate: bool,
+    /// Whether the namelist groups of the project are collected.
+    pub namelists: bool,
 }
 
 /// The result of `inputs` for a file.
@@ -41,6 +44,14 @@ pub struct InputsOutcome {
 pub struct Inputs {
     options: InputOptions,
     program: ProgramCalls,
+    catalogue: Catalogue,
+}
+
+impl Inputs {
+    /// Returns the namelist groups of the project. There are none unless [`InputOptions::namelists`] is set.
+    pub fn catalogue(&self) -> &Catalogue {
+        &self.catalogue
+    }
 }
 
 impl Analysis for Inputs {
@@ -51,11 +62,14 @@ impl Analysis for Inputs {
     type Outcome = InputsOutcome;
 
     fn new(options: InputOptions) -> Self {
-        Inputs { options, program: ProgramCalls::default() }
+        Inputs { options, program: ProgramCalls::default(), catalogue: Catalogue::default() }
     }
 
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
         self.program = ProgramCalls::new(collector);
+        if self.options.namelists {
+            self.catalogue = Catalogue::new(collector);
+        }
     }
 
     fn summarise(&self, view: &FileView<'_>, _: &SummaryLookup<'_, FileCode>) -> FileCode {

@@ -4,8 +4,9 @@
 //! 2. `inline` inlines the callees of a main program into one graph.
 //! 3. `infer` finds the file of each READ and the conditions that must hold after it, and builds the [`Plan`].
 //! 4. `check` executes a plan on data files. [`data`] reads the values and `evaluate` evaluates the conditions.
+//! 5. [`namelists`] checks namelist groups against their declarations, without a plan. `validate` combines both checks.
 //!
-//! Entry points: [`Inputs`] → [`InputsOutcome`]; [`check`](check()) → [`CheckedData`].
+//! Entry points: [`Inputs`] → [`InputsOutcome`]; [`validate`](validate()) → [`Validation`].
 
 mod analysis;
 mod check;
@@ -16,8 +17,10 @@ mod expression;
 mod infer;
 mod inline;
 mod lower;
+pub mod namelists;
 mod plan;
 mod rules;
+mod validate;
 
 pub use analysis::{InputOptions, Inputs, InputsOutcome};
 pub use check::{CheckedData, DataFault, DataPath, FactKind, check, data_path, files, findings, split};
@@ -29,3 +32,4 @@ pub use plan::{
     Branch, Caught, Count, FailurePoint, Plan, PlanFile, PlanGroupVariable, PlanItem, PlanNeed, PlanSite, PlannedForm,
     ReadStep, Repeat, Step, is_known, plan_text, reads_nothing,
 };
+pub use validate::{FileValidation, InputFile, Validation, validate};

@@ -11,6 +11,8 @@ pub const ALL: &[&Rule] = &[
     &UNKNOWN_NAMELIST_VARIABLE,
     &NAMELIST_SUBSCRIPT,
     &VALUE_OVERFLOWS,
+    &UNKNOWN_NAMELIST_GROUP,
+    &NAMELIST_VARIABLE_UNDEFINED,
 ];
 
 /// The fields that these rules share. Their findings are in data files, where no comment can suppress them.
@@ -23,7 +25,8 @@ pub static NOT_A_VALUE_OF_ITS_TYPE: Rule = Rule {
     explanation: "\
 **What it does.** Reports data that the Fortran runtime cannot convert to the type of the variable being read. If
 the program handles the error (with IOSTAT or ERR) and stops, the finding shows the STOP statement. If the program
-continues, the finding is a note.
+continues, the finding is a note. In a namelist group, an invalid value or a string without its closing quote is
+an error however the program handles it, and a warning if gfortran skips it silently.
 
 **Why it matters.** The READ statement fails, often long after the job has started.",
     bad_example: Example::Sketch("$ camfort-rs inputs --check '*=speed.txt' cars.f90   # speed.txt: 6..5\n"),
@@ -55,7 +58,7 @@ pub static DATA_ENDS_EARLY: Rule = Rule {
     explanation: "\
 **What it does.** Reports a file that ends while the program is still reading it, if the program does not handle the
 end of file. It also reports a namelist group that is missing or not terminated. The finding points to the end of
-the file.
+the file, or to the next group.
 
 **Why it matters.** The READ statement fails and the run stops.",
     bad_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # run.nml has no group &physics\n"),
@@ -89,7 +92,7 @@ pub static UNKNOWN_NAMELIST_VARIABLE: Rule = Rule {
     name: "unknown-namelist-variable",
     explanation: "\
 **What it does.** Reports a name in a namelist group that is not a variable of the group, or not a component of its
-variable. The finding suggests the most similar name.
+variable. The finding names the group to which the variable belongs, or else suggests the most similar name.
 
 **Why it matters.** The READ statement fails, often after the job has waited in a queue.",
     bad_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # &run stesp = 100 /\n"),
@@ -127,5 +130,39 @@ number becomes infinite, so the program runs with a different value from the one
         "$ camfort-rs inputs --check '*=probes.txt' probes.f90   # 200 where an integer(1) is read\n",
     ),
     good_example: Example::Sketch("$ camfort-rs inputs --check '*=probes.txt' probes.f90   # 100\n"),
+    ..OF_INPUTS
+};
+
+/// I008.
+pub static UNKNOWN_NAMELIST_GROUP: Rule = Rule {
+    code: "I008",
+    name: "unknown-namelist-group",
+    level: Level::Warning,
+    explanation: "\
+**What it does.** Reports a group in a namelist file that no READ statement of the project uses, in any preprocessor
+branch. The finding suggests the most similar name. If a library outside the project reads the group, name its sources
+too.
+
+**Why it matters.** The runtime skips the group. If its name is misspelt, the program runs with its defaults.",
+    bad_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # &phyiscs damped = T /\n"),
+    good_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # &physics damped = T /\n"),
+    ..OF_INPUTS
+};
+
+/// I009.
+pub static NAMELIST_VARIABLE_UNDEFINED: Rule = Rule {
+    code: "I009",
+    name: "namelist-variable-undefined",
+    level: Level::Warning,
+    explanation: "\
+**What it does.** Reports a variable that a namelist group does not set, if no other statement of the project defines
+it and the program certainly uses its value. A use under a condition is not reported.
+
+**Why it matters.** The program computes with an undefined value. The value is often zero, but that depends on the
+compiler and its options.",
+    bad_example: Example::Sketch(
+        "$ camfort-rs inputs --check run.nml model.f90   # &run steps = 9 /, and no default for dt\n",
+    ),
+    good_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # &run steps = 9, dt = 60.0 /\n"),
     ..OF_INPUTS
 };

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use crate::analysis::inputs::data::DataPosition;
+use crate::analysis::inputs::data::{DataPosition, FaultKind, NamelistEvent, NamelistVariable, Scanned};
 use crate::analysis::inputs::expression::DataType;
 use crate::analysis::inputs::plan::{Caught, FailurePoint, PlanSite, Step};
 
@@ -83,4 +83,47 @@ pub enum FactKind {
     Subscript(String, bool),
     /// I007: the variable, its type, and whether it is an error.
     Overflows(String, Option<DataType>, bool),
+}
+
+impl FactKind {
+    /// Returns the fault that makes the READ of a namelist group fail at an event, with its position and its text.
+    pub fn of_event(
+        event: &NamelistEvent,
+        group: &str,
+        variables: &[NamelistVariable],
+    ) -> Option<(DataPosition, String, FactKind)> {
+        let name = |index: usize| variables[index].name.clone();
+        let (place, found, kind) = match event {
+            NamelistEvent::Value(element, Scanned::Bad(fault)) => {
+                let (name, data_type) = (name(element.variable), Some(variables[element.variable].data_type));
+                let kind = match fault.kind {
+                    FaultKind::Overflow => FactKind::Overflows(name, data_type, true),
+                    FaultKind::Malformed | FaultKind::Repeat | FaultKind::RepeatedType(_) => {
+                        FactKind::NotAValue(name, data_type)
+                    }
+                };
+                (&fault.place, &fault.text, kind)
+            }
+            NamelistEvent::Value(..) | NamelistEvent::Ignored(..) => return None,
+            NamelistEvent::UnknownName(place, found) => {
+                let mut names = variables
+                    .iter()
+                    .flat_map(|variable| [variable.name.as_str(), variable.name.split('%').next().unwrap_or_default()]);
+                let nearest = nearest_name(found, &mut names).map(str::to_owned);
+                (place, found, FactKind::UnknownName(group.to_owned(), nearest))
+            }
+            NamelistEvent::Subscript(index, place, found) => (place, found, FactKind::Subscript(name(*index), false)),
+            NamelistEvent::TooMany(index, place, found) => (place, found, FactKind::Subscript(name(*index), true)),
+            NamelistEvent::Malformed(place, found) => (place, found, FactKind::NotAValue(String::new(), None)),
+        };
+        Some((*place, found.clone(), kind))
+    }
+}
+
+/// Returns the name that is most similar to `found`, ignoring case, if it is similar enough to be the intended one.
+pub fn nearest_name<'n>(found: &str, names: &mut dyn Iterator<Item = &'n str>) -> Option<&'n str> {
+    let found = found.to_ascii_lowercase();
+    let (distance, name) =
+        names.map(|name| (strsim::damerau_levenshtein(&found, &name.to_ascii_lowercase()), name)).min()?;
+    (distance <= found.len().max(3) / 2).then_some(name)
 }

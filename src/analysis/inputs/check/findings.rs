@@ -4,7 +4,7 @@ use super::facts::{Catches, DataFault, DataPath, FactKind};
 use crate::analysis::inputs::expression::DataType;
 use crate::analysis::inputs::plan::{FailurePoint, Plan, PlanSite, place};
 use crate::analysis::inputs::rules;
-use crate::diagnostics::{Finding, Location, Severity};
+use crate::diagnostics::{Finding, Location, Rule, Severity};
 use crate::source::LineColumn;
 
 /// Converts the faults in data files to findings.
@@ -12,12 +12,13 @@ pub fn findings(plan: &Plan, data: &[DataPath], facts: &[DataFault]) -> Vec<Find
     facts.iter().filter_map(|fact| Some(finding(plan, data.get(fact.data)?, fact))).collect()
 }
 
-fn finding(plan: &Plan, data: &DataPath, fact: &DataFault) -> Finding {
-    let found = &fact.found;
-    let (rule, message) = match &fact.kind {
-        FactKind::NotAValue(name, Some(of)) => {
-            (&rules::NOT_A_VALUE_OF_ITS_TYPE, format!("'{found}' is not a valid {} value for '{name}'", type_name(*of)))
-        }
+/// Returns the rule and the message for a fault. `found` is the text at the fault.
+pub fn fault_message(kind: &FactKind, found: &str) -> (&'static Rule, String) {
+    match kind {
+        FactKind::NotAValue(name, Some(of)) => (
+            &rules::NOT_A_VALUE_OF_ITS_TYPE,
+            format!("{} is not a valid {} value for '{name}'", quoted(found), type_name(*of)),
+        ),
         FactKind::NotAValue(_, None) => (
             &rules::NOT_A_VALUE_OF_ITS_TYPE,
             format!("'{found}' is neither a variable of the namelist group nor a value"),
@@ -48,7 +49,12 @@ fn finding(plan: &Plan, data: &DataPath, fact: &DataFault) -> Finding {
         FactKind::Overflows(name, ..) => {
             (&rules::VALUE_OVERFLOWS, format!("The value of '{name}' overflows to infinity"))
         }
-    };
+    }
+}
+
+fn finding(plan: &Plan, data: &DataPath, fact: &DataFault) -> Finding {
+    let found = &fact.found;
+    let (rule, message) = fault_message(&fact.kind, found);
     let start = LineColumn { line: fact.place.line, column: fact.place.column };
     let length = u32::try_from(found.len()).unwrap_or(u32::MAX);
     let end = LineColumn { line: start.line, column: start.column.saturating_add(length) };

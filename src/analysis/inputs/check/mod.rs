@@ -7,6 +7,6 @@ mod named;
 mod read;
 
 pub use checker::{CheckedData, check};
-pub use facts::{DataFault, DataPath, FactKind};
-pub use findings::findings;
+pub use facts::{Catches, DataFault, DataPath, FactKind, nearest_name};
+pub use findings::{fault_message, findings};
 pub use named::{data_path, files, split};

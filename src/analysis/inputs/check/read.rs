@@ -330,58 +330,41 @@ impl<'p> Checker<'p, '_> {
         };
         let base = self.order;
         for event in events {
-            let fact = |place, found, kind| DataFault {
-                data,
-                place,
-                found,
-                kind,
-                read: read.at,
-                failure: failure.clone(),
-                catches: Catches::new(handler.as_ref()),
-                is_approximate: false,
+            if let Some((place, found, kind)) = FactKind::of_event(&event, group, &described) {
+                let (failure, catches) = (failure.clone(), Catches::new(handler.as_ref()));
+                self.add(DataFault {
+                    data,
+                    place,
+                    found,
+                    kind,
+                    read: read.at,
+                    failure,
+                    catches,
+                    is_approximate: false,
+                });
+            }
+            let NamelistEvent::Value(NamelistElement { variable: index, number, substring }, mut scanned) = event
+            else {
+                continue;
             };
-            let fact = match event {
-                NamelistEvent::Value(NamelistElement { variable: index, number, .. }, Scanned::Bad(fault)) => {
-                    let of = described[index].data_type;
-                    let name = described[index].name.clone();
-                    let kind = match fault.kind {
-                        FaultKind::Overflow => FactKind::Overflows(name, Some(of), true),
-                        _ => FactKind::NotAValue(name, Some(of)),
-                    };
-                    match number.and_then(|number| self.cells.cell_mut(variables[index].variable, number)) {
-                        Some(cell) => *cell = Cell::default(),
-                        None => self.cells.forget(variables[index].variable),
-                    }
-                    fact(fault.place, fault.text, kind)
+            let variable = variables[index].variable;
+            if let Scanned::Bad(_) = scanned {
+                match number.and_then(|number| self.cells.cell_mut(variable, number)) {
+                    Some(cell) => *cell = Cell::default(),
+                    None => self.cells.forget(variable),
                 }
-                NamelistEvent::Value(NamelistElement { variable: index, number, substring }, mut scanned) => {
-                    let variable = variables[index].variable;
-                    let is_opaque = self.plan.variables[variable.index()].is_opaque;
-                    let variable = Some(variable).filter(|_| !is_opaque);
-                    // Values of a group count as read in the order in which the group declares its variables.
-                    self.order = base + ((index as u64) << GROUP_BITS) + number.unwrap_or(0) as u64;
-                    if let (Some(part), Scanned::Value(field)) = (substring, &mut scanned) {
-                        let old =
-                            variable.zip(number).and_then(|(variable, number)| self.cells.element(variable, number));
-                        let old = old.and_then(|cell| cell.value.as_ref());
-                        field.value = with_part(old, described[index].data_type, part, field.value.as_ref());
-                    }
-                    self.store(read, data, variable, number, scanned, described[index].data_type);
-                    continue;
-                }
-                NamelistEvent::UnknownName(place, found) => {
-                    let nearest = nearest(&found, &described);
-                    fact(place, found, FactKind::UnknownName(group.to_owned(), nearest))
-                }
-                NamelistEvent::Subscript(index, place, found) => {
-                    fact(place, found, FactKind::Subscript(described[index].name.clone(), false))
-                }
-                NamelistEvent::TooMany(index, place, found) => {
-                    fact(place, found, FactKind::Subscript(described[index].name.clone(), true))
-                }
-                NamelistEvent::Malformed(place, found) => fact(place, found, FactKind::NotAValue(String::new(), None)),
-            };
-            self.add(fact);
+                continue;
+            }
+            let is_opaque = self.plan.variables[variable.index()].is_opaque;
+            let variable = Some(variable).filter(|_| !is_opaque);
+            // Values of a group count as read in the order in which the group declares its variables.
+            self.order = base + ((index as u64) << GROUP_BITS) + number.unwrap_or(0) as u64;
+            if let (Some(part), Scanned::Value(field)) = (substring, &mut scanned) {
+                let old = variable.zip(number).and_then(|(variable, number)| self.cells.element(variable, number));
+                let old = old.and_then(|cell| cell.value.as_ref());
+                field.value = with_part(old, described[index].data_type, part, field.value.as_ref());
+            }
+            self.store(read, data, variable, number, scanned, described[index].data_type);
         }
         self.order = base + ((variables.len() as u64 + 1) << GROUP_BITS);
         match end {
@@ -472,14 +455,4 @@ fn with_part(old: Option<&Value>, of: DataType, (first, last): (usize, usize), p
     part.resize((last + 1).checked_sub(first)?, b' ');
     text.get_mut(first.checked_sub(1)?..last)?.copy_from_slice(&part);
     Some(Value::text(&text))
-}
-
-/// Returns the group's variable name that is most similar to `found`.
-fn nearest(found: &str, variables: &[NamelistVariable]) -> Option<String> {
-    let names = variables.iter().flat_map(|it| {
-        let root = it.name.split('%').next().unwrap_or_default();
-        [it.name.as_str(), root]
-    });
-    let near = names.map(|name| (strsim::damerau_levenshtein(found, name), name)).min()?;
-    (near.0 <= found.len().max(3) / 2).then(|| near.1.to_owned())
 }

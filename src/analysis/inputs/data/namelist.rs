@@ -23,6 +23,9 @@ pub struct NamelistElement {
 pub enum NamelistEvent {
     /// The value for an element of a variable.
     Value(NamelistElement, Scanned),
+    /// An invalid value for a variable that the runtime skips without an error, because a name or the end of the group
+    /// follows it. A null value is reported next.
+    Ignored(usize, Fault),
     /// A name that is not in the group.
     UnknownName(DataPosition, String),
     /// A subscript that is out of bounds, or a parenthesis after a scalar.
@@ -304,8 +307,20 @@ impl GroupReader<'_, '_> {
 
     /// Reads the values after `=`, up to the next name.
     fn values(&mut self, targets: &NameMeaning) {
+        let Some(first) = targets.runs.first().filter(|_| targets.is_endless) else { return self.fill(targets, false) };
+        loop {
+            let start = self.cursor.place();
+            self.fill(targets, true);
+            if self.cursor.place() == start || !self.is_value_next(self.variables[first.variable].data_type) {
+                break;
+            }
+        }
+    }
+
+    /// Reads values for the elements that a name denotes. `has_more` says whether further elements may follow these.
+    fn fill(&mut self, targets: &NameMeaning, has_more: bool) {
         for (at, run) in targets.runs.iter().enumerate() {
-            let is_last = at + 1 == targets.runs.len();
+            let is_last = at + 1 == targets.runs.len() && !has_more;
             self.list.drop_pending();
             if at > 0 && self.list.met_line_end && !self.list.is_complete() {
                 self.list.finish_separator(self.cursor);
@@ -319,7 +334,8 @@ impl GroupReader<'_, '_> {
                 {
                     break;
                 }
-                let element = NamelistElement { variable: run.variable, number, substring: targets.substring };
+                let element =
+                    NamelistElement { variable: run.variable, number: number.flatten(), substring: targets.substring };
                 let is_repeated = self.list.pending() > 0;
                 let of = self.variables[run.variable].data_type;
                 let is_text = matches!(of, DataType::Character(_));
@@ -333,7 +349,7 @@ impl GroupReader<'_, '_> {
                     }
                     _ => of,
                 };
-                let scanned = self.value(of, is_repeated);
+                let scanned = self.value(run.variable, of, is_repeated);
                 (self.meet)(NamelistEvent::Value(element, scanned));
             }
             if self.list.pending() > 0 {
@@ -359,7 +375,7 @@ impl GroupReader<'_, '_> {
         !is_end && !self.is_name_ahead(of)
     }
 
-    fn value(&mut self, data_type: DataType, is_repeated: bool) -> Scanned {
+    fn value(&mut self, variable: usize, data_type: DataType, is_repeated: bool) -> Scanned {
         if is_repeated {
             return self.list.item(self.cursor, data_type);
         }
@@ -385,6 +401,7 @@ impl GroupReader<'_, '_> {
             self.fails.get_or_insert(end);
         } else {
             self.list.drop_pending();
+            (self.meet)(NamelistEvent::Ignored(variable, fault.clone()));
             return Scanned::Null;
         }
         self.list.recover(self.cursor);

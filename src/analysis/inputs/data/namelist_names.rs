@@ -49,8 +49,9 @@ struct Indices {
 pub(super) struct ElementRun {
     /// The index of the variable.
     pub variable: usize,
-    /// Their indices in array element order, if they are known.
-    pub elements: Option<Vec<usize>>,
+    /// Their indices in array element order. An index is absent if the bounds are unknown, and the list is absent if
+    /// the number of elements is unknown too.
+    pub elements: Option<Vec<Option<usize>>>,
 }
 
 /// The elements that a name denotes.
@@ -60,6 +61,8 @@ pub(super) struct NameMeaning {
     pub runs: Vec<ElementRun>,
     /// The substring range of each, if any: its first and last character, from 1.
     pub substring: Option<(usize, usize)>,
+    /// Whether the runs are those of one structure in an array of unknown size, and so may repeat.
+    pub is_endless: bool,
 }
 
 /// A fault in a name.
@@ -129,7 +132,7 @@ pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable])
         let has_several = match &given {
             None => node.rank > 0,
             Some(triplets) => triplets.iter().zip(node.bounds(&variables[node.variable])).any(|(triplet, bounds)| {
-                let indices = bounds.map(|bounds| triplet.indices(bounds, false));
+                let indices = triplet.known_indices(*bounds, false);
                 triplet.is_section && indices.is_none_or(|indices| indices.start != indices.end)
             }),
         };
@@ -180,10 +183,10 @@ impl NamelistNode {
         &of.bounds[self.dimension..self.dimension + self.rank]
     }
 
-    /// Returns the length of a character variable, if it is known.
+    /// Returns the length of a character variable, or the greatest length if it is unknown.
     fn length(&self, variables: &[NamelistVariable]) -> Option<u32> {
         match variables[self.variable].data_type {
-            DataType::Character(length) if self.is_leaf => length,
+            DataType::Character(length) if self.is_leaf => Some(length.unwrap_or(u32::MAX)),
             _ => None,
         }
     }
@@ -304,6 +307,13 @@ impl Triplet {
         };
         Indices { start, end, step: self.step.unwrap_or(1) }
     }
+
+    /// Returns the indices that it denotes, unless they depend on bounds that are unknown.
+    fn known_indices(&self, bounds: Option<(i64, i64)>, is_expanded: bool) -> Option<Indices> {
+        let has_end = self.end.is_some() || !(self.is_section || self.is_open || is_expanded);
+        let is_explicit = self.start.is_some() && has_end && self.step != Some(0);
+        bounds.or(is_explicit.then_some((0, 0))).map(|bounds| self.indices(bounds, is_expanded))
+    }
 }
 
 /// Reads a substring range.
@@ -328,7 +338,7 @@ fn substring(cursor: &mut Cursor<'_>, variable: usize, length: u32) -> Result<(u
 /// with its components in order, and the first subscript varies fastest.
 fn expand(variables: &[NamelistVariable], path: &str, given: &[Option<Vec<Triplet>>], targets: &mut NameMeaning) {
     let mut room = MAX_ELEMENTS;
-    let mut expansion = NameExpansion { variables, path, given, runs: &mut targets.runs, room: &mut room };
+    let mut expansion = NameExpansion { variables, path, given, targets, room: &mut room };
     let root = path.split('%').next().unwrap_or(path);
     expansion.node(root, 0, &mut Vec::new());
 }
@@ -337,7 +347,7 @@ struct NameExpansion<'e> {
     variables: &'e [NamelistVariable],
     path: &'e str,
     given: &'e [Option<Vec<Triplet>>],
-    runs: &'e mut Vec<ElementRun>,
+    targets: &'e mut NameMeaning,
     room: &'e mut usize,
 }
 
@@ -350,23 +360,24 @@ impl NameExpansion<'_> {
         let triplets = self.given.get(depth).and_then(Option::as_deref);
         let is_expanded =
             node.is_leaf && triplets.is_some_and(|triplets| triplets.iter().all(|triplet| !triplet.is_section));
-        let range = |at: usize| {
-            let bounds = bounds[at]?;
-            let indices = triplets.map(|triplets| triplets[at].indices(bounds, is_expanded));
-            Some(indices.unwrap_or(Indices { start: bounds.0, end: bounds.1, step: 1 }))
+        let range = |at: usize| match triplets {
+            Some(triplets) => triplets[at].known_indices(bounds[at], is_expanded),
+            None => bounds[at].map(|(start, end)| Indices { start, end, step: 1 }),
         };
-        let ranges: Option<Vec<Indices>> = (0..node.rank).map(range).collect();
-        let Some(ranges) = ranges else {
-            // The elements of all variables below are unknown.
-            let below = (0..self.variables.len()).filter(|&it| is_part(&self.variables[it].name, self.path));
-            self.runs.extend(below.map(|variable| ElementRun { variable, elements: None }));
-            return;
+        let tuples = match (0..node.rank).map(range).collect::<Option<Vec<Indices>>>() {
+            Some(ranges) => tuples(&ranges, self.room),
+            None if node.is_leaf => {
+                return self.targets.runs.push(ElementRun { variable: node.variable, elements: None });
+            }
+            None => {
+                self.targets.is_endless = true;
+                vec![vec![0; node.rank]]
+            }
         };
-        let tuples = tuples(&ranges, self.room);
         if node.is_leaf {
             let number = |tuple: &Vec<i64>| element(&of.bounds, &[indices.as_slice(), tuple].concat());
-            let elements = tuples.iter().map(number).collect();
-            self.runs.push(ElementRun { variable: node.variable, elements });
+            let elements = Some(tuples.iter().map(number).collect());
+            self.targets.runs.push(ElementRun { variable: node.variable, elements });
             return;
         }
         let components = self.components(name);

@@ -9,4 +9,5 @@ mod module;
 mod references;
 mod unit;
 
+pub use expression::{character, data_type};
 pub use unit::lower_file;

@@ -1,0 +1,120 @@
+//! The catalogue of a project's namelist groups, combined from the facts of all files.
+
+use std::path::Path;
+
+use rustc_hash::FxHashMap;
+
+use super::collect::{FileNamelists, GroupReadSite};
+use super::declarations::MemberDeclaration;
+use super::group::{GroupMember, NamelistGroup};
+use super::key::EntityKey;
+use super::usage::ProgramUsage;
+use crate::program::Collector;
+
+/// The namelist groups that some READ statement of a project uses, in any preprocessor branch.
+#[derive(Debug, Default)]
+pub struct Catalogue {
+    /// The groups, sorted by name and then in the order of the files.
+    groups: Vec<NamelistGroup>,
+    /// The names of the groups that are read although their NAMELIST statement was not found.
+    undeclared: Vec<String>,
+    /// Whether some statement may select DECIMAL='COMMA'.
+    has_decimal_comma: bool,
+}
+
+/// The declarations of a project, by the two parts of their keys.
+type DeclarationIndex<'f> = FxHashMap<(&'f Path, &'f str), &'f MemberDeclaration>;
+
+impl Catalogue {
+    /// Collects the groups of all files of a project.
+    pub fn new(collector: &mut Collector<'_, '_>) -> Self {
+        Catalogue::solve(&collector.collect(&FileNamelists::collect).parts(|file| file))
+    }
+
+    /// Returns all groups, sorted by name. Several scopes may have a group of the same name.
+    pub fn groups(&self) -> &[NamelistGroup] {
+        &self.groups
+    }
+
+    /// Returns the groups with a lower-case name.
+    pub fn named(&self, name: &str) -> &[NamelistGroup] {
+        let first = self.groups.partition_point(|group| group.name.as_str() < name);
+        &self.groups[first..self.groups.partition_point(|group| group.name.as_str() <= name)]
+    }
+
+    /// Returns whether the project reads a group of this lower-case name whose NAMELIST statement was not found.
+    pub fn is_undeclared(&self, name: &str) -> bool {
+        self.undeclared.iter().any(|undeclared| undeclared == name)
+    }
+
+    /// Returns the modes in which a group may be read: `false` for the decimal point, and `true` for the decimal comma.
+    pub(super) fn decimal_modes(&self) -> &'static [bool] {
+        if self.has_decimal_comma { &[false, true] } else { &[false] }
+    }
+
+    fn solve(files: &[(&Path, &FileNamelists)]) -> Self {
+        let has_decimal_comma = files.iter().any(|(_, file)| file.has_decimal_comma);
+        let mut catalogue = Catalogue { has_decimal_comma, ..Catalogue::default() };
+        let mut declared: FxHashMap<&EntityKey, NamelistGroup> = FxHashMap::default();
+        let mut declarations = DeclarationIndex::default();
+        for &(path, file) in files {
+            for (key, group) in &file.groups {
+                declared
+                    .entry(key)
+                    .or_insert_with(|| NamelistGroup { members: Vec::new(), ..group.clone() })
+                    .merge(group);
+            }
+            for declaration in &file.declarations {
+                declarations.entry((path, &declaration.key)).or_insert(declaration);
+            }
+        }
+        let mut first_reads: Vec<&GroupReadSite> = Vec::new();
+        for read in files.iter().flat_map(|(_, file)| &file.reads) {
+            match first_reads.iter().position(|first| first.group == read.group) {
+                Some(known) if catalogue.groups[known].reads.contains(&read.range) => {}
+                Some(known) => catalogue.groups[known].reads.push(read.range.clone()),
+                None => match declared.remove(&read.group) {
+                    Some(group) => {
+                        catalogue.groups.push(NamelistGroup { reads: vec![read.range.clone()], ..group });
+                        first_reads.push(read);
+                    }
+                    None => catalogue.undeclared.push(read.group.last_name().to_owned()),
+                },
+            }
+        }
+        for (group, read) in catalogue.groups.iter_mut().zip(&first_reads) {
+            group.members.iter_mut().for_each(|member| describe(member, &declarations));
+            read.assignments.iter().for_each(|assignment| assignment.apply(group));
+        }
+        let usage: Vec<_> = files.iter().map(|(_, file)| &file.usage).collect();
+        catalogue.mark_required(&first_reads, &ProgramUsage::new(&usage));
+        catalogue.groups.sort_by(|one, other| one.name.cmp(&other.name));
+        catalogue
+    }
+
+    /// Sets [`GroupMember::required_by`]. A variable that several READ statements define is not required, because
+    /// another file or group may set it.
+    fn mark_required(&mut self, first_reads: &[&GroupReadSite], usage: &ProgramUsage<'_>) {
+        let mut read_counts: FxHashMap<EntityKey, usize> = FxHashMap::default();
+        for group in &self.groups {
+            for key in group.members.iter().filter_map(|member| member.key.clone()) {
+                *read_counts.entry(key).or_default() += group.reads.len();
+            }
+        }
+        for (group, read) in self.groups.iter_mut().zip(first_reads) {
+            for member in group.members.iter_mut().filter(|member| member.is_plain) {
+                let key = member.key.as_ref().filter(|&key| read_counts.get(key) == Some(&1));
+                member.required_by = key.and_then(|key| usage.undefined_use(key, &read.uses));
+            }
+        }
+    }
+}
+
+/// Completes a member and its components with the facts of their declarations.
+fn describe(member: &mut GroupMember, declarations: &DeclarationIndex<'_>) {
+    let key = member.key.as_ref();
+    if let Some(&declaration) = key.and_then(|key| declarations.get(&(key.file.as_path(), key.name.as_str()))) {
+        declaration.describe(member);
+    }
+    member.components.iter_mut().for_each(|component| describe(component, declarations));
+}

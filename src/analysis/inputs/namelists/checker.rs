@@ -1,0 +1,176 @@
+//! Checks a namelist file against a catalogue, group by group.
+
+use std::fmt;
+use std::path::Path;
+
+use super::catalogue::Catalogue;
+use super::given::GivenGroup;
+use super::group::NamelistGroup;
+use super::messages::FileMessages;
+use super::outline::{NamelistOutline, OutlineGroup};
+use super::reading::{GroupMatch, GroupReading};
+use crate::diagnostics::Finding;
+use crate::diagnostics::counts::counted;
+use crate::source::SourceTexts;
+
+/// The result of checking a namelist file.
+#[derive(Debug, Default)]
+pub struct NamelistCheck {
+    /// The findings, sorted by position.
+    pub findings: Vec<Finding>,
+    /// The parts of the file that were checked.
+    pub coverage: NamelistCoverage,
+    /// The groups that were checked, with their values.
+    pub given: Vec<GivenGroup>,
+}
+
+/// The parts of a namelist file that were checked. It is displayed as the closing line for the file.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct NamelistCoverage {
+    /// The number of groups in the file.
+    pub groups: usize,
+    /// The number of groups that were compared with a declaration.
+    pub checked_groups: usize,
+    /// The number of written values that were checked. A repeated value counts once.
+    pub values: usize,
+    /// The number of values in checked groups that were skipped because their types are unknown.
+    pub skipped_values: usize,
+    /// The number of the program's conditions that were evaluated on the values.
+    pub conditions: usize,
+    /// The groups that no READ statement uses.
+    pub unread: Vec<String>,
+    /// The groups that are read although their NAMELIST statement was not found.
+    pub undeclared: Vec<String>,
+}
+
+impl fmt::Display for NamelistCoverage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (groups, values) = (counted(self.groups, "group"), counted(self.values, "value"));
+        write!(
+            f,
+            "{} of {groups}, {values} and {} checked",
+            self.checked_groups,
+            counted(self.conditions, "condition")
+        )?;
+        for (names, state) in
+            [(&self.unread, "not read by this program"), (&self.undeclared, "not declared in these files")]
+        {
+            if !names.is_empty() {
+                write!(f, "; &{} {} {state}", names.join(", &"), if names.len() == 1 { "is" } else { "are" })?;
+            }
+        }
+        if self.skipped_values > 0 {
+            write!(f, "; {} of unknown type skipped", counted(self.skipped_values, "value"))?;
+        }
+        Ok(())
+    }
+}
+
+/// Checks the text of a namelist file against the declarations of its groups. `path` is used only in the findings.
+pub fn check_namelists(catalogue: &Catalogue, path: &Path, text: &[u8]) -> NamelistCheck {
+    let texts = SourceTexts::new(path, text.to_vec());
+    let messages = FileMessages { text: texts.root() };
+    let outline = NamelistOutline::new(text);
+    let mut check = NamelistCheck::default();
+    check.coverage.groups = outline.groups.len();
+    for written in &outline.groups {
+        let name = &written.name.text;
+        let candidates = catalogue.named(name);
+        if catalogue.is_undeclared(name) {
+            add_once(&mut check.coverage.undeclared, name);
+        } else if candidates.is_empty() {
+            add_once(&mut check.coverage.unread, name);
+            check.findings.push(messages.unknown_group(catalogue, written));
+        } else {
+            let mut readings = Vec::new();
+            for &decimal_comma in catalogue.decimal_modes() {
+                let read = |declared| GroupMatch { catalogue, messages, written, declared, decimal_comma }.read();
+                readings.extend(candidates.iter().map(read));
+            }
+            let mut reading = common_faults(readings);
+            add_ending_fault(messages, written, &mut reading);
+            if reading.faults.is_empty() {
+                check.findings.extend(undefined_variables(messages, &outline, written, candidates));
+            }
+            check.add(messages, written, reading);
+        }
+    }
+    check.findings.sort_by_key(|finding| finding.location.start);
+    check
+}
+
+impl NamelistCheck {
+    fn add(&mut self, messages: FileMessages<'_>, written: &OutlineGroup, reading: GroupReading) {
+        let values: usize = written.assignments.iter().map(|assignment| assignment.values.len()).sum();
+        self.coverage.checked_groups += 1;
+        self.coverage.values += values - reading.skipped_values;
+        self.coverage.skipped_values += reading.skipped_values;
+        self.given.push(GivenGroup {
+            name: written.name.text.clone(),
+            place: messages.position(written.range.start),
+            values: reading.values,
+            is_complete: reading.faults.is_empty() && reading.skipped_values == 0,
+        });
+        self.findings.extend(reading.faults.into_iter().map(|(_, finding)| finding));
+    }
+}
+
+fn add_once(names: &mut Vec<String>, name: &String) {
+    if !names.contains(name) {
+        names.push(name.clone());
+    }
+}
+
+/// Combines the readings with several NAMELIST statements of one name, or with both decimal signs. Returns the reading
+/// that fits best, with only the faults in assignments that are wrong in every reading.
+fn common_faults(mut readings: Vec<GroupReading>) -> GroupReading {
+    let best = (0..readings.len()).min_by_key(|&index| (readings[index].errors(), readings[index].faults.len()));
+    let Some(mut best) = best.map(|index| readings.swap_remove(index)) else { return GroupReading::default() };
+    for other in &readings {
+        best.faults.retain_mut(|(assignment, finding)| {
+            let same = other.faults.iter().filter(|(other, _)| other == assignment);
+            let severity = same.map(|(_, other)| other.severity).max();
+            severity.inspect(|&severity| finding.severity = finding.severity.min(severity)).is_some()
+        });
+    }
+    best
+}
+
+/// Reports a group that has no terminator, or that ends at a `/` inside a value such as `1/3` or `/data/run`.
+fn add_ending_fault(messages: FileMessages<'_>, written: &OutlineGroup, reading: &mut GroupReading) {
+    let Some(terminator) = &written.terminator else {
+        // An unclosed string may contain the terminator, and is already reported.
+        if written.assignments.last().is_none_or(|last| last.unclosed_string.is_none()) {
+            reading.faults.push((None, messages.unclosed_group(written)));
+        }
+        return;
+    };
+    let Some(last) = written.assignments.last() else { return };
+    let (text, index) = (&messages.text.bytes, Some(written.assignments.len() - 1));
+    let continues = text[terminator.start] == b'/' && text.get(terminator.end).is_some_and(u8::is_ascii_alphanumeric);
+    let is_in_value = last.values.last().is_none_or(|value| value.end == terminator.start);
+    if continues && is_in_value && reading.faults.iter().all(|(assignment, _)| *assignment != index) {
+        reading.faults.push((index, messages.slash_in_value(last, terminator)));
+    }
+}
+
+/// Reports the variables that every declaration of a group requires and that no occurrence of the group sets.
+fn undefined_variables(
+    messages: FileMessages<'_>,
+    outline: &NamelistOutline,
+    written: &OutlineGroup,
+    candidates: &[NamelistGroup],
+) -> Vec<Finding> {
+    let occurrences = outline.groups.iter().filter(|group| group.name.text == written.name.text);
+    let assignments = || occurrences.clone().flat_map(|group| &group.assignments);
+    let mut findings = Vec::new();
+    for member in candidates.iter().take(1).flat_map(|group| &group.members) {
+        let Some(used) = &member.required_by else { continue };
+        let requires =
+            |group: &NamelistGroup| group.member(&[&member.name]).is_some_and(|one| one.required_by.is_some());
+        if candidates.iter().all(requires) && assignments().all(|assignment| assignment.names[0].text != member.name) {
+            findings.push(messages.undefined_variable(written, member, used));
+        }
+    }
+    findings
+}

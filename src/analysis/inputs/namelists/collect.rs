@@ -1,0 +1,127 @@
+//! The contribution of one file to the catalogue: its groups, its namelist READs and its declarations.
+
+use rustc_hash::FxHashSet;
+use serde::{Deserialize, Serialize};
+
+use super::declarations::{MemberDeclaration, declarations, value_text};
+use super::defaults::{PriorAssignment, prior_assignments};
+use super::group::{CodeRange, GroupMember, NamelistGroup};
+use super::key::EntityKey;
+use super::members::member;
+use super::order::certain_from;
+use super::usage::{CertainUse, FileUsage, uses};
+use crate::engines::forward::InitialValues;
+use crate::names::{SymbolId, SymbolKind};
+use crate::syntax::{ExpressionKind, IoControl, IoOperation, StatementId, StatementKind, Tree};
+use crate::workspace::FileView;
+
+/// The facts about namelists in one configuration of one file.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct FileNamelists {
+    /// One entry for each group of each NAMELIST statement.
+    pub groups: Vec<(EntityKey, NamelistGroup)>,
+    pub reads: Vec<GroupReadSite>,
+    pub declarations: Vec<MemberDeclaration>,
+    pub usage: FileUsage,
+    /// Whether some statement may select DECIMAL='COMMA' for input.
+    pub has_decimal_comma: bool,
+}
+
+/// A READ statement that uses a namelist group.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct GroupReadSite {
+    pub group: EntityKey,
+    pub range: CodeRange,
+    pub assignments: Vec<PriorAssignment>,
+    /// The uses of variables that certainly follow it in its procedure.
+    pub uses: Vec<CertainUse>,
+}
+
+impl FileNamelists {
+    /// Extracts the facts of a file.
+    pub fn collect(view: &FileView<'_>) -> Self {
+        let (tree, resolved) = (view.tree(), view.names());
+        let initial = InitialValues::new(tree, resolved);
+        let (mut groups, mut symbols) = (Vec::new(), FxHashSet::default());
+        for (id, statement) in tree.statements.iter_enumerated() {
+            let StatementKind::Namelist(listed) = &statement.kind else { continue };
+            for (name, entities) in listed.iter().filter_map(|group| Some((group.name?, &group.entities))) {
+                let symbol = resolved.symbol_at(id, name.name);
+                let Some(key) = symbol.and_then(|symbol| EntityKey::of_symbol(view, symbol)) else { continue };
+                let variables = entities.iter().filter_map(|entity| resolved.symbol_at(id, entity.name.name));
+                symbols.extend(variables.clone());
+                let with_default = |symbol: SymbolId| GroupMember {
+                    default: initial.of_variable(symbol).map(|(_, value)| value_text(tree, value)),
+                    ..member(view, symbol)
+                };
+                let group = NamelistGroup {
+                    name: key.last_name().to_owned(),
+                    declaration: CodeRange::new(view.texts(), name.span),
+                    reads: Vec::new(),
+                    members: variables.map(with_default).collect(),
+                    is_open: may_continue_unseen(tree, id),
+                };
+                groups.push((key, group));
+            }
+        }
+        FileNamelists {
+            groups,
+            reads: tree.statements.indices().filter_map(|id| namelist_read(view, id)).collect(),
+            declarations: declarations(view, &symbols, &initial),
+            usage: FileUsage::collect(view, &symbols),
+            has_decimal_comma: tree.statements.iter().any(|statement| may_select_comma(tree, &statement.kind)),
+        }
+    }
+}
+
+fn may_select_comma(tree: &Tree, kind: &StatementKind) -> bool {
+    let StatementKind::InputOutput(transfer) = kind.executed() else { return false };
+    let is_decimal =
+        |control: &&IoControl| control.keyword.is_some_and(|keyword| tree.names.text(keyword.name) == "decimal");
+    let mut modes = transfer.control.iter().filter(is_decimal).filter_map(|control| control.value.as_ref());
+    matches!(transfer.operation, IoOperation::Open | IoOperation::Read)
+        && modes.any(|mode| !value_text(tree, mode).to_ascii_lowercase().contains("point"))
+}
+
+/// Returns whether the groups of a NAMELIST statement may have members in text that could not be read: a missing
+/// include file in or directly after the statement, or an unparsed NAMELIST statement of the same unit.
+fn may_continue_unseen(tree: &Tree, id: StatementId) -> bool {
+    let span = tree.statements[id].span;
+    let end = tree.statements.get(id + 1).map_or(span.end, |next| next.span.start);
+    let is_unparsed_namelist = |other: StatementId| {
+        matches!(tree.statements[other].kind, StatementKind::Unparsed(_))
+            && tree.unit_of[other] == tree.unit_of[id]
+            && tree.source.text(&tree.source.statements[other.index()]).starts_with(b"namelist")
+    };
+    tree.source.missing_includes.iter().any(|(include, _)| (span.start..end).contains(&include.start))
+        || tree.statements.indices().any(is_unparsed_namelist)
+}
+
+/// Recognises a READ of a group, including a group whose declaration is missing.
+fn namelist_read(view: &FileView<'_>, id: StatementId) -> Option<GroupReadSite> {
+    let (tree, resolved) = (view.tree(), view.names());
+    let statement = &tree.statements[id];
+    let StatementKind::InputOutput(transfer) = statement.kind.executed() else { return None };
+    if transfer.operation != IoOperation::Read || !transfer.items.is_empty() {
+        return None;
+    }
+    let format_position = usize::from(transfer.bracketed);
+    let (_, control) = transfer.control.iter().enumerate().find(|(position, control)| match control.keyword {
+        Some(keyword) => tree.names.text(keyword.name) == "nml",
+        None => *position == format_position,
+    })?;
+    let ExpressionKind::Reference(reference) = &control.value.as_ref()?.kind else { return None };
+    let group = resolved.symbol_at(id, reference.as_name()?.name)?;
+    // Without a keyword, a declared variable in this position is a format.
+    let symbol = resolved.symbol(group);
+    let is_undeclared = symbol.is_doubtful || matches!(symbol.kind, SymbolKind::Unknown);
+    if !matches!(symbol.kind, SymbolKind::Namelist) && control.keyword.is_none() && !is_undeclared {
+        return None;
+    }
+    Some(GroupReadSite {
+        group: EntityKey::of_symbol(view, group)?,
+        range: CodeRange::new(view.texts(), statement.span),
+        assignments: prior_assignments(view, id),
+        uses: uses(view, &certain_from(tree, id), &|_| true),
+    })
+}

@@ -1,0 +1,129 @@
+//! The parts of a declaration that name resolution does not retain: its position, its comment and its initial value.
+
+use rustc_hash::FxHashSet;
+use serde::{Deserialize, Serialize};
+
+use super::comments::DeclarationComments;
+use super::group::{CodeRange, GroupMember};
+use super::key::EntityKey;
+use crate::analysis::inputs::expression::DataType;
+use crate::engines::forward::InitialValues;
+use crate::names::{ScopeKind, SymbolId, SymbolKind};
+use crate::source::Span;
+use crate::syntax::print::{Style, expression_text};
+use crate::syntax::{
+    Attribute, Entity, Expression, Initializer, KindSelector, StatementId, StatementKind, Tree, TypeDeclaration,
+    TypeSpecKind,
+};
+use crate::workspace::FileView;
+
+/// The declaration of a variable or a component.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct MemberDeclaration {
+    /// The name of its [`EntityKey`].
+    pub key: String,
+    range: CodeRange,
+    spelling: String,
+    comment: String,
+    initial: Option<String>,
+    /// The type as it is written, if its kind is an expression.
+    type_with_kind: Option<String>,
+    /// The shape as it is written.
+    shape: Option<String>,
+}
+
+impl MemberDeclaration {
+    /// Completes a member with the facts of its declaration.
+    pub fn describe(&self, member: &mut GroupMember) {
+        member.declaration = Some(self.range.clone());
+        member.spelling.clone_from(&self.spelling);
+        member.comment.clone_from(&self.comment);
+        member.default = member.default.take().or(self.initial.clone());
+        if let Some(shape) = self.shape.as_ref().filter(|_| member.bounds.contains(&None)) {
+            member.shape_text.clone_from(shape);
+        }
+        if let Some(text) = self.type_with_kind.as_ref().filter(|_| member.lacks_kind) {
+            member.type_text.clone_from(text);
+            member.data_type = member.data_type.map(|data_type| match data_type {
+                DataType::Integer(_) => DataType::Integer(8),
+                DataType::Real(_) => DataType::Real(8),
+                DataType::Complex(_) => DataType::Complex(8),
+                DataType::Logical(_) | DataType::Character(_) => data_type,
+            });
+        }
+    }
+}
+
+/// Returns the declarations of a file that a group may need: those of `members`, of module variables and of components.
+pub(super) fn declarations(
+    view: &FileView<'_>,
+    members: &FxHashSet<SymbolId>,
+    initial: &InitialValues<'_>,
+) -> Vec<MemberDeclaration> {
+    let (tree, resolved) = (view.tree(), view.names());
+    let mut comments = None;
+    let mut declarations = Vec::new();
+    for (id, statement) in tree.statements.iter_enumerated() {
+        let StatementKind::TypeDeclaration(declaration) = &statement.kind else { continue };
+        let structure = structure_name(view, id);
+        for entity in &declaration.entities {
+            let name = tree.names.text(entity.name.name);
+            let (key, value) = match (&structure, resolved.symbol_at(id, entity.name.name)) {
+                (Some(structure), _) => (format!("{structure}%{name}"), initializer(entity)),
+                (None, Some(symbol)) if members.contains(&symbol) || is_module_variable(view, symbol) => {
+                    let Some(key) = EntityKey::of_symbol(view, symbol) else { continue };
+                    (key.name, initial.of_variable(symbol).map(|(_, value)| value))
+                }
+                (None, _) => continue,
+            };
+            let comments = comments.get_or_insert_with(|| DeclarationComments::new(tree));
+            let shape = entity.shape.as_ref().or(declaration.attributes.iter().find_map(Attribute::dimension));
+            declarations.push(MemberDeclaration {
+                key,
+                range: CodeRange::new(view.texts(), entity.name.span),
+                spelling: tree.spelling(id, entity.name).into_owned(),
+                comment: comments.describe(name, entity.name.span, declaration.entities.len() == 1),
+                initial: value.map(|value| value_text(tree, value)),
+                type_with_kind: has_kind_expression(declaration).then(|| written(tree, declaration.type_spec.span)),
+                shape: shape.map(|shape| written(tree, shape.span)),
+            });
+        }
+    }
+    declarations
+}
+
+/// Returns the Fortran text of a default value.
+pub(super) fn value_text(tree: &Tree, value: &Expression) -> String {
+    expression_text(value, &tree.names, Style::Fortran)
+}
+
+/// Returns `module::type` for a statement in the definition of a derived type.
+fn structure_name(view: &FileView<'_>, id: StatementId) -> Option<String> {
+    let (tree, resolved) = (view.tree(), view.names());
+    let ScopeKind::Type(construct) = resolved.scope_kind(resolved.scope_of(id)) else { return None };
+    let construct = &tree.constructs[construct];
+    let StatementKind::DerivedType { name, .. } = &tree.statements[*construct.headers.first()?].kind else {
+        return None;
+    };
+    let module = tree.module_name(construct.unit).map_or("", |module| tree.names.text(module));
+    Some(format!("{module}::{}", tree.names.text(name.name)))
+}
+
+fn is_module_variable(view: &FileView<'_>, symbol: SymbolId) -> bool {
+    let symbol = view.names().symbol(symbol);
+    symbol.use_associated && matches!(symbol.kind, SymbolKind::Variable)
+}
+
+fn initializer(entity: &Entity) -> Option<&Expression> {
+    if let Some(Initializer::Value(value)) = &entity.initial { Some(value) } else { None }
+}
+
+fn has_kind_expression(declaration: &TypeDeclaration) -> bool {
+    matches!(declaration.type_spec.kind, TypeSpecKind::Intrinsic { kind: Some(KindSelector::Kind(_)), .. })
+}
+
+/// Returns the first line of a span, which is all of it for any usual type or shape.
+fn written(tree: &Tree, span: Span) -> String {
+    let text = String::from_utf8_lossy(tree.source.texts.bytes(span));
+    text.split_once('\n').map_or_else(|| text.to_string(), |(first, _)| format!("{}…", first.trim_end()))
+}

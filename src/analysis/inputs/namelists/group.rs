@@ -1,0 +1,179 @@
+//! A namelist group and its members, as plain data that refers to no syntax tree.
+
+use std::fmt;
+use std::path::PathBuf;
+
+use serde::{Deserialize, Serialize};
+
+use super::key::EntityKey;
+use crate::analysis::inputs::data::NamelistVariable;
+use crate::analysis::inputs::expression::DataType;
+use crate::diagnostics::Location;
+use crate::source::{LineColumn, SourceTexts, Span};
+
+/// A namelist group of one scope, with the members that it has in any preprocessor branch.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct NamelistGroup {
+    /// The name, in lower case.
+    pub name: String,
+    /// The name in its first NAMELIST statement.
+    pub declaration: CodeRange,
+    /// The READ statements that use it.
+    pub reads: Vec<CodeRange>,
+    /// The variables, in the order of the NAMELIST statements.
+    pub members: Vec<GroupMember>,
+    /// Whether it may have further members, for example because a part of its declaration is in a missing file.
+    pub is_open: bool,
+}
+
+impl NamelistGroup {
+    /// Returns the variable or component that a path of lower-case names denotes, such as `["grid", "nx"]`.
+    pub fn member(&self, path: &[&str]) -> Option<&GroupMember> {
+        let (first, components) = path.split_first()?;
+        let variable = self.members.iter().find(|member| member.name == *first)?;
+        components.iter().try_fold(variable, |member, name| member.components.iter().find(|one| one.name == *name))
+    }
+
+    /// Adds the members that the group has in another preprocessor branch, or in a scope that extends it.
+    pub(super) fn merge(&mut self, other: &NamelistGroup) {
+        self.is_open |= other.is_open;
+        for member in &other.members {
+            match self.members.iter_mut().find(|known| known.name == member.name) {
+                Some(known) => known.merge(member),
+                None => self.members.push(member.clone()),
+            }
+        }
+    }
+
+    /// Returns the scalars and arrays of intrinsic type that the group consists of, for the reader of namelists.
+    pub(super) fn variables(&self) -> Vec<NamelistVariable> {
+        let mut variables = Vec::new();
+        self.members.iter().for_each(|member| member.add_variables("", &[], &[], &mut variables));
+        variables
+    }
+}
+
+/// A variable of a namelist group, or a component of one.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct GroupMember {
+    /// The name that a namelist file uses, in lower case.
+    pub name: String,
+    /// The name in the letter case of its declaration.
+    pub spelling: String,
+    /// The intrinsic type. It is absent for a structure, and if the type is unknown. An unknown kind is represented by
+    /// kind 8.
+    pub data_type: Option<DataType>,
+    /// The components of a structure. They are absent if the type is unknown or defines its own input.
+    pub components: Vec<GroupMember>,
+    /// The lower and upper bound of each dimension, where both are constant.
+    pub bounds: Vec<Option<(i64, i64)>>,
+    /// Whether it is ALLOCATABLE or a POINTER, so that the program chooses its bounds.
+    pub is_allocatable: bool,
+    /// The type for a reader, such as `real(8)` or `type(grid)`.
+    pub type_text: String,
+    /// The shape for a reader, such as `(0:1, 3)` or `(nz)`; empty for a scalar.
+    pub shape_text: String,
+    /// The Fortran text of its value before the READ: the initial value, or a constant that the reading procedure
+    /// assigns.
+    pub default: Option<String>,
+    /// The comment at its declaration; it may be empty.
+    pub comment: String,
+    /// Its name in its declaration. It is absent if the type is implicit or the declaration was not found.
+    pub declaration: Option<CodeRange>,
+    /// A use that the program certainly reaches, if nothing but the READ of this group defines the variable.
+    pub required_by: Option<CodeRange>,
+    /// The Fortran text of the conditions that the program places on its value.
+    pub conditions: Vec<String>,
+    /// The identity of the variable or component, under which other files describe it.
+    pub(super) key: Option<EntityKey>,
+    /// Whether it is a number whose declaration has no kind, or one that could not be evaluated.
+    pub(super) lacks_kind: bool,
+    /// Whether it is a variable that can be defined only by naming it.
+    pub(super) is_plain: bool,
+}
+
+impl GroupMember {
+    /// Returns the type with the shape, such as `real(8), dimension(:), allocatable`.
+    pub fn full_type(&self) -> String {
+        let shape = if self.shape_text.is_empty() { String::new() } else { format!(", dimension{}", self.shape_text) };
+        format!("{}{shape}{}", self.type_text, if self.is_allocatable { ", allocatable" } else { "" })
+    }
+
+    /// Returns whether a list of values for the whole member can be matched to types. That needs the types of all its
+    /// components, and their sizes.
+    pub(super) fn has_known_layout(&self) -> bool {
+        let is_known = |one: &GroupMember| one.has_known_layout() && one.bounds.iter().all(Option::is_some);
+        self.data_type.is_some() || (!self.components.is_empty() && self.components.iter().all(is_known))
+    }
+
+    fn add_variables(
+        &self,
+        prefix: &str,
+        outer_bounds: &[Option<(i64, i64)>],
+        outer_ranks: &[usize],
+        variables: &mut Vec<NamelistVariable>,
+    ) {
+        let name = format!("{prefix}{}", self.name);
+        let bounds = [outer_bounds, &self.bounds].concat();
+        let dimensions = [outer_ranks, &[self.bounds.len()]].concat();
+        for component in &self.components {
+            component.add_variables(&format!("{name}%"), &bounds, &dimensions, variables);
+        }
+        variables.extend(self.data_type.map(|data_type| NamelistVariable { name, data_type, bounds, dimensions }));
+    }
+
+    /// Generalises the member so that it accepts the values that it accepts in another preprocessor branch.
+    fn merge(&mut self, other: &GroupMember) {
+        let names = |member: &GroupMember| member.components.iter().map(|one| one.name.clone()).collect::<Vec<_>>();
+        if self.bounds.len() != other.bounds.len() || names(self) != names(other) {
+            (self.data_type, self.components) = (None, Vec::new());
+        }
+        self.data_type = self.data_type.zip(other.data_type).and_then(|(one, other)| common_type(one, other));
+        for (bounds, other) in self.bounds.iter_mut().zip(&other.bounds) {
+            *bounds = bounds.zip(*other).map(|(one, other)| (one.0.min(other.0), one.1.max(other.1)));
+        }
+        self.components.iter_mut().zip(&other.components).for_each(|(one, other)| one.merge(other));
+        self.is_plain &= other.is_plain;
+    }
+}
+
+/// Returns a type that has all values of two types, if they differ only in kind or length.
+fn common_type(one: DataType, other: DataType) -> Option<DataType> {
+    Some(match (one, other) {
+        (DataType::Integer(one), DataType::Integer(other)) => DataType::Integer(one.max(other)),
+        (DataType::Real(one), DataType::Real(other)) => DataType::Real(one.max(other)),
+        (DataType::Complex(one), DataType::Complex(other)) => DataType::Complex(one.max(other)),
+        (DataType::Logical(one), DataType::Logical(other)) => DataType::Logical(one.max(other)),
+        (DataType::Character(one), DataType::Character(other)) => {
+            DataType::Character(one.zip(other).map(|(one, other)| one.max(other)))
+        }
+        _ => return None,
+    })
+}
+
+/// A range in a source file, in a form that the cache can store. It is displayed as `file:line`.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct CodeRange {
+    path: PathBuf,
+    start: (u32, u32),
+    end: (u32, u32),
+}
+
+impl CodeRange {
+    pub(super) fn new(texts: &SourceTexts, span: Span) -> Self {
+        let (path, start, end) = texts.locate(span);
+        CodeRange { path: path.to_path_buf(), start: (start.line, start.column), end: (end.line, end.column) }
+    }
+
+    /// Converts the range to the location of a finding.
+    pub fn location(&self) -> Location {
+        let position = |(line, column)| LineColumn { line, column };
+        Location { path: self.path.clone(), start: position(self.start), end: position(self.end) }
+    }
+}
+
+impl fmt::Display for CodeRange {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}", self.path.strip_prefix(".").unwrap_or(&self.path).display(), self.start.0)
+    }
+}

@@ -1,0 +1,42 @@
+//! The identity of a group, a variable or a component across files and preprocessor branches.
+
+use std::path::PathBuf;
+
+use serde::{Deserialize, Serialize};
+
+use crate::names::{DerivedTypeTable, ScopeKind, SymbolId};
+use crate::workspace::FileView;
+
+/// The declaring file and the qualified name of an entity.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(super) struct EntityKey {
+    pub file: PathBuf,
+    /// `module::name`, `module::procedure::name` or `module::type%component`.
+    pub name: String,
+}
+
+impl EntityKey {
+    /// Returns the key of a symbol that a program unit declares or imports.
+    pub fn of_symbol(view: &FileView<'_>, symbol: SymbolId) -> Option<Self> {
+        let (tree, resolved) = (view.tree(), view.names());
+        if let Some(origin) = resolved.origin(tree, symbol) {
+            return Some(EntityKey { file: origin.file.into(), name: format!("{}::{}", origin.module, origin.name) });
+        }
+        let symbol = resolved.symbol(symbol);
+        let ScopeKind::Unit(unit) = resolved.scope_kind(symbol.scope) else { return None };
+        let name = format!("{}::{}", tree.unit_path(unit), tree.names.text(symbol.name));
+        Some(EntityKey { file: view.path().into(), name })
+    }
+
+    /// Returns the key of a component. A type outside modules can be used only in its own file.
+    pub fn of_component(view: &FileView<'_>, structure: &DerivedTypeTable, component: &str) -> Self {
+        let module = structure.module.as_deref().unwrap_or_default();
+        let file = view.names().file_of_module(module).unwrap_or(view.path());
+        EntityKey { file: file.into(), name: format!("{module}::{}%{component}", structure.name) }
+    }
+
+    /// Returns the entity's own name. For a variable that USE renames, this is the name that gfortran reads.
+    pub fn last_name(&self) -> &str {
+        self.name.rsplit([':', '%']).next().unwrap_or_default()
+    }
+}

@@ -1,0 +1,84 @@
+//! Converts the symbol of a variable to a member of a group, with its type, bounds and components.
+
+use super::group::GroupMember;
+use super::key::EntityKey;
+use crate::analysis::inputs::expression::DataType;
+use crate::analysis::inputs::lower::data_type;
+use crate::limits;
+use crate::names::{BaseType, DerivedTypeTable, Shape, SymbolId, SymbolKind, SymbolType};
+use crate::workspace::FileView;
+
+/// The maximum depth of nested structures whose components are listed.
+const MAX_DEPTH: usize = 6;
+
+/// Describes a variable as far as name resolution knows it. Its declaration adds the rest later.
+pub(super) fn member(view: &FileView<'_>, id: SymbolId) -> GroupMember {
+    let symbol = view.names().symbol(id);
+    let key = EntityKey::of_symbol(view, id);
+    let name = key.as_ref().map_or(view.tree().names.text(symbol.name), EntityKey::last_name);
+    let type_ = symbol.type_.filter(|_| matches!(symbol.kind, SymbolKind::Variable) && !symbol.is_doubtful);
+    let member = typed(view, name, type_, symbol.shape.as_ref(), 0);
+    let has_aliases = symbol.in_common || symbol.equivalenced || symbol.is_target || symbol.is_pointer;
+    let is_plain = member.data_type.is_some() && !(has_aliases || symbol.is_dummy || symbol.is_volatile);
+    GroupMember { key, is_plain, is_allocatable: symbol.is_allocatable || symbol.is_pointer, ..member }
+}
+
+fn typed(
+    view: &FileView<'_>,
+    name: &str,
+    type_: Option<SymbolType>,
+    shape: Option<&Shape>,
+    depth: usize,
+) -> GroupMember {
+    let dimension = |shape: &Shape, at: u8| shape.bounds.get(usize::from(at)).and_then(|one| one.lower.zip(one.upper));
+    let bounds = shape.map_or(Vec::new(), |shape| (0..shape.rank).map(|at| dimension(shape, at)).collect());
+    let data_type = type_.and_then(data_type);
+    let structure = type_.and_then(|type_| view.names().derived_type(type_.derived()?));
+    let is_polymorphic = type_.is_some_and(|type_| matches!(type_.base, BaseType::Class(_)));
+    let components = structure.filter(|_| !is_polymorphic).and_then(|structure| components(view, structure, depth));
+    let type_text = match (data_type, structure) {
+        (Some(data_type), _) => data_type.to_string(),
+        (None, Some(structure)) => format!("type({})", structure.name),
+        (None, None) => "unknown type".to_owned(),
+    };
+    let has_default_kind = matches!(data_type, Some(DataType::Integer(4) | DataType::Real(4) | DataType::Complex(4)));
+    GroupMember {
+        name: name.to_owned(),
+        spelling: name.to_owned(),
+        data_type,
+        components: components.unwrap_or_default(),
+        type_text,
+        shape_text: shape_text(&bounds),
+        bounds,
+        lacks_kind: has_default_kind && type_.is_some_and(|type_| type_.kind.is_none()),
+        ..GroupMember::default()
+    }
+}
+
+/// Returns the components of a structure, unless some are unknown or a procedure of the type may read them. Such a
+/// procedure is required if there are pointer or allocatable components (Fortran 2023, 12.6.4.7).
+fn components(view: &FileView<'_>, structure: &DerivedTypeTable, depth: usize) -> Option<Vec<GroupMember>> {
+    let is_plain = !structure.is_open && structure.parent.is_none() && structure.bindings.is_empty();
+    if !is_plain || limits::reached!(MAX_DEPTH, depth >= MAX_DEPTH) {
+        return None;
+    }
+    let mut members = Vec::new();
+    for component in &structure.components {
+        if component.properties.pointer || component.properties.allocatable || component.is_procedure {
+            return None;
+        }
+        let member = typed(view, &component.name, component.type_, component.shape.as_ref(), depth + 1);
+        members.push(GroupMember { key: Some(EntityKey::of_component(view, structure, &component.name)), ..member });
+    }
+    Some(members)
+}
+
+fn shape_text(bounds: &[Option<(i64, i64)>]) -> String {
+    let dimension = |bounds: &Option<(i64, i64)>| match bounds {
+        Some((1, upper)) => upper.to_string(),
+        Some((lower, upper)) => format!("{lower}:{upper}"),
+        None => ":".to_owned(),
+    };
+    let dimensions: Vec<String> = bounds.iter().map(dimension).collect();
+    if dimensions.is_empty() { String::new() } else { format!("({})", dimensions.join(", ")) }
+}

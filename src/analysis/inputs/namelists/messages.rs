@@ -1,0 +1,149 @@
+//! The wording of the findings in a namelist file.
+
+use std::ops::Range;
+
+use super::catalogue::Catalogue;
+use super::group::{CodeRange, GroupMember, NamelistGroup};
+use super::outline::{OutlineAssignment, OutlineGroup};
+use crate::analysis::inputs::check::{FactKind, fault_message, nearest_name};
+use crate::analysis::inputs::data::{DataPosition, NamelistVariable, quoted};
+use crate::analysis::inputs::expression::DataType;
+use crate::analysis::inputs::rules;
+use crate::diagnostics::{Finding, Location, Severity};
+use crate::source::SourceText;
+
+/// The maximum number of other groups that are named for a misplaced variable.
+const MAX_OTHER_GROUPS: usize = 3;
+
+/// Builds the findings for one file. Ranges are byte offsets into its text.
+#[derive(Clone, Copy)]
+pub(super) struct FileMessages<'t> {
+    pub text: &'t SourceText,
+}
+
+impl FileMessages<'_> {
+    pub fn position(self, offset: usize) -> DataPosition {
+        let line = self.text.line_at(offset as u32);
+        DataPosition { line, column: offset as u32 - self.text.line_start(line) + 1 }
+    }
+
+    fn location(self, range: &Range<usize>) -> Location {
+        let position = |offset: usize| self.text.line_column(offset.min(self.text.bytes.len()) as u32);
+        Location { path: self.text.path.clone(), start: position(range.start), end: position(range.end) }
+    }
+
+    fn written(self, range: &Range<usize>) -> String {
+        quoted(self.text.bytes.get(range.clone()).unwrap_or_default())
+    }
+
+    /// Reports a fault that the reader found. The message quotes `found`, or else the text of the range.
+    pub fn fault(self, group: &NamelistGroup, kind: &FactKind, range: &Range<usize>, found: Option<&str>) -> Finding {
+        let (rule, message) = fault_message(kind, &found.map_or_else(|| self.written(range), str::to_owned));
+        let mut finding = Finding::new(rule, self.location(range), message);
+        if let FactKind::NotAValue(name, _) | FactKind::Subscript(name, _) | FactKind::Overflows(name, ..) = kind
+            && let Some(member) = group.member(&name.split('%').collect::<Vec<_>>())
+        {
+            let place = member.declaration.as_ref().map_or(String::new(), |range| format!(" ({range})"));
+            finding.remark(format!("'{}' is {}{place}", member.spelling, member.full_type()));
+        }
+        if let FactKind::NotAValue(_, Some(DataType::Character(_))) = kind {
+            finding.help("enclose the string in quotes");
+        } else if let FactKind::Overflows(.., false) = kind {
+            finding.severity = Severity::Warning;
+        }
+        with_read(finding, group)
+    }
+
+    /// Reports an invalid value that the runtime skips without an error.
+    pub fn ignored_value(self, group: &NamelistGroup, variable: &NamelistVariable, range: &Range<usize>) -> Finding {
+        let kind = FactKind::NotAValue(variable.name.clone(), Some(variable.data_type));
+        let mut finding = self.fault(group, &kind, range, None);
+        finding.remark("gfortran skips this value without an error, so the variable is not set");
+        finding.severity = Severity::Warning;
+        finding
+    }
+
+    /// Reports a variable or component that the group does not have.
+    pub fn unknown_variable(self, catalogue: &Catalogue, group: &NamelistGroup, entry: &OutlineAssignment) -> Finding {
+        let path = entry.path();
+        let known = (1..path.len()).take_while(|&length| group.member(&path[..length]).is_some()).count();
+        let (unknown, parent) = (&entry.names[known], group.member(&path[..known]));
+        let range = entry.range.start..unknown.range.end;
+        let (rule, message) = fault_message(&FactKind::UnknownName(group.name.clone(), None), &self.written(&range));
+        let mut finding = Finding::new(rule, self.location(&range), message);
+        let owners = catalogue.groups().iter().filter(|other| parent.is_none() && other.member(&path[..1]).is_some());
+        let mut owners: Vec<String> = owners.map(|other| format!("'{}'", other.name)).collect();
+        owners.dedup();
+        let siblings = parent.map_or(&group.members, |parent| &parent.components);
+        if owners.len() > MAX_OTHER_GROUPS {
+            finding.remark(format!("It belongs to {} other groups, such as {}", owners.len(), owners[0]));
+        } else if !owners.is_empty() {
+            finding.remark(format!("It belongs to the group {}", owners.join(" or ")));
+        } else if let Some(name) = nearest_name(&unknown.text, &mut siblings.iter().map(|one| one.spelling.as_str())) {
+            finding.replace(self.location(&unknown.range), name);
+        }
+        finding.remark(format!("The group is declared at {}", group.declaration));
+        with_read(finding, group)
+    }
+
+    /// Reports a string without a closing quote. It is an error if the READ `fails`.
+    pub fn unclosed_string(self, entry: &OutlineAssignment, string: &Range<usize>, fails: bool) -> Finding {
+        let message = format!("The string for '{}' has no closing quote", entry.path().join("%"));
+        let mut finding = Finding::new(&rules::NOT_A_VALUE_OF_ITS_TYPE, self.location(string), message);
+        if !fails {
+            finding.remark("It extends to the next quote, so the entries before that quote are not read");
+            finding.severity = Severity::Warning;
+        }
+        finding.help("close the string, and double any quote inside it");
+        finding
+    }
+
+    /// Reports a `/` that is meant as part of a value.
+    pub fn slash_in_value(self, entry: &OutlineAssignment, slash: &Range<usize>) -> Finding {
+        let message = format!("The '/' in the value of '{}' ends the group", entry.path().join("%"));
+        let mut finding = Finding::new(&rules::NOT_A_VALUE_OF_ITS_TYPE, self.location(slash), message);
+        finding.remark("The rest of the group is not read");
+        finding.help("enclose a path in quotes, and write a fraction as a decimal number");
+        finding.severity = Severity::Warning;
+        finding
+    }
+
+    /// Reports a group without a terminator, at the next group or at the end of the file.
+    pub fn unclosed_group(self, group: &OutlineGroup) -> Finding {
+        let end = group.range.end;
+        let next = if end < self.text.bytes.len() { "the next group" } else { "the end of the file" };
+        let message = format!("The namelist group '{}' is not closed before {next}", group.name.text);
+        let mut finding = Finding::new(&rules::DATA_ENDS_EARLY, self.location(&(end..end + 1)), message);
+        finding.cite(self.location(&group.name.range), "the group begins here");
+        finding.help("end the group with '/'");
+        finding
+    }
+
+    /// Reports a group that no READ statement uses.
+    pub fn unknown_group(self, catalogue: &Catalogue, group: &OutlineGroup) -> Finding {
+        let location = self.location(&group.name.range);
+        let message = format!("No READ statement uses the namelist group '{}'", group.name.text);
+        let mut finding = Finding::new(&rules::UNKNOWN_NAMELIST_GROUP, location.clone(), message);
+        if let Some(name) = nearest_name(&group.name.text, &mut catalogue.groups().iter().map(|one| one.name.as_str()))
+        {
+            finding.replace(location, name);
+        }
+        finding
+    }
+
+    /// Reports a variable that the program uses although nothing sets it.
+    pub fn undefined_variable(self, group: &OutlineGroup, member: &GroupMember, used: &CodeRange) -> Finding {
+        let message =
+            format!("'{}' has no default, and the group '{}' does not set it", member.spelling, group.name.text);
+        let mut finding = Finding::new(&rules::NAMELIST_VARIABLE_UNDEFINED, self.location(&group.name.range), message);
+        finding.remark(format!("The program uses its value at {used}"));
+        finding
+    }
+}
+
+fn with_read(mut finding: Finding, group: &NamelistGroup) -> Finding {
+    if let Some(read) = group.reads.first() {
+        finding.record("read", &read.to_string());
+    }
+    finding
+}

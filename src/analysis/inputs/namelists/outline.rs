@@ -1,0 +1,237 @@
+//! The outline of a namelist file: its groups and their assignments, found without knowing any declaration.
+//!
+//! The outline accepts any text, including a file that is being typed. It does not judge values; the reader in
+//! [`data`](crate::analysis::inputs::data) does that. All ranges are byte offsets into the text.
+
+use std::ops::Range;
+
+/// The groups of a namelist file.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct NamelistOutline {
+    /// The groups, in the order of the file.
+    pub groups: Vec<OutlineGroup>,
+}
+
+/// One occurrence of a group in a file.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct OutlineGroup {
+    /// The name, without its `&` or `$`.
+    pub name: OutlineName,
+    /// The text from the `&` to the end of the terminator. An unclosed group extends to the next group, or to the end
+    /// of the file.
+    pub range: Range<usize>,
+    /// The terminator: `/`, `&end`, `$end`, or a `&` or `$` on a line of its own. It is absent if the group is not
+    /// closed.
+    pub terminator: Option<Range<usize>>,
+    /// The assignments, in order.
+    pub assignments: Vec<OutlineAssignment>,
+    /// The comment lines that begin with `#`. The runtime rejects them, but some programs remove them first.
+    pub hash_comments: Vec<Range<usize>>,
+}
+
+/// A designator, its `=` and its values.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct OutlineAssignment {
+    /// The name of the variable, followed by the names of its components.
+    pub names: Vec<OutlineName>,
+    /// The text from the first name up to the next assignment or the terminator.
+    pub range: Range<usize>,
+    /// The values as they are written. `3*1.0` is one value, and null values are omitted.
+    pub values: Vec<Range<usize>>,
+    /// The rest of the line from the opening quote of a string whose closing quote seems to be missing.
+    pub unclosed_string: Option<Range<usize>>,
+}
+
+impl OutlineAssignment {
+    /// Returns the lower-case names of the variable and its components.
+    pub fn path(&self) -> Vec<&str> {
+        self.names.iter().map(|name| name.text.as_str()).collect()
+    }
+}
+
+/// A name in a namelist file.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct OutlineName {
+    /// The name in lower case.
+    pub text: String,
+    /// Its position.
+    pub range: Range<usize>,
+}
+
+impl NamelistOutline {
+    /// Finds the groups of a text. A group begins with `&name` or `$name` at the start of a line, or directly after the
+    /// previous group. Other text between groups is ignored, as the runtime ignores it.
+    pub fn new(text: &[u8]) -> Self {
+        let scanner = OutlineScanner { text };
+        let mut groups = Vec::new();
+        let mut at = if text.starts_with("\u{feff}".as_bytes()) { 3 } else { 0 };
+        while at < text.len() {
+            at = scanner.skip_blanks(at);
+            match scanner.group_name(at) {
+                Some(name) => {
+                    let group = scanner.group(name);
+                    at = group.range.end;
+                    groups.push(group);
+                }
+                None => at = scanner.line_end(at) + 1,
+            }
+        }
+        NamelistOutline { groups }
+    }
+}
+
+/// Recognises the parts of a namelist file. Each method takes the offset at which a part may begin.
+#[derive(Clone, Copy)]
+struct OutlineScanner<'t> {
+    text: &'t [u8],
+}
+
+impl OutlineScanner<'_> {
+    fn byte(self, at: usize) -> Option<u8> {
+        self.text.get(at).copied()
+    }
+
+    /// Returns the offset of the first byte from `at` on that fails a test, or the end of the text.
+    fn skip(self, at: usize, test: fn(u8) -> bool) -> usize {
+        at + self.text.iter().skip(at).take_while(|&&byte| test(byte)).count()
+    }
+
+    fn skip_blanks(self, at: usize) -> usize {
+        self.skip(at, is_blank)
+    }
+
+    fn line_end(self, at: usize) -> usize {
+        self.skip(at, |byte| byte != b'\n')
+    }
+
+    fn starts_line(self, at: usize) -> bool {
+        self.text[..at].iter().rev().find(|&&byte| !is_blank(byte)).is_none_or(|&byte| byte == b'\n')
+    }
+
+    fn name(self, at: usize) -> Option<OutlineName> {
+        self.byte(at).filter(|&byte| byte.is_ascii_alphabetic() || byte == b'_')?;
+        let range = at..self.skip(at, |byte| byte.is_ascii_alphanumeric() || byte == b'_' || byte == b'$');
+        Some(OutlineName { text: String::from_utf8_lossy(&self.text[range.clone()]).to_ascii_lowercase(), range })
+    }
+
+    /// Recognises `&name` or `$name`, other than `&end`.
+    fn group_name(self, at: usize) -> Option<OutlineName> {
+        self.byte(at).filter(|byte| matches!(byte, b'&' | b'$'))?;
+        self.name(at + 1).filter(|name| name.text != "end" && self.byte(name.range.end).is_none_or(ends_word))
+    }
+
+    /// Recognises a terminator, and returns its end.
+    fn terminator(self, at: usize) -> Option<usize> {
+        match (self.byte(at)?, self.name(at + 1)) {
+            (b'/', _) => Some(at + 1),
+            (b'&' | b'$', Some(name)) => (name.text == "end").then_some(name.range.end),
+            (b'&' | b'$', None) => {
+                let ends_line = matches!(self.byte(self.skip_blanks(at + 1)), None | Some(b'\n'));
+                (ends_line && self.starts_line(at)).then_some(at + 1)
+            }
+            _ => None,
+        }
+    }
+
+    fn group(self, name: OutlineName) -> OutlineGroup {
+        let (start, mut at) = (name.range.start - 1, name.range.end);
+        let (mut assignments, mut hash_comments) = (Vec::<OutlineAssignment>::new(), Vec::new());
+        while let Some(byte) = self.byte(at) {
+            if self.terminator(at).is_some() || (self.group_name(at).is_some() && self.starts_line(at)) {
+                break;
+            } else if byte == b'!' {
+                at = self.line_end(at);
+            } else if byte == b'#' && self.starts_line(at) {
+                hash_comments.push(at..self.line_end(at));
+                at = self.line_end(at);
+            } else if ends_word(byte) {
+                at += 1;
+            } else if let Some((names, end)) = self.designator(at) {
+                assignments.last_mut().into_iter().for_each(|previous| previous.range.end = at);
+                assignments.push(OutlineAssignment {
+                    names,
+                    range: at..end,
+                    values: Vec::new(),
+                    unclosed_string: None,
+                });
+                at = end;
+            } else {
+                let (end, unclosed_string) = self.value(at);
+                if let Some(assignment) = assignments.last_mut() {
+                    assignment.values.push(at..end);
+                    assignment.unclosed_string = assignment.unclosed_string.take().or(unclosed_string);
+                }
+                at = end;
+            }
+        }
+        assignments.last_mut().into_iter().for_each(|last| last.range.end = at);
+        let terminator = self.terminator(at).map(|end| at..end);
+        let range = start..terminator.as_ref().map_or(at, |terminator| terminator.end);
+        OutlineGroup { name, range, terminator, assignments, hash_comments }
+    }
+
+    /// Recognises a designator that is followed by `=`. Returns its names and the offset after the `=`.
+    fn designator(self, mut at: usize) -> Option<(Vec<OutlineName>, usize)> {
+        let mut names = Vec::new();
+        loop {
+            let name = self.name(at)?;
+            at = self.skip_blanks(name.range.end);
+            names.push(name);
+            while self.byte(at) == Some(b'(') {
+                let closing = self.skip(at, |byte| !matches!(byte, b')' | b'=' | b'\n'));
+                at = self.skip_blanks(closing + usize::from(self.byte(closing) == Some(b')')));
+            }
+            if self.byte(at) != Some(b'%') {
+                let sign = self.skip(at, |byte| byte.is_ascii_whitespace());
+                return (self.byte(sign) == Some(b'=')).then_some((names, sign + 1));
+            }
+            at += 1;
+        }
+    }
+
+    /// Returns the end of a value, which is at least one byte long, and its range if it is an unclosed string.
+    fn value(self, at: usize) -> (usize, Option<Range<usize>>) {
+        let digits_end = self.skip(at, |byte| byte.is_ascii_digit());
+        let start = if digits_end > at && self.byte(digits_end) == Some(b'*') { digits_end + 1 } else { at };
+        let word_end = |from| self.skip(from, |byte| !ends_word(byte));
+        match self.byte(start) {
+            Some(quote @ (b'\'' | b'"')) => match self.string_end(start, quote) {
+                Some(end) => (end, None),
+                None => {
+                    let end = start + self.text[start..self.line_end(start)].trim_ascii_end().len();
+                    // A group that is written on one line keeps its terminator.
+                    let end = if self.text[start..end].ends_with(b" /") { end - 2 } else { end };
+                    (end, Some(start..end))
+                }
+            },
+            Some(b'(') => (word_end(self.skip(start, |byte| !matches!(byte, b')' | b'\n' | b'/'))), None),
+            _ => (word_end(start), None),
+        }
+    }
+
+    /// Returns the offset after a string. Returns `None` if the next quote is missing or seems to open another string.
+    fn string_end(self, start: usize, quote: u8) -> Option<usize> {
+        let mut closing = start + 1;
+        loop {
+            closing += memchr::memchr(quote, self.text.get(closing..)?)?;
+            if self.byte(closing + 1) != Some(quote) {
+                break;
+            }
+            closing += 2;
+        }
+        // A string may continue over several lines, but hardly over a line that begins like an entry of a namelist.
+        let swallows_entry = memchr::memchr_iter(b'\n', &self.text[start..closing]).any(|line_feed| {
+            let first = self.skip_blanks(start + line_feed + 1);
+            self.designator(first).is_some() || self.group_name(first).is_some()
+        });
+        (!swallows_entry && self.byte(closing + 1).is_none_or(ends_word)).then_some(closing + 1)
+    }
+}
+
+fn is_blank(byte: u8) -> bool {
+    matches!(byte, b' ' | b'\t' | b'\r')
+}
+
+fn ends_word(byte: u8) -> bool {
+    is_blank(byte) || matches!(byte, b'\n' | b',' | b';' | b'/' | b'!')
+}

@@ -1,0 +1,159 @@
+//! Reads one group of a file with one declaration of it, and reports the faults.
+//!
+//! The reader in [`data`](crate::analysis::inputs::data) models gfortran's runtime, and decides what is a fault. It
+//! gets a copy of the group in which the text that it must not judge is replaced by blanks, so positions are unchanged.
+
+use std::ops::Range;
+
+use super::catalogue::Catalogue;
+use super::given::GivenValue;
+use super::group::NamelistGroup;
+use super::messages::FileMessages;
+use super::outline::{OutlineAssignment, OutlineGroup};
+use crate::analysis::inputs::check::FactKind;
+use crate::analysis::inputs::data::{
+    Cursor, DataPosition, GroupEnd, GroupRead, NamelistEvent, NamelistVariable, Scanned, read_group,
+};
+use crate::diagnostics::{Finding, Severity};
+
+/// The result of reading a group.
+#[derive(Default)]
+pub(super) struct GroupReading {
+    /// The findings, each with the index of its assignment. A fault before the first assignment has no index.
+    pub faults: Vec<(Option<usize>, Finding)>,
+    pub values: Vec<GivenValue>,
+    /// The number of written values that were skipped because their types are unknown.
+    pub skipped_values: usize,
+}
+
+impl GroupReading {
+    /// Returns the number of faults that make the READ fail.
+    pub fn errors(&self) -> usize {
+        self.faults.iter().filter(|(_, finding)| finding.severity == Severity::Error).count()
+    }
+}
+
+/// A group of a file, and one NAMELIST statement that may read it.
+pub(super) struct GroupMatch<'m> {
+    pub catalogue: &'m Catalogue,
+    pub messages: FileMessages<'m>,
+    pub written: &'m OutlineGroup,
+    pub declared: &'m NamelistGroup,
+    pub decimal_comma: bool,
+}
+
+impl GroupMatch<'_> {
+    /// Reads the group.
+    pub fn read(&self) -> GroupReading {
+        let variables = self.declared.variables();
+        let mut reading = GroupReading::default();
+        let mut copy = self.filtered_copy();
+        for assignment in self.written.assignments.iter().filter(|assignment| !self.is_checkable(assignment)) {
+            reading.skipped_values += assignment.values.len();
+            self.blank(&mut copy, &assignment.range);
+        }
+        for (index, assignment) in self.written.assignments.iter().enumerate() {
+            let Some(string) = &assignment.unclosed_string else { continue };
+            // The next quote may happen to close the string in a way that the runtime accepts.
+            let outcome = self.scan(&copy, &variables, &mut |_| {});
+            let fails = outcome.fails.is_some() || outcome.end != GroupEnd::Complete;
+            reading.faults.push((Some(index), self.messages.unclosed_string(assignment, string, fails)));
+            self.blank(&mut copy, &assignment.range);
+        }
+        let line_ends = memchr::memchr_iter(b'\n', &copy).map(|line_feed| line_feed + 1);
+        let line_starts: Vec<usize> = std::iter::once(0).chain(line_ends).collect();
+        let offset = |place: DataPosition| {
+            let line_start = line_starts.get(place.line as usize - 1).map_or(copy.len(), |start| *start);
+            (self.written.range.start + line_start + place.column as usize - 1).min(self.written.range.end)
+        };
+        self.scan(&copy, &variables, &mut |event| self.record(&event, &variables, &offset, &mut reading));
+        reading
+    }
+
+    fn scan(&self, copy: &[u8], variables: &[NamelistVariable], meet: &mut dyn FnMut(NamelistEvent)) -> GroupRead {
+        read_group(&mut Cursor::new(copy), &self.written.name.text, variables, self.decimal_comma, meet)
+    }
+
+    /// Returns the text of the group as a program that filters its input passes it to the runtime.
+    fn filtered_copy(&self) -> Vec<u8> {
+        let OutlineGroup { range, terminator, hash_comments, .. } = self.written;
+        let end = terminator.as_ref().map_or(range.end, |terminator| terminator.start);
+        let mut copy = self.messages.text.bytes[range.start..end].to_vec();
+        hash_comments.iter().for_each(|comment| self.blank(&mut copy, comment));
+        copy.extend_from_slice(if terminator.is_some() { b"/\n" } else { b"\n/\n" });
+        copy
+    }
+
+    fn blank(&self, copy: &mut [u8], range: &Range<usize>) {
+        let start = self.written.range.start;
+        copy[range.start - start..range.end - start]
+            .iter_mut()
+            .filter(|byte| **byte != b'\n')
+            .for_each(|byte| *byte = b' ');
+    }
+
+    /// Returns whether the declarations suffice to judge an assignment.
+    fn is_checkable(&self, assignment: &OutlineAssignment) -> bool {
+        let path = assignment.path();
+        let known = (1..=path.len()).rev().find_map(|length| Some((length, self.declared.member(&path[..length])?)));
+        match known {
+            None => !self.declared.is_open,
+            Some((length, member)) if length == path.len() => member.has_known_layout(),
+            Some((_, member)) => member.data_type.is_some() || !member.components.is_empty(),
+        }
+    }
+
+    /// Records the value or the fault of an event. `offset` maps a position in the copy to an offset in the file.
+    fn record(
+        &self,
+        event: &NamelistEvent,
+        variables: &[NamelistVariable],
+        offset: &dyn Fn(DataPosition) -> usize,
+        reading: &mut GroupReading,
+    ) {
+        let assignments = &self.written.assignments;
+        let assignment_at = |at: usize| assignments.partition_point(|one| one.range.start <= at).checked_sub(1);
+        let range_at = |at: usize, length: usize| {
+            let values = assignment_at(at).map_or(&[][..], |index| &assignments[index].values);
+            let value = values.get(values.partition_point(|value| value.end <= at)).filter(|value| value.start <= at);
+            at..value.map_or(at + length, |value| value.end)
+        };
+        if let Some((place, found, kind)) = FactKind::of_event(event, &self.declared.name, variables) {
+            // Repeated values that are left over are noticed only after the separator, at the next assignment.
+            let at = offset(place);
+            let index = assignment_at(if found.is_empty() { at.saturating_sub(1) } else { at });
+            let assignment = index.map(|index| &assignments[index]);
+            let finding = match (&kind, assignment) {
+                (FactKind::UnknownName(..), Some(assignment)) if assignment.range.start == at => {
+                    self.messages.unknown_variable(self.catalogue, self.declared, assignment)
+                }
+                (FactKind::Subscript(_, true), Some(OutlineAssignment { values, .. })) if found.is_empty() => {
+                    let repeated = values.iter().rfind(|value| value.start < at).map_or(at..at, Range::clone);
+                    self.messages.fault(self.declared, &kind, &repeated, None)
+                }
+                _ => self.messages.fault(self.declared, &kind, &range_at(at, found.len()), Some(&found)),
+            };
+            reading.faults.push((index, finding));
+        } else if let NamelistEvent::Ignored(variable, fault) = event {
+            let range = range_at(offset(fault.place), fault.text.len());
+            let finding = self.messages.ignored_value(self.declared, &variables[*variable], &range);
+            reading.faults.push((assignment_at(range.start), finding));
+        } else if let NamelistEvent::Value(element, Scanned::Value(field)) = event {
+            let (variable, range) = (&variables[element.variable], range_at(offset(field.place), 0));
+            let index = assignment_at(range.start);
+            let place = self.messages.position(range.start);
+            if field.loss.is_some() && reading.values.last().is_none_or(|previous| previous.place != place) {
+                let kind = FactKind::Overflows(variable.name.clone(), Some(variable.data_type), false);
+                reading.faults.push((index, self.messages.fault(self.declared, &kind, &range, None)));
+            }
+            reading.values.push(GivenValue {
+                name: variable.name.clone(),
+                number: element.number,
+                substring: element.substring,
+                value: field.value.clone(),
+                place,
+                range,
+            });
+        }
+    }
+}

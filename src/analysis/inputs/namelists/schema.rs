@@ -1,0 +1,106 @@
+//! The reference table of a catalogue as JSON Schema (draft 2020-12).
+//!
+//! The schema describes an object with one property for each group. An array is a flat list in array element order, in
+//! which `null` leaves an element unchanged.
+
+use serde_json::{Map, Value, json};
+
+use super::catalogue::Catalogue;
+use super::group::{GroupMember, NamelistGroup};
+use super::table::origin;
+use crate::analysis::inputs::expression::DataType;
+use crate::analysis::inputs::lower::character;
+use crate::diagnostics::counts::capitalised;
+
+/// Builds the schema of the namelist files of a project.
+pub fn reference_schema(catalogue: &Catalogue) -> Value {
+    let mut properties = Map::new();
+    for groups in catalogue.groups().chunk_by(|one, next| one.name == next.name) {
+        let schema = match groups {
+            [only] => group_schema(only),
+            _ => json!({ "anyOf": groups.iter().map(group_schema).collect::<Vec<_>>() }),
+        };
+        properties.insert(groups[0].name.clone(), schema);
+    }
+    json!({
+        "$schema": "https://json-schema.org/draft/2020-12/schema",
+        "title": "Namelist groups",
+        "type": "object",
+        "properties": properties,
+    })
+}
+
+fn group_schema(group: &NamelistGroup) -> Value {
+    let required = group.members.iter().filter(|member| member.required_by.is_some());
+    let mut schema = object_schema(&group.members);
+    schema["description"] = capitalised(&origin(group)).into();
+    schema["additionalProperties"] = group.is_open.into();
+    schema["required"] = required.map(|member| member.name.as_str()).collect();
+    schema
+}
+
+fn object_schema(members: &[GroupMember]) -> Value {
+    let properties: Map<_, _> = members.iter().map(|member| (member.name.clone(), member_schema(member))).collect();
+    json!({ "type": "object", "properties": properties, "additionalProperties": false })
+}
+
+fn member_schema(member: &GroupMember) -> Value {
+    let mut schema = match member.data_type {
+        Some(DataType::Integer(_)) => json!({ "type": "integer" }),
+        Some(DataType::Real(_)) => json!({ "type": "number" }),
+        Some(DataType::Complex(_)) => {
+            json!({ "type": "array", "items": { "type": "number" }, "minItems": 2, "maxItems": 2 })
+        }
+        Some(DataType::Logical(_)) => json!({ "type": "boolean" }),
+        Some(DataType::Character(None)) => json!({ "type": "string" }),
+        Some(DataType::Character(Some(length))) => json!({ "type": "string", "maxLength": length }),
+        None if member.components.is_empty() => json!({}),
+        None => object_schema(&member.components),
+    };
+    if !member.bounds.is_empty() {
+        schema = json!({ "type": "array", "items": { "anyOf": [schema, { "type": "null" }] } });
+        if let Some(size) = size(member) {
+            schema["maxItems"] = size.into();
+        }
+    } else if let Some(default) = literal_default(member) {
+        schema["default"] = default;
+    }
+    schema["x-type"] = member.full_type().into();
+    if let Some(default) = &member.default {
+        schema["x-default"] = default.as_str().into();
+    }
+    if !member.comment.is_empty() {
+        schema["description"] = member.comment.as_str().into();
+    }
+    if !member.conditions.is_empty() {
+        schema["x-requires"] = member.conditions.as_slice().into();
+    }
+    schema
+}
+
+fn size(member: &GroupMember) -> Option<i64> {
+    member.bounds.iter().try_fold(1_i64, |size, bounds| {
+        let (lower, upper) = (*bounds)?;
+        size.checked_mul(upper.checked_sub(lower)?.checked_add(1)?.max(0))
+    })
+}
+
+/// Converts the default of a scalar, if it is a literal constant.
+fn literal_default(member: &GroupMember) -> Option<Value> {
+    let text = member.default.as_deref()?;
+    let is_kind = |kind: &str| kind.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
+    let without_kind = text.split_once('_').filter(|(_, kind)| is_kind(kind)).map_or(text, |(value, _)| value);
+    match member.data_type? {
+        DataType::Integer(_) => without_kind.parse::<i64>().ok().map(Value::from),
+        DataType::Real(_) => {
+            serde_json::Number::from_f64(without_kind.replace('d', "e").parse().ok()?).map(Value::from)
+        }
+        DataType::Logical(_) => {
+            without_kind.strip_prefix('.')?.strip_suffix('.')?.parse::<bool>().ok().map(Value::from)
+        }
+        DataType::Character(_) if text.starts_with(['\'', '"']) && !text.contains(" // ") => {
+            Some(String::from_utf8_lossy(&character(text)?).trim_end().into())
+        }
+        DataType::Character(_) | DataType::Complex(_) => None,
+    }
+}

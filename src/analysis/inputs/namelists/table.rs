@@ -1,0 +1,79 @@
+//! The reference table of a catalogue, as plain text and as Markdown.
+
+use std::fmt::Write;
+
+use super::catalogue::Catalogue;
+use super::group::{GroupMember, NamelistGroup};
+
+/// The width up to which a column of the text table is padded. A longer cell moves only the rest of its own row.
+const MAX_COLUMN_WIDTH: usize = 32;
+
+/// The row of a variable or a component.
+struct ReferenceRow<'m> {
+    /// The name with those of the enclosing structures, its type and its default.
+    cells: [String; 3],
+    member: &'m GroupMember,
+}
+
+/// Formats the groups of a catalogue for a terminal.
+pub fn reference_text(catalogue: &Catalogue) -> String {
+    let mut text = String::new();
+    for group in catalogue.groups() {
+        let _ = writeln!(text, "{}&{}  {}", if text.is_empty() { "" } else { "\n" }, group.name, origin(group));
+        let rows = rows(group);
+        let width = |column: usize| {
+            let widths = rows.iter().map(|row| row.cells[column].chars().count());
+            widths.filter(|&width| width <= MAX_COLUMN_WIDTH).max().unwrap_or(0)
+        };
+        let (names, types, defaults) = (width(0), width(1), width(2));
+        for ReferenceRow { cells: [name, type_, default], member } in &rows {
+            let line = format!("  {name:names$}  {type_:types$}  {default:defaults$}  {}", member.comment);
+            let _ = writeln!(text, "{}", line.trim_end().replace(char::is_control, " "));
+            for condition in &member.conditions {
+                let _ = writeln!(text, "  {:names$}  requires {condition}", "");
+            }
+        }
+    }
+    text
+}
+
+/// Formats the groups of a catalogue as a Markdown page, with one table for each group.
+pub fn reference_markdown(catalogue: &Catalogue) -> String {
+    let escaped = |text: &str| text.replace('|', "\\|").replace(char::is_control, " ");
+    let code = |text: &String| if text.is_empty() { String::new() } else { format!("`{}`", escaped(text)) };
+    let mut text = "# Namelist groups\n".to_owned();
+    for group in catalogue.groups() {
+        let _ = writeln!(text, "\n## `&{}`\n\nThis group is {}.\n", group.name, origin(group));
+        text.push_str("| variable | type | default | description | conditions |\n|---|---|---|---|---|\n");
+        for ReferenceRow { cells, member } in rows(group) {
+            let comment = escaped(&member.comment).replace('<', "\\<").replace('*', "\\*");
+            let conditions: Vec<String> = member.conditions.iter().map(code).collect();
+            let _ = writeln!(
+                text,
+                "| {} | {comment} | {} |",
+                cells.each_ref().map(code).join(" | "),
+                conditions.join(", ")
+            );
+        }
+    }
+    text
+}
+
+/// Describes where a group is declared and read.
+pub(super) fn origin(group: &NamelistGroup) -> String {
+    let reads: Vec<String> = group.reads.iter().map(ToString::to_string).collect();
+    format!("declared at {}, read at {}", group.declaration, reads.join(", "))
+}
+
+fn rows(group: &NamelistGroup) -> Vec<ReferenceRow<'_>> {
+    fn add<'m>(prefix: &str, member: &'m GroupMember, rows: &mut Vec<ReferenceRow<'m>>) {
+        let name = format!("{prefix}{}", member.spelling);
+        let required = member.required_by.as_ref().map(|_| "(required)".to_owned());
+        let default = member.default.clone().or(required).unwrap_or_default();
+        rows.push(ReferenceRow { cells: [name.clone(), member.full_type(), default], member });
+        member.components.iter().for_each(|component| add(&format!("{name}%"), component, rows));
+    }
+    let mut rows = Vec::new();
+    group.members.iter().for_each(|member| add("", member, &mut rows));
+    rows
+}

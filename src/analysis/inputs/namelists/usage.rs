@@ -1,0 +1,199 @@
+//! Finds the variables that a namelist file must set: nothing else defines them, and the program certainly uses them.
+//!
+//! If the READ of its group is the only definition of a variable in the whole project, the order of execution does not
+//! matter. It is enough that some use is certainly reached, after the READ or from the start of a main program.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+use serde::{Deserialize, Serialize};
+
+use super::group::CodeRange;
+use super::key::EntityKey;
+use super::order::certain_from;
+use crate::intrinsics::{self, IntrinsicClass};
+use crate::names::{PartClass, SymbolId, SymbolKind};
+use crate::syntax::visit::{Access, walk_expressions, walk_references};
+use crate::syntax::{BinaryOperator, ExpressionKind, Reference, StatementId, StatementKind, UnitKind};
+use crate::workspace::FileView;
+
+/// The name of a variable's [`EntityKey`], and a location at which its value is used.
+pub(super) type CertainUse = (String, CodeRange);
+
+/// The definitions and the certain uses in one file.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(super) struct FileUsage {
+    /// The module variables and group members that may be defined, by the names of their keys. A name whose declaration
+    /// is unknown is not qualified.
+    defined: FxHashSet<String>,
+    procedures: Vec<ProcedureUsage>,
+}
+
+/// The calls and the uses of module variables that every execution of a procedure reaches.
+#[derive(Debug, Serialize, Deserialize)]
+struct ProcedureUsage {
+    /// The name; it is absent for a main program.
+    name: Option<String>,
+    calls: Vec<String>,
+    uses: Vec<CertainUse>,
+}
+
+impl FileUsage {
+    /// Collects the facts of a file. `members` are the variables of the groups that it declares.
+    pub fn collect(view: &FileView<'_>, members: &FxHashSet<SymbolId>) -> Self {
+        let (tree, resolved) = (view.tree(), view.names());
+        let mut usage = FileUsage::default();
+        let mut symbols = FxHashSet::default();
+        for (id, statement) in tree.statements.iter_enumerated() {
+            if let StatementKind::Unparsed(_) = statement.kind {
+                let text = String::from_utf8_lossy(tree.source.texts.bytes(statement.span)).to_ascii_lowercase();
+                usage.defined.extend(text.split(|c: char| !c.is_alphanumeric() && c != '_').map(str::to_owned));
+            }
+            add_definitions(view, id, &mut symbols);
+        }
+        for &id in &symbols {
+            let symbol = resolved.symbol(id);
+            if symbol.is_doubtful || matches!(symbol.kind, SymbolKind::Unknown) {
+                usage.defined.insert(tree.names.text(symbol.name).to_owned());
+            } else if symbol.use_associated || members.contains(&id) {
+                usage.defined.extend(EntityKey::of_symbol(view, id).map(|key| key.name));
+            }
+        }
+        // Code in another preprocessor branch is not certainly executed.
+        let units = if view.configuration().is_primary() { tree.executable_units() } else { Vec::new() };
+        for unit in units {
+            let certain = certain_from(tree, tree.units[unit].first);
+            let name = tree.unit_name(unit).filter(|_| tree.units[unit].kind != UnitKind::MainProgram);
+            let is_wanted = |symbol| resolved.symbol(symbol).use_associated && !symbols.contains(&symbol);
+            usage.procedures.push(ProcedureUsage {
+                name: name.map(|name| tree.names.text(name).to_owned()),
+                calls: certain.iter().filter_map(|&id| callee(view, id)).collect(),
+                uses: uses(view, &certain, &is_wanted),
+            });
+        }
+        usage
+    }
+}
+
+/// The definitions and the certain uses in a project.
+pub(super) struct ProgramUsage<'f> {
+    defined: FxHashSet<&'f str>,
+    used: FxHashMap<&'f str, &'f CodeRange>,
+}
+
+impl<'f> ProgramUsage<'f> {
+    /// Combines the facts of all files. A call is followed only if exactly one procedure has the callee's name.
+    pub fn new(files: &[&'f FileUsage]) -> Self {
+        let mut pending = Vec::new();
+        let mut by_name: FxHashMap<&str, Option<&ProcedureUsage>> = FxHashMap::default();
+        for procedure in files.iter().flat_map(|file| &file.procedures) {
+            match &procedure.name {
+                Some(name) => _ = by_name.entry(name).and_modify(|known| *known = None).or_insert(Some(procedure)),
+                None => pending.push(procedure),
+            }
+        }
+        let mut used = FxHashMap::default();
+        while let Some(procedure) = pending.pop() {
+            for (name, range) in &procedure.uses {
+                used.entry(name.as_str()).or_insert(range);
+            }
+            pending.extend(procedure.calls.iter().rev().filter_map(|callee| by_name.remove(callee.as_str())?));
+        }
+        ProgramUsage { defined: files.iter().flat_map(|file| &file.defined).map(String::as_str).collect(), used }
+    }
+
+    /// Returns a certain use of a variable that no statement other than a namelist READ may define. `after_read` are
+    /// the uses that certainly follow that READ.
+    pub fn undefined_use(&self, variable: &EntityKey, after_read: &[CertainUse]) -> Option<CodeRange> {
+        if self.defined.contains(variable.name.as_str()) || self.defined.contains(variable.last_name()) {
+            return None;
+        }
+        let nearest = after_read.iter().find(|(name, _)| *name == variable.name).map(|(_, range)| range);
+        nearest.or(self.used.get(variable.name.as_str()).copied()).cloned()
+    }
+}
+
+/// Returns the first use of each wanted variable in these statements. Output does not count, because programs echo
+/// settings that they do not use. Neither does a statement in which one operand may guard another.
+pub(super) fn uses(
+    view: &FileView<'_>,
+    statements: &[StatementId],
+    is_wanted: &dyn Fn(SymbolId) -> bool,
+) -> Vec<CertainUse> {
+    let (tree, resolved) = (view.tree(), view.names());
+    let mut seen = FxHashSet::default();
+    let mut uses = Vec::new();
+    for &id in statements.iter().filter(|&&id| !may_skip_operands(view, id)) {
+        let kind = &tree.statements[id].kind;
+        let action_start = kind.action().map_or(u32::MAX, |action| action.span.start);
+        walk_references(&tree.names, kind, &mut |reference, access| {
+            let name = reference.parts[0].name;
+            let symbol = resolved.symbol_at(id, name.name).filter(|&symbol| is_wanted(symbol));
+            let Some(symbol) = symbol.filter(|_| access == Access::Read && name.span.start < action_start) else {
+                return;
+            };
+            if matches!(resolved.symbol(symbol).kind, SymbolKind::Variable) && seen.insert(symbol) {
+                let range = CodeRange::new(view.texts(), name.span);
+                uses.extend(EntityKey::of_symbol(view, symbol).map(|key| (key.name, range)));
+            }
+        });
+    }
+    uses
+}
+
+/// Returns whether the effect of a statement may be independent of the value of a variable that it reads.
+fn may_skip_operands(view: &FileView<'_>, id: StatementId) -> bool {
+    let tree = view.tree();
+    let kind = &tree.statements[id].kind;
+    let mut may_skip = matches!(kind, StatementKind::InputOutput(transfer) if !transfer.items.is_empty());
+    walk_expressions(&tree.names, kind, &mut |expression| {
+        if let ExpressionKind::Binary(operations) = &expression.kind {
+            may_skip |= matches!(operations.rest[0].0, BinaryOperator::And | BinaryOperator::Or);
+        } else if let ExpressionKind::Reference(reference) = &expression.kind {
+            may_skip |= intrinsics::function(tree.names.text(reference.parts[0].name.name)).is_some_and(|function| {
+                function.name == "merge"
+                    || matches!(function.class, IntrinsicClass::Inquiry | IntrinsicClass::TypeInquiry)
+            });
+        }
+        may_skip |= matches!(expression.kind, ExpressionKind::Conditional(..));
+    });
+    may_skip
+}
+
+/// Returns the name of the subroutine that a statement calls unconditionally.
+fn callee(view: &FileView<'_>, id: StatementId) -> Option<String> {
+    let StatementKind::Call { procedure } = &view.tree().statements[id].kind else { return None };
+    let [part] = procedure.parts.as_slice() else { return None };
+    let symbol = view.names().symbol_at(id, part.name.name).filter(|&symbol| !view.names().symbol(symbol).is_dummy)?;
+    let origin = view.names().origin(view.tree(), symbol);
+    Some(origin.map_or(view.tree().names.text(part.name.name), |origin| origin.name).to_owned())
+}
+
+/// Adds the variables that a statement may define. Any procedure may define its arguments, except that a broadcast
+/// only copies the value that was read.
+fn add_definitions(view: &FileView<'_>, id: StatementId, defined: &mut FxHashSet<SymbolId>) {
+    let (tree, resolved) = (view.tree(), view.names());
+    let kind = &tree.statements[id].kind;
+    if let StatementKind::TypeDeclaration(declaration) = kind {
+        let initialised = declaration.entities.iter().filter(|entity| entity.initial.is_some());
+        defined.extend(initialised.filter_map(|entity| resolved.symbol_at(id, entity.name.name)));
+    }
+    let is_broadcast = matches!(kind.executed(), StatementKind::Call { procedure } if {
+        let name = tree.names.text(procedure.parts[0].name.name);
+        name.contains("bcast") || name.contains("broadcast")
+    });
+    let mut define = |reference: &Reference| defined.extend(resolved.symbol_at(id, reference.parts[0].name.name));
+    walk_references(&tree.names, kind, &mut |reference, access| {
+        let may_define = access.is_of_variable() || matches!(access, Access::OutputUnit | Access::Selector);
+        if (may_define && access != Access::Allocated) || (access == Access::Argument && !is_broadcast) {
+            define(reference);
+        }
+        let class = || resolved.classify(tree, id, reference).last().copied();
+        let has_arguments = access != Access::Called && reference.arguments().next().is_some();
+        if has_arguments && matches!(class(), Some(PartClass::Function | PartClass::Unknown)) {
+            for argument in reference.arguments().filter_map(|argument| argument.expression()) {
+                if let ExpressionKind::Reference(variable) = &argument.kind {
+                    define(variable);
+                }
+            }
+        }
+    });
+}

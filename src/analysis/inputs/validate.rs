@@ -1,0 +1,262 @@
+//! Validates the files that a user names, by combining the checks that apply to each.
+//!
+//! The [catalogue](super::namelists) judges the names and values of namelist groups. The [plans](super::check) judge
+//! everything else: other records, and groups that are missing. A plan also reads the groups, because later records
+//! depend on their values. Its faults there are reported only where it knows more than the declarations: the program
+//! certainly fails, although the catalogue found no error.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use super::check::{Catches, DataFault, DataPath, FactKind, check, data_path, findings};
+use super::namelists::{Catalogue, NamelistCoverage, NamelistOutline, check_namelists};
+use super::plan::{Plan, PlannedForm, ReadStep, Step};
+use super::rules;
+use crate::diagnostics::{Finding, Severity};
+use crate::workspace::files;
+
+/// The maximum size of a file that is held in memory. A larger file is not searched for namelist groups.
+const MAX_LOADED_BYTES: u64 = 8 << 20;
+
+/// A file to validate.
+#[derive(Clone, Debug)]
+pub struct InputFile {
+    /// The unit or the FILE= value under which the program reads it, if the user specified one.
+    pub name: Option<String>,
+    /// Its path.
+    pub path: PathBuf,
+    /// Its contents, unless it is too large or cannot be read.
+    pub bytes: Option<Vec<u8>>,
+    /// The text that a plan reads instead of the file on disk.
+    text: Option<Arc<str>>,
+    outline: NamelistOutline,
+    /// The reason why it cannot be read.
+    failure: Option<String>,
+}
+
+impl InputFile {
+    /// Loads a file from disk. A failure to read it is reported when it is validated.
+    pub fn load(name: Option<&str>, path: PathBuf) -> Self {
+        let is_small = std::fs::metadata(&path).map(|file| file.is_file() && file.len() <= MAX_LOADED_BYTES);
+        let (bytes, failure) = match is_small.and_then(|is_small| is_small.then(|| files::read(&path)).transpose()) {
+            Ok(bytes) => (bytes, None),
+            Err(error) => (None, Some(error.to_string())),
+        };
+        let outline = NamelistOutline::new(bytes.as_deref().unwrap_or_default());
+        InputFile { name: name.map(str::to_owned), path, bytes, text: None, outline, failure }
+    }
+
+    /// Creates a file with a text that may differ from the one on disk.
+    pub fn with_text(name: Option<&str>, path: PathBuf, text: Arc<str>) -> Self {
+        let (bytes, outline) = (Some(text.as_bytes().to_vec()), NamelistOutline::new(text.as_bytes()));
+        InputFile { name: name.map(str::to_owned), path, bytes, text: Some(text), outline, failure: None }
+    }
+
+    /// Returns whether the file contains a namelist group.
+    pub fn has_groups(&self) -> bool {
+        !self.outline.groups.is_empty()
+    }
+
+    fn has_known_group(&self, catalogue: &Catalogue) -> bool {
+        self.outline.groups.iter().any(|group| !catalogue.named(&group.name.text).is_empty())
+    }
+
+    /// Returns the first line from `first` on that is outside all groups and is neither blank nor a comment.
+    fn other_text_from(&self, first: u32) -> Option<u32> {
+        let (mut start, mut groups) = (0, self.outline.groups.iter().peekable());
+        for (line, text) in (1..).zip(self.bytes.as_deref()?.split_inclusive(|&byte| byte == b'\n')) {
+            while groups.next_if(|group| group.range.end <= start).is_some() {}
+            start += text.len();
+            let is_in_group = groups.peek().is_some_and(|group| group.range.start < start);
+            if line >= first && !is_in_group && !matches!(text.trim_ascii().first(), None | Some(b'!' | b'#')) {
+                return Some(line);
+            }
+        }
+        None
+    }
+}
+
+/// The result of validating files.
+#[derive(Debug, Default)]
+pub struct Validation {
+    /// The result for each file, in the order of the request.
+    pub files: Vec<FileValidation>,
+    /// The indices of the plans that were skipped because a file without groups matches none of their inputs.
+    pub skipped_plans: Vec<usize>,
+}
+
+/// The result for one file.
+#[derive(Debug, Default)]
+pub struct FileValidation {
+    /// The findings, sorted by position.
+    pub findings: Vec<Finding>,
+    /// The coverage of its namelist groups, if it is a namelist file.
+    pub namelists: Option<NamelistCoverage>,
+    /// Whether it was matched to an input of a plan.
+    pub has_plan: bool,
+    /// Whether a plan followed the program into the file.
+    is_read_by_plan: bool,
+    /// The first line that no plan checked. In a namelist file, only lines outside the groups count.
+    pub unchecked_from: Option<u32>,
+    /// The reason why the file could not be read.
+    pub failure: Option<String>,
+}
+
+impl FileValidation {
+    /// Returns whether any part of the file was checked.
+    pub fn is_checked(&self) -> bool {
+        self.is_read_by_plan || self.namelists.as_ref().is_some_and(|coverage| coverage.checked_groups > 0)
+    }
+}
+
+/// The faults that one plan finds in one file.
+struct PlanOutcome<'p> {
+    plan: &'p Plan,
+    /// The namelist READs of the matched input.
+    group_reads: Vec<&'p ReadStep>,
+    faults: Vec<(DataFault, Finding)>,
+    unchecked_from: Option<u32>,
+    failure: Option<String>,
+}
+
+/// Validates files against the plans of a project's programs and against its namelist groups. Without a catalogue, the
+/// plans judge the groups too.
+pub fn validate(catalogue: Option<&Catalogue>, plans: &[&Plan], files: &[InputFile]) -> Validation {
+    let mut validation = Validation::default();
+    let mut outcomes: Vec<Vec<PlanOutcome<'_>>> = files.iter().map(|_| Vec::new()).collect();
+    for (index, plan) in plans.iter().enumerate() {
+        let mut reads = Vec::new();
+        add_group_reads(&plan.steps, &mut reads);
+        let matched: Vec<Option<DataPath>> = files.iter().map(|file| matched(catalogue, plan, &reads, file)).collect();
+        let is_optional = |file: &InputFile| catalogue.is_some() && file.has_groups();
+        if files.iter().zip(&matched).any(|(file, matched)| matched.is_none() && !is_optional(file)) {
+            validation.skipped_plans.push(index);
+        } else {
+            execute(plan, &reads, &matched, &mut outcomes);
+        }
+    }
+    validation.files = files.iter().zip(outcomes).map(|(file, outcomes)| combine(catalogue, file, outcomes)).collect();
+    validation
+}
+
+fn add_group_reads<'p>(steps: &'p [Step], reads: &mut Vec<&'p ReadStep>) {
+    for step in steps {
+        if let Step::Read(read) = step
+            && matches!(read.form, PlannedForm::Namelist(..))
+        {
+            reads.push(read);
+        }
+        step.parts().into_iter().for_each(|part| add_group_reads(part, reads));
+    }
+}
+
+/// Matches a file to an input of a plan. A namelist file is not matched merely because the plan has only one input: the
+/// input must have the file's name, or be the only one from which the plan reads one of the file's groups.
+fn matched(catalogue: Option<&Catalogue>, plan: &Plan, reads: &[&ReadStep], file: &InputFile) -> Option<DataPath> {
+    let is_by_group = file.name.is_none() && catalogue.is_some_and(|catalogue| file.has_known_group(catalogue));
+    let name_of = |input: usize| PathBuf::from(plan.files[input].name.clone().unwrap_or_default());
+    let by_name = data_path(plan, file.name.as_deref(), file.path.clone()).map(|data| data.file);
+    let by_group = || {
+        let has_group = |name: &String| file.outline.groups.iter().any(|group| group.name.text == *name);
+        let reads = reads.iter().filter(|read| matches!(&read.form, PlannedForm::Namelist(name, _) if has_group(name)));
+        let mut inputs = reads.map(|read| read.file).filter(|&input| !plan.files[input].is_scratch);
+        inputs.next().filter(|&first| inputs.all(|other| other == first))
+    };
+    let input = by_name.filter(|&input| !is_by_group || name_of(input).file_name() == file.path.file_name());
+    let input = input.or_else(|| by_group().filter(|_| is_by_group))?;
+    Some(DataPath { file: input, path: file.path.clone(), text: file.text.clone() })
+}
+
+/// Executes a plan on the files that are matched to its inputs. If several files are matched to one input, the plan is
+/// executed once for each, together with the first file of every other input.
+fn execute<'p>(
+    plan: &'p Plan,
+    reads: &[&'p ReadStep],
+    matched: &[Option<DataPath>],
+    outcomes: &mut [Vec<PlanOutcome<'p>>],
+) {
+    let mut by_input: Vec<Vec<(usize, &DataPath)>> = vec![Vec::new(); plan.files.len()];
+    for (index, data) in matched.iter().enumerate().filter_map(|(index, data)| Some((index, data.as_ref()?))) {
+        by_input[data.file].push((index, data));
+    }
+    by_input.retain(|files| !files.is_empty());
+    for round in 0..by_input.iter().map(Vec::len).max().unwrap_or(0) {
+        let data: Vec<DataPath> =
+            by_input.iter().map(|files| files.get(round).unwrap_or(&files[0]).1.clone()).collect();
+        let checked = check(plan, &data);
+        let faults: Vec<(&DataFault, Finding)> =
+            checked.facts.iter().zip(findings(plan, &data, &checked.facts)).collect();
+        for (position, files) in by_input.iter().enumerate() {
+            let Some(&(index, file)) = files.get(round) else { continue };
+            let own = faults.iter().filter(|(fault, _)| fault.data == position);
+            outcomes[index].push(PlanOutcome {
+                plan,
+                group_reads: reads.iter().copied().filter(|read| read.file == file.file).collect(),
+                faults: own.map(|(fault, finding)| (DataFault::clone(fault), finding.clone())).collect(),
+                unchecked_from: checked.unchecked.iter().find(|(path, _)| *path == file.path).map(|(_, line)| *line),
+                failure: checked.unreadable.iter().find(|(path, _)| *path == file.path).map(|(_, why)| why.clone()),
+            });
+        }
+    }
+}
+
+/// Combines the outcomes of the plans for a file with the check of its groups.
+fn combine(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOutcome<'_>>) -> FileValidation {
+    let furthest = outcomes.iter().map(|outcome| outcome.unchecked_from.unwrap_or(u32::MAX)).max();
+    let mut result = FileValidation {
+        has_plan: !outcomes.is_empty(),
+        is_read_by_plan: furthest > Some(1) || outcomes.iter().any(|outcome| !outcome.faults.is_empty()),
+        unchecked_from: Some(furthest.unwrap_or(1)).filter(|&line| line < u32::MAX),
+        failure: outcomes.iter().find_map(|outcome| outcome.failure.clone()).or(file.failure.clone()),
+        ..FileValidation::default()
+    };
+    // A line of other data may happen to look like the start of a group.
+    let is_other_data = result.has_plan && outcomes.iter().all(|outcome| outcome.group_reads.is_empty());
+    let catalogue =
+        catalogue.filter(|catalogue| file.has_known_group(catalogue) || (file.has_groups() && !is_other_data));
+    if let (Some(catalogue), Some(bytes)) = (catalogue, &file.bytes) {
+        let check = check_namelists(catalogue, &file.path, bytes);
+        (result.findings, result.namelists) = (check.findings, Some(check.coverage));
+        result.unchecked_from = result.unchecked_from.and_then(|line| file.other_text_from(line));
+    }
+    let by_name = result.findings.len();
+    for outcome in &outcomes {
+        for (fault, finding) in &outcome.faults {
+            if result.namelists.is_none() || adds_to(&result.findings[..by_name], file, outcome, fault, finding) {
+                result.findings.push(finding.clone());
+            }
+        }
+    }
+    result.findings.sort_by_key(|finding| finding.location.start);
+    result
+}
+
+/// Returns whether a fault that a plan finds in a namelist file is news after the findings of the catalogue.
+fn adds_to(
+    known: &[Finding],
+    file: &InputFile,
+    outcome: &PlanOutcome<'_>,
+    fault: &DataFault,
+    finding: &Finding,
+) -> bool {
+    let is_in_group = outcome.group_reads.iter().any(|read| read.at == fault.read);
+    let is_certain = fault.catches == Catches::Not && (!fault.is_approximate || outcome.plan.is_approximate);
+    match fault.kind {
+        FactKind::Breaks(_) => {
+            !known.iter().any(|other| other.rule == finding.rule && other.location.start.line == fault.place.line)
+        }
+        FactKind::LeftOver => file.other_text_from(fault.place.line) == Some(fault.place.line),
+        _ if !is_in_group => true,
+        FactKind::Overflows(.., false) => false,
+        // An unclosed group or string makes the runtime read past the groups that follow.
+        FactKind::EndsEarly(_) => {
+            let mut assignments = file.outline.groups.iter().flat_map(|group| &group.assignments);
+            is_certain
+                && known.iter().all(|other| other.rule != &rules::DATA_ENDS_EARLY)
+                && assignments.all(|assignment| assignment.unclosed_string.is_none())
+        }
+        FactKind::NotAValue(..) | FactKind::UnknownName(..) | FactKind::Subscript(..) | FactKind::Overflows(..) => {
+            is_certain && known.iter().all(|other| other.severity < Severity::Error)
+        }
+    }
+}
