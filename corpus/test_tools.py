@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests of corpus/diff, corpus/history/run and corpus/inject, with a real camfort-rs.
+"""Tests of corpus/diff, corpus/history/run, corpus/inject and corpus/inject_namelists, with a real camfort-rs.
 
     corpus/test_tools.py target/debug/camfort-rs
 """
@@ -164,6 +164,31 @@ end subroutine
     def test_a_twin_slip_takes_one_token_from_the_sibling(self):
         command = self.inject("twin-name", "--rounds", "8", "--command", "lint --select L007", "--show", "missed")
         self.expect(command, 0, "sibling  sx(i) =", "edited   sy(j) = (h(1,j+1) - h(1,j))/dx")
+
+
+class InjectNamelists(ToolTest):
+    PROGRAM = """\
+character(9) :: title = ' '
+real :: depth(2) = 0.0
+namelist /run/ title
+namelist /grid/ depth
+read (*, run)
+read (*, grid)
+end
+"""
+    VALID = "&run\n title = 'tide'\n/\n&grid\n depth = 5.0\n/\n&unread\n x = 1\n/\n"
+
+    def inject(self, *options):
+        source, self.data = self.write("code/main.f90", self.PROGRAM), self.write("run.nml", self.VALID)
+        return [HERE / "inject_namelists", self.binary, source, "--files", self.data, *options]
+
+    def test_slips_are_made_in_copies_of_the_groups_that_are_read(self):
+        self.expect(self.inject("--show", "error"), 0, "error missing-quote ", "missing-terminator        2       2")
+        self.assertEqual(self.data.read_text(), self.VALID)
+
+    def test_a_slip_that_is_not_reported_counts_as_missed(self):
+        command = self.inject("--kinds", "too-many-values", "--show", "missed")
+        self.expect(command, 0, "&grid: depth = 5.0, 5.0", "50.0 %")
 
 
 if __name__ == "__main__":

@@ -32,6 +32,7 @@ mod hardening;
 mod hints;
 mod included;
 mod inputs_fixtures;
+mod inputs_namelists;
 mod inputs_programs;
 mod large_inputs;
 mod layers;

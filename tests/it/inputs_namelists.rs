@@ -1,0 +1,172 @@
+//! `inputs --check` and `inputs --namelists` on groups that are matched by name.
+
+use serde_json::{Value, json};
+
+use crate::common::{Folder, root};
+
+/// Returns a procedure that reads the group `g` from memory, so that no reading plan applies.
+fn reader(name: &str, declarations: &str) -> String {
+    format!("subroutine {name}(text)\n{declarations}\ncharacter(*) :: text(:)\nread (text, nml=g)\nend subroutine\n")
+}
+
+/// Returns the findings in a namelist file as `line:column code severity`, separated by commas.
+fn findings(sources: &[(&str, &str)], data: &str) -> String {
+    let folder = Folder::with(&[sources, &[("run.nml", data)]].concat());
+    let ran = folder.run(&["inputs", "--format=concise", "--check=run.nml"]);
+    assert_ne!(ran.status, 2, "{}", ran.notes);
+    let summary = |line: &str| {
+        let words: Vec<&str> = line.trim_start_matches("run.nml:").split([' ']).take(3).collect();
+        words.iter().map(|word| word.trim_end_matches(':')).collect::<Vec<_>>().join(" ")
+    };
+    ran.output.lines().map(summary).collect::<Vec<_>>().join(", ")
+}
+
+fn assert_findings(sources: &[(&str, &str)], cases: &[(&str, &str)]) {
+    for (data, expected) in cases {
+        assert_eq!(findings(sources, data), *expected, "{data}");
+    }
+}
+
+#[test]
+fn values_are_checked_against_the_declarations() {
+    let source = reader("s", "integer :: n, v(2)\ncharacter(6) :: a, b\nreal :: x\nnamelist /g/ n, v, a, b, x");
+    assert_findings(
+        &[("s.f90", &source)],
+        &[
+            ("&g n = 1, v = 2*3, a = 'it''s', b = \"a/b\" ! &h\n x = 1d0 /", ""),
+            ("&g a = 'one\ntwo' /\n", ""),
+            ("&g n = 1.5, x = T /\n", "1:8 I001 error, 1:17 I001 error"),
+            ("&g n = 1.\n x = 2 /\n", "1:8 I001 warning"),
+            ("&g n = 99999999999 /\n", "1:8 I007 error"),
+            ("&g a = 'too long' /\n", "1:8 I007 warning"),
+            ("&g v = 1, 2, 3\n v(3) = 1 /\n", "1:14 I006 error, 2:4 I006 error"),
+            ("&g v = 3*1\n n = 1 /\n", "1:8 I006 error"),
+            ("&g a = 'one\n b = 'two'\n m = 1 /\n", "1:8 I001 error, 3:2 I005 error"),
+            ("&g a = 'one\n b = '/two'\n/\n", "1:8 I001 warning"),
+            ("&g x = 1/3\n/\n", "1:9 I001 warning"),
+            ("&g n = 1\n&g n = 2\n", "2:1 I003 error, 3:1 I003 error"),
+        ],
+    );
+}
+
+#[test]
+fn the_syntax_of_filtered_files_is_accepted_unless_the_runtime_sees_it() {
+    let filtered = "# n = x\n &g\n n = 1,\n# m = 'two\n &\n";
+    let source = reader("s", "namelist /g/ n");
+    assert_findings(&[("s.f90", &source)], &[(filtered, ""), ("$G N=1 $END\n&g n=2 &end\n", "")]);
+    let direct = "namelist /g/ n\nopen (7, file='run.nml')\nread (7, g)\nend\n";
+    assert!(findings(&[("main.f90", direct)], filtered).starts_with("4:1 I00"));
+    assert_findings(&[("main.f90", direct)], &[("&g m = 1 /\n", "1:4 I005 error")]);
+}
+
+#[test]
+fn arrays_without_constant_bounds_are_checked_as_far_as_possible() {
+    let declarations = "type t\ninteger :: i\nlogical :: l\nend type\ntype(t), allocatable :: b(:)\n\
+                        real, allocatable :: v(:)\ncharacter(:), allocatable :: c\nnamelist /g/ b, v, c";
+    assert_findings(
+        &[("s.f90", &reader("s", declarations))],
+        &[
+            ("&g b = 1 T 2 F, b(7)%l = T, v(9) = 1 2 3, c(2:3) = 'ab' /\n", ""),
+            ("&g b = 1 T x2 F /\n", "1:12 I001 error"),
+            ("&g b(1) = 1 T 2 /\n", "1:15 I006 error"),
+            ("&g v(1:2) = 1 2 3 /\n", "1:17 I006 error"),
+            ("&g b(1)%k = 1 /\n", "1:4 I005 error"),
+        ],
+    );
+}
+
+#[test]
+fn a_value_is_wrong_only_if_it_is_wrong_for_every_declaration() {
+    let (one, other) = (reader("s", "namelist /g/ n, i"), reader("t", "real :: n\nnamelist /g/ n, x"));
+    let cases =
+        [("&g n = 1.5 /\n", ""), ("&g i = 1 /\n", ""), ("&g n = 'a', k = 1 /\n", "1:8 I001 error, 1:13 I005 error")];
+    assert_findings(&[("s.f90", &one), ("t.f90", &other)], &cases);
+
+    let branches =
+        reader("s", "#ifdef WIDE\nreal :: v(3)\nnamelist /g/ n\n#else\nreal :: v(2)\n#endif\nnamelist /g/ v");
+    assert_findings(&[("s.F90", &branches)], &[("&g v = 3*0, n = 1 /\n", ""), ("&g v(4) = 0 /\n", "1:6 I006 error")]);
+
+    let comma = reader("s", "namelist /g/ x").replace("nml=g", "nml=g, decimal='comma'");
+    assert_findings(&[("s.f90", &comma)], &[("&g x = 1,5 /\n", "")]);
+}
+
+#[test]
+fn missing_declarations_cause_no_findings_and_are_mentioned() {
+    let source = reader("s", "use missing, only: p, h, ik\ninteger(ik) :: n\nnamelist /g/ p, n")
+        .replace("read (", "read (text, nml=h)\nread (");
+    let folder = Folder::with(&[("s.f90", &source), ("run.nml", "&g p%q = 'a', 2, n = 99999999999 /\n&h z = 1 /\n")]);
+    let ran = folder.run(&["inputs", "--check=run.nml"]);
+    let closing = "run.nml: 1 of 2 groups, 1 value and 0 conditions checked; &h is not declared in these files; \
+                   2 values of unknown type skipped";
+    assert!(ran.status == 0 && ran.output.is_empty(), "{}", ran.output);
+    assert!(ran.notes.contains(closing) && !ran.notes.contains("no problems"), "{}", ran.notes);
+}
+
+#[test]
+fn a_variable_is_required_only_if_nothing_defines_it_and_it_is_certainly_used() {
+    let module = "module m\nreal :: used, guarded, echoed, preset, passed\nreal :: initial = 1\n\
+                  namelist /g/ used, guarded, echoed, preset, passed, initial\ncontains\nsubroutine work(y)\n\
+                  y = used + preset + passed + initial\nif (y > 0) y = guarded\nprint *, echoed\nend subroutine\nend\n";
+    let main = "use m\npreset = 1\ncall fill(passed)\nread (*, g)\ncall mpi_bcast(used)\ncall work(y)\nend\n";
+    let sources = [("m.f90", module), ("main.f90", main)];
+    assert_findings(
+        &sources,
+        &[("&g /\n", "1:2 I009 warning"), ("&g used = 1 /\n", ""), ("&g usde = 1 /\n", "1:4 I005 error")],
+    );
+}
+
+#[test]
+fn each_file_is_checked_alone_and_an_unchecked_file_fails_the_run() {
+    let main = "namelist /g/ n\nread (*, g)\nif (n < 1) error stop\nend\n";
+    let files =
+        [("main.f90", main), ("a.nml", "&g n = 0 /\n"), ("b.nml", "&g n = 1 /\n"), ("c.nml", "&other n = 1 /\n")];
+    let folder = Folder::with(&files);
+    let ran = folder.run(&["inputs", "--format=concise", "--check=a.nml", "--check=b.nml"]);
+    assert!(
+        ran.status == 1 && ran.output.lines().count() == 1 && ran.output.starts_with("a.nml:1:8: I002"),
+        "{}",
+        ran.output
+    );
+    assert!(
+        ran.notes.contains("\na.nml: 1 of 1 group") && ran.notes.contains("\nb.nml: 1 of 1 group"),
+        "{}",
+        ran.notes
+    );
+
+    let folder = Folder::with(&[("s.f90", &reader("s", "namelist /g/ n")), files[2], files[3]]);
+    for (file, message) in [("c.nml", "no group of 'c.nml' could be checked"), ("d.nml", "cannot read 'd.nml'")] {
+        let ran = folder.run(&["inputs", "--check=b.nml", "--check", file]);
+        assert!(ran.status == 2 && ran.notes.contains(message) && !ran.notes.contains("no problems"), "{}", ran.notes);
+    }
+}
+
+#[test]
+fn the_schema_has_types_defaults_and_comments() {
+    let declarations = "type t\nreal(8) :: w = 1.5d0 ! weight\nend type\ntype(t) :: p\n\
+                        ! v :: the first\n!      and the second\ninteger :: k, v(0:1)\nlogical :: on, off\n\
+                        namelist /g/ p, k, v, on, off";
+    let source = reader("s", declarations).replace("read (", "on = .true.\nif (on) off = .false.\nread (");
+    let ran = Folder::with(&[("s.f90", &source)]).run(&["inputs", "--namelists=schema"]);
+    let schema: Value = serde_json::from_str(&ran.output).unwrap();
+    let group = &schema["properties"]["g"]["properties"];
+    let weight =
+        json!({"type": "number", "default": 1.5, "description": "weight", "x-type": "real(8)", "x-default": "1.5d0"});
+    assert_eq!(group["p"]["properties"]["w"], weight);
+    assert_eq!((&group["v"]["maxItems"], &group["v"]["description"]), (&json!(2), &json!("the first and the second")));
+    assert_eq!((&group["on"]["default"], &group["off"]["default"]), (&json!(true), &Value::Null));
+}
+
+#[test]
+fn the_examples_of_the_manual_are_what_the_program_prints() {
+    let page = std::fs::read_to_string(root().join("docs/namelists.md")).unwrap();
+    let read = |name: &str| std::fs::read_to_string(root().join("tests/fixtures/inputs/harbour").join(name)).unwrap();
+    let (settings, program, slips) = (read("settings.f90"), read("harbour.f90"), read("slips.nml"));
+    let folder = Folder::with(&[("settings.f90", &settings), ("harbour.f90", &program), ("slips.nml", &slips)]);
+    let checked = folder.run(&["inputs", "--check", "slips.nml", "--format", "concise"]).output;
+    for printed in [&slips, &checked, &folder.run(&["inputs", "--namelists"]).output] {
+        let indented: String = printed.lines().map(|line| format!("    {line}").trim_end().to_owned() + "\n").collect();
+        assert!(printed.lines().count() >= 5 && page.contains(&indented), "{printed}");
+    }
+    let markdown = folder.run(&["inputs", "--namelists=markdown"]).output;
+    assert!(markdown.contains("| `drag` | `real` | `0.0025` | bottom drag coefficient |  |\n"), "{markdown}");
+}
