@@ -88,11 +88,8 @@ pub enum Command {
     ///
     /// Prints a reading plan: the READ statements of a main program and its callees, in order, with the conditions that
     /// the values must satisfy. With --check, reads data files and namelists as the program would, and reports the
-    /// problems.
-    #[command(
-        after_help = INPUTS_EXAMPLES,
-        mut_arg("paths", |paths| paths.required(false).required_unless_present("plan"))
-    )]
+    /// problems. Namelist groups are matched by name, however the program opens the file.
+    #[command(after_help = INPUTS_EXAMPLES)]
     Inputs(InputsArguments),
     /// Run the language server on standard input and output
     ///

@@ -36,7 +36,7 @@ fn values_are_checked_against_the_declarations() {
             ("&g n = 1, v = 2*3, a = 'it''s', b = \"a/b\" ! &h\n x = 1d0 /", ""),
             ("&g a = 'one\ntwo' /\n", ""),
             ("&g n = 1.5, x = T /\n", "1:8 I001 error, 1:17 I001 error"),
-            ("&g n = 1.\n x = 2 /\n", "1:8 I001 warning"),
+            ("&g n = -\n x = 2 /\n", "1:8 I001 warning"),
             ("&g n = 99999999999 /\n", "1:8 I007 error"),
             ("&g a = 'too long' /\n", "1:8 I007 warning"),
             ("&g v = 1, 2, 3\n v(3) = 1 /\n", "1:14 I006 error, 2:4 I006 error"),

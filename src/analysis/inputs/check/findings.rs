@@ -31,6 +31,9 @@ pub fn fault_message(kind: &FactKind, found: &str) -> (&'static Rule, String) {
         FactKind::UnknownName(group, _) => {
             (&rules::UNKNOWN_NAMELIST_VARIABLE, format!("'{found}' is not a variable of the namelist group '{group}'"))
         }
+        FactKind::Subscript(name, true) if found.is_empty() => {
+            (&rules::NAMELIST_SUBSCRIPT, format!("Too many values for '{name}': the repeat count is too large"))
+        }
         FactKind::Subscript(name, true) => {
             (&rules::NAMELIST_SUBSCRIPT, format!("Too many values for '{name}': '{found}' is the first extra one"))
         }

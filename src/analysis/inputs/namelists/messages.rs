@@ -44,7 +44,7 @@ impl FileMessages<'_> {
             && let Some(member) = group.member(&name.split('%').collect::<Vec<_>>())
         {
             let place = member.declaration.as_ref().map_or(String::new(), |range| format!(" ({range})"));
-            finding.remark(format!("'{}' is {}{place}", member.spelling, member.full_type()));
+            finding.remark(format!("'{name}' is {}{place}", member.full_type()));
         }
         if let FactKind::NotAValue(_, Some(DataType::Character(_))) = kind {
             finding.help("enclose the string in quotes");

@@ -129,7 +129,7 @@ impl GroupMatch<'_> {
                 }
                 (FactKind::Subscript(_, true), Some(OutlineAssignment { values, .. })) if found.is_empty() => {
                     let repeated = values.iter().rfind(|value| value.start < at).map_or(at..at, Range::clone);
-                    self.messages.fault(self.declared, &kind, &repeated, None)
+                    self.messages.fault(self.declared, &kind, &repeated, Some(&found))
                 }
                 _ => self.messages.fault(self.declared, &kind, &range_at(at, found.len()), Some(&found)),
             };
