@@ -39,16 +39,12 @@ pub struct LintArguments {
     pub check: CheckArguments,
 }
 
-/// The rules that `lint` summarises in the coverage line, in addition to missing modules and include files.
-const SUMMARISED_RULES: &[&Rule] =
-    &[&rules::STATEMENT_NOT_UNDERSTOOD, &rules::SOURCE_FORM_GUESSED, &rules::UNBALANCED_CONSTRUCT];
-
 /// The behaviour of `lint` that differs from `check`.
 #[derive(Debug)]
 struct Linter {
     options: LintOptions,
     format: Format,
-    /// The [`SUMMARISED_RULES`] that `--select` does not name.
+    /// The [`rules::SYNTAX`] rules that `--select` does not name.
     summarised_rules: Vec<&'static Rule>,
     shows_notes: bool,
 }
@@ -59,7 +55,7 @@ impl Linter {
         Linter {
             options: settings.lint_options(),
             format: settings.format,
-            summarised_rules: run::unselected(SUMMARISED_RULES, output),
+            summarised_rules: run::unselected(rules::SYNTAX, output),
             shows_notes: arguments.pedantic || output.verbose,
         }
     }

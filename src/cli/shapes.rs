@@ -11,7 +11,7 @@ use super::summary::Summary;
 use super::terminal::Terminal;
 use crate::analysis::Session;
 use crate::analysis::shapes::{ListedProcedure, ShapeOptions, Shapes, ShapesOutcome, Shown};
-use crate::diagnostics::{Contents, Entry, Report};
+use crate::diagnostics::{Contents, Entry, Report, rules};
 use crate::engines::forward::VerdictCounts;
 use crate::workspace::FileView;
 
@@ -107,7 +107,8 @@ pub fn run(arguments: &ShapesArguments, terminal: &mut Terminal) -> anyhow::Resu
     let settings: Settings = run::settings(run::flags(paths, source, output_options), paths, source)?;
     let options = ShapeOptions { possible: *possible, ..settings.shape_options() };
     let contents = if shown.is_any() { Contents::Entries(ListedProcedure::NAME) } else { Contents::Findings };
-    let output_settings = OutputSettings::new(output_options, &settings, contents, false, false)?;
+    let mut output_settings = OutputSettings::new(output_options, &settings, contents, false, false)?;
+    output_settings.output.gaps.summarised.extend(run::unselected(rules::SYNTAX, output_options));
     let task = ShapesTask { options, narrowing: narrowing.clone(), output_settings, shown };
     run::run(&task, settings, paths, output_options, false, terminal)
 }

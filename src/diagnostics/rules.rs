@@ -14,6 +14,10 @@ pub const ALL: &[&Rule] = &[
     &AMBIGUOUS_INCLUDE,
 ];
 
+/// The rules about syntax. `lint` and `shapes` summarise them in the coverage line, as all commands do with missing
+/// modules and include files.
+pub const SYNTAX: &[&Rule] = &[&STATEMENT_NOT_UNDERSTOOD, &SOURCE_FORM_GUESSED, &UNBALANCED_CONSTRUCT];
+
 /// A correct loop, which is the corrected example of several rules.
 pub const PLAIN_LOOP: &str = "\
 subroutine step(a, b, n)
@@ -38,8 +42,8 @@ skipped, and the code around it is still analysed. If your compiler accepts the 
 **Why it matters.** Bugs in the statement cannot be found. A computation that may depend on the statement gets no
 specification (the reason is `unparsed-statement-in-flow`).
 
-**Options.** If a file is valid only where another file includes it, skip it with `--exclude`. It is still read at
-the INCLUDE line.",
+**Options.** `lint` and `shapes` only count these statements, unless you select this rule. The finding is a note if
+the statement is probably not a mistake of its own, for example in a file that another file includes.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -260,7 +264,8 @@ name with different texts. The one that is nearest to the source file in the dir
 **Why it matters.** If your build uses another one, the analysis may see the wrong macros and declarations. The values
 of the named constants in the file are treated as unknown, so faults that depend on them are not found.
 
-**Options.** Name the right directory with `-I DIR`, or in `include-paths` in the configuration.",
+**Options.** Name the right directory with `-I DIR`, or in `include-paths` in the configuration. If more than ten
+include files have several versions, the findings are notes. The coverage line counts them in either case.",
     bad_example: Example::Sketch("$ ls config/*\nconfig/large/size.h  config/small/size.h\n$ camfort-rs lint\n"),
     good_example: Example::Sketch("$ camfort-rs lint -I config/small\n"),
     ..Rule::DEFAULT

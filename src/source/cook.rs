@@ -279,6 +279,7 @@ impl Cooker {
         self.statements.push(LogicalStatement {
             start: start as u32,
             end: end as u32,
+            form: if self.keep_blanks { SourceForm::Free } else { SourceForm::Fixed },
             label: label.map(|(value, _)| value),
             span,
             position_on_line: self.position,

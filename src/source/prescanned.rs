@@ -52,6 +52,8 @@ pub struct LogicalStatement {
     /// The byte after the last in [`Prescanned::cooked`]. Empty statements are dropped, so this differs from `start`
     /// except for a label without a statement.
     pub end: u32,
+    /// The form of the text that holds it. An included file may have another form than the named file.
+    pub form: SourceForm,
     /// Statement label, 0 to 99999 (more digits saturate); `None` when there is none.
     pub label: Option<u32>,
     /// From the label or the first character to the last, in source offsets.

@@ -22,6 +22,7 @@ pub fn cooked(form: SourceForm, text: &str) -> Prescanned {
         statements: vec![LogicalStatement {
             start: 0,
             end: length,
+            form,
             label: None,
             span: Span::new(0, length),
             position_on_line: 0,

@@ -93,6 +93,12 @@ fn merge(
                 confirmation.confirm(own_view, &own_groups[&key])
             };
             let Some(mut accepted) = accepted else { continue };
+            if depends_on_combination(finding, &views, &lists) {
+                for finding in accepted.iter_mut().filter(|finding| finding.severity > Severity::Note) {
+                    finding.severity = Severity::Note;
+                    finding.remark("the line is valid with other macros, so this combination may never be built");
+                }
+            }
             // A comment is only rewritten if the new text is right in every configuration.
             let fix = &accepted[0].fix;
             if !counterparts.iter().all(|other| other.is_some_and(|other| other.fix == *fix)) {
@@ -104,6 +110,20 @@ fn merge(
     }
     merged.sort_by(|left, right| (&left.location, left.rule).cmp(&(&right.location, right.rule)));
     merged
+}
+
+/// Returns whether a finding is a syntax error on a line that another configuration reads without one. `lists` holds
+/// the findings of each view.
+fn depends_on_combination(finding: &Finding, views: &[FileView<'_>], lists: &[Vec<Finding>]) -> bool {
+    let is_syntax_error =
+        |it: &Finding| [&rules::STATEMENT_NOT_UNDERSTOOD, &rules::UNBALANCED_CONSTRUCT].contains(&it.rule);
+    let (path, line) = (&finding.location.path, finding.location.start.line);
+    let is_on_line = |other: &Finding| {
+        let Location { path: other_path, start, end, .. } = &other.location;
+        is_syntax_error(other) && other_path == path && (start.line..=end.line).contains(&line)
+    };
+    is_syntax_error(finding)
+        && views.iter().zip(lists).any(|(view, list)| view.is_active(path, line) && !list.iter().any(is_on_line))
 }
 
 /// Returns whether a finding is about reading a module or an included file. Many files report the same one, and a

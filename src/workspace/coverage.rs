@@ -23,6 +23,8 @@ pub struct Coverage {
     unbalanced_files: usize,
     missing_modules: BTreeSet<String>,
     missing_includes: BTreeSet<String>,
+    /// The included names that mean several different files.
+    ambiguous_includes: BTreeSet<String>,
 }
 
 /// The treatment of a line in one configuration, from the worst to the best.
@@ -51,6 +53,9 @@ impl Coverage {
             coverage.missing_includes.extend(view.tree().source.notes.iter().filter_map(|(_, note)| {
                 if let SourceNote::NotIncluded { file, .. } = note { Some(file.clone()) } else { None }
             }));
+            coverage.ambiguous_includes.extend(view.tree().source.notes.iter().filter_map(|(_, note)| {
+                if let SourceNote::AmbiguousInclude { file, .. } = note { Some(file.clone()) } else { None }
+            }));
         }
         Coverage {
             lines: best.len(),
@@ -77,6 +82,7 @@ impl Coverage {
             (self.unbalanced_files, "file has", "files have", "unbalanced constructs"),
             (self.missing_modules.len(), "module is", "modules are", "missing"),
             (self.missing_includes.len(), "include file is", "include files are", "missing"),
+            (self.ambiguous_includes.len(), "include file is", "include files are", "ambiguous"),
         ];
         let has_details = gaps[1..].iter().any(|&(count, ..)| count > 0);
         let gaps: Vec<String> = gaps
@@ -101,6 +107,7 @@ impl Additive for Coverage {
         self.unbalanced_files += other.unbalanced_files;
         self.missing_modules.extend(other.missing_modules.iter().cloned());
         self.missing_includes.extend(other.missing_includes.iter().cloned());
+        self.ambiguous_includes.extend(other.ambiguous_includes.iter().cloned());
     }
 }
 

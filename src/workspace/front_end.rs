@@ -2,7 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::diagnostics::{Finding, Location, Rule, paths, rules};
+use super::project::Project;
+use super::syntax_faults::{SyntaxFault, syntax_faults};
+use crate::diagnostics::{Finding, Location, Rule, Severity, paths, rules};
 use crate::names::{NameNote, Resolved};
 use crate::source::{SourceForm, SourceNote, Span};
 use crate::syntax::Tree;
@@ -13,16 +15,20 @@ const MAX_OF_A_RULE: usize = 20;
 const MAX_RIVALS: usize = 3;
 
 /// Returns the findings of prescanning, parsing and name resolution, grouped by rule and in source order.
-pub fn findings(tree: &Tree, resolved: &Resolved) -> Vec<Finding> {
+pub fn findings(tree: &Tree, resolved: &Resolved, project: &Project) -> Vec<Finding> {
     let mut found: Vec<UnplacedFinding> = Vec::new();
     for (span, note) in &tree.source.notes {
-        found.push(of_source(tree, note, *span));
+        let is_customary =
+            matches!(note, SourceNote::AmbiguousInclude { .. }) && project.options().headers.has_variants();
+        let excuse = is_customary.then_some("the project keeps several versions of many include files");
+        found.push(UnplacedFinding { excuse, ..of_source(tree, note, *span) });
     }
-    for (span, reason) in tree.not_understood() {
-        found.push(UnplacedFinding::new(&rules::STATEMENT_NOT_UNDERSTOOD, span, reason.to_owned()));
-    }
-    for (span, message) in &tree.unbalanced {
-        found.push(UnplacedFinding::new(&rules::UNBALANCED_CONSTRUCT, *span, message.clone()));
+    let is_included = || !project.includers(&tree.source.texts.root().path).is_empty();
+    for SyntaxFault { rule, span, message, excuse } in syntax_faults(tree, &is_included) {
+        found.push(UnplacedFinding {
+            excuse: excuse.map(|it| it.remark()),
+            ..UnplacedFinding::new(rule, span, message)
+        });
     }
     for (span, note) in &resolved.notes {
         let (message, cause) = match note {
@@ -44,11 +50,13 @@ struct UnplacedFinding {
     message: String,
     cause: Option<String>,
     help: Option<String>,
+    /// The reason why the finding is only a note.
+    excuse: Option<&'static str>,
 }
 
 impl UnplacedFinding {
     fn new(rule: &'static Rule, span: Span, message: String) -> Self {
-        UnplacedFinding { rule, span, message, cause: None, help: None }
+        UnplacedFinding { rule, span, message, cause: None, help: None, excuse: None }
     }
 }
 
@@ -105,14 +113,20 @@ fn ambiguous_include(name: &str, used: &Path, rivals: &[PathBuf], span: Span) ->
 fn summarised(tree: &Tree, found: Vec<UnplacedFinding>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for rule in rules::ALL {
-        let of_rule: Vec<&UnplacedFinding> = found.iter().filter(|found| found.rule == *rule).collect();
-        for UnplacedFinding { rule, span, message, cause, help } in of_rule.iter().take(MAX_OF_A_RULE) {
-            let location = Location::from_span(&tree.source.texts, *span);
-            findings.push(Finding {
-                cause: cause.clone(),
-                help: help.clone(),
-                ..Finding::new(rule, location, message.clone())
-            });
+        let mut of_rule: Vec<&UnplacedFinding> = found.iter().filter(|found| found.rule == *rule).collect();
+        if of_rule.len() > MAX_OF_A_RULE {
+            // Notes must not displace warnings.
+            let (warnings, notes): (Vec<_>, Vec<_>) = of_rule.iter().partition(|found| found.excuse.is_none());
+            of_rule = [warnings, notes].concat();
+        }
+        for UnplacedFinding { rule, span, message, cause, help, excuse } in of_rule.iter().take(MAX_OF_A_RULE) {
+            let mut finding = Finding::new(rule, Location::from_span(&tree.source.texts, *span), message.clone());
+            (finding.cause, finding.help) = (cause.clone(), help.clone());
+            if let Some(excuse) = excuse {
+                finding.severity = Severity::Note;
+                finding.remark(*excuse);
+            }
+            findings.push(finding);
         }
         if of_rule.len() > MAX_OF_A_RULE
             && let Some(last) = findings.last_mut()

@@ -13,6 +13,11 @@ use super::files;
 use crate::diagnostics::paths;
 use crate::source::HeaderChoice;
 
+/// The extensions of files that exist to be included.
+const HEADER_EXTENSIONS: [&str; 4] = ["h", "inc", "fh", "h90"];
+/// If more include files than this have namesakes, that is a convention of the project.
+const MAX_CHANCE_NAMESAKES: usize = 10;
+
 /// The search for included files in some directory trees. The default finds nothing.
 #[derive(Clone, Debug, Default)]
 pub struct HeaderSearch(Option<Arc<HeaderIndex>>);
@@ -28,6 +33,8 @@ struct HeaderIndex {
     working_directory: PathBuf,
     /// All files by their names. The directories are walked when the first include file is missing.
     files: OnceLock<FxHashMap<OsString, Vec<PathBuf>>>,
+    /// Whether many include files have namesakes, once that was asked for.
+    has_variants: OnceLock<bool>,
     /// The candidates for each name that was looked up.
     candidates: Mutex<FxHashMap<String, HeaderCandidates>>,
 }
@@ -43,6 +50,7 @@ impl HeaderSearch {
             exclusions,
             working_directory: std::env::current_dir().unwrap_or_default(),
             files: OnceLock::new(),
+            has_variants: OnceLock::new(),
             candidates: Mutex::default(),
         })))
     }
@@ -70,7 +78,19 @@ impl HeaderSearch {
 
     /// Returns a hash of the paths and texts of all files that `name` may mean.
     pub(super) fn digest_of_candidates(&self, name: &str) -> u128 {
-        digest(&self.0.as_ref().map(|index| index.candidates(name)))
+        digest(&(self.0.as_ref().map(|index| index.candidates(name)), self.has_variants()))
+    }
+
+    /// Returns whether the project keeps several versions of many include files, such as one for each experiment.
+    pub(super) fn has_variants(&self) -> bool {
+        let is_header = |name: &OsString| {
+            let extension = Path::new(name).extension().unwrap_or_default();
+            HEADER_EXTENSIONS.iter().any(|known| extension.eq_ignore_ascii_case(known))
+        };
+        self.0.as_ref().is_some_and(|index| {
+            let namesakes = || index.files().iter().filter(|(name, paths)| paths.len() > 1 && is_header(name)).count();
+            *index.has_variants.get_or_init(|| namesakes() > MAX_CHANCE_NAMESAKES)
+        })
     }
 
     /// Returns the file that `name` means when `source` is compiled: the nearest one in the directory tree, and of

@@ -36,6 +36,7 @@ mod reading;
 pub mod revision;
 mod roots;
 mod summaries;
+mod syntax_faults;
 mod view;
 
 pub use branches::{analyse_branches, findings_in_all_branches};

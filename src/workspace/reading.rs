@@ -11,7 +11,10 @@ use super::build_description::macro_name;
 use super::expansion::{ExpandedText, not_expanded};
 use super::forms::{FixedLineLength, SpecialFile};
 use super::options::SourceOptions;
-use crate::source::form::{form_of_extension, has_statement_in_column_six, may_be_in, needs_free_continuation};
+use super::syntax_faults::fails_only_by_design;
+use crate::source::form::{
+    form_of_extension, has_statement_in_column_six, is_written_for_both_forms, may_be_in, needs_free_continuation,
+};
 use crate::source::prescan::{FormChoice, PrescanOptions, prescan};
 use crate::source::{BranchModel, Configuration, Prescanned, SourceForm, SourceNote, Span};
 use crate::syntax::{ConstructKind, StatementKind, Tree, nesting};
@@ -180,14 +183,17 @@ impl<'f> PendingFile<'f> {
     }
 
     /// Returns the tree in free form of a file that looks like fixed form, if the file or one that it includes has
-    /// continuation lines that only free form accepts, and if more statements are understood that way.
+    /// continuation marks for free form, and if that tree has fewer faults. Code that is written for both forms is
+    /// usually compiled in free form, so nobody notices a statement in column 6 or a line of 73 columns.
     fn with_free_continuations(&self, tree: &Tree) -> Option<Tree> {
+        let has_marks = |bytes: &[u8]| is_written_for_both_forms(bytes) || needs_free_continuation(bytes);
         let is_needed = self.form == FormChoice::Auto
             && tree.source.form == SourceForm::Fixed
-            && tree.source.texts.all().iter().any(|text| needs_free_continuation(&text.bytes));
+            && tree.source.texts.all().iter().any(|text| has_marks(&text.bytes));
         let layout = is_needed.then_some(LineLayout { form: FormChoice::Free, ..self.first_layout() })?;
         let free = nesting::parse(self.prescan(layout));
-        let is_better = failures(&free) < failures(tree) && free.unbalanced.len() <= tree.unbalanced.len();
+        let faults = |tree: &Tree| failures(tree) + tree.unbalanced.len();
+        let is_better = faults(&free) < faults(tree) && failures(&free) <= failures(tree);
         is_better.then(|| with_note(free, self.path, layout))
     }
 
@@ -195,12 +201,16 @@ impl<'f> PendingFile<'f> {
     fn parse_from(&self, source: Prescanned) -> Tree {
         let tree = nesting::parse(source);
         let failed = failures(&tree);
-        if failed == 0 {
+        let is_parsed = failed == tree.not_understood().count() && fails_only_by_design(&tree);
+        if is_parsed && tree.unbalanced.is_empty() {
             return tree;
         }
         let text = self.text();
         if let Some(free) = self.with_free_continuations(&tree) {
             return free;
+        }
+        if is_parsed {
+            return tree;
         }
         let better = alternatives(text, &tree, self.form, self.length)
             .into_iter()

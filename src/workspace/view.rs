@@ -178,7 +178,7 @@ impl<'p> FileView<'p> {
 
     /// Returns the findings of prescanning, parsing and name resolution, grouped by rule and in source order.
     pub fn front_end_findings(&self) -> Vec<Finding> {
-        front_end::findings(self.tree(), self.names())
+        front_end::findings(self.tree(), self.names(), self.project)
     }
 
     /// Returns whether a text that differs from the file in comments has the same statements in every configuration,

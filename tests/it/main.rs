@@ -58,5 +58,6 @@ mod survey_command;
 mod survey_fixtures;
 #[cfg(feature = "parquet")]
 mod survey_parquet;
+mod syntax_faults;
 mod twins;
 mod untrusted;

@@ -5,6 +5,7 @@ use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
 use super::expand::unquoted_name;
+use super::identifier::split_word;
 use crate::source::prescan::{HeaderChoice, PrescanOptions, Prescanner};
 use crate::source::prescanned::{IncludeObstacle, SourceNote};
 use crate::source::span::Span;
@@ -39,7 +40,13 @@ impl Prescanner<'_> {
         }
         match name.map(<[u8]>::to_vec) {
             Some(name) => self.included_by_directive.push((name, span)),
-            None => self.preprocessor_note(span, "#include without a file name".to_owned()),
+            None => match split_word(rest) {
+                // The build would define this macro as the name of a file.
+                (name @ [_, ..], after) if after.trim_ascii().is_empty() => {
+                    self.not_included(String::from_utf8_lossy(name).into_owned(), span, IncludeObstacle::NotFound);
+                }
+                _ => self.preprocessor_note(span, "#include without a file name".to_owned()),
+            },
         }
     }
 

@@ -184,7 +184,7 @@ pub fn end_of(kind: ConstructKind) -> EndOf {
 fn guess(tree: &Tree, id: StatementId) -> BlockRole {
     let Some(logical) = tree.source.statements.get(id.index()) else { return BlockRole::Stray };
     let cx = ParseContext::new(&tree.source, ParsedStatements::All);
-    cx.begin_statement(logical.end);
+    cx.begin_logical_statement(logical);
     let text = behind_construct_name(tree.source.text(logical));
     if let Some((_, of)) = end_ahead(&cx, text) {
         return BlockRole::Ends(of);

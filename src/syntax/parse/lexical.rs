@@ -8,7 +8,7 @@ use std::cell::{Cell, OnceCell, RefCell};
 use nom::error::{ErrorKind, ParseError};
 use nom::{Err, IResult};
 
-use crate::source::{Prescanned, SourceForm, Span, is_name_byte};
+use crate::source::{LogicalStatement, Prescanned, SourceForm, Span, is_name_byte};
 use crate::syntax::ast::names::{Identifier, Name, NameTable};
 
 /// The rest of a statement's cooked text.
@@ -72,6 +72,8 @@ pub struct ParseContext<'a> {
     parsed_statements: ParsedStatements,
     /// Cooked offset of the end of the statement at hand.
     statement_end: Cell<u32>,
+    /// The source form of the statement at hand.
+    form: Cell<SourceForm>,
     /// The current nesting depth.
     depth: Cell<u32>,
     /// Whether the file declares DEC records. It is computed on first use.
@@ -89,6 +91,7 @@ impl<'a> ParseContext<'a> {
             recent_short: vec![Cell::new(ShortName::default()); RECENT_NAMES],
             parsed_statements,
             statement_end: Cell::new(0),
+            form: Cell::new(source.form),
             depth: Cell::new(0),
             declares_records: OnceCell::new(),
         }
@@ -106,9 +109,15 @@ impl<'a> ParseContext<'a> {
         self.depth.set(0);
     }
 
+    /// Begins a statement of the prescanned file.
+    pub fn begin_logical_statement(&self, statement: &LogicalStatement) {
+        self.begin_statement(statement.end);
+        self.form.set(statement.form);
+    }
+
     /// Whether keywords need not be followed by a blank.
     pub fn fixed_form(&self) -> bool {
-        self.source.form == SourceForm::Fixed
+        self.form.get() == SourceForm::Fixed
     }
 
     /// Whether the file has a DEC RECORD statement, so that `a.b.c` is a chain of components.

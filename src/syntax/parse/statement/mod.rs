@@ -147,7 +147,7 @@ pub fn action<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stateme
 
 /// Parses a logical statement. Invalid text becomes [`StatementKind::Unparsed`].
 pub fn statement(cx: &ParseContext<'_>, logical: &LogicalStatement) -> Statement {
-    cx.begin_statement(logical.end);
+    cx.begin_logical_statement(logical);
     let input = cx.source.text(logical);
     let (construct_name, rest) = construct_name(cx, input);
     let kind = if input.is_empty() {

@@ -1,0 +1,163 @@
+//! Statements that do not parse (F001) and constructs that do not nest (F006).
+//!
+//! Many of them are not mistakes: the text is meant to stop the compiler, the file is a fragment, or a generated
+//! include file is missing. Others only follow from an earlier mistake. Each of these gets a [`SyntaxExcuse`], which
+//! makes its finding a note.
+
+use std::cell::LazyCell;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::diagnostics::{Rule, rules};
+use crate::source::{Span, is_name_byte};
+use crate::syntax::{StatementId, StatementKind, Tree, UnitId, UnitKind};
+
+/// A file is probably not Fortran if it has this many unparsed statements, and they are a third of all.
+const MANY_UNPARSED: usize = 10;
+/// In a file with more unparsed statements, none is tested for being deliberate. Each test reads the whole text.
+const MAX_DELIBERATE: usize = 100;
+/// The number of consecutive words that shows a line to be a sentence. Few statements have that many.
+const WORDS_OF_A_SENTENCE: usize = 4;
+
+/// A statement that does not parse or does not nest.
+pub(super) struct SyntaxFault {
+    pub(super) rule: &'static Rule,
+    pub(super) span: Span,
+    pub(super) message: String,
+    pub(super) excuse: Option<SyntaxExcuse>,
+}
+
+/// The reason why a fault is probably not a mistake of its own.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum SyntaxExcuse {
+    Deliberate,
+    KernelLaunch,
+    MissingInclude,
+    Included,
+    OpenModule,
+    NotFortran,
+    Consequence,
+}
+
+impl SyntaxExcuse {
+    /// Returns the remark that explains the excuse.
+    pub(super) fn remark(self) -> &'static str {
+        match self {
+            SyntaxExcuse::Deliberate => "this text is probably meant to stop the compiler if the branch is selected",
+            SyntaxExcuse::KernelLaunch => "the kernel launches of CUDA Fortran are not supported",
+            SyntaxExcuse::MissingInclude => "a missing include file may complete this code",
+            SyntaxExcuse::Included => "another file includes this one, so it need not be valid by itself",
+            SyntaxExcuse::OpenModule => "the file may be a template that a generator completes",
+            SyntaxExcuse::NotFortran => "so many statements do not parse that the file may not be Fortran",
+            SyntaxExcuse::Consequence => "this probably follows from another syntax error nearby",
+        }
+    }
+}
+
+/// Returns the unparsed statements and then the unbalanced constructs of a file, each in source order. `is_included`
+/// says whether another file includes this one.
+pub(super) fn syntax_faults(tree: &Tree, is_included: &dyn Fn() -> bool) -> Vec<SyntaxFault> {
+    let unparsed = unparsed_statements(tree);
+    let is_included = LazyCell::new(is_included);
+    let is_foreign = unparsed.len() >= MANY_UNPARSED && 3 * unparsed.len() >= tree.statements.len();
+    let of_file = |span: Span| {
+        let included = || (tree.source.texts.in_root(span) && *is_included).then_some(SyntaxExcuse::Included);
+        is_foreign.then_some(SyntaxExcuse::NotFortran).or_else(included)
+    };
+    let mut faults = Vec::new();
+    for run in unparsed.chunk_by(|&(before, _), &(after, _)| before + 1 == after) {
+        let is_deliberate = unparsed.len() <= MAX_DELIBERATE
+            && run.iter().any(|&(id, _)| stops_compiler(tree, tree.statements[id].span));
+        for (index, &(id, reason)) in run.iter().enumerate() {
+            let span = tree.statements[id].span;
+            let excuse = of_file(span)
+                .or(is_deliberate.then_some(SyntaxExcuse::Deliberate))
+                .or_else(|| statement_excuse(tree, id))
+                .or((index > 0).then_some(SyntaxExcuse::Consequence));
+            faults.push(SyntaxFault { rule: &rules::STATEMENT_NOT_UNDERSTOOD, span, message: reason.into(), excuse });
+        }
+    }
+    // After the first fault of a unit, its nesting is only a guess.
+    let mut faulty_units: FxHashSet<Option<UnitId>> = unparsed.iter().map(|&(id, _)| tree.unit_of[id]).collect();
+    for (span, message, id) in unbalanced_statements(tree) {
+        let is_first = faulty_units.insert(tree.unit_of[id]);
+        let excuse =
+            of_file(span).or_else(|| nesting_excuse(tree, id)).or((!is_first).then_some(SyntaxExcuse::Consequence));
+        faults.push(SyntaxFault { rule: &rules::UNBALANCED_CONSTRUCT, span, message: message.into(), excuse });
+    }
+    faults
+}
+
+/// Returns whether all unparsed statements are in included files and are meant to stop the compiler. They then say
+/// nothing about the source form.
+pub(super) fn fails_only_by_design(tree: &Tree) -> bool {
+    let unparsed: Vec<Span> = tree.not_understood().map(|(span, _)| span).collect();
+    let is_deliberate = |&span: &Span| !tree.source.texts.in_root(span) && stops_compiler(tree, span);
+    unparsed.len() <= MAX_DELIBERATE && unparsed.iter().all(is_deliberate)
+}
+
+/// Returns whether an unparsed statement in a preprocessor branch is a sentence or has the placeholder `???`. Authors
+/// write these in place of `#error`.
+fn stops_compiler(tree: &Tree, span: Span) -> bool {
+    let texts = &tree.source.texts;
+    let code = texts.bytes(span).split(|byte| b"'\"!".contains(byte)).next().unwrap_or_default();
+    let before = texts.bytes(Span::new(texts.text_at(span.start).base, span.start));
+    (memchr::memmem::find(code, b"???").is_some() || is_sentence(code)) && ends_in_branch(before)
+}
+
+fn is_sentence(text: &[u8]) -> bool {
+    let mut phrases = text.split(|&byte| !is_name_byte(byte) && byte != b' ');
+    phrases.any(|it| it.split(|&byte| byte == b' ').filter(|word| !word.is_empty()).count() >= WORDS_OF_A_SENTENCE)
+}
+
+/// Returns whether a text leaves a conditional of the preprocessor open.
+fn ends_in_branch(text: &[u8]) -> bool {
+    let directives = text.split(|&byte| byte == b'\n').filter_map(|line| line.trim_ascii_start().strip_prefix(b"#"));
+    let change = |name: &[u8]| i64::from(name.starts_with(b"if")) - i64::from(name.starts_with(b"endif"));
+    directives.map(|directive| change(directive.trim_ascii_start())).sum::<i64>() > 0
+}
+
+fn unparsed_statements(tree: &Tree) -> Vec<(StatementId, &str)> {
+    let mut found = Vec::new();
+    for (id, statement) in tree.statements.iter_enumerated() {
+        if let StatementKind::Unparsed(reason) = &statement.kind
+            && !tree.hides(id)
+        {
+            found.push((id, reason.as_str()));
+        }
+    }
+    found
+}
+
+/// Returns each fault of nesting with the statement at which it is reported.
+fn unbalanced_statements(tree: &Tree) -> Vec<(Span, &str, StatementId)> {
+    if tree.unbalanced.is_empty() {
+        return Vec::new();
+    }
+    // Included statements are not in the order of their offsets.
+    let ids: FxHashMap<u32, StatementId> =
+        tree.statements.iter_enumerated().map(|(id, statement)| (statement.span.start, id)).collect();
+    let id = |span: &Span| ids.get(&span.start).copied().unwrap_or_default();
+    tree.unbalanced.iter().map(|(span, message)| (*span, message.as_str(), id(span))).collect()
+}
+
+fn statement_excuse(tree: &Tree, id: StatementId) -> Option<SyntaxExcuse> {
+    let text = tree.source.statements.get(id.index()).map_or(&[][..], |logical| tree.source.text(logical));
+    if memchr::memmem::find(text, b"<<<").is_some() && memchr::memmem::find(text, b">>>").is_some() {
+        return Some(SyntaxExcuse::KernelLaunch);
+    }
+    lacks_include(tree, tree.statements[id].span).then_some(SyntaxExcuse::MissingInclude)
+}
+
+fn nesting_excuse(tree: &Tree, id: StatementId) -> Option<SyntaxExcuse> {
+    let unit = &tree.units[tree.unit_of[id]?];
+    if lacks_include(tree, Span::new(tree.statements[unit.first].span.start, tree.statements[unit.last].span.end)) {
+        return Some(SyntaxExcuse::MissingInclude);
+    }
+    let is_open_module = unit.kind == UnitKind::Module && unit.opening == Some(id);
+    (is_open_module && unit.last + 1 == tree.statements.next_idx()).then_some(SyntaxExcuse::OpenModule)
+}
+
+fn lacks_include(tree: &Tree, span: Span) -> bool {
+    tree.source.missing_includes.iter().any(|(line, _)| span.encloses(*line))
+}

@@ -1,0 +1,96 @@
+//! Syntax errors: which of them are warnings, which are notes, and which texts have none.
+
+use crate::common::Folder;
+
+/// Returns the F001, F006 and F008 findings of `lint` as `file:line code severity`.
+fn faults(files: &[(&str, &str)]) -> Vec<String> {
+    let ran = Folder::with(files).run(&["lint", "--select", "F001,F006,F008", "--pedantic", "--format", "concise"]);
+    let describe = |line: &str| {
+        let parts: Vec<&str> = line.trim_start_matches("./").split(':').collect();
+        format!("{}:{}{}", parts[0], parts[1], parts[3])
+    };
+    ran.output.lines().map(describe).collect()
+}
+
+/// Returns the findings of a subroutine whose body begins in line 2.
+fn faults_of_body(body: &str) -> Vec<String> {
+    faults(&[("a.F90", &format!("subroutine s(x)\n{body}\nend subroutine\n"))])
+}
+
+#[test]
+fn a_mistake_in_a_branch_is_a_warning_and_a_message_for_the_user_is_a_note() {
+    assert_eq!(faults_of_body("#ifdef A\nx = (1\n#endif"), ["a.F90:3 F001 warning"]);
+    assert_eq!(faults_of_body("#ifdef A\nx = ???\n#endif"), ["a.F90:3 F001 note"]);
+    assert_eq!(faults_of_body("#ifndef A\na.F90: no values provided for x.\n#endif"), ["a.F90:3 F001 note"]);
+    assert_eq!(faults_of_body("#ifdef A\n#endif\nthis comment lost its sign."), ["a.F90:4 F001 warning"]);
+    assert_eq!(faults_of_body("#ifdef A\ncall t('four words in quotes'\n#endif"), ["a.F90:3 F001 warning"]);
+}
+
+#[test]
+fn a_line_that_is_valid_with_other_macros_is_a_note() {
+    assert_eq!(faults_of_body("#ifdef MPI\nif (x > 0) then\n#endif\nx = 1\nend if"), ["a.F90:6 F006 note"]);
+    assert_eq!(faults_of_body("#ifdef MPI\nx = 2\n#endif\nx = 1\nend if"), ["a.F90:6 F006 warning"]);
+}
+
+#[test]
+fn one_mistake_gives_one_warning() {
+    assert_eq!(faults_of_body("x = 1 +\n(2 + x)"), ["a.F90:2 F001 warning", "a.F90:3 F001 note"]);
+    assert_eq!(faults_of_body("x = 1 +\nx = 2\nx = (3"), ["a.F90:2 F001 warning", "a.F90:4 F001 warning"]);
+    assert_eq!(faults_of_body("case (1)\nx = 1\nend select"), ["a.F90:2 F006 warning", "a.F90:4 F006 note"]);
+}
+
+#[test]
+fn incomplete_and_foreign_text_gives_notes() {
+    assert_eq!(faults_of_body("if ( &\n#include \"generated.inc\"\n) x = 1"), ["a.F90:2 F001 note"]);
+    assert_eq!(faults_of_body("#include \"generated.inc\"\nend do"), ["a.F90:3 F006 note"]);
+    assert_eq!(faults_of_body("call kernel<<<1, 32>>>(x)"), ["a.F90:2 F001 note"]);
+    assert_eq!(faults(&[("a.f90", "module m\ncontains\nsubroutine s\nend subroutine\n")]), ["a.f90:1 F006 note"]);
+    let makefile = faults(&[("Makefile.f90", &"FC = fc\nall: $(OBJECTS)\n".repeat(10))]);
+    assert!(makefile.len() == 10 && makefile.iter().all(|fault| fault.ends_with("note")), "{makefile:?}");
+    let main = "subroutine s\ndo i = 1, 2\n#include \"tail.F90\"\nend subroutine\n";
+    assert_eq!(faults(&[("a.F90", main), ("tail.F90", "x = i\nend do\n")]), ["tail.F90:2 F006 note"]);
+}
+
+#[test]
+fn code_for_both_forms_may_leave_the_columns_of_fixed_form() {
+    let continued = format!("{:72}&\n     &  2\n", "      x = 1 +");
+    let too_long = format!("      x = (1 +{:58}2)\n", "");
+    for odd in ["     END IF\n".to_owned(), too_long + "      END IF\n"] {
+        let text = format!("      SUBROUTINE s(x)\n{continued}      IF (x.gt.0) THEN\n      x = 0\n{odd}      END\n");
+        assert_eq!(faults(&[("a.F", &text)]), [""; 0], "{text}");
+    }
+}
+
+#[test]
+fn a_file_in_free_form_may_include_procedures_in_fixed_form() {
+    let part =
+        "      SUBROUTINE CUT(A)\n      DIMENSION A(2)\nC\n      DO 10 K=1,2\n   10 A(K)=0\n      END SUBROUTINE\n";
+    assert_eq!(
+        faults(&[("a.F90", "module m\ncontains\n#include \"cut.inc\"\nend module\n"), ("cut.inc", part)]),
+        [""; 0]
+    );
+}
+
+#[test]
+fn unusual_directives_are_not_errors() {
+    assert_eq!(faults_of_body("#define $OMP !\n#ifdef HEADER\n#include HEADER\n#endif"), [""; 0]);
+}
+
+#[test]
+fn shapes_counts_syntax_errors_unless_they_are_selected() {
+    let folder = Folder::with(&[("a.f90", "x = (\nend\n")]);
+    let ran = folder.run(&["shapes"]);
+    assert!(ran.output.is_empty() && ran.notes.contains("1 line could not be parsed"), "{}{}", ran.output, ran.notes);
+    assert!(folder.run(&["shapes", "--select", "F001"]).output.starts_with("warning[F001]"));
+}
+
+#[test]
+fn several_versions_of_many_headers_are_a_convention() {
+    for (count, expected) in [(10, "one/h0.h:1 F008 warning"), (11, "one/h0.h:1 F008 note")] {
+        let version = |number| [(format!("one/h{number}.h"), "! one\n"), (format!("two/h{number}.h"), "! two\n")];
+        let headers: Vec<(String, &str)> = (0..count).flat_map(version).collect();
+        let mut files: Vec<(&str, &str)> = headers.iter().map(|(path, text)| (path.as_str(), *text)).collect();
+        files.push(("a.F90", "#include \"h0.h\"\nend\n"));
+        assert_eq!(faults(&files), [expected]);
+    }
+}
